@@ -289,8 +289,9 @@ impl<L: Layout> Coordination for Hubs<L> {
         }
     }
 
+    #[inline]
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
-        if self.is_open || self.has_steps {
+        if self.is_open || fabric.has_steps() {
             let entry = self.layout.entry(self.hub_of_member(fabric.home(task)));
             return fabric.submit(self.message(Party::Client, entry, task, SUBMIT));
         }
@@ -306,6 +307,7 @@ impl<L: Layout> Coordination for Hubs<L> {
         }
     }
 
+    #[inline]
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
         if self.hub_at(message.to).is_some() {
             return self.free_kinds[message.kind.index()];
@@ -316,7 +318,7 @@ impl<L: Layout> Coordination for Hubs<L> {
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         let Some(hub) = self.hub_at(message.to) else { return fabric.inbox_handling(message.bytes) };
         let handle = self.handle_bytes(fabric.costs(), message.bytes);
-        if self.has_steps && message.kind != HEARTBEAT {
+        if fabric.has_steps() && message.kind != HEARTBEAT {
             let own = match message.kind {
                 SUBMIT => fabric.sample(&self.submit, message.task, SUBMIT),
                 TRANSFER => fabric.sample_hop(&self.transfer, message.task, TRANSFER, hub),
@@ -347,9 +349,10 @@ impl<L: Layout> Coordination for Hubs<L> {
         handle + own + instructed.map_or(SimDuration::ZERO, |task| self.instruction_demand(task, fabric))
     }
 
+    #[inline]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         match message.kind {
-            SUBMIT | RESULT | TRANSFER if self.has_steps => self.end_visit(message, fabric),
+            SUBMIT | RESULT | TRANSFER if fabric.has_steps() => self.end_visit(message, fabric),
             SUBMIT => self.on_submit_handled(message, fabric),
             RESULT => self.on_result_handled(message, fabric),
             INSTRUCTION if fabric.task(message.task).is_released => fabric.decide(message.task),
@@ -365,6 +368,7 @@ impl<L: Layout> Coordination for Hubs<L> {
         }
     }
 
+    #[inline]
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         let hub = self.hub_of_member(agent);
         let result = self.message(Party::Station(agent.inbox()), hub, task, RESULT);

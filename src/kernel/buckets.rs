@@ -114,7 +114,7 @@ impl<T: Entry> BucketQueue<T> {
     }
 
     /// Removes and returns the entry with the least key.
-    #[inline]
+    #[inline(always)]
     pub fn pop(&mut self) -> Option<T> {
         if self.len == 0 {
             return None;

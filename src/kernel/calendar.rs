@@ -22,7 +22,7 @@ const _: () = assert!(LAST_HINT_DISTANCE < HINT_DISTANCE && HINT_DISTANCE < FORE
 pub struct Calendar<E: Copy> {
     queue: Queue<Scheduled<E>>,
     /// Events scheduled for the current instant. They arrive in order, so they need no sorting.
-    immediate: VecDeque<Scheduled<E>>,
+    immediate: VecDeque<E>,
     now: SimTime,
     scheduled_count: u64,
     tie_order: TieOrder,
@@ -78,8 +78,10 @@ impl<E: Copy> Calendar<E> {
     /// When the next event is due.
     #[inline]
     pub fn peek_time(&self) -> Option<SimTime> {
-        let immediate = self.immediate.front().map_or(Key::LAST, Entry::key);
-        let first = immediate.min(self.queue.first());
+        if !self.immediate.is_empty() {
+            return Some(self.now);
+        }
+        let first = self.queue.first();
         (first != Key::LAST).then(|| first.at())
     }
 
@@ -95,7 +97,7 @@ impl<E: Copy> Calendar<E> {
         assert!(at >= self.now, "an event is scheduled for a time that has passed");
         let key = self.next_key(at);
         if at == self.now && self.tie_order == TieOrder::Schedule {
-            self.immediate.push_back(Scheduled::new(key, event));
+            self.immediate.push_back(event);
         } else {
             self.queue.push(Scheduled::new(key, event));
         }
@@ -117,7 +119,7 @@ impl<E: Copy> Calendar<E> {
 
     /// Like [`Calendar::pop_hinted`]; also calls `last_hint` with an event that is due sooner. The memory prefetched at
     /// its first hint has arrived by then and can be followed to more.
-    #[inline]
+    #[inline(always)]
     pub fn pop_hinted_twice(
         &mut self,
         hint: impl FnOnce(&E),
@@ -141,19 +143,17 @@ impl<E: Copy> Calendar<E> {
     /// The events that are still pending, in no particular order. It is slow, since it visits all buckets: for the end
     /// of a run.
     pub fn pending(&self) -> impl Iterator<Item = &E> {
-        self.queue.payloads().chain(self.immediate.iter().map(Entry::payload))
+        self.queue.payloads().chain(&self.immediate)
     }
 
-    /// The next event of the current instant, unless the queue has one of the same instant that was scheduled before
-    /// it.
-    #[inline]
+    /// The next event of the current instant, unless the queue has one of the same instant: that was scheduled before
+    /// the instant came.
+    #[inline(always)]
     fn pop_immediate(&mut self) -> Option<E> {
-        let first = *self.immediate.front()?;
-        if self.queue.first() < first.key() {
+        if self.immediate.is_empty() || self.queue.is_due(self.now) {
             return None;
         }
-        self.immediate.pop_front();
-        Some(*first.payload())
+        self.immediate.pop_front()
     }
 
     #[inline]

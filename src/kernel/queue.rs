@@ -1,5 +1,6 @@
 //! Queue: a heap or a bucket queue, depending on the number of pending events.
 
+use super::SimTime;
 use super::buckets::BucketQueue;
 use super::entry::Entry;
 use super::entry_heap::EntryHeap;
@@ -64,6 +65,12 @@ impl<T: Entry> Queue<T> {
         }
     }
 
+    /// Whether an entry is due at `now`, before which there is none.
+    #[inline(always)]
+    pub(super) fn is_due(&self, now: SimTime) -> bool {
+        self.first().at() == now && self.len() > 0
+    }
+
     /// The entry that is due `distance` pops after the next, if it is known.
     #[inline]
     pub(super) fn foreseen(&self, distance: usize) -> Option<T> {
@@ -86,7 +93,7 @@ impl<T: Entry> Queue<T> {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn pop(&mut self) -> Option<T> {
         match self {
             Queue::Heap { heap, .. } => heap.pop(),

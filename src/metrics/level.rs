@@ -72,6 +72,8 @@ impl TimeWeightedLevel {
 pub struct BinnedLevel {
     areas: Vec<u128>,
     bin: SimDuration,
+    /// The bin of the last change.
+    index: u64,
     changed_at: SimTime,
     level: u64,
 }
@@ -83,7 +85,7 @@ impl BinnedLevel {
     /// If the bins have no width.
     pub fn new(bin: SimDuration, bin_count: usize) -> Self {
         assert!(!bin.is_zero(), "a bin without width holds nothing");
-        BinnedLevel { areas: vec![0; bin_count], bin, changed_at: SimTime::ZERO, level: 0 }
+        BinnedLevel { areas: vec![0; bin_count], bin, index: 0, changed_at: SimTime::ZERO, level: 0 }
     }
 
     /// Changes the level at `now`.
@@ -91,9 +93,10 @@ impl BinnedLevel {
         let bin_ns = self.bin.as_ns();
         let mut from_ns = self.changed_at.as_ns();
         while from_ns < now.as_ns() {
-            let index = from_ns / bin_ns;
-            let Some(area) = self.areas.get_mut(index as usize) else { break };
-            let until_ns = now.as_ns().min((index + 1) * bin_ns);
+            let Some(area) = self.areas.get_mut(self.index as usize) else { break };
+            let end_ns = (self.index + 1) * bin_ns;
+            let until_ns = now.as_ns().min(end_ns);
+            self.index += u64::from(until_ns == end_ns);
             *area += u128::from(self.level) * u128::from(until_ns - from_ns);
             from_ns = until_ns;
         }

@@ -37,7 +37,7 @@ struct Pair<'r, 'a> {
 impl PlanesVisitor for Pair<'_, '_> {
     type Outcome = Result<Option<Difference>, RunError>;
 
-    fn visit<C: Coordination + Clone, L: Learning + Clone>(
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
         learning: &L,
@@ -45,8 +45,9 @@ impl PlanesVisitor for Pair<'_, '_> {
         let (one_settings, other_settings) = (self.one.settings(), self.other.settings());
         let silent = StandardRecorder::of_pilot;
         let planes = (coordination, learning);
-        let mut one = self.one.begin(planes, silent(one_settings.window), &one_settings)?;
-        let mut other = self.other.begin(planes, silent(other_settings.window), &other_settings)?;
+        let mut one = self.one.begin::<C, L, IS_PLAIN>(planes, silent(one_settings.window), &one_settings)?;
+        let mut other =
+            self.other.begin::<C, L, IS_PLAIN>(planes, silent(other_settings.window), &other_settings)?;
         for event_number in 0.. {
             let events = (one.step(), other.step());
             if events.0 != events.1 {

@@ -1,7 +1,8 @@
 //! Figures: from what a run left behind to the numbers it is summed up in.
 
 use super::latency_record::LatencyRecord;
-use super::request::{RunPorts, RunRequest};
+use super::recorder::StandardRecorder;
+use super::request::RunRequest;
 use crate::coordination::CoordinationPlane;
 use crate::kernel::SimTime;
 use crate::metrics::{Figures, KindTraffic, Metric};
@@ -18,7 +19,7 @@ pub(super) struct Findings<'r, 'a> {
     pub(super) kinds: (&'static [&'static str], &'static [&'static str]),
     /// Pairs that the learning plane lets exchange outcomes, where tasks have problems.
     pub(super) paths_potential: Option<u64>,
-    pub(super) remains: Remains<RunPorts<'a>>,
+    pub(super) remains: Remains<StandardRecorder>,
 }
 
 impl Findings<'_, '_> {

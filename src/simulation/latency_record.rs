@@ -41,6 +41,7 @@ impl LatencyRecord {
     }
 
     /// A workflow was completed after `latency`, or is followed no further.
+    #[inline]
     pub(super) fn follow(&mut self, latency: SimDuration, task: &Task, deadline: Option<SimDuration>) {
         self.latency.record(latency.as_ns());
         self.coordination.record(task.coordination_ns());

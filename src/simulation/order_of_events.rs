@@ -39,9 +39,14 @@ struct Watched<'r, 'a>(&'r RunRequest<'a>);
 impl PlanesVisitor for Watched<'_, '_> {
     type Outcome = Witness;
 
-    fn visit<C: Coordination + Clone, L: Learning + Clone>(self, coordination: &C, learning: &L) -> Witness {
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+        self,
+        coordination: &C,
+        learning: &L,
+    ) -> Witness {
         let settings = self.0.settings();
-        let fabric = self.0.fabric((coordination, learning), Witness::default(), settings);
+        let fabric =
+            self.0.fabric::<C, L, _, IS_PLAIN>((coordination, learning), Witness::default(), settings);
         let fabric = fabric.expect("the work can be read");
         let mut run = Run::new(coordination.clone(), learning.clone(), fabric, &settings);
         run.finish();

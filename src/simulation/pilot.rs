@@ -1,6 +1,6 @@
 //! Pilot: a run of which only the latencies are wanted, to see where its warm-up ends.
 
-use super::planes::{PlanesVisitor, with_planes};
+use super::planes::{PlanesVisitor, with_fastest_loop};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 use crate::metrics::LatencyBatches;
@@ -12,7 +12,7 @@ use crate::swarm::{Coordination, Learning, RunSettings};
 /// # Errors
 /// If the work cannot be read.
 pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
-    with_planes(request.topology, Start { request })
+    with_fastest_loop(request, Start { request })
 }
 
 struct Start<'r, 'a> {
@@ -22,7 +22,7 @@ struct Start<'r, 'a> {
 impl PlanesVisitor for Start<'_, '_> {
     type Outcome = Result<LatencyBatches, RunError>;
 
-    fn visit<C: Coordination + Clone, L: Learning + Clone>(
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
         learning: &L,
@@ -30,7 +30,7 @@ impl PlanesVisitor for Start<'_, '_> {
         let settings = self.request.settings();
         let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
         let recorder = StandardRecorder::of_pilot(settings.window);
-        let mut run = self.request.begin((coordination, learning), recorder, &settings)?;
+        let mut run = self.request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
         run.finish();
         if let Some(error) = run.fabric.workload_error() {
             return Err(error.clone().into());

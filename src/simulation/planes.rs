@@ -1,5 +1,6 @@
 //! Planes: from the two planes that text chose to a loop that knows their types.
 
+use super::request::RunRequest;
 use crate::coordination::CoordinationVisitor;
 use crate::learning::LearningPlane;
 use crate::scenario::Topology;
@@ -9,32 +10,41 @@ use crate::swarm::{Coordination, Learning};
 pub(super) trait PlanesVisitor {
     /// What comes of it.
     type Outcome;
-    /// Does it.
-    fn visit<C: Coordination + Clone, L: Learning + Clone>(
+    /// Does it, with the [plain](crate::swarm::Ports::IS_PLAIN) loop or the other.
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
         learning: &L,
     ) -> Self::Outcome;
 }
 
-/// Hands the planes of `topology` to `visitor`. Where agents do not learn, the loop is built without it; planes that
-/// learn share one loop for each coordination plane, and are told apart at each call.
+/// Hands the planes of `topology` to `visitor`, for the loop that can do everything. There is one for each coordination
+/// plane; learning planes are told apart at each call.
 pub(super) fn with_planes<V: PlanesVisitor>(topology: &Topology, visitor: V) -> V::Outcome {
-    topology.coordination.accept(OfCoordination { topology, visitor })
+    topology.coordination.accept(OfCoordination::<_, V, false> { learning: &topology.learning, visitor })
 }
 
-struct OfCoordination<'a, V> {
-    topology: &'a Topology,
+/// The same, for the plain loop if that is enough for the run.
+pub(super) fn with_fastest_loop<V: PlanesVisitor>(request: &RunRequest<'_>, visitor: V) -> V::Outcome {
+    match &request.topology.learning {
+        LearningPlane::None(learning) if request.is_plain() => {
+            request.topology.coordination.accept(OfCoordination::<_, V, true> { learning, visitor })
+        }
+        _ => with_planes(request.topology, visitor),
+    }
+}
+
+struct OfCoordination<'a, L, V, const IS_PLAIN: bool> {
+    learning: &'a L,
     visitor: V,
 }
 
-impl<V: PlanesVisitor> CoordinationVisitor for OfCoordination<'_, V> {
+impl<L: Learning + Clone, V: PlanesVisitor, const IS_PLAIN: bool> CoordinationVisitor
+    for OfCoordination<'_, L, V, IS_PLAIN>
+{
     type Outcome = V::Outcome;
 
     fn visit<C: Coordination + Clone>(self, coordination: &C) -> V::Outcome {
-        match &self.topology.learning {
-            LearningPlane::None(none) => self.visitor.visit(coordination, none),
-            learning => self.visitor.visit(coordination, learning),
-        }
+        self.visitor.visit::<C, L, IS_PLAIN>(coordination, self.learning)
     }
 }

@@ -121,6 +121,7 @@ impl StandardRecorder {
     }
 
     /// A task that was released in the window has been completed, or is followed no further.
+    #[inline]
     fn follow(&mut self, now: SimTime, task: &Task) {
         let (latency, deadline) = (now - task.released_at, self.deadline);
         self.whole.follow(latency, task, deadline);
@@ -134,6 +135,7 @@ impl StandardRecorder {
 }
 
 impl Recorder for StandardRecorder {
+    #[inline]
     fn on_released(&mut self, now: SimTime) {
         self.released_in_window += u64::from(self.window.contains(now));
         if let Some(backlog) = &mut self.backlog {
@@ -144,6 +146,7 @@ impl Recorder for StandardRecorder {
         }
     }
 
+    #[inline]
     fn on_step_ended(&mut self, now: SimTime, task: &Task, is_done: bool) {
         if self.window.contains(now) {
             self.input_tokens += u64::from(task.work.input_tokens);
@@ -243,6 +246,7 @@ impl Recorder for StandardRecorder {
         }
     }
 
+    #[inline]
     fn on_coordinator_served(&mut self, now: SimTime, index: usize, wait: SimDuration, stay: SimDuration) {
         if self.window.contains(now)
             && let Some(visits) = self.coordinators.get_mut(index)
@@ -295,6 +299,7 @@ impl Recorder for StandardRecorder {
         level.set(now, count.into(), self.window);
     }
 
+    #[inline]
     fn on_begun(&mut self, now: SimTime, task: &Task) {
         if self.whole.starts.is_some() && self.window.contains(task.released_at) {
             let wait = now - task.released_at;
@@ -353,6 +358,7 @@ impl Recorder for StandardRecorder {
         }
     }
 
+    #[inline]
     fn watches_load(&self) -> bool {
         self.timeline.is_some()
     }
@@ -389,6 +395,7 @@ impl Recorder for StandardRecorder {
         }
     }
 
+    #[inline]
     fn on_minds_changed(&mut self, now: SimTime, busy_minds: i64) {
         if let Some(timeline) = &mut self.timeline {
             timeline.change_minds(now, busy_minds);

@@ -34,6 +34,7 @@ pub(super) enum End {
 impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     /// A run at its beginning.
     pub(super) fn new(coordination: C, learning: L, fabric: Fabric<P>, settings: &'a RunSettings) -> Self {
+        assert!(!P::IS_PLAIN || fabric.is_plain(), "the plain loop would leave out a part of this run");
         let lasts_until = settings.window.closes_at();
         let mut run =
             Run { coordination, learning, fabric, digest: Digest::default(), settings, lasts_until };
@@ -50,6 +51,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     }
 
     /// Runs to the end.
+    #[inline(never)]
     pub(super) fn finish(&mut self) -> End {
         loop {
             let Some((at, event)) = self.step() else { return End::Finished };
@@ -161,6 +163,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     }
 
     /// A fault begins or ends.
+    #[inline(never)]
     fn turn_fault(&mut self, law: u16, entity: u32) {
         match self.fabric.turn_fault(law, entity) {
             Some(Crash::OfCoordinator(station)) => {
@@ -235,6 +238,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     }
 
     /// The provider has served a call: its mind has decided, if that was an answer.
+    #[inline(never)]
     fn end_call(&mut self, provider: StationId, call: JobId) {
         self.fabric.depart(provider, call);
         match self.fabric.end_call(call) {
@@ -245,6 +249,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
 
     /// A mind has decided that was held, unless a further part of its work is left. Who waits at the station that was
     /// needed for it comes before what waits at the mind, and would need it next.
+    #[inline(never)]
     fn end_decision(&mut self, decision: JobId, needed: Option<StationId>) {
         let mind = self.fabric.message(decision).to;
         let is_done = !self.fabric.goes_on(decision);
@@ -261,6 +266,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     }
 
     /// A station is free for the job whose turn it is.
+    #[inline(always)]
     fn take_turn(&mut self, station: StationId) {
         if let Some(turn) = self.fabric.take_turn(station) {
             self.begin(turn);
@@ -284,7 +290,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
             Stage::Sending => self.fabric.transmit(job),
             Stage::Handling => {
                 let message = self.fabric.remove(job);
-                if message.kind.is_of_context() {
+                if !P::IS_PLAIN && message.kind.is_of_context() {
                     self.fabric.on_context_handled(message);
                 } else if message.kind.is_learning() {
                     self.learning.on_handled(message, &mut self.fabric);
@@ -305,7 +311,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
                 let agent = self.fabric.task(task).agent().expect("a decision was made by an agent");
                 // The coordination plane may end the task.
                 let problem = self.fabric.task(task).work.problem;
-                let is_decided = problem.is_some() && !self.fabric.is_doomed(task);
+                let is_decided = !P::IS_PLAIN && problem.is_some() && !self.fabric.is_doomed(task);
                 let Told { experience, finding } = self.fabric.conclude_decision(agent, task);
                 self.fabric.note_step_ended(task);
                 self.coordination.on_decided(agent, task, &mut self.fabric);
@@ -326,11 +332,12 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
         }
     }
 
+    #[inline(always)]
     fn is_free(&self, message: &Message) -> bool {
         if self.fabric.is_at_gate(message.to) {
             return true;
         }
-        if message.kind.is_of_context() {
+        if !P::IS_PLAIN && message.kind.is_of_context() {
             return self.fabric.context_demand(message).is_zero();
         }
         if message.kind.is_learning() {
@@ -339,8 +346,9 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
         self.coordination.is_free(message, &self.fabric)
     }
 
+    #[inline(always)]
     fn demand(&mut self, message: &mut Message) -> crate::kernel::SimDuration {
-        if message.kind.is_of_context() {
+        if !P::IS_PLAIN && message.kind.is_of_context() {
             return self.fabric.context_demand(message);
         }
         if message.kind.is_learning() {

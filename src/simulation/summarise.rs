@@ -5,7 +5,7 @@ use super::backlog_record::BacklogRecord;
 use super::figures::Findings;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
-use super::planes::{PlanesVisitor, with_planes};
+use super::planes::{PlanesVisitor, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
@@ -26,7 +26,7 @@ const GROWTH_RATIO_MAX: f64 = 0.05;
 /// # Errors
 /// If its books do not close or its work cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
-    with_planes(request.topology, Start { request })
+    with_fastest_loop(request, Start { request })
 }
 
 /// Runs a request with planes of the caller's own in the place of those of its topology, whose transport, assignment
@@ -39,7 +39,7 @@ pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
     coordination: &C,
     learning: &L,
 ) -> Result<RunSummary, RunError> {
-    Start { request }.visit(coordination, learning)
+    Start { request }.visit::<C, L, false>(coordination, learning)
 }
 
 struct Start<'r, 'a> {
@@ -49,23 +49,23 @@ struct Start<'r, 'a> {
 impl PlanesVisitor for Start<'_, '_> {
     type Outcome = Result<RunSummary, RunError>;
 
-    fn visit<C: Coordination + Clone, L: Learning + Clone>(
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
         learning: &L,
     ) -> Self::Outcome {
         let request = self.request;
         if request.scenario.lasts_until_done() {
-            let scenario = until_done(request, (coordination, learning))?;
+            let scenario = until_done::<C, L, IS_PLAIN>(request, (coordination, learning))?;
             // Runs of one cell differ in length: they have no common axis of time.
             let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
-            return Start { request: &request }.visit(coordination, learning);
+            return Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning);
         }
         let settings = request.settings();
         let shapes = coordination.coordinators(request.agent_count);
         let cores_count = shapes.iter().map(|shape| shape.cores).sum();
         let recorder = standard_recorder(request, shapes.len());
-        let mut run = request.begin((coordination, learning), recorder, &settings)?;
+        let mut run = request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
         let has_problems = request.scenario.knowledge.is_some();
         let paths_potential = has_problems.then(|| run.learning.synthesis_paths(request.agent_count));
         if paths_potential.is_some_and(|count| count > 0) {
@@ -91,7 +91,7 @@ impl PlanesVisitor for Start<'_, '_> {
         };
         let (mut figures, status) = judged(end, &mut findings);
         if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
-            let calm = without_faults(request, (coordination, learning))?;
+            let calm = without_faults::<C, L, IS_PLAIN>(request, (coordination, learning))?;
             completions.compare(&calm, &mut figures);
         }
         Ok(RunSummary {
@@ -112,7 +112,7 @@ impl PlanesVisitor for Start<'_, '_> {
 }
 
 /// When workflows are completed in the same run without faults.
-fn without_faults<C: Coordination + Clone, L: Learning + Clone>(
+fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
     planes: (&C, &L),
 ) -> Result<Completions, RunError> {
@@ -122,7 +122,7 @@ fn without_faults<C: Coordination + Clone, L: Learning + Clone>(
     let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
     let mut recorder = StandardRecorder::new(settings.window, 0, false);
     recorder.completions = Some(Completions::new(settings.window));
-    let mut run = request.begin(planes, recorder, &settings)?;
+    let mut run = request.begin::<C, L, IS_PLAIN>(planes, recorder, &settings)?;
     run.finish();
     if let Some(error) = run.fabric.workload_error() {
         return Err(error.clone().into());

@@ -86,21 +86,22 @@ struct Tracing<'r, 'a> {
 impl PlanesVisitor for Tracing<'_, '_> {
     type Outcome = Result<Option<Trace>, RunError>;
 
-    fn visit<C: Coordination + Clone, L: Learning + Clone>(
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
         learning: &L,
     ) -> Self::Outcome {
         let TraceRequest { run: request, task, finds_lost, from, until, job_count_max } = *self.request;
         if request.scenario.lasts_until_done() {
-            let scenario = until_done(&request, (coordination, learning))?;
+            let scenario = until_done::<C, L, IS_PLAIN>(&request, (coordination, learning))?;
             let run = RunRequest { scenario: &scenario, ..request };
-            return Tracing { request: &TraceRequest { run, ..*self.request } }.visit(coordination, learning);
+            return Tracing { request: &TraceRequest { run, ..*self.request } }
+                .visit::<C, L, IS_PLAIN>(coordination, learning);
         }
         let logged = |order: TraceOrder| {
             let settings = request.settings();
             let recorder = StandardRecorder::of_pilot(settings.window);
-            let mut run = request.begin((coordination, learning), recorder, &settings)?;
+            let mut run = request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
             run.fabric.follow_for_trace(order);
             run.finish();
             if let Some(error) = run.fabric.workload_error() {

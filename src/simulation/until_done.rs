@@ -9,12 +9,13 @@ use crate::swarm::{Budget, Coordination, Learning, WorkloadError};
 
 /// The scenario of a request, as long as its run takes. Where nothing ever ends, it may handle no event: the run is
 /// unstable.
-pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone>(
+pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
     planes: (&C, &L),
 ) -> Result<Scenario, WorkloadError> {
     let settings = request.settings();
-    let mut run = request.begin(planes, StandardRecorder::of_pilot(settings.window), &settings)?;
+    let mut run =
+        request.begin::<C, L, IS_PLAIN>(planes, StandardRecorder::of_pilot(settings.window), &settings)?;
     let end = run.finish_all();
     if let Some(error) = run.fabric.workload_error() {
         return Err(error.clone());

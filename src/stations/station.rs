@@ -65,7 +65,7 @@ impl Station {
     }
 
     /// Adds a job, whose visit must begin now.
-    #[inline]
+    #[inline(always)]
     pub fn arrive(
         &mut self,
         now: SimTime,
@@ -122,7 +122,7 @@ impl Station {
     ///
     /// # Panics
     /// If every core is busy.
-    #[inline]
+    #[inline(always)]
     pub fn begin(
         &mut self,
         now: SimTime,
@@ -141,7 +141,7 @@ impl Station {
     ///
     /// # Panics
     /// If the job was not in service.
-    #[inline]
+    #[inline(always)]
     pub fn depart(&mut self, now: SimTime, job: JobId, jobs: &mut impl VisitTable, window: Window) {
         let visit = jobs.visit_mut(job);
         assert!(visit.is_in_service(), "only a job in service can depart");
@@ -152,7 +152,7 @@ impl Station {
     }
 
     /// Frees the core of a job that has departed. Returns the next waiting job: call [`Station::begin`] with it now.
-    #[inline]
+    #[inline(always)]
     pub fn take_turn(&mut self, jobs: &mut impl VisitTable) -> Option<JobId> {
         self.busy_cores -= 1;
         let turn = self.unlink_first(jobs)?;
@@ -250,6 +250,7 @@ impl Station {
         self.integrals.close(self.cores, window)
     }
 
+    #[inline(always)]
     fn change_level(&mut self, now: SimTime, level: u32, window: Window) {
         self.integrals.add_level(now, self.level, window);
         self.level = level;

@@ -40,13 +40,13 @@ impl<P: Ports> Fabric<P> {
     /// Whether agents decide by calling the provider. Nobody else asks: who is no model would say no here.
     #[inline]
     pub(super) fn calls_provider(&self) -> bool {
-        self.provider.is_some()
+        !P::IS_PLAIN && self.provider.is_some()
     }
 
     /// Whether `station` is the provider.
     #[inline]
     pub(crate) fn is_provider(&self, station: StationId) -> bool {
-        self.provider.as_ref().is_some_and(|provider| provider.station == station)
+        !P::IS_PLAIN && self.provider.as_ref().is_some_and(|provider| provider.station == station)
     }
 
     /// The mind of a decision makes its call.

@@ -85,7 +85,7 @@ impl<P: Ports> Fabric<P> {
     #[inline]
     pub(super) fn inform(&mut self, task: TaskId) {
         let now = self.calendar.now();
-        if let Some(changes) = self.changes.as_mut().filter(|_| task.is_task()) {
+        if let Some(changes) = self.changes.as_mut().filter(|_| !P::IS_PLAIN && task.is_task()) {
             changes.set(task, now);
         }
     }
@@ -93,7 +93,7 @@ impl<P: Ports> Fabric<P> {
     /// `task` is given to an agent: by a coordinator, where there is one.
     #[inline]
     pub(super) fn inform_by_coordinator(&mut self, task: TaskId) {
-        if self.changes.is_some() && self.plant.has_coordinators() {
+        if self.has_changes() && self.plant.has_coordinators() {
             self.inform(task);
         }
     }

@@ -16,8 +16,8 @@ use crate::kernel::SimTime;
 use crate::metrics::{RunCounts, TimeWeightedLevel};
 
 /// What is left of a fabric when its run has ended.
-pub(crate) struct Remains<P: Ports> {
-    pub(crate) recorder: P::Recorder,
+pub(crate) struct Remains<R> {
+    pub(crate) recorder: R,
     pub(crate) counts: RunCounts,
     pub(crate) plant: PlantAccount,
     pub(crate) state_bytes: TimeWeightedLevel,
@@ -40,7 +40,7 @@ impl<P: Ports> Fabric<P> {
     ///
     /// # Errors
     /// If they do not balance.
-    pub(crate) fn close(mut self) -> Result<Remains<P>, BooksError> {
+    pub(crate) fn close(mut self) -> Result<Remains<P::Recorder>, BooksError> {
         let now = self.now();
         if let Some(fault) = self.fault.take() {
             return Err(fault);
@@ -78,7 +78,7 @@ impl<P: Ports> Fabric<P> {
     /// Charges every task's time up to the end to what it is waiting for then.
     fn charge_present(&mut self, until: SimTime) {
         // A mind that is held is charged by its call, or by the unit that it waits for.
-        let is_held = self.calls_provider() || self.holdings.is_some();
+        let is_held = self.calls_provider() || self.has_holdings();
         let part = |job: &Job, is_at_gate: bool| match (job.stage, job.visit.is_in_service()) {
             (Stage::Deciding, _) if is_at_gate => Some(Part::Human),
             (Stage::Deciding, true) if is_held => None,

@@ -40,7 +40,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// `agent` looks at the problem of `task`: what it finds of others depends on how it sees that.
+    #[inline]
     pub(crate) fn look(&mut self, agent: AgentId, task: TaskId) {
+        if !self.has_knowledge() {
+            return;
+        }
         let views = self.knowledge.as_mut().and_then(|knowledge| knowledge.views.as_mut());
         let state = self.tasks.get_mut(task);
         if let Some(views) = views.filter(|_| state.work.problem.is_some()) {
@@ -92,8 +96,9 @@ impl<P: Ports> Fabric<P> {
     ///
     /// # Panics
     /// If it has no agent.
+    #[inline]
     pub fn queue_decision(&mut self, task: TaskId) {
-        if self.knowledge.is_some() && self.tasks.get(task).work.problem.is_some() {
+        if self.has_knowledge() && self.tasks.get(task).work.problem.is_some() {
             self.keep_offered(task);
         }
         self.queue_at_mind(task);
@@ -114,7 +119,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// `task` has been decided by `agent`: what came of it is noted, and kept by the agent. Returns what it tells others.
+    #[inline]
     pub(crate) fn conclude_decision(&mut self, agent: AgentId, task: TaskId) -> Told {
+        if !self.has_knowledge() {
+            return Told::default();
+        }
         let (now, is_doomed) = (self.now(), self.is_doomed(task));
         let Some(knowledge) = &mut self.knowledge else { return Told::default() };
         let state = self.tasks.get_mut(task);
@@ -203,11 +212,13 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Bytes that go with the result of `task` into the archive.
+    #[inline]
     pub fn carried_bytes(&self, task: TaskId) -> u32 {
         self.archive().map_or(0, |archive| archive.carried(task).map(Packet::bytes).sum())
     }
 
     /// CPU of the coordinator to file what comes with the result of `task`.
+    #[inline]
     pub fn filing_demand(&self, task: TaskId) -> SimDuration {
         let Some(archive) = self.archive() else { return SimDuration::ZERO };
         let each = |number| archive.shape.filing.duration(self.word(task, FILING + number * FURTHER));
@@ -215,6 +226,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// CPU of the coordinator to look up what may help with `task`.
+    #[inline]
     pub fn look_up_demand(&self, task: TaskId) -> SimDuration {
         let Some(archive) = self.archive().filter(|_| self.tasks.get(task).work.problem.is_some()) else {
             return SimDuration::ZERO;
@@ -223,7 +235,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The result of `task` has been handled: what came with it is filed.
+    #[inline]
     pub fn file_outcome(&mut self, task: TaskId) {
+        if !self.has_knowledge() {
+            return;
+        }
         let Some(knowledge) = &mut self.knowledge else { return };
         let Some(archive) = &mut knowledge.archive else { return };
         let capacity = archive.shape.capacity;
@@ -239,7 +255,11 @@ impl<P: Ports> Fabric<P> {
 
     /// What the archive knows about the problem of `task` goes with its instruction. Returns the bytes
     /// that it adds.
+    #[inline]
     pub fn brief(&mut self, task: TaskId) -> u32 {
+        if !self.has_knowledge() {
+            return 0;
+        }
         let now_ns = self.now().as_ns();
         if let Some(agent) = self.tasks.get(task).agent() {
             self.look(agent, task);
@@ -300,6 +320,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The oldest message that was lost for good.
+    #[inline]
     pub(crate) fn take_lost(&mut self) -> Option<Message> {
         self.lost.pop_front()
     }
@@ -309,7 +330,8 @@ impl<P: Ports> Fabric<P> {
         mixed(self.tasks.get(task).work.key, number)
     }
 
+    #[inline]
     fn archive(&self) -> Option<&Archive> {
-        self.knowledge.as_ref()?.archive.as_ref()
+        self.knowledge.as_ref().filter(|_| !P::IS_PLAIN)?.archive.as_ref()
     }
 }

@@ -71,13 +71,21 @@ impl Kind {
 impl<P: Ports> Fabric<P> {
     /// Bytes that the step which `task` is, and which is done, adds to the context that is carried; none where
     /// it is not.
+    #[inline]
     pub fn context_of(&self, task: TaskId) -> u32 {
+        if !self.has_steps() {
+            return 0;
+        }
         let step = self.tasks.get(task).step();
         self.carried(step.map_or(StepSet::EMPTY, |step| StepSet::EMPTY.with(step)))
     }
 
     /// Bytes of the context that is carried to the step which `task` is: of all done before it.
+    #[inline]
     pub fn context_before(&self, task: TaskId) -> u32 {
+        if !self.has_steps() {
+            return 0;
+        }
         self.carried(self.done_before(task))
     }
 
@@ -120,7 +128,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Lets the agent of `task` ask for the context of the steps before it. Returns whether it asks anybody.
+    #[inline]
     pub(crate) fn look_back(&mut self, task: TaskId) -> bool {
+        if !self.has_steps() {
+            return false;
+        }
         let Some(manner) = self.manner(task) else { return false };
         let mut asked = self.next_to_ask(task, None);
         let asks = asked.is_some();
@@ -206,6 +218,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The oldest task whose agent has got all the context that it asked for.
+    #[inline]
     pub(crate) fn take_informed(&mut self) -> Option<TaskId> {
         self.informed.pop_front()
     }

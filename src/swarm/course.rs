@@ -10,7 +10,7 @@ use crate::stations::JobId;
 
 impl<P: Ports> Fabric<P> {
     /// An event that is about to be handled.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn word_of(&self, event: &Event) -> u64 {
         let (code, word) = match *event {
             Event::Served { job, .. } => (0, self.word_of_job(job)),
@@ -29,7 +29,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// A message by its ends, kind and length; a decision by the address of its task.
-    #[inline]
+    #[inline(always)]
     fn word_of_job(&self, job: JobId) -> u64 {
         let job = self.plant.jobs.get(job);
         match job.stage {

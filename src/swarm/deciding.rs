@@ -34,20 +34,20 @@ impl<P: Ports> Fabric<P> {
 
     /// The agent of `task` makes up its mind whether to try an outcome. Returns the nominal time before it is
     /// solved from scratch, and for that.
-    #[inline]
+    #[inline(always)]
     pub(super) fn choose(&mut self, task: TaskId) -> (SimDuration, SimDuration) {
         self.read_record(task);
         let now = self.calendar.now();
         let task = self.tasks.get_mut(task);
         match &mut self.knowledge {
-            Some(knowledge) => knowledge.begin(task, now),
-            None => (SimDuration::ZERO, task.work.solve),
+            Some(knowledge) if !P::IS_PLAIN => knowledge.begin(task, now),
+            _ => (SimDuration::ZERO, task.work.solve),
         }
     }
 
     /// How long it takes, begun now, to try an outcome and to solve `task` from scratch, of such nominal
     /// times.
-    #[inline]
+    #[inline(always)]
     pub(super) fn answer_demand(
         &mut self,
         task: TaskId,

@@ -9,6 +9,7 @@ use crate::random::{Address, Purpose, Sampler, mixed, uniform};
 
 impl<P: Ports> Fabric<P> {
     /// A demand of the messages of `kind` about `task`: the same in every topology that asks for it.
+    #[inline(always)]
     pub fn sample(&self, demand: &Sampler, task: TaskId, kind: Kind) -> SimDuration {
         demand.duration(mixed(self.tasks.get(task).work.key, u64::from(kind.0) + 1))
     }

@@ -118,13 +118,13 @@ impl<P: Ports> Fabric<P> {
 
     /// Whether a member is a gate at which people decide, and no agent.
     pub fn is_gate(&self, member: AgentId) -> bool {
-        member.0 >= self.agent_count
+        !P::IS_PLAIN && member.0 >= self.agent_count
     }
 
     /// Whether a station is the inbox of a gate: what happens there costs nothing.
     #[inline]
     pub(crate) fn is_at_gate(&self, station: StationId) -> bool {
-        self.plant.is_at_gate(station)
+        !P::IS_PLAIN && self.plant.is_at_gate(station)
     }
 
     /// Whether clients wait for their answers.
@@ -221,6 +221,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Gives `task` to `agent`, which was free: what it did before is nobody's wait.
+    #[inline]
     pub fn assign(&mut self, task: TaskId, agent: AgentId) {
         let now = self.now();
         if let Some(activity) = self.activities.get_mut(agent.index()) {
@@ -274,6 +275,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Lets the agent of `task` consult what it knows and then decide.
+    #[inline]
     pub fn decide(&mut self, task: TaskId) {
         if let Some(agent) = self.tasks.get(task).agent() {
             self.note_agent(task, agent);
@@ -291,10 +293,12 @@ impl<P: Ports> Fabric<P> {
             let is_measured = self.settings.window.contains(state.released_at);
             log.note_completed(task, state, (now, fate), is_measured);
         }
-        self.end_waiting(task);
+        if self.has_records() {
+            self.end_waiting(task);
+        }
         let task = self.tasks.end(task);
         let (mut kept_bytes, mut held) = (0, Tag::NONE);
-        if task.workflow.is_some() {
+        if !P::IS_PLAIN && task.workflow.is_some() {
             self.workflows.complete(task.workflow);
             if fate == Fate::Open {
                 let barrier_ns = task.step().map_or(0, |step| self.workflows.barrier_ns(task.workflow, step));
@@ -327,16 +331,19 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Bytes that a plane keeps from now on, in lists and stores.
+    #[inline]
     pub fn retain(&mut self, bytes: u32) {
         self.state_bytes.raise(self.calendar.now(), bytes.into(), self.settings.window);
     }
 
     /// Bytes that a plane keeps no more.
+    #[inline]
     pub fn discard(&mut self, bytes: u32) {
         self.state_bytes.lower(self.calendar.now(), bytes.into(), self.settings.window);
     }
 
     /// What was kept for a workflow is not kept any more.
+    #[inline]
     pub(super) fn discard_kept(&mut self, bytes: u64) {
         self.state_bytes.lower(self.calendar.now(), bytes, self.settings.window);
     }

@@ -26,7 +26,7 @@ impl<P: Ports> Fabric<P> {
     #[inline]
     pub fn fate(&self, task: TaskId) -> Fate {
         let task = self.tasks.get(task);
-        if task.workflow.is_some() { self.workflows.fate(task.workflow) } else { task.fate }
+        if !P::IS_PLAIN && task.workflow.is_some() { self.workflows.fate(task.workflow) } else { task.fate }
     }
 
     /// Whether the workflow of `task` cannot be completed any more.

@@ -201,9 +201,11 @@ impl<P: Ports> Fabric<P> {
     /// Whether a station takes in nothing, because it has crashed.
     #[inline]
     pub(crate) fn is_down(&self, station: StationId) -> bool {
-        self.faults
-            .as_ref()
-            .is_some_and(|faults| faults.stopped.get(&station).is_some_and(|stop| !stop.keeps_work))
+        !P::IS_PLAIN
+            && self
+                .faults
+                .as_ref()
+                .is_some_and(|faults| faults.stopped.get(&station).is_some_and(|stop| !stop.keeps_work))
     }
 
     /// Whether a station serves nothing now.
@@ -215,7 +217,7 @@ impl<P: Ports> Fabric<P> {
     /// Whether nothing but its own demand can keep a message from being handled at once.
     #[inline]
     pub(crate) fn takes_no_time(&self, message: &Message) -> bool {
-        self.faults.is_none() || (!self.is_stopped(message.to) && !self.must_adapt(message))
+        !self.has_faults() || (!self.is_stopped(message.to) && !self.must_adapt(message))
     }
 
     /// Whether the receiver of a message has to be changed for it.
@@ -229,7 +231,6 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Whether the present faults keep a message from its receiver.
-    #[inline]
     pub(super) fn is_cut_off(&self, message: &Message) -> bool {
         let Some(faults) = self.faults.as_ref() else { return false };
         let Party::Station(sender) = message.from else { return false };
@@ -266,8 +267,9 @@ impl<P: Ports> Fabric<P> {
 
     /// What it takes the receiver of a message to be changed, if its sender has another form and the receiver does not
     /// know that yet.
+    #[inline]
     pub(crate) fn adaptation(&mut self, message: &Message) -> SimDuration {
-        if !self.must_adapt(message) {
+        if !self.has_faults() || !self.must_adapt(message) {
             return SimDuration::ZERO;
         }
         let (Some(faults), Party::Station(sender)) = (&mut self.faults, message.from) else {

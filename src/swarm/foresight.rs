@@ -8,7 +8,7 @@ use crate::kernel::{SimTime, prefetch_read};
 
 impl<P: Ports> Fabric<P> {
     /// Takes the next event, and has what the coming ones will touch fetched.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn next_event(&mut self) -> Option<(SimTime, Event)> {
         let (plant, speeds, tasks, traffic) = (&self.plant, &self.speeds, &self.tasks, &self.traffic);
         let (jobs, inboxes_work) = (&plant.jobs, !self.costs.are_zero());

@@ -19,8 +19,9 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Whether a workflow is more than a task.
+    #[inline]
     pub fn has_steps(&self) -> bool {
-        !self.workflows.blueprint().is_a_task_alone()
+        !P::IS_PLAIN && !self.workflows.blueprint().is_a_task_alone()
     }
 
     /// Makes a task for each step that follows the one that `task` is, or for the first ones of the workflow that
@@ -251,7 +252,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// A step of a workflow has been decided.
+    #[inline]
     pub(crate) fn note_step_ended(&mut self, task: TaskId) {
+        if !self.has_steps() {
+            return;
+        }
         let (state, is_done) = (self.tasks.get(task), !self.is_doomed(task));
         if state.workflow.is_some() {
             self.recorder.on_step_ended(self.calendar.now(), state, is_done);
@@ -267,7 +272,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// `task` is given to `agent`: whoever looks back will ask there.
+    #[inline]
     pub(super) fn note_agent(&mut self, task: TaskId, agent: AgentId) {
+        if !self.has_steps() {
+            return;
+        }
         let state = self.tasks.get(task);
         if let Some(step) = state.step() {
             self.workflows.set_agent(state.workflow, step, agent);
@@ -275,6 +284,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// A workflow is released: `task` stands for it until its first steps begin.
+    #[inline]
     pub(super) fn begin_workflow(&mut self, task: TaskId) {
         if self.has_steps() {
             let state = self.tasks.get_mut(task);

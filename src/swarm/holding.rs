@@ -84,7 +84,11 @@ impl<P: Ports> Fabric<P> {
     /// Whether the step or task that `task` is needs any resource.
     #[inline]
     pub(super) fn needs_resources(&self, task: TaskId) -> bool {
-        self.holdings.as_ref().is_some_and(|holdings| !holdings.needs(self.tasks.get(task).step()).is_empty())
+        !P::IS_PLAIN
+            && self
+                .holdings
+                .as_ref()
+                .is_some_and(|holdings| !holdings.needs(self.tasks.get(task).step()).is_empty())
     }
 
     /// The mind of a decision is taken: the decision needs what it needs, one after the other.
@@ -273,7 +277,7 @@ impl<P: Ports> Fabric<P> {
         if self.serial.is_some() && self.goes_on_serially(decision) {
             return true;
         }
-        if self.holdings.is_none() && self.records.is_none() || self.stage(decision) != Stage::Deciding {
+        if !self.has_holdings() && !self.has_records() || self.stage(decision) != Stage::Deciding {
             return false;
         }
         if self.goes_on_with_part(decision) {
@@ -317,12 +321,15 @@ impl<P: Ports> Fabric<P> {
     /// Whether `station` has the units of a resource.
     #[inline]
     pub(crate) fn is_resource(&self, station: StationId) -> bool {
-        self.holdings.is_some() && self.plant.resource_index(station).is_some()
+        self.has_holdings() && self.plant.resource_index(station).is_some()
     }
 
     /// Gives all units back that were kept under `tag`. Who waits for them takes them at once.
+    #[inline]
     pub(crate) fn give_back(&mut self, tag: Tag) {
-        let Some(holdings) = self.holdings.as_mut().filter(|_| tag.0 & CALL == 0) else { return };
+        let Some(holdings) = self.holdings.as_mut().filter(|_| !P::IS_PLAIN && tag.0 & CALL == 0) else {
+            return;
+        };
         let mut kept = std::mem::take(&mut holdings.get_mut(tag).kept);
         holdings.free.push(tag.0);
         for (station, job) in kept.drain(..) {
@@ -339,7 +346,11 @@ impl<P: Ports> Fabric<P> {
 
     /// Has the workflow that `task` stands for wait until it holds what workflows hold as a whole. Returns whether it
     /// does: then it is released once more when it has all.
+    #[inline]
     pub(crate) fn waits_for_slots(&mut self, task: TaskId) -> bool {
+        if !self.has_holdings() {
+            return false;
+        }
         let Some(holdings) = &mut self.holdings else { return false };
         if holdings.resources.of_workflows.is_empty() {
             return false;

@@ -26,10 +26,11 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// An event is about to be handled.
+    #[inline(always)]
     pub(crate) fn note_event(&mut self, at: SimTime, event: &Event) {
         self.counts.events += 1;
         self.recorder.on_event(at, event);
-        if self.trace.is_some() {
+        if self.is_traced() {
             self.log_event(event);
         }
     }
@@ -73,7 +74,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The release of a task has come.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn note_release(&mut self, task: TaskId) {
         let now = self.now();
         self.tasks.get_mut(task).is_released = true;
@@ -81,35 +82,41 @@ impl<P: Ports> Fabric<P> {
         self.measured_in_progress += u64::from(self.settings.window.contains(now));
         self.recorder.on_released(now);
         self.begin_workflow(task);
-        self.overtake(task);
+        if self.has_records() {
+            self.overtake(task);
+        }
     }
 
     /// Whether nothing is left to be done at this instant, but for events.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn is_settled(&self) -> bool {
         self.consulting.len() + self.informed.len() + self.lost.len() + self.releasing.len() == 0
     }
 
     /// The oldest task that is to be released at once.
+    #[inline]
     pub(crate) fn take_releasing(&mut self) -> Option<TaskId> {
         self.releasing.pop_front()
     }
 
     /// The oldest task whose agent is about to consult and decide.
+    #[inline]
     pub(crate) fn take_consulting(&mut self) -> Option<TaskId> {
         self.consulting.pop_front()
     }
 
+    #[inline]
     pub(crate) fn message(&self, job: JobId) -> Message {
         self.plant.jobs.get(job).message
     }
 
+    #[inline]
     pub(crate) fn stage(&self, job: JobId) -> Stage {
         self.plant.jobs.get(job).stage
     }
 
     /// A message has come to its receiver's station: the wire is behind it.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn land(&mut self, job: JobId) {
         let now = self.now();
         let entry = self.plant.jobs.get_mut(job);
@@ -120,7 +127,7 @@ impl<P: Ports> Fabric<P> {
 
     /// Takes a message that has landed into its receiver's station, or has it sent again later.
     /// Returns whether its handling begins now.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn admit(&mut self, job: JobId) -> bool {
         let message = self.message(job);
         if self.plant.is_full(message.to) {
@@ -133,21 +140,21 @@ impl<P: Ports> Fabric<P> {
 
     /// Lets a message that costs nothing pass its receiver's station. `message` is the job's
     /// message, perhaps with a new tag.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn pass(&mut self, job: JobId, message: Message) {
         self.plant.jobs.get_mut(job).message = message;
-        if self.trace.is_some() && message.to != StationId::CLIENT {
+        if self.is_traced() && message.to != StationId::CLIENT {
             *self.plant.jobs.visit_mut(job) = Visit::arriving(self.now(), SimDuration::ZERO);
             self.log_served(message.to, job);
         }
-        if self.changes.is_some() && self.plant.coordinator_index(message.to).is_some() {
+        if self.has_changes() && self.plant.coordinator_index(message.to).is_some() {
             self.inform(message.task);
         }
         self.traffic.count_delivered(&message, self.is_behind_window());
     }
 
     /// Charges the wait that ends as a job's service begins, before its demand is asked for.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn end_wait(&mut self, job: JobId) {
         let entry = self.plant.jobs.get(job);
         let (task, stage) = (entry.message.task, entry.stage);
@@ -168,15 +175,20 @@ impl<P: Ports> Fabric<P> {
         entry.message.tag = tag;
         let (station, kind, stage) = (entry.station(), entry.message.kind, entry.stage);
         let demand = if self.serial.is_some() { self.before_serial_part(job, demand) } else { demand };
-        let demand = if self.faults.is_some() { self.under_faults(station, job, demand) } else { demand };
-        if stage == Stage::Deciding && self.urgency.is_some() {
+        let demand = if self.has_faults() { self.under_faults(station, job, demand) } else { demand };
+        if stage == Stage::Deciding && self.has_urgency() {
             self.note_deciding(station, job);
         }
         if !stage.is_decision() && self.settings.window.contains(now) {
             self.traffic.cpu_ns_by_kind[kind.index()] += demand.as_ns();
         }
-        let end = self.watched(station, |fabric| fabric.plant.begin(now, station, job, demand));
+        let end = self.watched(
+            station,
+            #[inline(always)]
+            |fabric| fabric.plant.begin(now, station, job, demand),
+        );
         match end {
+            Some((at, event)) if P::IS_PLAIN => self.calendar.schedule(at, event),
             Some(end) if stage == Stage::Holding => self.hold(job, end),
             Some(_) if stage == Stage::Calling && self.is_batched(station) => self.join_batch(job, demand),
             Some(_) if stage == Stage::Deciding && self.is_mind_held(job) => self.begin_held(job),
@@ -188,7 +200,7 @@ impl<P: Ports> Fabric<P> {
     /// Whether a decision takes longer than its mind says: it calls the provider, or needs a resource.
     #[inline]
     pub(super) fn is_mind_held(&self, decision: JobId) -> bool {
-        if !self.calls_provider() && self.holdings.is_none() {
+        if !self.calls_provider() && !self.has_holdings() {
             return false;
         }
         let Message { task, to: mind, .. } = self.message(decision);
@@ -205,9 +217,9 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// The demand of a job that is not a plane's to tell: known since it was queued, or a decision.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn known_demand(&mut self, job: JobId) -> SimDuration {
-        if self.urgency.is_some()
+        if self.has_urgency()
             && let Some(rest) = self.rest_of_decision(job)
         {
             return rest;
@@ -216,14 +228,14 @@ impl<P: Ports> Fabric<P> {
         match entry.stage {
             Stage::Deciding if self.is_at_gate(entry.message.to) => self.human_demand(entry.message.task),
             Stage::Deciding => self.decision_demand(entry.message.task),
-            Stage::Calling => self.call_demand(job),
-            Stage::Holding => self.holding_demand(job),
+            Stage::Calling if !P::IS_PLAIN => self.call_demand(job),
+            Stage::Holding if !P::IS_PLAIN => self.holding_demand(job),
             _ => entry.visit.demand,
         }
     }
 
     /// Books the end of a job's service at a station that serves in order.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn depart(&mut self, station: StationId, job: JobId) {
         let now = self.now();
         self.plant.depart(now, station, job);
@@ -242,9 +254,13 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Frees a core after a departure. Returns the job whose turn it is.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn take_turn(&mut self, station: StationId) -> Option<JobId> {
-        self.watched(station, |fabric| fabric.plant.take_turn(station))
+        self.watched(
+            station,
+            #[inline(always)]
+            |fabric| fabric.plant.take_turn(station),
+        )
     }
 
     /// A message leaves its sender's station for the wire.
@@ -255,11 +271,13 @@ impl<P: Ports> Fabric<P> {
         let entry = self.plant.jobs.get_mut(job);
         entry.stage = Stage::OnWire;
         let message = entry.message;
-        if let Some(log) = &mut self.trace {
+        if !P::IS_PLAIN
+            && let Some(log) = &mut self.trace
+        {
             log.note_sent(job, now);
         }
         self.traffic.count_sent(&message, is_measured);
-        if self.is_cut_off(&message) {
+        if self.has_faults() && self.is_cut_off(&message) {
             return self.drop_for_now(job);
         }
         match self.wire.passage(self.sender_index(&message), message.bytes) {
@@ -294,7 +312,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Takes a finished job out of the table.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn remove(&mut self, job: JobId) -> Message {
         let is_message = self.stage(job) != Stage::Deciding;
         let message = self.plant.jobs.remove(job);
@@ -310,6 +328,7 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Messages and decisions under way, or tasks, whichever are more.
+    #[inline]
     pub(crate) fn in_flight(&self) -> usize {
         self.plant.jobs.count().max(self.tasks.count())
     }

@@ -30,6 +30,7 @@ mod fabric;
 mod fate;
 mod fault_law;
 mod faults;
+mod features;
 mod filing;
 mod foresight;
 mod handing;

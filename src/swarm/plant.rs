@@ -175,12 +175,14 @@ impl Plant {
     }
 
     /// Whether a station has no place for a message that comes from outside. Its own work it never refuses.
-    #[inline]
+    #[inline(always)]
     pub(super) fn is_full(&self, station: StationId) -> bool {
         let Some(index) = self.plane_index(station) else { return false };
         let StationShape { cores, places, .. } = self.of_planes[index].shape;
-        let Load { busy_cores, waiting_count } = self.load(station);
-        places.is_some_and(|places| busy_cores == i64::from(cores) && waiting_count >= i64::from(places))
+        places.is_some_and(|places| {
+            let Load { busy_cores, waiting_count } = self.load(station);
+            busy_cores == i64::from(cores) && waiting_count >= i64::from(places)
+        })
     }
 
     /// Whether a job that came now would be served at once.
@@ -190,7 +192,7 @@ impl Plant {
     }
 
     /// Takes a job in at a station.
-    #[inline]
+    #[inline(always)]
     pub(super) fn arrive(&mut self, now: SimTime, station: StationId, job: JobId) -> Admission {
         let window = self.window;
         match self.line(station) {
@@ -207,7 +209,7 @@ impl Plant {
     }
 
     /// Begins a job's service. Returns the event that ends it, if it is not superseded before.
-    #[inline]
+    #[inline(always)]
     pub(super) fn begin(
         &mut self,
         now: SimTime,
@@ -229,7 +231,7 @@ impl Plant {
 
     /// Books the departure of a job whose service is over; its core stays taken until
     /// [`Plant::take_turn`].
-    #[inline]
+    #[inline(always)]
     pub(super) fn depart(&mut self, now: SimTime, station: StationId, job: JobId) {
         let window = self.window;
         if let (LineMut::Fifo(line), jobs) = self.line(station) {
@@ -246,7 +248,7 @@ impl Plant {
     }
 
     /// Frees a core. Returns the job whose turn it is.
-    #[inline]
+    #[inline(always)]
     pub(super) fn take_turn(&mut self, station: StationId) -> Option<JobId> {
         if self.jobs.has_void() {
             self.unlink_left(station);
@@ -258,6 +260,7 @@ impl Plant {
     }
 
     /// Frees the places of those who have left the head of a queue.
+    #[cold]
     fn unlink_left(&mut self, station: StationId) {
         while let (LineMut::Fifo(line), jobs) = self.line(station)
             && let Some(job) = line.unlink_left(jobs)
@@ -372,7 +375,7 @@ impl Plant {
     }
 
     /// A station, with the table of jobs beside it.
-    #[inline]
+    #[inline(always)]
     pub(super) fn line(&mut self, station: StationId) -> (LineMut<'_>, &mut Jobs) {
         let line = match station.index().checked_sub(self.members.len()) {
             None => LineMut::Fifo(&mut self.members[station.index()]),

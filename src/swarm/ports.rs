@@ -17,6 +17,9 @@ pub trait Ports: Sized {
     type Workload: Workload;
     /// Who watches.
     type Recorder: Recorder;
+    /// Whether the run is known to be plain: single tasks of one priority, without problems, gates, a provider, resources,
+    /// records, faults or a trace. The loop is then compiled without these.
+    const IS_PLAIN: bool = false;
 }
 
 /// Who tells an agent what to do next, and collects what it did.

@@ -129,7 +129,7 @@ impl<P: Ports> Fabric<P> {
     /// A decision begins, and reads what it will update.
     #[inline]
     pub(super) fn read_record(&mut self, task: TaskId) {
-        if self.records.is_some() {
+        if self.has_records() {
             self.read_present_version(task);
         }
     }
@@ -151,7 +151,7 @@ impl<P: Ports> Fabric<P> {
     pub(super) fn is_in_conflict(&mut self, decision: JobId) -> bool {
         let now = self.now();
         let Message { task, to: station, .. } = self.message(decision);
-        if self.records.is_none() || self.is_doomed(task) {
+        if !self.has_records() || self.is_doomed(task) {
             return false;
         }
         let word = self.record_word(task);

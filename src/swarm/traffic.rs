@@ -31,6 +31,7 @@ impl Traffic {
         }
     }
 
+    #[inline]
     pub(super) fn count_sent(&mut self, message: &Message, is_measured: bool) {
         self.sent += 1;
         if is_measured {
@@ -41,6 +42,7 @@ impl Traffic {
 
     /// A message has reached its receiver. Who is linked is told up to the end of the window, lest it depend on how long
     /// the slowest task takes.
+    #[inline]
     pub(super) fn count_delivered(&mut self, message: &Message, is_behind_window: bool) {
         self.delivered += 1;
         if !is_behind_window

@@ -56,6 +56,8 @@ pub(super) struct Wire {
     backoff_count: u64,
     /// Probability that a message is not lost by what is wrong with the wire at present.
     outage_pass_ratio: f64,
+    /// How long every message takes, if nothing is drawn and its length does not matter.
+    constant: Option<SimDuration>,
 }
 
 /// What the wire does with one message.
@@ -73,7 +75,9 @@ impl Wire {
         let draws = !transport.jitter.is_constant() || transport.loss_ratio > 0.0 || fails;
         let keys = (0..sender_count as u64).map(|sender| (Self::key(seed, sender), 0));
         let senders = if draws { keys.collect() } else { Vec::new() };
-        Wire { transport, seed, senders, backoff_count: 0, outage_pass_ratio: 1.0 }
+        let is_constant = !draws && transport.bandwidth.is_none();
+        let constant = is_constant.then(|| transport.latency + transport.jitter.duration(0));
+        Wire { transport, seed, senders, backoff_count: 0, outage_pass_ratio: 1.0, constant }
     }
 
     /// Something begins, or ceases, by which so large a share of the messages is lost.
@@ -85,6 +89,14 @@ impl Wire {
     /// What happens to the next message of `sender`.
     #[inline]
     pub(super) fn passage(&mut self, sender: usize, bytes: u32) -> Passage {
+        match self.constant {
+            Some(after) => Passage::Arrives(after),
+            None => self.drawn_passage(sender, bytes),
+        }
+    }
+
+    #[inline(never)]
+    fn drawn_passage(&mut self, sender: usize, bytes: u32) -> Passage {
         let lane = self.next_lane(sender);
         let transport = &self.transport;
         let loss_ratio = transport.loss_ratio.max(1.0 - self.outage_pass_ratio);

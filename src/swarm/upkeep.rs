@@ -15,16 +15,21 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Charges a task's time up to `until` to `part`, and notes what its agent was doing.
-    #[inline]
+    #[inline(always)]
     pub(super) fn charge(&mut self, task: TaskId, until: SimTime, part: Part) {
         if !task.is_task() {
             return self.charge_elsewhere(task, until, part);
         }
         self.tasks.get_mut(task).charge(until, part);
         if self.notes_charges {
-            self.note_activity(task, until, part);
-            self.log_charge(task, until, part);
+            self.note_charge(task, until, part);
         }
+    }
+
+    #[inline(never)]
+    fn note_charge(&mut self, task: TaskId, until: SimTime, part: Part) {
+        self.note_activity(task, until, part);
+        self.log_charge(task, until, part);
     }
 
     /// The same where what the agent was doing is noted already.
@@ -79,17 +84,21 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Takes a job in at a station.
-    #[inline]
+    #[inline(always)]
     pub(super) fn arrive(&mut self, station: StationId, job: JobId, demand: SimDuration) -> Admission {
         let now = self.now();
         *self.plant.jobs.visit_mut(job) = Visit::arriving(now, demand);
-        self.watched(station, |fabric| fabric.plant.arrive(now, station, job))
+        self.watched(
+            station,
+            #[inline(always)]
+            |fabric| fabric.plant.arrive(now, station, job),
+        )
     }
 
     /// Books and charges a service that has ended.
-    #[inline]
+    #[inline(always)]
     pub(super) fn note_served(&mut self, station: StationId, job: JobId) {
-        if self.trace.is_some() {
+        if self.is_traced() {
             self.log_served(station, job);
         }
         let now = self.now();
@@ -175,7 +184,7 @@ impl<P: Ports> Fabric<P> {
             self.recorder.on_gate_reached(self.calendar.now());
         }
         let job = self.plant.jobs.insert(Message::decision(task, agent.mind()), Stage::Deciding);
-        if self.urgency.is_some() {
+        if self.has_urgency() {
             return self.queue_by_urgency(agent.mind(), job);
         }
         self.queue_own(agent.mind(), job, SimDuration::ZERO);
@@ -218,20 +227,31 @@ impl<P: Ports> Fabric<P> {
         }
     }
 
+    /// The load of a station, if it is a coordinator and the recorder watches these.
+    #[inline(always)]
+    fn watched_load(&self, station: StationId) -> Option<Load> {
+        let is_watched = self.recorder.watches_load() && self.plant.coordinator_index(station).is_some();
+        is_watched.then(|| self.plant.load(station))
+    }
+
     /// Does something to a station, and tells the recorder if that changes a coordinator's load.
-    #[inline]
+    #[inline(always)]
     pub(super) fn watched<T>(&mut self, station: StationId, change: impl FnOnce(&mut Self) -> T) -> T {
-        if !self.recorder.watches_load() || self.plant.coordinator_index(station).is_none() {
-            return change(self);
-        }
-        let before: Load = self.plant.load(station);
+        let before = self.watched_load(station);
         let outcome = change(self);
+        if let Some(before) = before {
+            self.note_load(station, before);
+        }
+        outcome
+    }
+
+    #[inline(never)]
+    fn note_load(&mut self, station: StationId, before: Load) {
         let after = self.plant.load(station);
         let (busy, waiting) =
             (after.busy_cores - before.busy_cores, after.waiting_count - before.waiting_count);
         if (busy, waiting) != (0, 0) {
             self.recorder.on_load_changed(self.now(), busy, waiting);
         }
-        outcome
     }
 }

@@ -66,6 +66,7 @@ impl<'a> Generator<'a> {
     }
 
     /// The problem of the `number`-th task of `client`, which is the `swarm_number`-th of all.
+    #[inline(always)]
     fn problem(&self, block: &Block, client: u64, number: u64, swarm_number: u64) -> Problem {
         let Some(catalogue) = &self.plan.catalogue else { return Problem::NONE };
         let step = match catalogue.pace {
@@ -130,6 +131,7 @@ impl<'a> Generator<'a> {
     }
 
     /// The problem of the `number`-th task of a client, or of a step of its `number`-th workflow.
+    #[inline(always)]
     fn client_problem(&self, block: &Block, client: u32, number: u32) -> Problem {
         let (client, number) = (u64::from(client), u64::from(number));
         let client_count = self.plan.arrivals.client_count(self.agent_count);
@@ -145,11 +147,13 @@ impl<'a> Generator<'a> {
     }
 
     /// A task, or a workflow before its first step, with these draws, of a prompt that is so many tokens longer.
+    #[inline(always)]
     fn work(&self, block: &Block, (round, read_tokens): (u32, u32)) -> Work {
         self.work_of(self.plan.kinds.of(block), block, (round, read_tokens))
     }
 
     /// The same, of a certain kind.
+    #[inline(always)]
     fn work_of(&self, kind: u8, block: &Block, (round, read_tokens): (u32, u32)) -> Work {
         let shared = Round::of_tasks(self.seed, round);
         self.plan.kinds.marked(self.law(kind).work_beside(shared, block, (round, read_tokens)), kind)
@@ -226,6 +230,7 @@ impl Workload for Generator<'_> {
         self.plan.arrivals.source(self.agent_count)
     }
 
+    #[inline(always)]
     fn closed_task(&self, client: u32, number: u32) -> ClosedTask {
         let ArrivalPlan::Closed { think, .. } = &self.plan.arrivals else {
             unreachable!("only closed arrivals have clients");
@@ -330,6 +335,7 @@ impl Workload for Generator<'_> {
         }
     }
 
+    #[inline]
     fn slowdown(&self, now: SimTime) -> f64 {
         self.plan.epoch.map_or(1.0, |epoch| epoch.slowdown(self.seed, now))
     }

@@ -33,6 +33,7 @@ impl WorkKinds {
     }
 
     /// The kind of the task, or of the workflow, with these draws.
+    #[inline]
     pub(super) fn of(&self, block: &Block) -> u8 {
         if self.is_empty() {
             return 0;
@@ -51,6 +52,7 @@ impl WorkKinds {
     }
 
     /// The same work, as it is of a kind.
+    #[inline]
     pub(super) fn marked(&self, work: Work, kind: u8) -> Work {
         Work { kind, priority: self.get(kind).map_or(0, |kind| kind.priority), ..work }
     }

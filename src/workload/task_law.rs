@@ -77,6 +77,7 @@ impl TaskLaw {
     }
 
     /// The same, correlated with all that share the draw at an address, of a prompt that is so many tokens longer.
+    #[inline(always)]
     pub(super) fn work_beside(
         &self,
         shared: Address,
@@ -96,11 +97,13 @@ impl TaskLaw {
 
     /// Tokens that the model writes. Tasks of a round have correlated decision times: with tokens, a correlated number of
     /// written ones.
+    #[inline(always)]
     pub(super) fn written_tokens(&self, shared: Address, block: &Block) -> u32 {
         let draw = self.correlated(shared, block.draw(draw::OUTPUT_TOKENS));
         drawn_tokens(self.output_tokens.as_ref(), draw)
     }
 
+    #[inline(always)]
     fn correlated(&self, shared: Address, draw: u64) -> u64 {
         self.round.map_or(draw, |law| law.correlate_in(shared, draw))
     }
@@ -148,6 +151,7 @@ impl TaskLaw {
 }
 
 /// A number of tokens; none without a distribution.
+#[inline(always)]
 fn drawn_tokens(sampler: Option<&Sampler>, draw: u64) -> u32 {
     sampler.map_or(0, |sampler| (sampler.draw(draw) + 0.5) as u32)
 }

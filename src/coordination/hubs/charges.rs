@@ -97,6 +97,7 @@ impl<L: Layout> Hubs<L> {
     }
 
     /// Bytes of a message of `kind`.
+    #[inline]
     pub(in crate::coordination) fn length(&self, kind: Kind) -> u32 {
         Message::length(match kind {
             SUBMIT => self.parameters.submit_bytes,
@@ -143,6 +144,7 @@ impl<L: Layout> Hubs<L> {
     }
 
     /// CPU to instruct an agent about `task`.
+    #[inline]
     pub(in crate::coordination) fn instruction_demand<P: Ports>(
         &self,
         task: TaskId,
@@ -155,6 +157,7 @@ impl<L: Layout> Hubs<L> {
     }
 
     /// CPU to choose `task` among all that wait.
+    #[inline]
     fn choice_demand<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> SimDuration {
         let per_waiting = self.parameters.per_waiting;
         if per_waiting.is_zero() {
@@ -172,6 +175,7 @@ impl<L: Layout> Hubs<L> {
     }
 
     /// CPU to process the result of `task`, beyond handling the message.
+    #[inline]
     pub(super) fn result_demand<P: Ports>(
         &mut self,
         hub: usize,

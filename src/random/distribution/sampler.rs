@@ -80,7 +80,6 @@ impl Sampler {
     /// The value at `u`, in base units: seconds, bytes, or the number itself. `u` outside of
     /// [`UNIFORM_MIN`], [`UNIFORM_MAX`] is taken for the nearer end, so that a value is always finite
     /// where the parameters are.
-    #[inline]
     pub fn quantile(&self, u: f64) -> f64 {
         let u = u.clamp(UNIFORM_MIN, UNIFORM_MAX);
         match &self.law {
@@ -112,7 +111,7 @@ impl Sampler {
 
     /// The value for a random draw as a duration in whole nanoseconds, for base units of seconds. A constant duration
     /// is exact.
-    #[inline]
+    #[inline(always)]
     pub fn duration(&self, draw: u64) -> SimDuration {
         self.duration_at_lazily(|| uniform(draw))
     }
@@ -123,7 +122,7 @@ impl Sampler {
         self.duration_at_lazily(|| u)
     }
 
-    #[inline]
+    #[inline(always)]
     fn duration_at_lazily(&self, u: impl FnOnce() -> f64) -> SimDuration {
         match &self.law {
             Law::Constant { duration, .. } => *duration,
