@@ -29,7 +29,7 @@ pub use interval::Estimate;
 pub use overload::is_overloaded;
 pub use pooled::{Part, Pooled};
 pub use precision::Precision;
-pub use prediction::{KnownLoad, Prediction, excess_of_placement, known_loads, predict, saturation};
+pub use prediction::{Excess, KnownLoad, Prediction, excess_of_placement, known_loads, predict, saturation};
 pub use recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
 pub use scalability_law::{Fitted, ScalabilityLaw};
 pub use sensitivity::{could_be_zero, elasticity, relative_change};

@@ -108,6 +108,10 @@ fn holds_surely(found: &FoundCeiling, question: &CeilingQuestion) -> bool {
         // It was not run, since no resource is ever used.
         return true;
     };
+    if found.ending == Ending::HoldsThroughout && at.runs.len() == 1 {
+        // A search ends with a single run only where that is far below every limit.
+        return true;
+    }
     question.limits.iter().all(|limit| {
         let Limited::Metric(metric) = limit.limited else { return true };
         let figures = at.runs.iter().map(|run| run.summary.figures.get(metric));

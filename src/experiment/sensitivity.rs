@@ -1,6 +1,7 @@
 //! Sensitivity: how the ceiling of a topology moves when one parameter at a time is varied.
 
-use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling, find_ceiling_beside};
+use super::ceiling::Baseline;
+use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling};
 use crate::scenario::{CeilingQuestion, Parameter, Scenario, Variation};
 
 /// The ceiling of a topology, and those with other parameters.
@@ -24,7 +25,7 @@ pub struct Tried {
 }
 
 /// The event budget of a search that begins at a known ceiling, as a multiple of the events of the first search.
-const SPENT_AGAIN: u64 = 2;
+const SPENT_AGAIN: u64 = 6;
 
 /// Looks for the ceiling of a topology with each of the parameters a little lower and higher, with the same seeds.
 /// `read` makes the scenario of a variation, if there is one.
@@ -41,12 +42,13 @@ pub fn sensitivity(
     let base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
     let event_count_max = base.event_count.saturating_mul(SPENT_AGAIN);
     let question = &CeilingQuestion { event_count_max, ..scenario.ceiling.clone() };
+    let baseline = Baseline::new(scenario, topology, &base, execution)?;
     let mut tried = Vec::new();
     for parameter in parameters.into_iter().filter(|_| base.estimate.is_some()) {
         let mut found = Vec::new();
         for variation in parameter.variations.clone() {
             let beside = match read(&variation) {
-                Some(varied) => Some(find_ceiling_beside(&varied, topology, question, &base, execution)?),
+                Some(varied) => Some(baseline.beside(&varied, question, execution)?),
                 None => None,
             };
             found.push((variation, beside));

@@ -17,7 +17,7 @@ mod stations;
 pub(super) use self::client::Mix;
 pub use self::known_load::{KnownLoad, known_loads};
 pub(super) use self::open::is_surely_steady;
-pub use self::placement::excess_of_placement;
+pub use self::placement::{Excess, excess_of_placement};
 pub use self::saturation::saturation;
 use self::stations::has_stations_alone;
 use crate::scenario::{Scenario, Topology};

@@ -25,19 +25,71 @@ pub fn excess_of_placement(
     agent_count: u32,
     replicate: u32,
 ) -> Option<f64> {
+    let load = |seed| load_of_placement(scenario, topology, agent_count, seed);
+    own_and_mean(scenario, topology, (agent_count, replicate), load).map(|(own, mean)| own - mean)
+}
+
+/// How much busier the busiest coordinator of a replicate is for its placement.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Excess {
+    /// By this busy share, as theory has it.
+    Load(f64),
+    /// By this factor, since it has so many times the usual number of agents: for work without a closed form.
+    Agents(f64),
+}
+
+impl Excess {
+    /// That of a replicate; `None` if the placement is not random.
+    pub fn of_placement(
+        scenario: &Scenario,
+        topology: &Topology,
+        agent_count: u32,
+        replicate: u32,
+    ) -> Option<Excess> {
+        let by_agents = || {
+            let source = scenario.workload.arrivals.source(agent_count);
+            let largest = |seed| {
+                let station = topology.coordination.bottleneck(&scenario.costs, source, agent_count, seed)?;
+                station.agent_counts.into_iter().max().map(f64::from)
+            };
+            let (own, mean) = own_and_mean(scenario, topology, (agent_count, replicate), largest)?;
+            Some(Excess::Agents(own / mean))
+        };
+        match is_of_tasks_alone(scenario) {
+            true => excess_of_placement(scenario, topology, agent_count, replicate).map(Excess::Load),
+            // The agents of a small role bring more work to their hub than others.
+            false if scenario.roles.len() > 1 => None,
+            false => by_agents(),
+        }
+    }
+
+    /// The busy share as it would be with the mean placement.
+    pub fn removed_from(self, busy_ratio: f64) -> f64 {
+        match self {
+            Excess::Load(load) => busy_ratio - load,
+            Excess::Agents(factor) => busy_ratio / factor,
+        }
+    }
+}
+
+/// A figure of the placement of a replicate, by its seed, and its mean over other placements.
+fn own_and_mean(
+    scenario: &Scenario,
+    topology: &Topology,
+    (agent_count, replicate): (u32, u32),
+    figure: impl Fn(u64) -> Option<f64>,
+) -> Option<(f64, f64)> {
     let draw_count = topology.coordination.draws_of_placement(agent_count);
     let placement_count = DRAW_COUNT_MAX.checked_div(draw_count)?.min(PLACEMENT_COUNT_MAX);
     if placement_count < PLACEMENT_COUNT_MIN {
         return None;
     }
     let own_seed = replicate_seed(scenario.seed, replicate);
-    let load = |seed| load_of_placement(scenario, topology, agent_count, seed);
-    let own = load(own_seed)?;
+    let own = figure(own_seed)?;
     // Each replicate has placements of its own, so that replicates stay independent.
-    let others = (0..placement_count as u32).map(|other| load(replicate_seed(own_seed, other)));
+    let others = (0..placement_count as u32).map(|other| figure(replicate_seed(own_seed, other)));
     let others = others.collect::<Option<Vec<f64>>>()?;
-    let excess = own - others.iter().sum::<f64>() / placement_count as f64;
-    Some(excess)
+    Some((own, others.iter().sum::<f64>() / placement_count as f64))
 }
 
 /// The load of the busiest coordinator in a run of `seed`, at most 1.

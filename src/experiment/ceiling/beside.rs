@@ -1,10 +1,14 @@
 //! Beside: the ceiling of a varied scenario, searched from the known ceiling of the original.
 
-use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
-use super::evaluations::Evaluation;
+use std::borrow::Cow;
+
+use super::super::{Cell, Execution, ExperimentError, RunResult};
+use super::evaluations::{Evaluation, runs_of_cell};
 use super::find::{find_ceiling, search, sizes};
 use super::found::FoundCeiling;
+use super::length::{Length, is_part_enough};
 use super::variable::Size;
+use crate::analysis::{Estimate, relative_change};
 use crate::metrics::Metric;
 use crate::scenario::{CeilingQuestion, Limited, Scenario};
 
@@ -31,28 +35,101 @@ pub fn find_ceiling_beside(
     known: &FoundCeiling,
     execution: &Execution<'_>,
 ) -> Result<FoundBeside, ExperimentError> {
-    let Some(estimate) = known.estimate else {
-        return find_ceiling(scenario, topology, question, execution)
-            .map(|found| FoundBeside::Again(Box::new(found)));
-    };
-    if let Some(nearest) = nearest(known, estimate.mean) {
-        let cells = vec![Cell { topology, agent_count: nearest.agent_count }];
-        let cells = execute_replicates(&Plan { scenario, cells }, 0..COMPARED_REPLICATES, execution)?;
-        let mut pairs = cells.iter().flat_map(|cell| &cell.runs).zip(&nearest.runs);
-        if pairs.all(|(run, before)| is_same(run, before, question)) {
+    Baseline { topology, known, nearest: nearest(known).cloned(), length: Length::WHOLE }
+        .beside(scenario, question, execution)
+}
+
+/// A known ceiling, with which those of varied scenarios are compared.
+pub(in crate::experiment) struct Baseline<'a> {
+    topology: usize,
+    known: &'a FoundCeiling,
+    /// Runs next to the ceiling, of `length`.
+    nearest: Option<Evaluation>,
+    length: Length,
+}
+
+impl<'a> Baseline<'a> {
+    /// The ceiling of `scenario`, with one length for all runs that are compared: else no two would be the same.
+    pub(in crate::experiment) fn new(
+        scenario: &Scenario,
+        topology: usize,
+        known: &'a FoundCeiling,
+        execution: &Execution<'_>,
+    ) -> Result<Self, ExperimentError> {
+        let mut baseline =
+            Baseline { topology, known, nearest: nearest(known).cloned(), length: Length::WHOLE };
+        if let Some(nearest) = baseline.nearest.as_mut().filter(|_| is_part_enough(&scenario.ceiling)) {
+            let cell = Cell { topology, agent_count: nearest.agent_count };
+            let event_count = runs_of_cell(scenario, cell, 0..1, execution)?[0].summary.counts.events;
+            baseline.length = Length::enough(scenario, topology, event_count as f64, &known.evaluations);
+            let scenario = baseline.length.applied(Cow::Borrowed(scenario));
+            nearest.runs = runs_of_cell(&scenario, cell, 0..COMPARED_REPLICATES, execution)?;
+        }
+        Ok(baseline)
+    }
+
+    /// The ceiling of a varied scenario, as precise as it takes to know the change.
+    pub(in crate::experiment) fn beside(
+        &self,
+        varied: &Scenario,
+        question: &CeilingQuestion,
+        execution: &Execution<'_>,
+    ) -> Result<FoundBeside, ExperimentError> {
+        let Some(estimate) = self.known.estimate else {
+            return Ok(FoundBeside::Again(Box::new(find_ceiling(
+                varied,
+                self.topology,
+                question,
+                execution,
+            )?)));
+        };
+        let scenario = &*self.length.applied(Cow::Borrowed(varied));
+        if self.is_unmoved(scenario, question, execution)? {
             return Ok(FoundBeside::Unmoved);
         }
+        let range = sizes(scenario, question);
+        let start = range.nearest(self.nearest.as_ref().map_or(estimate.mean, |nearest| nearest.value));
+        let references = &self.known.per_replicate;
+        let mut found = search(&Size { scenario }, self.topology, question, range, execution, |search| {
+            search.references.clone_from(references);
+            search.bracket_near(start, !scenario.grows_with_agents())
+        })?;
+        if found.per_replicate.len() < references.len() {
+            found.estimate = moved(references, &found.per_replicate).or(found.estimate);
+        }
+        Ok(FoundBeside::Again(Box::new(found)))
     }
-    let range = sizes(scenario, question);
-    let start = range.nearest(estimate.mean);
-    let is_need = !scenario.grows_with_agents();
-    let variable = Size { scenario };
-    search(&variable, topology, question, range, execution, |search| search.bracket_near(start, is_need))
-        .map(|found| FoundBeside::Again(Box::new(found)))
+
+    /// Whether the runs next to the ceiling are the same in a varied scenario.
+    fn is_unmoved(
+        &self,
+        scenario: &Scenario,
+        question: &CeilingQuestion,
+        execution: &Execution<'_>,
+    ) -> Result<bool, ExperimentError> {
+        let Some(nearest) = &self.nearest else { return Ok(false) };
+        let cell = Cell { topology: self.topology, agent_count: nearest.agent_count };
+        for (replicate, before) in (0..COMPARED_REPLICATES).zip(&nearest.runs) {
+            let runs = runs_of_cell(scenario, cell, replicate..replicate + 1, execution)?;
+            if !is_same(&runs[0], before, question) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// The mean of all `references`, moved as the first of them have moved to `crossings`. Its interval has both errors.
+fn moved(references: &[f64], crossings: &[f64]) -> Option<Estimate> {
+    let (known, change) = (Estimate::of(references)?, relative_change(crossings, references)?);
+    let factor = 1.0 + change.mean;
+    let half_width = libm::hypot(factor * known.half_width?, known.mean * change.half_width?);
+    Some(Estimate { mean: factor * known.mean, half_width: Some(half_width), ..change })
 }
 
 /// The size nearest to the ceiling that has enough runs.
-fn nearest(known: &FoundCeiling, place: f64) -> Option<&Evaluation> {
+fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
+    let place = known.estimate?.mean;
     let is_enough = |one: &&Evaluation| {
         one.value == f64::from(one.agent_count) && one.runs.len() >= COMPARED_REPLICATES as usize
     };
@@ -104,6 +181,15 @@ mod tests {
         let (_, found) = beside("topology.near.coordination.hub.cores=4");
         let FoundBeside::Again(found) = found else { panic!("it moves") };
         assert!(found.estimate.is_some_and(|one| one.mean > 100.0), "{:?}", found.estimate);
+    }
+
+    #[test]
+    fn shortened_runs_are_compared_with_shortened_ones() {
+        let scenario = hubs(&["ceiling.precision=5 %", "duration=30000 s"]);
+        let known = find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY).expect("it runs");
+        let baseline = Baseline::new(&scenario, 0, &known, &PLAINLY).expect("it runs");
+        assert_ne!(baseline.length, Length::WHOLE);
+        assert!(matches!(baseline.beside(&scenario, &scenario.ceiling, &PLAINLY), Ok(FoundBeside::Unmoved)));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! narrows the bracket by bisection.
 
 use super::evaluations::Halt;
+use super::length::RunSize;
 use super::objective::{Broken, Measurement, Objective, mean};
 use super::variable::Range;
 
@@ -16,6 +17,16 @@ const STEP_MARGIN: f64 = 1.15;
 
 /// The largest factor of a step.
 const STEP_MAX: f64 = 16.0;
+
+/// The same for a step to the end of the range, if the limit is expected to be far away there.
+const LAST_STEP_MAX: f64 = 4.0 * STEP_MAX;
+
+/// Up to this load, relative to its limit, a glance is enough to know that the limit holds.
+const FAR_LOAD: f64 = 0.5;
+
+/// A mean score that is this many standard errors from zero keeps its sign with more replicates (Student's t for the
+/// replicates of a brief measurement, 99.9 % one-sided).
+const SURE_ERRORS: f64 = 10.2;
 
 /// The largest factor of a step if the crossing is expected nearby.
 const FACTOR_MAX: f64 = 4.0;
@@ -38,7 +49,7 @@ pub(super) fn bracket_by_doubling(objective: &mut dyn Objective, range: Range) -
     let mut holds = None;
     let mut value = range.min;
     loop {
-        match broken_at(objective, value) {
+        match broken_at(objective, range, value) {
             Ok(broken) if broken.is_any() => {
                 let breaks = value;
                 return Ok(match holds {
@@ -91,14 +102,23 @@ pub(super) fn bracket_by_load(
         if is_need && is_broken && measurement.is_full_beside_agents {
             return Ok(Bracket::Breaks { from: value, is_budget_spent: false });
         }
-        let step = step(measurement.load, is_broken);
+        let step = match measurement.load {
+            // A last small step would cost as much as the one before it.
+            Some(load)
+                if !is_need && !is_broken && range.max / value <= LAST_STEP_MAX.min(FAR_LOAD / load) =>
+            {
+                LAST_STEP_MAX
+            }
+            load => step(load, is_broken),
+        };
         let next = match is_broken == is_need {
             true => range.nearest((value * step).max(value + if range.is_whole { 1.0 } else { 0.0 })),
             false => range.nearest((value / step).min(value - if range.is_whole { 1.0 } else { 0.0 })),
         };
         let affordable = if next > value { range.nearest(objective.within_run_budget(next)) } else { next };
         // Where the budget of a run is nearly spent, larger swarms cannot be seen.
-        let is_budget_spent = affordable < next && affordable <= STEP_MARGIN * value;
+        let least_step = if is_far(&measurement) { 2.0 } else { STEP_MARGIN };
+        let is_budget_spent = affordable < next && affordable <= least_step * value;
         if next == value || is_budget_spent {
             return Ok(match is_broken {
                 true => Bracket::Breaks { from: value, is_budget_spent },
@@ -114,9 +134,21 @@ pub(super) fn bracket_by_load(
 fn look(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
     let is_end = value <= range.min || value >= range.max;
     match objective.glance(value)? {
-        Some(measurement) if !is_end || objective.is_plain(&measurement) => Ok(measurement),
-        _ => measure_briefly(objective, value),
+        Some(measurement) if !is_end || is_far(&measurement) => Ok(measurement),
+        Some(measurement)
+            if value >= range.max
+                && objective.is_plain(&measurement)
+                && objective.broken(&measurement).is_any() =>
+        {
+            Ok(measurement)
+        }
+        _ => measure_on_the_way(objective, range, value),
     }
+}
+
+/// Whether the fullest resource is far below its limit.
+pub(super) fn is_far(measurement: &Measurement) -> bool {
+    measurement.load.is_some_and(|load| load <= FAR_LOAD) && !measurement.is_unstable.contains(&true)
 }
 
 /// The factor of the next step, given the load of the fullest resource relative to its limit: a little beyond the
@@ -139,7 +171,7 @@ pub(super) fn bracket_near(
     start: f64,
     is_need: bool,
 ) -> Result<Bracket, Halt> {
-    let is_broken = broken_at(objective, start)?.is_any();
+    let is_broken = broken_at(objective, range, start)?.is_any();
     let goes_down = is_broken != is_need;
     let (mut value, mut factor) = (start, 1.0 + WIDTH_RATIO);
     loop {
@@ -150,10 +182,10 @@ pub(super) fn bracket_near(
         match is_broken {
             true if next == value => return Ok(Bracket::Breaks { from: value, is_budget_spent: false }),
             false if next == value => return Ok(Bracket::Holds { up_to: value, is_budget_spent: false }),
-            true if !broken_at(objective, next)?.is_any() => {
+            true if !broken_at(objective, range, next)?.is_any() => {
                 return Ok(Bracket::Between { holds: next, breaks: value });
             }
-            false if broken_at(objective, next)?.is_any() => {
+            false if broken_at(objective, range, next)?.is_any() => {
                 return Ok(Bracket::Between { holds: value, breaks: next });
             }
             _ => (),
@@ -172,7 +204,7 @@ pub(super) fn narrow(
 ) -> Result<(f64, f64), Halt> {
     while !is_narrow(range, holds, breaks, WIDTH_RATIO) {
         let middle = range.nearest((holds + breaks) / 2.0);
-        match broken_at(objective, middle) {
+        match measure_briefly(objective, middle).map(|measurement| objective.broken(&measurement)) {
             Ok(broken) => *(if broken.is_any() { &mut breaks } else { &mut holds }) = middle,
             Err(Halt::BudgetSpent) => break,
             Err(halt) => return Err(halt),
@@ -188,10 +220,14 @@ pub(super) fn is_narrow(range: Range, holds: f64, breaks: f64, ratio: f64) -> bo
 }
 
 /// Where the first broken limit is passed between the ends of a bracket, by linear interpolation.
-pub(super) fn estimate(objective: &mut dyn Objective, holds: f64, breaks: f64) -> Result<f64, Halt> {
+pub(super) fn estimate(
+    objective: &mut dyn Objective,
+    range: Range,
+    (holds, breaks): (f64, f64),
+) -> Result<f64, Halt> {
     let mut known = |value| match objective.glanced(value) {
         Some(measurement) => Ok(measurement),
-        None => measure_briefly(objective, value),
+        None => measure_on_the_way(objective, range, value),
     };
     let [before, after] = [known(holds)?, known(breaks)?];
     let shares = objective.broken(&after).limits.into_iter().filter_map(|index| {
@@ -203,9 +239,40 @@ pub(super) fn estimate(objective: &mut dyn Objective, holds: f64, breaks: f64) -
     Ok(holds + share * (breaks - holds))
 }
 
-fn broken_at(objective: &mut dyn Objective, value: f64) -> Result<Broken, Halt> {
-    let measurement = measure_briefly(objective, value)?;
+fn broken_at(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Broken, Halt> {
+    let measurement = measure_on_the_way(objective, range, value)?;
     Ok(objective.broken(&measurement))
+}
+
+/// Measures a value that only leads towards the crossing. One run that is not small will do, except at the ends of the range:
+/// if it falls on the wrong side, the crossing is so near that the next phase finds it all the same.
+fn measure_on_the_way(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
+    let first = objective.evaluate(value, 1)?;
+    let is_inside = range.min < value && value < range.max;
+    if is_inside && objective.run_size(value) > RunSize::Small {
+        Ok(first)
+    } else {
+        measure_briefly(objective, value)
+    }
+}
+
+/// Whether all criteria hold at a value by so many replicates. Fewer are run if the rest could hardly change that.
+pub(super) fn holds_at(
+    objective: &mut dyn Objective,
+    value: f64,
+    replicate_count: u32,
+) -> Result<bool, Halt> {
+    let mut measurement = measure_briefly(objective, value)?;
+    let is_sure = |scores: &Vec<f64>| {
+        let (count, mean) = (scores.len() as f64, mean(scores));
+        let squares: f64 = scores.iter().map(|score| (score - mean) * (score - mean)).sum();
+        mean.abs() > SURE_ERRORS * (squares / (count * (count - 1.0))).sqrt()
+    };
+    let is_decided = objective.is_plain(&measurement) || measurement.scores.iter().flatten().all(is_sure);
+    if !is_decided || objective.run_size(value) == RunSize::Small {
+        measurement = objective.evaluate(value, replicate_count)?;
+    }
+    Ok(!objective.broken(&measurement).is_any())
 }
 
 /// Measures one replicate, or a few if one is not clear enough.
@@ -224,7 +291,7 @@ pub(super) fn bracket_both_ways(
     range: Range,
     start: f64,
 ) -> Result<Bracket, Halt> {
-    let holds_at_start = !broken_at(objective, start)?.is_any();
+    let holds_at_start = !broken_at(objective, range, start)?.is_any();
     let ended = |farthest: f64, is_budget_spent| match holds_at_start {
         true => Bracket::Holds { up_to: farthest, is_budget_spent },
         false => Bracket::Breaks { from: farthest, is_budget_spent },
@@ -237,7 +304,7 @@ pub(super) fn bracket_both_ways(
             let Some(from) = *last else { continue };
             let value = range.nearest(from * *factor);
             let is_new = value != from;
-            match if is_new { broken_at(objective, value) } else { Err(Halt::OutOfRange) } {
+            match if is_new { broken_at(objective, range, value) } else { Err(Halt::OutOfRange) } {
                 Ok(broken) if broken.is_any() == holds_at_start => {
                     let (holds, breaks) = if holds_at_start { (from, value) } else { (value, from) };
                     return Ok(Bracket::Between { holds, breaks });
@@ -254,7 +321,7 @@ pub(super) fn bracket_both_ways(
 
 /// Measures the largest value first, at which often all criteria hold; if not, steps upwards from the smallest.
 pub(super) fn bracket_from_above(objective: &mut dyn Objective, range: Range) -> Result<Bracket, Halt> {
-    if !broken_at(objective, range.max)?.is_any() {
+    if !broken_at(objective, range, range.max)?.is_any() {
         return Ok(Bracket::Holds { up_to: range.max, is_budget_spent: false });
     }
     bracket_by_load(objective, range, range.min, false)
@@ -266,10 +333,7 @@ pub(super) fn bracket_at_ends(
     range: Range,
     replicate_count: u32,
 ) -> Result<Bracket, Halt> {
-    let mut holds_at = |value: f64| {
-        let measurement = objective.evaluate(value, replicate_count)?;
-        Ok(!objective.broken(&measurement).is_any())
-    };
+    let mut holds_at = |value| holds_at(objective, value, replicate_count);
     let (min, max) = (range.min, range.max);
     Ok(match (holds_at(min)?, holds_at(max)?) {
         (true, true) => Bracket::Holds { up_to: max, is_budget_spent: false },

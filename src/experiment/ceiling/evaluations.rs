@@ -1,12 +1,13 @@
 //! Evaluations: the runs of a search, each done once, and the rest of its event budget.
 
-use std::borrow::Cow;
+use std::ops::Range;
 
 use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
-use super::length::{glance, is_large, part_of_window, shortened};
+use super::length::{Length, RunSize, glance};
+use super::objective::busiest_limit;
 use super::variable::Variable;
-use crate::analysis::excess_of_placement;
-use crate::scenario::Scenario;
+use crate::analysis::Excess;
+use crate::scenario::{Horizon, Scenario};
 
 /// The runs of one topology at one value of what is searched.
 #[derive(Clone, Debug)]
@@ -21,6 +22,9 @@ pub struct Evaluation {
 
 /// The share of the events that a run may take up to which one is tried.
 const RUN_BUDGET_SHARE: f64 = 0.8;
+
+/// The share of the load of a longer run that a glance at the same value must show.
+const GLANCE_LOAD_RATIO_MIN: f64 = 0.6;
 
 /// Why a search ends early.
 #[derive(Debug)]
@@ -41,14 +45,16 @@ pub(super) struct Evaluations<'a> {
     event_count_max: u64,
     pub(super) event_count: u64,
     pub(super) done: Vec<Evaluation>,
-    /// The part of the window that was run of each.
-    parts: Vec<f64>,
+    /// The length of the runs of each, with its share of a whole run.
+    lengths: Vec<(Length, f64)>,
     /// Whether runs may be shortened.
     is_part_enough: bool,
     /// Glances, each with the part of a whole run that it took.
     glances: Vec<(Evaluation, f64)>,
+    /// Whether a glance shows the load of a longer run; `None` until that is tested.
+    are_glances_valid: Option<bool>,
     /// By value: the excess load of the busiest coordinator in each replicate, from the random placement of agents.
-    excesses: Vec<(f64, Vec<Option<f64>>)>,
+    excesses: Vec<(f64, Vec<Option<Excess>>)>,
     /// The size of the swarm at each value that was measured.
     sizes: Vec<(f64, u32)>,
 }
@@ -67,7 +73,8 @@ impl<'a> Evaluations<'a> {
             event_count_max,
             event_count: 0,
             done: Vec::new(),
-            parts: Vec::new(),
+            lengths: Vec::new(),
+            are_glances_valid: None,
             is_part_enough: false,
             glances: Vec::new(),
             excesses: Vec::new(),
@@ -82,7 +89,7 @@ impl<'a> Evaluations<'a> {
 
     /// The load of the busiest coordinator in each of the first replicates at a value, less its mean over all
     /// placements of the agents; `None` if that is not known.
-    pub(super) fn excesses(&mut self, value: f64, replicate_count: u32) -> Option<Vec<f64>> {
+    pub(super) fn excesses(&mut self, value: f64, replicate_count: u32) -> Option<Vec<Excess>> {
         let place = self.excesses.iter().position(|(known, _)| *known == value).unwrap_or_else(|| {
             self.excesses.push((value, Vec::new()));
             self.excesses.len() - 1
@@ -91,7 +98,7 @@ impl<'a> Evaluations<'a> {
         if known_count < replicate_count {
             let (scenario, agent_count) = self.variable.at(value)?;
             let topology = &scenario.topologies[self.topology];
-            let of_replicate = |replicate| excess_of_placement(&scenario, topology, agent_count, replicate);
+            let of_replicate = |replicate| Excess::of_placement(&scenario, topology, agent_count, replicate);
             self.excesses[place].1.extend((known_count..replicate_count).map(of_replicate));
         }
         self.excesses[place].1.iter().take(replicate_count as usize).copied().collect()
@@ -119,15 +126,42 @@ impl<'a> Evaluations<'a> {
             let expected = self.events_of_run(value, agent_count).filter(|_| self.is_part_enough);
             let shorter = expected.and_then(|event_count| glance(&scenario, event_count, &self.done));
             let Some((scenario, part)) = shorter else { return Ok(None) };
+            if !self.are_glances_valid(scenario.horizon)? {
+                return Ok(None);
+            }
             self.afford(value, agent_count, part)?;
-            let cells = vec![Cell { topology: self.topology, agent_count }];
-            let cells = execute_replicates(&Plan { scenario: &scenario, cells }, 0..1, self.execution);
-            let runs: Vec<RunResult> =
-                cells.map_err(Halt::Failed)?.into_iter().flat_map(|cell| cell.runs).collect();
-            self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+            let runs = self.execute(&scenario, agent_count, 0..1)?;
             self.glances.push((Evaluation { value, agent_count, runs }, part));
         }
         Ok(self.glanced(value))
+    }
+
+    /// Whether a glance at the largest swarm that was run shows about its load. It does not where the load builds up
+    /// slowly: clients begin with a long pause, or histories grow.
+    fn are_glances_valid(&mut self, horizon: Horizon) -> Result<bool, Halt> {
+        if let Some(are_valid) = self.are_glances_valid {
+            return Ok(are_valid);
+        }
+        let Some(largest) = self.done.iter().max_by_key(|one| one.agent_count) else { return Ok(false) };
+        let load = largest.runs.first().and_then(busiest_limit);
+        let (scenario, agent_count) = self.variable.at(largest.value).ok_or(Halt::OutOfRange)?;
+        let runs = self.execute(&Scenario { horizon, ..scenario.into_owned() }, agent_count, 0..1)?;
+        let loads = runs.first().and_then(busiest_limit).zip(load);
+        let are_valid = loads.is_some_and(|(glanced, load)| glanced >= GLANCE_LOAD_RATIO_MIN * load);
+        Ok(*self.are_glances_valid.insert(are_valid))
+    }
+
+    /// Runs replicates, and counts their events.
+    fn execute(
+        &mut self,
+        scenario: &Scenario,
+        agent_count: u32,
+        replicates: Range<u32>,
+    ) -> Result<Vec<RunResult>, Halt> {
+        let cell = Cell { topology: self.topology, agent_count };
+        let runs = runs_of_cell(scenario, cell, replicates, self.execution).map_err(Halt::Failed)?;
+        self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+        Ok(runs)
     }
 
     /// The glance at a value, if one was taken.
@@ -135,10 +169,13 @@ impl<'a> Evaluations<'a> {
         self.glances.iter().find(|(one, _)| one.value == value)?.0.runs.first()
     }
 
-    /// Whether the whole run at a value is a large one.
-    pub(super) fn is_large(&self, value: f64) -> bool {
-        let agent_count = self.known_size(value).unwrap_or(value as u32);
-        self.events_of_run(value, agent_count).is_some_and(is_large)
+    /// The size of the whole run at a value, by the nearest that was run.
+    pub(super) fn run_size(&self, value: f64) -> RunSize {
+        let agent_count = self.agent_count(value).unwrap_or_default();
+        let nearest = self.nearest(value, agent_count).map(|(one, _)| one.runs[0].summary.counts);
+        nearest.zip(self.events_of_run(value, agent_count)).map_or(RunSize::Small, |(counts, event_count)| {
+            RunSize::of(event_count, event_count * counts.completed as f64 / counts.events as f64)
+        })
     }
 
     /// `size`, or the largest swarm of which a run will not take more events than the scenario allows, as far as that
@@ -175,7 +212,7 @@ impl<'a> Evaluations<'a> {
         let glances = self.glances.iter().map(|(one, part)| (one, *part));
         self.done
             .iter()
-            .zip(self.parts.iter().copied())
+            .zip(self.lengths.iter().map(|(_, share)| *share))
             .chain(glances)
             .filter(|(one, _)| !one.runs.is_empty())
     }
@@ -206,33 +243,29 @@ impl<'a> Evaluations<'a> {
         let is_it = |one: &Evaluation| one.value == value && one.agent_count == agent_count;
         let place = self.done.iter().position(is_it);
         let first = place.map_or(0, |place| self.done[place].runs.len() as u32);
-        let mut part = place.map(|place| self.parts[place]);
+        let mut known = place.map(|place| self.lengths[place]);
         let mut runs = Vec::new();
         if first < replicate_count {
             let (scenario, _) = read.or_else(|| self.variable.at(value)).ok_or(Halt::OutOfRange)?;
-            let part = *part.get_or_insert_with(|| self.part_of_window(&scenario, value, agent_count));
-            self.afford(value, agent_count, part * f64::from(replicate_count - first))?;
-            let scenario = if part < 1.0 { Cow::Owned(shortened(&scenario, part)) } else { scenario };
-            let plan =
-                Plan { scenario: &scenario, cells: vec![Cell { topology: self.topology, agent_count }] };
-            let cells = execute_replicates(&plan, first..replicate_count, self.execution);
-            runs.extend(cells.map_err(Halt::Failed)?.into_iter().flat_map(|cell| cell.runs));
+            let (length, share) = *known.get_or_insert_with(|| self.length(&scenario, value, agent_count));
+            self.afford(value, agent_count, share * f64::from(replicate_count - first))?;
+            runs = self.execute(&length.applied(scenario), agent_count, first..replicate_count)?;
         }
-        self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
         let place = place.unwrap_or_else(|| {
             self.done.push(Evaluation { value, agent_count, runs: Vec::new() });
-            self.parts.push(part.unwrap_or(1.0));
+            self.lengths.push(known.unwrap_or((Length::WHOLE, 1.0)));
             self.done.len() - 1
         });
         self.done[place].runs.extend(runs);
         Ok(&self.done[place].runs[..replicate_count as usize])
     }
 
-    /// The part of the window that is enough at a value.
-    fn part_of_window(&self, scenario: &Scenario, value: f64, agent_count: u32) -> f64 {
+    /// The length that is enough at a value, with its share of a whole run.
+    fn length(&self, scenario: &Scenario, value: f64, agent_count: u32) -> (Length, f64) {
         let event_count = self.events_of_run(value, agent_count).filter(|_| self.is_part_enough);
-        event_count
-            .map_or(1.0, |event_count| part_of_window(scenario, self.topology, event_count, &self.done))
+        let enough = |event_count| Length::enough(scenario, self.topology, event_count, &self.done);
+        let length = event_count.map_or(Length::WHOLE, enough);
+        (length, length.share(scenario))
     }
 
     /// Checks whether the rest of the budget is enough for `run_count` whole runs.
@@ -246,15 +279,35 @@ impl<'a> Evaluations<'a> {
     /// agent of the run nearest in size, then in value; at the same size events grow at most in proportion to the
     /// value.
     fn events_of_run(&self, value: f64, agent_count: u32) -> Option<f64> {
-        let ratio = |one: &Evaluation| (one.value / value).max(value / one.value);
-        let distance = |one: &Evaluation| one.agent_count.abs_diff(agent_count);
-        let (nearest, part) = self.measured().min_by(|(one, _), (other, _)| {
-            distance(one).cmp(&distance(other)).then(ratio(one).total_cmp(&ratio(other)))
-        })?;
+        let (nearest, part) = self.nearest(value, agent_count)?;
         let per_agent = events(nearest, part) / f64::from(nearest.agent_count);
-        let growth = if nearest.agent_count == agent_count { ratio(nearest) } else { 1.0 };
+        let growth = if nearest.agent_count == agent_count { ratio(nearest, value) } else { 1.0 };
         Some(growth * per_agent * f64::from(agent_count))
     }
+
+    /// What was run nearest in size, then in value, with its share of a whole run.
+    fn nearest(&self, value: f64, agent_count: u32) -> Option<(&Evaluation, f64)> {
+        let distance = |one: &Evaluation| one.agent_count.abs_diff(agent_count);
+        self.measured().min_by(|(one, _), (other, _)| {
+            distance(one).cmp(&distance(other)).then(ratio(one, value).total_cmp(&ratio(other, value)))
+        })
+    }
+}
+
+/// Some replicates of one cell.
+pub(super) fn runs_of_cell(
+    scenario: &Scenario,
+    cell: Cell,
+    replicates: Range<u32>,
+    execution: &Execution<'_>,
+) -> Result<Vec<RunResult>, ExperimentError> {
+    let cells = execute_replicates(&Plan { scenario, cells: vec![cell] }, replicates, execution)?;
+    Ok(cells.into_iter().flat_map(|cell| cell.runs).collect())
+}
+
+/// The larger of two values ÷ the smaller.
+fn ratio(one: &Evaluation, value: f64) -> f64 {
+    (one.value / value).max(value / one.value)
 }
 
 /// The events of a whole run, by those of its part.
@@ -288,6 +341,16 @@ mod tests {
         let ([small, large], _) = seen(&["topology.near.coordination.hub.cores=1000"]);
         assert_eq!(small, None, "a whole run takes no longer");
         assert!(large.is_some_and(|events| (50_000..1_000_000).contains(&events)), "{large:?}");
+    }
+
+    #[test]
+    fn no_glance_is_taken_where_the_load_comes_later() {
+        let overrides = [
+            "topology.near.coordination.hub.cores=1000",
+            "duration=3600 s",
+            "workload.arrivals.closed.think=50 s",
+        ];
+        assert_eq!(seen(&overrides).0, [None, None]);
     }
 
     #[test]

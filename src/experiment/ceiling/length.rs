@@ -4,10 +4,12 @@
 //! the scenario's duration. Latencies need whole runs for their tails, and agents that learn from others for their past.
 //! To see on which side of a limit a large swarm is, a few latencies are enough: that is a glance.
 
+use std::borrow::Cow;
+
 use super::evaluations::Evaluation;
 use crate::kernel::SimDuration;
 use crate::learning::LearningPlane;
-use crate::metrics::Metric;
+use crate::metrics::{Metric, RunCounts};
 use crate::scenario::{CeilingQuestion, Horizon, Scenario};
 use crate::workload::{ArrivalPlan, WorkloadPlan};
 
@@ -18,16 +20,44 @@ const EVENT_COUNT: f64 = 200_000.0;
 const LATENCY_COUNT_MIN: f64 = 100.0;
 
 /// Events of a whole run from which on it is a large one: it has so many tasks that chance hardly moves a busy share.
-const LARGE_EVENT_COUNT: f64 = 8_000_000.0;
+const LARGE_EVENT_COUNT: f64 = 5_000_000.0;
 
 /// The same as `LATENCY_COUNT_MIN` for large runs with a known warm-up.
 const LARGE_LATENCY_COUNT_MIN: f64 = 2.0;
 
-/// A glance is taken where a whole run has more events than this.
+/// Where a whole run has more events than this, glances are taken, and runs end with their window.
 const GLANCE_EVENT_COUNT_MIN: f64 = 1_000_000.0;
+
+/// A mean latency counts if no more than one task in so many was left unfinished.
+const CENSORED_ONE_IN: u64 = 50;
 
 /// The warm-up and the window of a glance, in latencies.
 const GLANCE_LATENCY_COUNTS: (f64, f64) = (2.0, 1.0);
+
+/// Workflows of a whole run from which on chance moves a busy share by a few hundredths at most.
+const MEDIUM_WORKFLOW_COUNT: f64 = 3_000.0;
+
+/// How much one run says about a busy share.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum RunSize {
+    /// Little: only the mean of several counts.
+    Small,
+    /// One is enough to step towards the crossing, and two give the slope there.
+    Medium,
+    /// One gives the slope, and a few the crossing.
+    Large,
+}
+
+impl RunSize {
+    /// The size of a whole run with so many events and completed workflows.
+    pub(super) fn of(event_count: f64, workflow_count: f64) -> RunSize {
+        match workflow_count >= MEDIUM_WORKFLOW_COUNT {
+            true if is_large(event_count) => RunSize::Large,
+            true => RunSize::Medium,
+            false => RunSize::Small,
+        }
+    }
+}
 
 /// Whether parts of runs are enough for what is asked.
 pub(super) fn is_part_enough(question: &CeilingQuestion) -> bool {
@@ -36,12 +66,7 @@ pub(super) fn is_part_enough(question: &CeilingQuestion) -> bool {
 
 /// The part of the window that is enough if a whole run takes `event_count` events: a half, a quarter and so on, so
 /// that small differences do not matter. Latencies are taken from the runs in `done`.
-pub(super) fn part_of_window(
-    scenario: &Scenario,
-    topology: usize,
-    event_count: f64,
-    done: &[Evaluation],
-) -> f64 {
+fn part_of_window(scenario: &Scenario, topology: usize, event_count: f64, done: &[Evaluation]) -> f64 {
     let learns = !matches!(scenario.topologies[topology].learning, LearningPlane::None(_));
     let is_steady = !(learns && scenario.knowledge.is_some()) && has_constant_work(scenario);
     let (Some(latency_s), Some(duration), true) =
@@ -63,7 +88,7 @@ pub(super) fn part_of_window(
 }
 
 /// Whether a whole run with so many events is a large one.
-pub(super) fn is_large(event_count: f64) -> bool {
+fn is_large(event_count: f64) -> bool {
     event_count >= LARGE_EVENT_COUNT
 }
 
@@ -84,28 +109,61 @@ pub(super) fn glance(scenario: &Scenario, event_count: f64, done: &[Evaluation])
     is_worth_it.then(|| (Scenario { horizon, ..scenario.clone() }, part))
 }
 
-/// Whether work comes at the same rate all the time.
+/// Whether work comes, and is done, at the same rate all the time.
 fn has_constant_work(scenario: &Scenario) -> bool {
     let is_uneven = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
     let WorkloadPlan { epoch, backlog, phases, .. } = &scenario.workload;
-    epoch.is_none() && backlog.is_none() && phases.is_empty() && !is_uneven
+    epoch.is_none() && backlog.is_none() && phases.is_empty() && !is_uneven && scenario.faults.is_empty()
 }
 
-/// The shortest mean latency of any run so far.
+/// The shortest mean latency of the runs so far that followed nearly all tasks to their end.
 fn shortest_latency_s(done: &[Evaluation]) -> Option<f64> {
-    let latency = |one: &Evaluation| one.runs.first()?.summary.figures.get(Metric::TaskLatencyMean);
-    done.iter().filter_map(latency).reduce(f64::min)
+    let firsts = done.iter().filter_map(|one| one.runs.first()).map(|run| &run.summary);
+    let is_followed = |counts: RunCounts| counts.censored <= counts.completed / CENSORED_ONE_IN;
+    let followed = firsts.filter(|summary| is_followed(summary.counts));
+    followed.filter_map(|summary| summary.figures.get(Metric::TaskLatencyMean)).reduce(f64::min)
 }
 
-/// The scenario with this part of its window, after the same warm-up.
-pub(super) fn shortened(scenario: &Scenario, part: f64) -> Scenario {
-    let warm_up_s = warm_up_s(scenario);
-    let length = |whole: SimDuration| {
-        let whole_s = whole.as_s();
-        whole.scaled((warm_up_s + part * (whole_s - warm_up_s)) / whole_s)
-    };
-    let horizon = Horizon { duration: scenario.horizon.duration.map(length), ..scenario.horizon };
-    Scenario { horizon, ..scenario.clone() }
+/// How much of a run is done.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Length {
+    /// The part of the window.
+    part: f64,
+    /// Whether tasks are followed beyond the window, which changes no busy share.
+    drains: bool,
+}
+
+impl Length {
+    pub(super) const WHOLE: Length = Length { part: 1.0, drains: true };
+
+    /// What is enough for busy shares if a whole run takes `event_count` events.
+    pub(super) fn enough(
+        scenario: &Scenario,
+        topology: usize,
+        event_count: f64,
+        done: &[Evaluation],
+    ) -> Length {
+        let drains = event_count < GLANCE_EVENT_COUNT_MIN || scenario.workload.backlog.is_some();
+        Length { part: part_of_window(scenario, topology, event_count, done), drains }
+    }
+
+    /// Its share of the scenario's duration, which includes the warm-up.
+    pub(super) fn share(self, scenario: &Scenario) -> f64 {
+        let warm_up_ratio = scenario.horizon.duration.map_or(0.0, |whole| warm_up_s(scenario) / whole.as_s());
+        1.0 - (1.0 - self.part) * (1.0 - warm_up_ratio)
+    }
+
+    /// The scenario at this length, after the same warm-up.
+    pub(super) fn applied(self, mut scenario: Cow<'_, Scenario>) -> Cow<'_, Scenario> {
+        if self.part < 1.0 {
+            let duration = scenario.horizon.duration.map(|whole| whole.scaled(self.share(&scenario)));
+            scenario.to_mut().horizon.duration = duration;
+        }
+        if !self.drains {
+            scenario.to_mut().horizon.drain = Some(SimDuration::ZERO);
+        }
+        scenario
+    }
 }
 
 fn warm_up_s(scenario: &Scenario) -> f64 {

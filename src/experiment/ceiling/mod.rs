@@ -23,6 +23,7 @@ mod stability;
 mod variable;
 mod varied;
 
+pub(super) use beside::Baseline;
 pub use beside::{FoundBeside, find_ceiling_beside};
 pub use crossover::{FoundCrossover, find_crossover};
 pub use evaluations::Evaluation;

@@ -3,13 +3,16 @@
 use super::super::results::values_above_zero;
 use super::super::{RunResult, fullest_resource};
 use super::evaluations::{Evaluations, Halt};
+use super::length::RunSize;
+use crate::analysis::Excess;
 use crate::metrics::{Metric, ResourceKind, RunStatus};
 use crate::scenario::{Limit, Limited};
 
 /// Figures are raised to this before their logarithm is taken: less than a nanosecond is not measured.
 pub(super) const FIGURE_MIN: f64 = 1e-10;
 
-/// A busy share, or any figure that is no time, this far from its level needs no further replicates.
+/// A busy share this far from its level needs no further replicates, nor a larger figure that is no time and this share of
+/// its level away.
 const PLAIN_SHARE: f64 = 0.2;
 
 /// The same for a time, as the logarithm of its ratio to the level: half of it, or double.
@@ -52,9 +55,9 @@ pub(super) trait Objective {
         None
     }
 
-    /// Whether a run at a value has so many tasks that a few replicates are as good as many.
-    fn is_large(&self, _: f64) -> bool {
-        false
+    /// How much one run at a value says about the limited figures.
+    fn run_size(&self, _: f64) -> RunSize {
+        RunSize::Small
     }
 
     /// The value, or the largest at which a run is expected to stay within its own budget.
@@ -122,8 +125,8 @@ impl Objective for Criteria<'_> {
         self.measurement(value, &[run]).ok()
     }
 
-    fn is_large(&self, value: f64) -> bool {
-        self.is_even() && self.evaluations.is_large(value)
+    fn run_size(&self, value: f64) -> RunSize {
+        if self.is_even() { self.evaluations.run_size(value) } else { RunSize::Small }
     }
 
     fn within_run_budget(&self, value: f64) -> f64 {
@@ -152,8 +155,10 @@ impl Objective for Criteria<'_> {
             return true;
         }
         let margins = measurement.scores.iter().enumerate().map(|(index, scores)| {
-            let is_time = self.limits.get(index).is_some_and(|limit| limit.limited.unit() == "s");
-            let plain = if is_time { PLAIN_RATIO } else { PLAIN_SHARE };
+            let plain = self.limits.get(index).map_or(PLAIN_SHARE, |limit| match limit.limited.unit() {
+                "s" => PLAIN_RATIO,
+                _ => PLAIN_SHARE * limit.level.max(1.0),
+            });
             scores.as_deref().map_or(-1.0, |scores| mean(scores) / plain)
         });
         let farthest = margins.fold(f64::MIN, f64::max);
@@ -183,7 +188,10 @@ impl Criteria<'_> {
         let scores = self.limits.iter().map(|limit| {
             let mut figures = figures(limit, runs, &of_smallest, growth).filter(|_| !is_given_up)?;
             if let Some(excesses) = excesses.as_ref().filter(|_| is_of_coordinators(limit)) {
-                figures.iter_mut().zip(excesses).for_each(|(figure, excess)| *figure -= excess);
+                figures
+                    .iter_mut()
+                    .zip(excesses)
+                    .for_each(|(figure, excess)| *figure = excess.removed_from(*figure));
             }
             Some(figures.into_iter().map(|figure| score(limit, figure)).collect())
         });
@@ -208,7 +216,7 @@ impl Criteria<'_> {
     }
 
     /// The excess load of the busiest resource of each run from the placement of agents, if it is a coordinator.
-    fn excesses(&mut self, value: f64, runs: &[RunResult]) -> Option<Vec<f64>> {
+    fn excesses(&mut self, value: f64, runs: &[RunResult]) -> Option<Vec<Excess>> {
         let is_asked = self.limits.iter().any(is_of_coordinators);
         let fullest = fullest_resource(runs).filter(|_| is_asked)?;
         let is_coordinator = fullest.kind == ResourceKind::Coordinator;
@@ -267,7 +275,7 @@ fn is_full_beside_agents(run: &RunResult) -> bool {
 }
 
 /// The busy share of the busiest resource that limits the size of the swarm.
-fn busiest_limit(run: &RunResult) -> Option<f64> {
+pub(super) fn busiest_limit(run: &RunResult) -> Option<f64> {
     let limits = run.summary.figures.resources().iter().filter(|load| load.is_limit());
     limits.map(|load| load.busy_ratio).reduce(f64::max)
 }

@@ -1,6 +1,6 @@
 //! Refine: the crossing of each replicate, from three values around an estimate.
 
-use super::bracket::{BRIEF_REPLICATES, estimate};
+use super::bracket::estimate;
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective, mean};
 use super::variable::Range;
@@ -30,6 +30,8 @@ pub(super) struct Crossing {
     pub(super) per_replicate: Vec<f64>,
     /// The three values at which it was measured.
     pub(super) design: Design,
+    /// The value next to it at which most replicates were measured, if only a few were at those three.
+    pub(super) anchor: Option<f64>,
     /// Whether latencies were lower bounds at any of these.
     pub(super) is_censored: bool,
     /// Whether it lies between these values or close to them; if not, it is an extrapolation.
@@ -56,7 +58,7 @@ pub(super) fn locate(
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
     let is_rising = breaks > holds;
-    let mut around = estimate(objective, holds, breaks)?;
+    let mut around = estimate(objective, range, (holds, breaks))?;
     let mut last = None;
     let mut spread_ratio = SPREAD_RATIO;
     for move_count in 0..MOVE_COUNT_MAX {
@@ -64,12 +66,12 @@ pub(super) fn locate(
             spread_ratio = (2.0 * spread_ratio).min(SPREAD_RATIO_MAX);
         }
         let Some(design) = design(range, around, spread_ratio) else { break };
-        let measurements = read(objective, design, BRIEF_REPLICATES.max(replicate_count))?;
+        let measurements = read(objective, design, replicate_count)?;
         if measurements.iter().any(|measurement| measurement.is_given_up) {
             around = (around + holds) / 2.0;
             continue;
         }
-        let Some(crossing) = first_crossing(&measurements, design, is_rising) else { break };
+        let Some(crossing) = first_crossing(&measurements, design, None, is_rising) else { break };
         let found = mean(&crossing.per_replicate);
         let is_within = crossing.is_within;
         last = Some(crossing);
@@ -82,30 +84,70 @@ pub(super) fn locate(
     Ok(last)
 }
 
-/// The first replicates are measured at all three values, at least these and a part of all; the others, which differ by a
-/// shift only, at the one nearest to the crossing.
-const FULL_COUNT_MIN: u32 = 10;
-const FULL_RATIO: u32 = 5;
+/// The same with fewer runs, for figures that are smooth: a few replicates at the three values give the slope and a
+/// first crossing, the anchor, and all are measured there. `None` if the crossing is not next to the anchor after all.
+pub(super) fn locate_by_anchor(
+    objective: &mut dyn Objective,
+    range: Range,
+    bracket: (f64, f64),
+    replicate_count: u32,
+) -> Result<Option<Crossing>, Halt> {
+    let Some(first) =
+        locate(objective, range, bracket, full_count(replicate_count))?.filter(|one| one.is_within)
+    else {
+        return Ok(None);
+    };
+    let found = mean(&first.per_replicate);
+    let nearest = nearest(first.design, found);
+    let is_near = (nearest - found).abs() <= ANCHOR_RATIO_MAX / 2.0 * found;
+    let anchor = Some(if is_near { nearest } else { range.nearest(found) });
+    let crossing = measure(objective, &Crossing { anchor, ..first }, bracket.1 > bracket.0, replicate_count)?;
+    Ok(crossing.filter(|one| one.is_within))
+}
 
-/// Measures a known crossing, which is about at `found`, with more replicates.
+/// Up to this distance of a crossing from its anchor, relative to it, an error of the slope does not matter.
+const ANCHOR_RATIO_MAX: f64 = 0.03;
+
+/// One in so many replicates is measured at all three values, and without an anchor at least `FULL_COUNT_MIN`. The others
+/// differ by a shift only, and are measured next to the crossing.
+const FULL_ONE_IN: u32 = 5;
+const FULL_COUNT_MIN: u32 = 10;
+
+/// How many of the replicates are measured at all three values if there is an anchor.
+fn full_count(replicate_count: u32) -> u32 {
+    (replicate_count / FULL_ONE_IN).max(1)
+}
+
+/// Measures a known crossing with more replicates.
 pub(super) fn measure(
     objective: &mut dyn Objective,
-    design: Design,
-    found: f64,
+    known: &Crossing,
     is_rising: bool,
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
-    let full_count = FULL_COUNT_MIN.max(replicate_count / FULL_RATIO).min(replicate_count);
-    let mut measurements = read(objective, design, full_count)?;
+    let Crossing { design, anchor, .. } = *known;
+    let least = if anchor.is_some() { 1 } else { FULL_COUNT_MIN.min(replicate_count) };
+    let measurements = read(objective, design, full_count(replicate_count).max(least))?;
     if measurements.iter().any(|measurement| measurement.is_given_up) {
         return Ok(None);
     }
-    let distance = |place: &usize| (design[*place] - found).abs();
-    let nearest =
-        (0..design.len()).min_by(|one, other| distance(one).total_cmp(&distance(other))).unwrap_or(1);
-    measurements[nearest] = objective.evaluate(design[nearest], replicate_count)?;
-    let is_given_up = measurements[nearest].is_given_up;
-    Ok(if is_given_up { None } else { first_crossing(&measurements, design, is_rising) })
+    let value = anchor.unwrap_or_else(|| nearest(design, mean(&known.per_replicate)));
+    let further = objective.evaluate(value, replicate_count)?;
+    let crossing = first_crossing(&measurements, design, Some((value, &further)), is_rising);
+    Ok(crossing.map(|crossing| {
+        let found = mean(&crossing.per_replicate);
+        let is_within = match anchor {
+            Some(anchor) => (found - anchor).abs() <= ANCHOR_RATIO_MAX * found,
+            None => crossing.is_within,
+        };
+        Crossing { anchor, is_within, ..crossing }
+    }))
+}
+
+/// The one of three values that is nearest to a crossing.
+fn nearest(design: Design, found: f64) -> f64 {
+    let distance = |value: &f64| (value - found).abs();
+    design.into_iter().min_by(|one, other| distance(one).total_cmp(&distance(other))).unwrap_or(design[1])
 }
 
 fn read(
@@ -125,10 +167,18 @@ fn read(
     Ok(measurements)
 }
 
-/// The limit that is passed first. One value may have more replicates than the others.
-fn first_crossing(measurements: &[Measurement], design: Design, is_rising: bool) -> Option<Crossing> {
+/// The limit that is passed first. `further` is a value at which more replicates were measured than at the three.
+fn first_crossing(
+    measurements: &[Measurement],
+    design: Design,
+    further: Option<(f64, &Measurement)>,
+    is_rising: bool,
+) -> Option<Crossing> {
     let limit_count = measurements[0].scores.len();
-    let is_censored = measurements.iter().any(|measurement| measurement.is_censored);
+    let is_censored = measurements
+        .iter()
+        .chain(further.map(|(_, further)| further))
+        .any(|measurement| measurement.is_censored);
     let crossings = (0..limit_count).filter_map(|limit| {
         let of_values: Vec<&Vec<f64>> = measurements
             .iter()
@@ -139,13 +189,13 @@ fn first_crossing(measurements: &[Measurement], design: Design, is_rising: bool)
         let scores: Vec<[f64; 3]> = (0..full_count).map(of_replicate).collect();
         let mut curves =
             LocalCurves::through(design, &scores).filter(|curves| curves.is_rising() == is_rising)?;
-        for (value, scores) in design.into_iter().zip(&of_values) {
-            curves = curves.with_further(value, &scores[full_count..])?;
+        if let Some((value, further)) = further {
+            curves = curves.with_further(value, &further.scores[limit].as_ref()?[full_count..])?;
         }
         let per_replicate = curves.crossings()?;
         let is_within = curves.reaches(mean(&per_replicate));
         let is_passed = mean(of_values[if is_rising { 0 } else { 2 }]) > 0.0;
-        Some((is_passed, Crossing { limit, per_replicate, design, is_censored, is_within }))
+        Some((is_passed, Crossing { limit, per_replicate, design, anchor: None, is_censored, is_within }))
     });
     // First a limit that is passed before these values; then the first that is passed among them; then the nearest
     // extrapolation.

@@ -1,14 +1,17 @@
 //! Search: from the first measurement to an interval that is narrow enough.
 
 use super::super::ExperimentError;
-use super::bracket::{BRIEF_REPLICATES, Bracket, bracket_by_doubling, bracket_by_load, bracket_near, narrow};
+use super::bracket::{
+    BRIEF_REPLICATES, Bracket, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_far, narrow,
+};
 use super::evaluations::Halt;
 use super::found::Ending;
+use super::length::RunSize;
 use super::objective::{Objective, mean};
-use super::refine::{Crossing, locate, measure};
+use super::refine::{Crossing, locate, locate_by_anchor, measure};
 use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
-use crate::analysis::Estimate;
+use crate::analysis::{Estimate, relative_change};
 
 /// Replicates that are added at a time. It is fixed, so that results depend on the runs alone.
 const BLOCK_REPLICATES: u32 = 10;
@@ -16,7 +19,7 @@ const BLOCK_REPLICATES: u32 = 10;
 /// Further sizes that are measured for the scalability law, relative to the crossing.
 const AROUND: [f64; 5] = [0.125, 0.25, 0.5, 2.0, 4.0];
 
-/// Replicates there.
+/// Replicates there. Of large runs one is enough but at the smallest size, and the largest size is left out.
 const AROUND_REPLICATES: u32 = 2;
 
 /// A search under way.
@@ -24,6 +27,8 @@ pub(super) struct Search<'g> {
     objective: &'g mut dyn Objective,
     range: Range,
     precision: f64,
+    /// The crossings of the same replicates in another scenario, if only the change from these has to be precise.
+    pub(super) references: Vec<f64>,
     /// What was found so far.
     pub(super) crossed: Option<Crossed>,
     /// The value nearest to the crossing at which all criteria hold.
@@ -71,7 +76,15 @@ impl Crossed {
 
 impl<'g> Search<'g> {
     pub(super) fn new(objective: &'g mut dyn Objective, range: Range, precision: f64) -> Self {
-        Search { objective, range, precision, crossed: None, holds_at: None, breaks_at: None }
+        Search {
+            objective,
+            range,
+            precision,
+            references: Vec::new(),
+            crossed: None,
+            holds_at: None,
+            breaks_at: None,
+        }
     }
 
     /// Runs the steps of a search, and returns how it ends.
@@ -99,9 +112,12 @@ impl<'g> Search<'g> {
     /// search stays.
     pub(super) fn measure_around(&mut self) {
         let Some(estimate) = self.crossed.as_ref().and_then(Crossed::estimate) else { return };
+        let is_large = self.objective.run_size(self.range.nearest(estimate.mean)) == RunSize::Large;
         for factor in AROUND {
             let value = self.range.nearest(factor * estimate.mean);
-            if value < self.range.max && self.objective.evaluate(value, AROUND_REPLICATES).is_err() {
+            let replicate_count = if is_large && factor > AROUND[0] { 1 } else { AROUND_REPLICATES };
+            let is_wanted = value < self.range.max && !(is_large && factor > 2.0);
+            if is_wanted && self.objective.evaluate(value, replicate_count).is_err() {
                 break;
             }
         }
@@ -131,10 +147,10 @@ impl<'g> Search<'g> {
             Bracket::Between { holds, breaks } => self.refine_between(holds, breaks),
             Bracket::Holds { up_to, is_budget_spent } => {
                 self.holds_at = Some(up_to);
-                if !is_budget_spent {
-                    // One replicate may have been enough to decide, but has no interval.
-                    let is_plain = self.objective.glanced(up_to).is_some();
-                    self.objective.evaluate(up_to, if is_plain { 2 } else { BRIEF_REPLICATES })?;
+                // One replicate may have been enough to decide, but has no interval.
+                if !is_budget_spent && !self.objective.glanced(up_to).as_ref().is_some_and(is_far) {
+                    let is_large = self.objective.run_size(up_to) == RunSize::Large;
+                    self.objective.evaluate(up_to, if is_large { 2 } else { BRIEF_REPLICATES })?;
                 }
                 Ok(if is_budget_spent { Ending::BudgetSpent } else { Ending::HoldsThroughout })
             }
@@ -156,8 +172,8 @@ impl<'g> Search<'g> {
         (self.holds_at, self.breaks_at) = (Some(holds), Some(breaks));
         while (breaks - holds).abs() > 1.0 {
             let middle = self.range.nearest((holds + breaks) / 2.0);
-            let measurement = self.objective.evaluate(middle, BLOCK_REPLICATES)?;
-            *(if self.objective.broken(&measurement).is_any() { &mut breaks } else { &mut holds }) = middle;
+            *(if holds_at(self.objective, middle, BLOCK_REPLICATES)? { &mut holds } else { &mut breaks }) =
+                middle;
             (self.holds_at, self.breaks_at) = (Some(holds), Some(breaks));
         }
         self.note_broken(breaks, BLOCK_REPLICATES)?;
@@ -176,13 +192,7 @@ impl<'g> Search<'g> {
         (self.holds_at, self.breaks_at) = (Some(holds), Some(breaks));
         let is_rising = breaks > holds;
         let mut bracket = (holds, breaks);
-        let mut located = None;
-        if self.objective.is_even() {
-            let is_large = self.objective.is_large(holds.max(breaks));
-            let replicate_count = if is_large { BRIEF_REPLICATES } else { BLOCK_REPLICATES };
-            located =
-                locate(self.objective, self.range, bracket, replicate_count)?.filter(|one| one.is_within);
-        }
+        let mut located = if self.objective.is_even() { self.locate_busy_share(bracket)? } else { None };
         if located.is_none() {
             bracket = narrow(self.objective, self.range, holds, breaks)?;
             (self.holds_at, self.breaks_at) = (Some(bracket.0), Some(bracket.1));
@@ -209,33 +219,44 @@ impl<'g> Search<'g> {
         self.add_replicates_for_stability(bracket)
     }
 
+    /// Locates the crossing of a busy share, which is so nearly linear that the bracket need not be narrow.
+    fn locate_busy_share(&mut self, bracket: (f64, f64)) -> Result<Option<Crossing>, Halt> {
+        let size = self.objective.run_size(bracket.0.max(bracket.1));
+        let replicate_count = self.block_replicates(size);
+        if size > RunSize::Small
+            && let Some(crossing) = locate_by_anchor(self.objective, self.range, bracket, replicate_count)?
+        {
+            return Ok(Some(crossing));
+        }
+        Ok(locate(self.objective, self.range, bracket, replicate_count)?.filter(|one| one.is_within))
+    }
+
+    /// Replicates that are added at a time: fewer of large runs, and where they are compared in pairs.
+    fn block_replicates(&self, size: RunSize) -> u32 {
+        let is_paired = size > RunSize::Small && !self.references.is_empty();
+        if size == RunSize::Large || is_paired { BRIEF_REPLICATES } else { BLOCK_REPLICATES }
+    }
+
     /// Adds replicates until the crossing of a limit is precise enough.
-    fn add_replicates(&mut self, crossing: Crossing, bracket: (f64, f64)) -> Result<Ending, Halt> {
+    fn add_replicates(&mut self, mut crossing: Crossing, bracket: (f64, f64)) -> Result<Ending, Halt> {
         let (is_rising, limit) = (bracket.1 > bracket.0, crossing.limit);
-        let mut design = crossing.design;
-        let mut replicate_count = crossing.per_replicate.len() as u32;
-        let mut found = mean(&crossing.per_replicate);
-        self.note(crossing);
+        let block = crossing.per_replicate.len() as u32;
         loop {
+            self.note(crossing.clone());
             if let Some(ending) = self.known() {
                 return Ok(ending);
             }
-            replicate_count += BLOCK_REPLICATES;
-            let mut measured = measure(self.objective, design, found, is_rising, replicate_count)?;
+            let replicate_count = crossing.per_replicate.len() as u32 + block;
+            let mut measured = measure(self.objective, &crossing, is_rising, replicate_count)?;
             // With more replicates the crossing may lie elsewhere: then the three values move.
             if measured.as_ref().is_none_or(|crossing| !crossing.is_within) {
                 measured = locate(self.objective, self.range, bracket, replicate_count)?;
             }
-            match measured {
-                Some(crossing) if crossing.is_within => {
-                    (design, found) = (crossing.design, mean(&crossing.per_replicate));
-                    self.note(crossing);
-                }
-                _ => {
-                    self.crossed = Some(Crossed::without_values(Some(limit)));
-                    return Ok(Ending::NoCurve);
-                }
-            }
+            let Some(measured) = measured.filter(|crossing| crossing.is_within) else {
+                self.crossed = Some(Crossed::without_values(Some(limit)));
+                return Ok(Ending::NoCurve);
+            };
+            crossing = measured;
         }
     }
 
@@ -264,16 +285,25 @@ impl<'g> Search<'g> {
     }
 
     fn known(&self) -> Option<Ending> {
-        self.crossed.as_ref()?.ending(self.precision)
+        let crossed = self.crossed.as_ref()?;
+        let change =
+            relative_change(&crossed.per_replicate, &self.references).filter(|_| crossed.resolution == 0.0);
+        let is_precise =
+            change.and_then(|change| change.half_width).is_some_and(|half| half <= self.precision);
+        if is_precise { Some(Ending::Precise) } else { crossed.ending(self.precision) }
     }
 
     /// Whether the backlog grows at a value before the crossing of a limit.
     fn is_unstable_before(&mut self, crossing: &Crossing, is_rising: bool) -> Result<bool, Halt> {
         let found = mean(&crossing.per_replicate);
-        for value in crossing.design {
-            let is_before = if is_rising { value <= found } else { value >= found };
+        let is_before = |value: &f64| if is_rising { *value <= found } else { *value >= found };
+        let values: Vec<f64> = match crossing.anchor {
+            Some(anchor) => vec![anchor],
+            None => crossing.design.into_iter().filter(is_before).collect(),
+        };
+        for value in values {
             let measurement = self.objective.evaluate(value, crossing.per_replicate.len() as u32)?;
-            if is_before && self.objective.broken(&measurement).is_unstable {
+            if self.objective.broken(&measurement).is_unstable {
                 return Ok(true);
             }
         }
