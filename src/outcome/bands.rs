@@ -12,7 +12,27 @@ use super::signature::Signature;
 #[derive(Clone, Debug)]
 pub(super) struct Bands {
     /// For each band one bucket for each value.
-    buckets: Vec<Vec<Signature>>,
+    buckets: Vec<Bucket>,
+}
+
+/// The signatures with one value of a band.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Bucket {
+    pub(super) signatures: Vec<Signature>,
+    /// For each an upper bound of the merits of its outcomes, so that most need not be looked up.
+    pub(super) merits: Vec<f64>,
+}
+
+impl Bucket {
+    /// Where a signature is. Whole blocks are compared without a branch, which takes several at once.
+    fn place_of(&self, signature: Signature) -> usize {
+        const BLOCK: usize = 32;
+        let has_it =
+            |block: &[Signature]| block.iter().fold(false, |has_it, other| has_it | (*other == signature));
+        let first = BLOCK
+            * self.signatures.chunks(BLOCK).position(has_it).expect("a signature is in all its buckets");
+        first + self.signatures[first..].iter().take_while(|other| **other != signature).count()
+    }
 }
 
 const BAND_COUNT: u32 = 10;
@@ -22,30 +42,44 @@ impl Bands {
     /// Up to how many different bits are found.
     pub(super) const DISTANCE_MAX: u32 = BAND_COUNT - 1;
 
-    /// Those of `signatures`, of which no two are equal.
-    pub(super) fn of(signatures: &[Signature]) -> Self {
-        let mut bands = Bands { buckets: vec![Vec::new(); (BAND_COUNT as usize) << BAND_BITS_MAX] };
-        signatures.iter().for_each(|signature| bands.insert(*signature));
+    /// Those of signatures of which no two are equal, each with its highest merit.
+    pub(super) fn of(signatures: impl Iterator<Item = (Signature, f64)>) -> Self {
+        let mut bands = Bands { buckets: vec![Bucket::default(); (BAND_COUNT as usize) << BAND_BITS_MAX] };
+        signatures.for_each(|(signature, merit)| bands.insert(signature, merit));
         bands
     }
 
     /// Adds a signature that is not there.
-    pub(super) fn insert(&mut self, signature: Signature) {
-        (0..BAND_COUNT).for_each(|band| self.buckets[bucket(band, signature)].push(signature));
+    pub(super) fn insert(&mut self, signature: Signature, merit: f64) {
+        for band in 0..BAND_COUNT {
+            let bucket = &mut self.buckets[bucket(band, signature)];
+            bucket.signatures.push(signature);
+            bucket.merits.push(merit);
+        }
+    }
+
+    /// A signature that is there has a new best outcome.
+    pub(super) fn set_merit(&mut self, signature: Signature, merit: f64) {
+        for band in 0..BAND_COUNT {
+            let bucket = &mut self.buckets[bucket(band, signature)];
+            let place = bucket.place_of(signature);
+            bucket.merits[place] = merit;
+        }
     }
 
     /// Removes a signature that is there.
     pub(super) fn remove(&mut self, signature: Signature) {
         for band in 0..BAND_COUNT {
             let bucket = &mut self.buckets[bucket(band, signature)];
-            let place = bucket.iter().position(|other| *other == signature);
-            bucket.swap_remove(place.expect("a signature is in all its buckets"));
+            let place = bucket.place_of(signature);
+            bucket.signatures.swap_remove(place);
+            bucket.merits.swap_remove(place);
         }
     }
 
     /// For each band the signatures that agree in it with this one.
-    pub(super) fn agreeing(&self, signature: Signature) -> impl Iterator<Item = (u32, &[Signature])> {
-        (0..BAND_COUNT).map(move |band| (band, self.buckets[bucket(band, signature)].as_slice()))
+    pub(super) fn agreeing(&self, signature: Signature) -> impl Iterator<Item = (u32, &Bucket)> {
+        (0..BAND_COUNT).map(move |band| (band, &self.buckets[bucket(band, signature)]))
     }
 
     /// The first band in which two signatures agree.

@@ -4,7 +4,8 @@
 //! keep what is used ([`OutcomeIndex::touch`]). Outcomes with the same signature stand in one group, from the
 //! best, so a consult compares the distinct signatures, which lie side by side in memory, and looks into the
 //! few groups that are similar enough only until no member can be among the best any more. Of thousands of
-//! signatures it compares those alone that share a band of bits.
+//! signatures it compares those alone that share a band of bits. The better the outcomes found so far, the fewer bits
+//! another may differ in, and the fewer bands are searched.
 
 use std::cmp::Ordering;
 
@@ -33,6 +34,8 @@ pub struct OutcomeIndex<P = OutcomePacket> {
     group_by_signature: Slots,
     /// The signatures once more, if there are many.
     bands: Option<Bands>,
+    /// The highest merit that any packet has had.
+    merit_max: f64,
     /// Groups that fell empty, for the sake of their memory.
     spare_groups: Vec<Vec<Member>>,
 }
@@ -59,6 +62,7 @@ impl<P> Default for OutcomeIndex<P> {
             groups: Vec::new(),
             group_by_signature: Slots::default(),
             bands: None,
+            merit_max: 0.0,
             spare_groups: Vec::new(),
         }
     }
@@ -90,22 +94,43 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     /// Offers `ranking` all that applies to a problem with this signature and could be among the best. What
     /// the ranking holds already stays in the contest.
     pub fn rank(&self, signature: Signature, now_ns: u64, policy: &Policy, ranking: &mut Ranking<P>) {
-        let Some(distance_max) = policy.distance_max() else { return };
-        let Some(bands) = self.bands.as_ref().filter(|_| distance_max <= Bands::DISTANCE_MAX) else {
-            for_each_within(distance_max, signature, &self.signatures, |index, near| {
-                self.rank_group(&self.groups[index], near.similarity(signature), now_ns, policy, ranking);
-            });
-            return;
+        let Some(mut distance_max) = policy.distance_max() else { return };
+        let could_enter = |merit: f64, distance: u32, ranking: &Ranking<P>| {
+            ranking.admits(
+                merit * policy.similarity_factor(Signature::similarity_at(distance)),
+                0,
+                policy.top_k,
+            )
         };
-        for (band, signatures) in bands.agreeing(signature) {
-            for_each_within(distance_max, signature, signatures, |_, near| {
+        // Ranks a group, and returns in how many bits a signature may still differ to be among the best.
+        let rank = |index: usize, near: Signature, distance_max: u32, ranking: &mut Ranking<P>| {
+            self.rank_group(&self.groups[index], near.similarity(signature), now_ns, policy, ranking);
+            (0..=distance_max)
+                .rev()
+                .find(|distance| could_enter(self.merit_max, *distance, ranking))
+                .unwrap_or(0)
+        };
+        let group_of = |near: Signature| self.group_by_signature.get(near.bits()).map(|index| index as usize);
+        if let Some(index) = group_of(signature) {
+            distance_max = rank(index, signature, distance_max, ranking);
+        }
+        let Some(bands) = self.bands.as_ref().filter(|_| distance_max <= Bands::DISTANCE_MAX) else {
+            let rank = |index, near, distance_max| rank(index, near, distance_max, ranking);
+            return for_each_near(&mut distance_max, signature, &self.signatures, rank);
+        };
+        for (band, bucket) in bands.agreeing(signature) {
+            // What agrees in none of the bands before differs in as many bits at least.
+            if band > distance_max {
+                break;
+            }
+            for_each_near(&mut distance_max, signature, &bucket.signatures, |place, near, distance_max| {
                 // It was found before if they agree in an earlier band, too.
-                if Bands::first_shared(near, signature) == Some(band) {
-                    let index =
-                        self.group_by_signature.get(near.bits()).expect("every signature has a group");
-                    let group = &self.groups[index as usize];
-                    self.rank_group(group, near.similarity(signature), now_ns, policy, ranking);
+                if !could_enter(bucket.merits[place], near.distance(signature), ranking)
+                    || Bands::first_shared(near, signature) != Some(band)
+                {
+                    return distance_max;
                 }
+                rank(group_of(near).expect("every signature has a group"), near, distance_max, ranking)
             });
         }
     }
@@ -147,11 +172,12 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         let (before, merged) = (known.record(), known.record().merged(record));
         if merged != before {
             let index = self.group_by_signature.get(known.signature().bits());
-            let group = &mut self.groups[index.expect("every packet has a group") as usize];
+            let index = index.expect("every packet has a group") as usize;
+            let group = &mut self.groups[index];
             group.remove(Member::of(known).place_in(group));
             *known = known.clone().recording(merged);
             let member = Member::of(known);
-            group.insert(member.place_in(group), member);
+            self.join_group(index, member);
         }
         merged.since(before)
     }
@@ -200,27 +226,39 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     /// Adds a packet that is not known yet.
     fn put(&mut self, packet: P) {
         let member = Member::of(&packet);
-        let index = self.group_of(packet.signature());
-        let group = &mut self.groups[index];
-        group.insert(member.place_in(group), member);
+        match self.group_by_signature.get(packet.signature().bits()) {
+            Some(index) => self.join_group(index as usize, member),
+            None => self.open_group(packet.signature(), member),
+        }
         self.packets.put(member.number, packet);
     }
 
-    /// Where the group of this signature is; there is one from now on.
-    fn group_of(&mut self, signature: Signature) -> usize {
-        if let Some(index) = self.group_by_signature.get(signature.bits()) {
-            return index as usize;
+    fn join_group(&mut self, index: usize, member: Member) {
+        let place = member.place_in(&self.groups[index]);
+        self.groups[index].insert(place, member);
+        self.merit_max = self.merit_max.max(member.merit);
+        if let Some(bands) = self.bands.as_mut().filter(|_| place == 0) {
+            bands.set_merit(self.signatures[index], member.merit);
         }
-        let index = self.groups.len();
-        self.group_by_signature.set(signature.bits(), u32::try_from(index).expect("fewer than 2³² groups"));
+    }
+
+    /// Adds the group of a new signature, with its first member.
+    fn open_group(&mut self, signature: Signature, member: Member) {
+        let index = u32::try_from(self.groups.len()).expect("fewer than 2³² groups");
+        let mut group = self.spare_groups.pop().unwrap_or_default();
+        group.push(member);
+        self.group_by_signature.set(signature.bits(), index);
         self.signatures.push(signature);
-        self.groups.push(self.spare_groups.pop().unwrap_or_default());
+        self.groups.push(group);
+        self.merit_max = self.merit_max.max(member.merit);
         match &mut self.bands {
-            Some(bands) => bands.insert(signature),
-            None if self.signatures.len() >= BANDED_MIN => self.bands = Some(Bands::of(&self.signatures)),
+            Some(bands) => bands.insert(signature, member.merit),
+            None if self.signatures.len() >= BANDED_MIN => {
+                let merits = self.groups.iter().map(|group| group[0].merit);
+                self.bands = Some(Bands::of(self.signatures.iter().copied().zip(merits)));
+            }
             None => {}
         }
-        index
     }
 
     fn take_oldest(&mut self) -> Option<P> {
@@ -269,33 +307,40 @@ impl Member {
     }
 }
 
-/// Hands over those of `signatures` that differ from `signature` in at most this many bits, each with its place.
-fn for_each_within(
-    distance_max: u32,
+/// Hands over the other `signatures` that differ from `signature` in at most `distance_max` bits, each with its place and
+/// that distance. `found` returns the distance that holds from then on.
+fn for_each_near(
+    distance_max: &mut u32,
     signature: Signature,
     signatures: &[Signature],
-    mut found: impl FnMut(usize, Signature),
+    mut found: impl FnMut(usize, Signature, u32) -> u32,
 ) {
     for (block, candidates) in signatures.chunks(BLOCK).enumerate() {
-        if !any_within(distance_max, signature, candidates) {
-            continue;
+        if *distance_max == 0 {
+            return;
         }
-        for (index, candidate) in candidates.iter().enumerate() {
-            if candidate.distance(signature) <= distance_max {
-                found(block * BLOCK + index, *candidate);
+        let mut places = within(*distance_max, signature, candidates);
+        while places != 0 {
+            let place = places.trailing_zeros() as usize;
+            places &= places - 1;
+            if (1..=*distance_max).contains(&candidates[place].distance(signature)) {
+                *distance_max = found(block * BLOCK + place, candidates[place], *distance_max);
             }
         }
     }
 }
 
-/// Does any of `signatures` differ from `signature` in at most this many bits?
+/// Which signatures of a block differ from `signature` in at most this many bits, a bit for each.
 ///
 /// Without a branch, so that the compiler compares several at once: where the processor counts bits, four times as fast.
 #[multiversion(targets("x86_64+avx2+popcnt"))]
-fn any_within(distance_max: u32, signature: Signature, signatures: &[Signature]) -> bool {
+fn within(distance_max: u32, signature: Signature, signatures: &[Signature]) -> u64 {
     let beyond = u64::from(distance_max) + 1;
-    let distance = |other: &Signature| u64::from((other.bits() ^ signature.bits()).count_ones());
-    // A difference below zero has its highest bit set.
-    let differences = signatures.iter().map(|other| distance(other).wrapping_sub(beyond));
-    differences.fold(0, |all, difference| all | difference) >> 63 == 1
+    let mut places = 0;
+    for (place, other) in signatures.iter().enumerate() {
+        let distance = u64::from((other.bits() ^ signature.bits()).count_ones());
+        // A difference below zero has its highest bit set.
+        places |= (distance.wrapping_sub(beyond) >> 63) << place;
+    }
+    places
 }
