@@ -141,7 +141,7 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
         files.push((table.to_owned(), imported.scenario.table.clone().into_bytes()));
     }
     // The chart of an earlier import would tell of another record.
-    if options.force && imported.backtest.is_none() {
+    if options.force && imported.backtest.as_ref().is_none_or(|backtest| backtest.comparisons.is_empty()) {
         for name in ["backtest.svg", "backtest.png"] {
             let _ = std::fs::remove_file(beside(&options.out, name));
         }
@@ -207,10 +207,7 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     } else {
         format!(" --set provider.concurrency={}", size.max(8))
     };
-    // What is sized for the mean is too small whenever most work comes.
-    let busiest = system.busiest_setting().filter(|_| !from_outside);
-    let busiest = busiest.map(|setting| format!(" --set {}", suggested::word(setting))).unwrap_or_default();
-    let find = format!("ceiling find {path}{over}{limit}{busiest}");
+    let find = format!("ceiling find {path}{over}{limit}");
     let Some(twice) = system.more_work_setting(2.0).map(suggested::word) else {
         return format!("\nnow:\n  ceiling run {path}\n  {find}\n  ceiling explain {path} --agents {size}\n");
     };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::profile::Profile;
 use super::recording::Recording;
 use super::sample::Sample;
 use super::work::Work;
@@ -25,7 +26,7 @@ pub enum Arrivals {
         rate_hz: Estimate,
         /// Standard deviation ÷ mean of the time between two.
         gap_cv: f64,
-        /// Arrivals in a second of the busiest hour, if it has many more than the others.
+        /// Arrivals in a second at the peak, if the rate changes with time.
         busiest_hz: Option<f64>,
     },
 }
@@ -59,14 +60,15 @@ impl Arrivals {
         }
         open(&recordings)
     }
-}
 
-impl Arrivals {
-    /// Adds how much comes in the busiest hour, if work comes from outside.
-    pub(super) fn set_busiest(&mut self, hz: Option<f64>) {
-        if let Arrivals::Open { busiest_hz, .. } = self {
-            *busiest_hz = hz;
-        }
+    /// Work from outside whose rate follows a profile.
+    pub(super) fn in_phases(recordings: &[Recording], profile: &Profile) -> Arrivals {
+        let covered =
+            recordings.iter().map(|one| one.settled().filter(|work| profile.covers(work.start_ns)).collect());
+        let (covered, rate_hz): (Vec<Vec<&Work>>, _) = (covered.collect(), profile.mean_hz());
+        let gap_cv =
+            gap_cv(&covered, |from_ns, at_ns| (profile.due(at_ns) - profile.due(from_ns)) / rate_hz.mean);
+        Arrivals::Open { rate_hz, gap_cv, busiest_hz: Some(profile.peak().rate_hz()) }
     }
 }
 
@@ -165,47 +167,23 @@ fn open(recordings: &[Vec<&Work>]) -> Arrivals {
         rates.extend(counts.iter().map(|count| f64::from(*count) / stretch_s));
     }
     let rate_hz = Estimate::of(&rates).unwrap_or(Estimate { mean: 0.0, half_width: None, count: 0 });
-    Arrivals::Open { rate_hz, gap_cv: gap_cv(recordings), busiest_hz: None }
-}
-
-/// The rate of the busiest hour of whole recordings, the part that is held back included.
-pub(super) fn busiest_hz(recordings: &[Recording]) -> Option<f64> {
-    let works = recordings.iter().map(|recording| recording.settled().collect::<Vec<&Work>>());
-    works.filter_map(|works| busiest_hour_hz(&works)).max_by(f64::total_cmp)
-}
-
-/// The rate of the hour in which most work came, if that is half as much again as on average, and by more than chance.
-fn busiest_hour_hz(works: &[&Work]) -> Option<f64> {
-    const HOUR_S: f64 = 3_600.0;
-    const HOURS_MIN: usize = 4;
-    let first_ns = works.first()?.start_ns;
-    let hour = |work: &&Work| ((work.start_ns - first_ns) as f64 / 1e9 / HOUR_S) as usize;
-    // The last hour is not over.
-    let hour_count = hour(works.last()?);
-    if hour_count < HOURS_MIN {
-        return None;
+    Arrivals::Open {
+        rate_hz,
+        gap_cv: gap_cv(recordings, |from_ns, at_ns| (at_ns - from_ns) as f64 / 1e9),
+        busiest_hz: None,
     }
-    let mut counts: BTreeMap<usize, f64> = BTreeMap::new();
-    works.iter().for_each(|work| *counts.entry(hour(work)).or_default() += 1.0);
-    counts.remove(&hour_count);
-    let mean = counts.values().sum::<f64>() / hour_count as f64;
-    let most = counts.into_values().max_by(f64::total_cmp)?;
-    (most > 1.5 * mean && most > mean + 5.0 * mean.sqrt()).then_some(most / HOUR_S)
 }
 
 /// Standard deviation ÷ mean of the time between two arrivals. By clocks that count in whole seconds, many seem to come at
 /// once: then it is that of the time in which several come, which varies the less the more these are.
-fn gap_cv(recordings: &[Vec<&Work>]) -> f64 {
+/// `apart_s` is the time between two instants by a clock at which the load is even.
+fn gap_cv(recordings: &[Vec<&Work>], apart_s: impl Fn(i64, i64) -> f64) -> f64 {
     const TICKS: f64 = 10.0;
     let starts_ns = || recordings.iter().flatten().map(|work| work.start_ns);
     let tick_ns = [1_000_000_000, 1_000_000].into_iter().find(|tick| starts_ns().all(|ns| ns % tick == 0));
     let gaps = |several: usize| -> Sample {
         let starts_s = |works: &Vec<&Work>| -> Vec<f64> {
-            works
-                .iter()
-                .step_by(several)
-                .map(|work| (work.start_ns - works[0].start_ns) as f64 / 1e9)
-                .collect()
+            works.iter().step_by(several).map(|work| apart_s(works[0].start_ns, work.start_ns)).collect()
         };
         let of = |starts_s: Vec<f64>| starts_s.windows(2).map(|pair| pair[1] - pair[0]).collect::<Vec<f64>>();
         recordings.iter().flat_map(|works| of(starts_s(works))).collect()
@@ -215,35 +193,4 @@ fn gap_cv(recordings: &[Vec<&Work>]) -> f64 {
     let work_count: usize = recordings.iter().map(Vec::len).sum();
     let several = (ticks_s / mean_s.max(1e-9)).ceil().clamp(1.0, (work_count / 20).max(1) as f64);
     gaps(several as usize).cv() * several.sqrt()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Work that begins at so many seconds.
-    fn works(starts_s: impl Iterator<Item = i64>) -> Vec<Work> {
-        let work = |start_ns| Work {
-            session: 0,
-            lead: None,
-            start_ns,
-            end_ns: start_ns,
-            pieces: Vec::new(),
-            visits: Vec::new(),
-            hop_ns: None,
-        };
-        starts_s.map(|start_s| work(start_s * 1_000_000_000)).collect()
-    }
-
-    #[test]
-    fn the_busiest_hour_of_a_day_is_found() {
-        // One job every two minutes, from two to three o'clock one every 20 seconds.
-        let mut starts: Vec<i64> = (0..8 * 3_600).step_by(120).chain((7_200..10_800).step_by(20)).collect();
-        starts.sort_unstable();
-        let uneven = works(starts.into_iter());
-        let found = busiest_hour_hz(&uneven.iter().collect::<Vec<_>>()).expect("one hour is busier");
-        assert!((found * 3_600.0 - 210.0).abs() < 1.0, "{found}");
-        let even = works((0..8 * 3_600).step_by(60));
-        assert_eq!(busiest_hour_hz(&even.iter().collect::<Vec<_>>()), None);
-    }
 }

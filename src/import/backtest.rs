@@ -2,13 +2,14 @@
 
 use super::ImportError;
 use super::arrivals::Arrivals;
-use super::record::Names;
+use super::held_load::HeldLoad;
+use super::measured::{Measured, QUANTILES, measured};
+use super::record::{MeasuredLoad, Names};
 use super::recording::Recording;
 use super::sample::Sample;
 use super::scenario_text::ImportedScenario;
 use super::spelling::duration;
-use super::system::System;
-use super::work::Work;
+use super::system::{System, WorkKind};
 use crate::analysis::Estimate;
 use crate::experiment::CellResult;
 use crate::metrics::{Metric, Observations};
@@ -62,7 +63,9 @@ pub struct Backtest {
     pub work_count: usize,
     /// How long it was, in seconds.
     pub length_s: f64,
-    /// The figures that were compared.
+    /// Whether the runs were given its rate of arrivals, since the rest of the record does not tell that.
+    pub is_load_given: bool,
+    /// The figures that were compared; none if the scenario does not keep up with the load.
     pub comparisons: Vec<Comparison>,
     /// Why it most likely misses, if it does.
     pub likely_cause: Option<String>,
@@ -88,95 +91,93 @@ impl Backtest {
 
     /// The largest error of throughput and mean latency.
     pub fn worst_error(&self) -> f64 {
-        let main = self.comparisons.iter().filter(|one| matches!(one.what, "throughput" | "latency, mean"));
-        main.map(|one| one.error().abs()).fold(0.0, f64::max)
+        self.main().iter().map(|one| one.error().abs()).fold(0.0, f64::max)
     }
-}
 
-/// What was measured of the workflows that ended in a stretch of time.
-struct Measured {
-    agent_count: u32,
-    work_count: usize,
-    length_s: f64,
-    latencies: Sample,
-    waits: Sample,
-    coordinator_ratio: Option<f64>,
-    workers_ratio: Option<f64>,
+    /// Throughput and mean latency, or what else was compared if neither was.
+    pub(super) fn main(&self) -> Vec<&Comparison> {
+        let (main, others): (Vec<_>, Vec<_>) =
+            self.comparisons.iter().partition(|one| matches!(one.what, "throughput" | "latency, mean"));
+        if main.is_empty() { others } else { main }
+    }
 }
 
 /// Forecasts what was measured in the largest of the recordings that were held back.
 pub(super) fn backtest(
     system: &System,
     scenario: &ImportedScenario,
-    (held, names): (&[Recording], &Names),
+    known: &[Recording],
+    (held, names): (&mut [Recording], &Names),
     table_name: &str,
 ) -> Result<Option<Backtest>, ImportError> {
     // One size of the swarm at a time.
-    let largest = held.iter().max_by_key(|recording| recording.works.len());
-    let Some(measured) = largest.and_then(|held| measured(system, held, names)) else { return Ok(None) };
+    let Some(held) = held.iter_mut().max_by_key(|recording| recording.works.len()) else { return Ok(None) };
+    let load = HeldLoad::of(system, known, held);
+    measured(system, held, names, load)
+        .map(|measured| forecast(system, scenario, &measured, table_name))
+        .transpose()
+}
+
+/// Forecasts the heaviest of the load tests that were held back.
+pub(super) fn of_load_test(
+    system: &System,
+    scenario: &ImportedScenario,
+    held: &[MeasuredLoad],
+    table_name: &str,
+) -> Result<Option<Backtest>, ImportError> {
+    let held = held.iter().filter(|load| load.count > 0 && load.rate_hz > 0.0);
+    let Some(load) = held.max_by(|one, other| one.concurrency.total_cmp(&other.concurrency)) else {
+        return Ok(None);
+    };
+    let quantile =
+        |ratio: f64| load.quantiles_s.iter().find(|(share, _)| *share == ratio).map(|(_, seconds)| *seconds);
+    let measured = Measured {
+        agent_count: (load.concurrency.round() as u32).max(1),
+        work_count: load.count as usize,
+        length_s: load.count as f64 / load.rate_hz,
+        latency_s: load.mean_s,
+        quantiles_s: QUANTILES.map(|(_, ratio)| quantile(ratio)),
+        ..Measured::default()
+    };
+    forecast(system, scenario, &measured, table_name).map(Some)
+}
+
+fn forecast(
+    system: &System,
+    scenario: &ImportedScenario,
+    measured: &Measured,
+    table_name: &str,
+) -> Result<Backtest, ImportError> {
     let folder = tempfile::tempdir().map_err(|error| ImportError::Scenario(error.to_string()))?;
     write_file(&folder.path().join(table_name), scenario.table.as_bytes())
         .map_err(|error| ImportError::Scenario(error.to_string()))?;
-    let latency_s = measured.latencies.mean().map_or(0.0, |mean| mean.mean);
-    let warm_up_s = (latency_s.max(system.round_s().unwrap_or(0.0)) * 10.0).max(1.0);
-    let changes = [
+    let warm_up_s = (measured.latency_s.max(system.round_s().unwrap_or(0.0)) * 10.0).max(1.0);
+    let mut changes = vec![
         format!("agents=[{}]", measured.agent_count),
         format!("replicates={RUN_COUNT}"),
         format!("duration=\"{}\"", duration(warm_up_s + measured.length_s)),
         format!("warm_up=\"{}\"", duration(warm_up_s)),
     ];
+    if let Some(load) = &measured.load {
+        changes.extend(load.changes(system.process(), measured.from_ns, (warm_up_s, measured.length_s)));
+    }
     let sources = Sources::from_text("the imported scenario", &scenario.text);
     let sources = changes.iter().fold(sources, |sources, change| sources.with_override(change));
     let failed = |error: StudyError| ImportError::Scenario(error.to_string());
     let study = Study::from_sources(sources, &folder.path().join("scenario.toml")).map_err(failed)?;
     let results = study.run_topologies(&["recorded".to_owned()]).map_err(failed)?;
-    let comparisons = compared(&measured, &results.cells()[0][0], system);
+    let comparisons = compared(measured, &results.cells()[0][0], system);
     let (agent_count, work_count, length_s) = (measured.agent_count, measured.work_count, measured.length_s);
     let likely_cause = likely_cause(&comparisons, system);
-    Ok(Some(Backtest { agent_count, work_count, length_s, comparisons, likely_cause }))
-}
-
-fn measured(system: &System, held: &Recording, names: &Names) -> Option<Measured> {
-    let works = &held.works;
-    let latency_ns = works.iter().map(|work| work.end_ns - work.start_ns).max()?;
-    // A whole recording may have begun with an empty system, which fills first.
-    let skipped_ns = if held.is_later_part { 0 } else { latency_ns.min((held.until_ns - held.from_ns) / 4) };
-    let from_ns = held.from_ns + skipped_ns;
-    let ended: Vec<&Work> = works.iter().filter(|work| work.end_ns > from_ns).collect();
-    let length_s = (held.until_ns - from_ns) as f64 / 1e9;
-    if ended.len() < 10 || length_s <= 0.0 {
-        return None;
-    }
-    let seconds = |work: &&Work| (work.end_ns - work.start_ns) as f64 / 1e9;
-    let own = System::of(std::slice::from_ref(held), names, true);
-    let pieces = || ended.iter().flat_map(|work| &work.pieces);
-    let waits = pieces().filter_map(|piece| Some((piece.start_ns - piece.queued_ns?) as f64 / 1e9));
-    // What was under way at the end is missing, as is what was at the beginning: in the mean as much.
-    let busy_s: f64 = pieces().map(|piece| (piece.end_ns - piece.start_ns) as f64 / 1e9).sum();
-    let agent_count = match (&system.arrivals, &own.arrivals) {
-        (Arrivals::Closed { .. }, Arrivals::Closed { client_counts, .. }) => {
-            let (agents, clients) = system.agents_and_clients();
-            (client_counts.last()? * agents).div_ceil(clients)
-        }
-        // Too short a part to tell its clients: as many as before.
-        _ => *system.agent_counts().last()?,
-    };
-    Some(Measured {
-        agent_count,
-        work_count: ended.len(),
-        length_s,
-        latencies: ended.iter().map(seconds).collect(),
-        waits: if system.is_queue() { waits.collect() } else { Sample::default() },
-        coordinator_ratio: own.coordinator.zip(system.coordinator.as_ref()).and_then(|(own, known)| {
-            // A short part may show fewer cores at work.
-            Some(own.busy_ratios.first()? * own.core_count() / known.core_count())
-        }),
-        workers_ratio: system.is_queue().then_some(busy_s / length_s / f64::from(agent_count.max(1))),
-    })
+    let is_load_given = measured.is_load_given();
+    Ok(Backtest { agent_count, work_count, length_s, is_load_given, comparisons, likely_cause })
 }
 
 fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comparison> {
     let figures = |metric: Metric| cell.figures(metric);
+    if figures(Metric::Throughput).is_empty() {
+        return Vec::new();
+    }
     let quantiles = |ratio: f64| -> Vec<f64> {
         let observed = |run: &crate::experiment::RunResult| {
             let (observed, _) = run.summary.figures.observed(Metric::TaskLatencyP50)?;
@@ -187,14 +188,17 @@ fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comp
     // What is known of the mean time of a step is part of what a forecast can know.
     let known =
         |sample: &Sample| sample.mean().and_then(|one| Some(one.half_width? / one.mean)).unwrap_or(0.0);
-    let of_steps = system.samples.iter().map(|sample| known(&sample.seconds)).fold(0.0, f64::max);
+    let usual_steps = &system.steps[system.kinds[0].0.clone()];
+    let of_steps =
+        usual_steps.iter().map(|step| known(&system.samples[step.sample].seconds)).fold(0.0, f64::max);
     let of_rate = match &system.arrivals {
+        _ if measured.is_load_given() => 0.0,
         Arrivals::Open { rate_hz, .. } => rate_hz.half_width.unwrap_or(rate_hz.mean) / rate_hz.mean,
         Arrivals::Closed { .. } => 0.0,
     };
-    let known_ratio = of_steps.hypot(of_rate);
-    let latencies = &measured.latencies;
-    let mean_s = latencies.mean().map_or(0.0, |mean| mean.mean);
+    let of_epochs = system.epochs.map_or(0.0, |epochs| epochs.uncertain_ratio());
+    let known_ratio = of_steps.hypot(of_rate).hypot(of_epochs);
+    let mean_s = measured.latency_s;
     let mut comparisons = Vec::new();
     let mut compare = |what, unit, measured: f64, runs: &[f64]| {
         // Of the tail of a distribution a sample tells less than of its mean.
@@ -207,17 +211,23 @@ fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comp
         let negligible = if what == WAIT { NEGLIGIBLE_RATIO * mean_s } else { 0.0 };
         comparisons.push(Comparison { what, unit, measured, forecast: mean, half_width, negligible });
     };
-    compare(
-        "throughput",
-        "1/s",
-        measured.work_count as f64 / measured.length_s,
-        &figures(Metric::Throughput),
-    );
+    // What a run is given it does not forecast.
+    if !measured.is_load_given() {
+        compare(
+            "throughput",
+            "1/s",
+            measured.work_count as f64 / measured.length_s,
+            &figures(Metric::Throughput),
+        );
+    }
     // The forecast has waits, and a record without them has the work alone.
     if !system.is_queue() || system.tells_waits {
         compare("latency, mean", "s", mean_s, &figures(Metric::TaskLatencyMean));
-        compare("latency, median", "s", latencies.quantile(0.5), &quantiles(0.5));
-        compare("latency, p95", "s", latencies.quantile(0.95), &quantiles(0.95));
+        for ((what, ratio), seconds) in QUANTILES.into_iter().zip(measured.quantiles_s) {
+            if let Some(seconds) = seconds {
+                compare(what, "s", seconds, &quantiles(ratio));
+            }
+        }
     }
     if let Some(wait) = measured.waits.mean() {
         compare(WAIT, "s", wait.mean, &figures(Metric::WaitForAgentMean));
@@ -252,6 +262,12 @@ fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<String> {
     let is_quicker = of("coordinator busy").is_some_and(|busy| busy.error() > 0.0);
     let misses = (of("throughput"), of("latency, mean").or(of(WAIT)));
     let text = match misses {
+        _ if comparisons.is_empty() => {
+            "the system was overloaded, or has more workers or cores than the record shows"
+        }
+        (Some(_), _) | (_, Some(_)) if system.kind == WorkKind::Requests => {
+            "the server has a limit that the tests do not show: import a light and a heavy one together"
+        }
         (Some(_), _) | (_, Some(_)) if system.shape_share < ALIKE_SHARE => {
             "some workflows have other steps than most, and the scenario leaves these out: import each kind apart"
         }
@@ -260,7 +276,7 @@ fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<String> {
         }
         (None, None) => return None,
         (Some(_), _) if matches!(system.arrivals, Arrivals::Open { .. }) => {
-            "the load of the record changes with time, and the scenario has its mean: import a part with an even load"
+            "another load came than the rest of the record has at such a time: import more days"
         }
         (_, Some(late)) if late.error() < 0.0 && system.is_queue() => {
             "work waited for more than workers that were busy: kinds of work that only some can do, or workers that were off"
@@ -294,8 +310,15 @@ mod tests {
             assert!(p95.is_covered());
             let comparisons = vec![p95];
             let likely_cause = None;
-            Backtest { agent_count: 1, work_count: 500, length_s: 500.0, comparisons, likely_cause }
-                .is_vague()
+            Backtest {
+                agent_count: 1,
+                work_count: 500,
+                length_s: 500.0,
+                is_load_given: false,
+                comparisons,
+                likely_cause,
+            }
+            .is_vague()
         };
         assert_eq!([12.5, 19.5].map(is_vague), [false, true]);
     }

@@ -44,10 +44,10 @@ pub(super) fn settle(works: &mut [Vec<Work>]) -> Option<Calls> {
     calls
 }
 
-/// What lies between calls that name no agent, where nothing else is under way.
+/// What lies between calls that name no agent, where nothing else is under way. Behind a failure it is a pause.
 fn gaps_s(work: &Work) -> impl Iterator<Item = f64> {
     let is_call = |piece: &Piece| piece.agent == Name::NONE && piece.call != Name::NONE;
-    let pairs = work.pieces.windows(2).filter(move |pair| pair.iter().all(is_call));
+    let pairs = work.pieces.windows(2).filter(move |pair| pair.iter().all(is_call) && !pair[0].has_failed);
     let gaps_ns = pairs.map(|pair| pair[1].start_ns - pair[0].end_ns);
     gaps_ns.filter(|gap_ns| *gap_ns >= 0).map(|gap_ns| gap_ns as f64 / 1e9)
 }

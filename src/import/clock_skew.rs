@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use super::privacy::public_name;
 use super::record::{Name, Record, Span};
 
 /// What is no more than this is the time that a message takes, and no clock.
@@ -28,7 +29,8 @@ pub(super) fn agree(record: &mut Record) {
             span.end_ns += offset_ns;
             span.queued_ns = span.queued_ns.map(|queued_ns| queued_ns + offset_ns);
         }
-        let service = if record.is_anonymous { "a program" } else { record.names.text(*service) };
+        let service = public_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
+        let service = service.as_deref().unwrap_or("a program");
         let offset_s = *offset_ns as f64 / 1e9;
         let direction = if offset_s > 0.0 { "behind" } else { "ahead of" };
         record.notes.push(format!(

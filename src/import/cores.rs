@@ -53,22 +53,9 @@ mod tests {
             let end_ns = came_ns.max(free_ns[0]) + 300_000_000 + number(2 * place + 1, 600);
             free_ns[0] = end_ns;
             let (start_ns, asked_ns) = (came_ns - 1_000_000_000, (came_ns - 1_000_000_000, came_ns));
-            let piece = Piece {
-                tie_breaker: 0,
-                agent: Name(1),
-                call: Name::NONE,
-                step: Name::NONE,
-                instance: 0,
-                start_ns,
-                end_ns: came_ns,
-                queued_ns: None,
-                transit_ns: None,
-                asked_ns,
-                tokens: (0, 0),
-                has_failed: false,
-            };
+            let piece = Piece { agent: Name(1), start_ns, end_ns: came_ns, asked_ns, ..Piece::default() };
             let (lead, pieces) = (Some(Name(2)), vec![piece]);
-            Work { session: 0, lead, start_ns, end_ns, pieces, visits: Vec::new(), hop_ns: None }
+            Work { session: 0, lead, start_ns, end_ns, pieces, ..Work::default() }
         };
         Recording::of((0..3_000).map(work).collect())
     }

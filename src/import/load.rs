@@ -1,6 +1,8 @@
 //! Load: a load test as a system. It tells how long the server took at its load, and nothing of a lighter or heavier one.
 
 use super::arrivals::Arrivals;
+use super::hidden_queue::Slots;
+use super::provider::{Limit, Provider, Sign};
 use super::record::MeasuredLoad;
 use super::sample::Sample;
 use super::steps::{FittedStep, NamedSample};
@@ -31,8 +33,10 @@ pub(super) fn system(loads: &[MeasuredLoad]) -> Option<System> {
         true => "users ÷ rate, less the answer (Little's law)",
         false => "*assumed*: the test does not tell its users",
     };
+    let arrivals = Arrivals::Closed { client_counts, think: [think_s].into_iter().collect(), how };
+    let slots = Slots { count: concurrency, half_width: 0, waited_count: heaviest.count as usize };
+    let limit = Limit { slots, sign: Sign::Throughput, call_ratio: 1.0 };
     Some(System {
-        arrivals: Arrivals::Closed { client_counts, think: [think_s].into_iter().collect(), how },
         steps: vec![FittedStep {
             name: "request".into(),
             role: "server".into(),
@@ -41,22 +45,11 @@ pub(super) fn system(loads: &[MeasuredLoad]) -> Option<System> {
         }],
         roles: vec![("server".into(), 1)],
         samples: vec![NamedSample { name: "request".into(), seconds: sample(lightest), tokens: Vec::new() }],
-        token_law: None,
-        coordinator: None,
-        provider_concurrency: is_limited.then_some(concurrency),
-        latency_s: None,
-        calls: None,
-        inbox: None,
-        instance_counts: Vec::new(),
+        kinds: vec![(0..1, 1.0)],
+        provider: Provider { limit: is_limited.then_some(limit), ..Provider::default() },
         busy_agent_count: client_count(heaviest),
-        kind: WorkKind::Requests,
-        tells_waits: false,
-        shape_share: 1.0,
-        is_whole: true,
-        work_count: loads.iter().map(|load| load.count as usize).sum(),
-        failure_ratio: 0.0,
-        round_s: None,
-        correlation: 0.0,
+        work_count: loads.iter().map(|load| load.count as usize).fold(0, usize::saturating_add),
+        ..System::without_steps(WorkKind::Requests, arrivals)
     })
 }
 

@@ -7,21 +7,35 @@
 //!
 //! Of a record nothing but times, tokens and the names of roles is kept: no prompt, no answer, no path and no host.
 
+mod agents;
 mod arrivals;
+mod arrivals_text;
 mod backtest;
 mod calls;
 mod clock;
 mod clock_skew;
 mod coordinator;
 mod cores;
+mod correlation;
 mod error;
+mod file_groups;
+mod fitting;
 mod formats;
+mod held_load;
+mod hidden_queue;
+mod limits_text;
 mod load;
+mod measured;
+mod model_calls;
 #[cfg(feature = "charts")]
 mod picture;
+mod privacy;
+mod profile;
+mod provider;
 mod record;
 mod recording;
 mod results;
+mod runs;
 mod sample;
 mod scenario_text;
 mod services;
@@ -34,6 +48,8 @@ mod told;
 mod topology_text;
 mod users;
 mod work;
+mod work_text;
+mod workers;
 
 use std::path::{Path, PathBuf};
 
@@ -45,6 +61,7 @@ pub use self::formats::Format;
 use self::formats::{DecimalMarks, NamedColumn, Reading, join_subagents, read_file};
 #[cfg(feature = "charts")]
 pub use self::picture::backtest_picture;
+use self::profile::Profile;
 pub use self::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
 use self::recording::Recording;
 pub use self::sample::Sample;
@@ -149,32 +166,39 @@ impl Import {
         let mut record = self.record(files)?;
         if let Some(system) = load::system(&record.loads).filter(|_| record.spans.is_empty()) {
             let scenario = ImportedScenario::of(&system, &source(&record), table_name);
-            return Ok(Imported { record, system, scenario, backtest: None });
+            let held = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.loads };
+            let backtest = backtest::of_load_test(&system, &scenario, &held, table_name)?;
+            return Ok(Imported { record, system, scenario, backtest });
         }
         let all = recorded(&mut record);
         if record.is_hardly_used() {
             return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
         }
-        let busiest_hz = arrivals::busiest_hz(&all);
-        let (known, held, held_names): (Vec<Recording>, Vec<Recording>, Names) = if held_back.is_empty() {
-            // Of few workflows none can be spared.
-            let is_long = all.iter().map(|one| one.works.len()).sum::<usize>() >= WORKS_TO_SPLIT;
-            let share = if is_long { self.holdout } else { 0.0 };
-            let (known, held) = all.into_iter().map(|one| one.split(share)).unzip();
-            (known, held, record.names.clone())
-        } else {
-            let mut other = self.record(held_back)?;
-            let held = recorded(&mut other);
-            record.notes.append(&mut other.notes);
-            (all, held, other.names)
-        };
+        // The peak may lie in the part that is held back.
+        let profile = Profile::of(&all);
+        let (mut known, mut held, held_names): (Vec<Recording>, Vec<Recording>, Names) =
+            if held_back.is_empty() {
+                // Of few workflows none can be spared.
+                let is_long = all.iter().map(|one| one.works.len()).sum::<usize>() >= WORKS_TO_SPLIT;
+                let share = if is_long { self.holdout } else { 0.0 };
+                let (known, held) = all.into_iter().map(|one| one.split(share)).unzip();
+                (known, held, record.names.clone())
+            } else {
+                let mut other = self.record(held_back)?;
+                let held = recorded(&mut other);
+                record.notes.append(&mut other.notes);
+                (all, held, other.names)
+            };
         if known.iter().all(|one| one.works.is_empty()) {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
-        let mut system = System::of(&known, &record.names, self.is_anonymous);
-        system.arrivals.set_busiest(busiest_hz);
+        let mut system = System::of(&mut known, &record.names, self.is_anonymous);
+        if let Some(profile) = profile.filter(|_| system.is_open()) {
+            system.arrivals = Arrivals::in_phases(&known, &profile);
+            system.profile = Some(profile);
+        }
         let scenario = ImportedScenario::of(&system, &source(&record), table_name);
-        let backtest = backtest::backtest(&system, &scenario, (&held, &held_names), table_name)?;
+        let backtest = backtest::backtest(&system, &scenario, &known, (&mut held, &held_names), table_name)?;
         Ok(Imported { record, system, scenario, backtest })
     }
 
@@ -208,8 +232,9 @@ impl Import {
 fn recorded(record: &mut Record) -> Vec<Recording> {
     let is_of_jobs = record.spans.iter().all(|span| span.kind == SpanKind::Job);
     users::join_conversations(record);
+    let is_of_runs = is_of_jobs && runs::join(record);
     let mut all = recordings(record);
-    all.iter_mut().for_each(|one| one.is_of_jobs = is_of_jobs);
+    all.iter_mut().for_each(|one| (one.is_of_jobs, one.is_of_runs) = (is_of_jobs, is_of_runs));
     all
 }
 

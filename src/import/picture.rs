@@ -7,11 +7,14 @@ use crate::report::charts::{
 };
 use crate::report::rendered;
 
-/// The chart of a backtest, as SVG and PNG.
+/// The chart of a backtest, as SVG and PNG; none if nothing was compared.
 ///
 /// # Errors
 /// If it cannot be drawn.
 pub fn backtest_picture(backtest: &Backtest, name: &str) -> Result<Vec<OutputFile>, ChartError> {
+    if backtest.comparisons.is_empty() {
+        return Ok(Vec::new());
+    }
     let row = |one: &Comparison| {
         let half = one.half_width / one.measured;
         let ratio = one.forecast / one.measured;

@@ -5,6 +5,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use super::runs::JobLink;
+
 /// What a span of time was spent on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SpanKind {
@@ -171,6 +173,8 @@ pub struct Record {
     pub file_count: u16,
     /// The users who asked for workflows, by these.
     pub(crate) users: BTreeMap<u64, u64>,
+    /// Where jobs belong, by their IDs.
+    pub(crate) job_links: BTreeMap<u64, JobLink>,
     /// Whether notes keep names to themselves.
     pub is_anonymous: bool,
 }

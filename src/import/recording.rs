@@ -17,6 +17,8 @@ pub(super) struct Recording {
     pub(super) calls: Option<Calls>,
     /// Whether it is a log of jobs.
     pub(super) is_of_jobs: bool,
+    /// Whether its jobs were put together by their runs.
+    pub(super) is_of_runs: bool,
 }
 
 /// The share of the works that is shorter than what is left of the record behind the last one that counts.
@@ -30,7 +32,7 @@ impl Recording {
         works.sort_by_key(|work| (work.start_ns, work.end_ns));
         let from_ns = works.first().map_or(0, |work| work.start_ns);
         let until_ns = works.iter().map(|work| work.end_ns).max().unwrap_or(from_ns);
-        Recording { works, from_ns, until_ns, is_later_part: false, calls: None, is_of_jobs: false }
+        Recording { works, from_ns, until_ns, ..Recording::default() }
     }
 
     /// How long it lasted, in seconds.
@@ -40,7 +42,7 @@ impl Recording {
 
     /// The works that began early enough to be done at its end, whatever they took. Of later ones only the short ones are
     /// there. At least half of all count.
-    pub(super) fn settled(&self) -> impl Iterator<Item = &Work> {
+    pub(super) fn settled(&self) -> impl Iterator<Item = &Work> + Clone {
         let mut lengths_ns: Vec<i64> = self.works.iter().map(|work| work.end_ns - work.start_ns).collect();
         lengths_ns.sort_unstable();
         let longest_ns =
@@ -66,20 +68,20 @@ impl Recording {
             is_later_part: true,
             calls: self.calls,
             is_of_jobs,
+            is_of_runs: self.is_of_runs,
         };
         (earlier, later)
     }
 
     /// Leaves out work that was under way at the end and may have been written as if it were done: then more ends with the
-    /// record than at any other time. Returns how much that is.
-    pub(super) fn leave_out_cut(&mut self) -> usize {
+    /// record than at any other time. Returns that work.
+    pub(super) fn leave_out_cut(&mut self) -> Vec<Work> {
         let last_ns = self.until_ns - (self.until_ns - self.from_ns) / LAST_PART;
         let (count, usual_count) = (self.works.len(), self.works.len() / LAST_PART as usize);
         let cut_count = self.works.iter().filter(|work| work.end_ns >= last_ns).count();
         if cut_count <= 3 + 5 * usual_count || 2 * cut_count >= count {
-            return 0;
+            return Vec::new();
         }
-        self.works.retain(|work| work.end_ns < last_ns);
-        cut_count
+        self.works.extract_if(.., |work| work.end_ns >= last_ns).collect()
     }
 }

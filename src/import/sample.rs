@@ -35,6 +35,11 @@ impl Sample {
         Estimate::of(&self.seconds)
     }
 
+    /// Their mean alone; zero without any.
+    pub(super) fn mean_s(&self) -> f64 {
+        self.seconds.iter().sum::<f64>() / self.seconds.len().max(1) as f64
+    }
+
     /// Standard deviation ÷ mean.
     pub fn cv(&self) -> f64 {
         let Some(Estimate { mean, .. }) = self.mean().filter(|estimate| estimate.mean > 0.0) else {

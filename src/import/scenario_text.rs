@@ -1,11 +1,10 @@
 //! Scenario text: a recorded system as a scenario that anyone can read and change, with a comment on each number.
 
 use super::arrivals::Arrivals;
+use super::profile::Profile;
 use super::sample::Sample;
 use super::spelling::{duration, listed, quoted, rate};
-use super::steps::NamedSample;
 use super::system::{SPARE, System, WorkKind};
-use super::token_law::has_tokens;
 use crate::analysis::Estimate;
 
 /// A number of the scenario that was observed.
@@ -51,18 +50,19 @@ pub struct ImportedScenario {
 pub(super) struct Writer<'a> {
     pub(super) system: &'a System,
     /// The name of the table beside the scenario.
-    table_name: &'a str,
+    pub(super) table_name: &'a str,
     text: String,
-    columns: Vec<(String, Vec<f64>)>,
+    /// How long a run lasts, once the heading is written.
+    pub(super) duration_s: f64,
+    pub(super) columns: Vec<(String, Vec<f64>)>,
     pub(super) parameters: Vec<Parameter>,
     assumptions: Vec<Assumption>,
 }
 
-/// Less than this within a workflow is as good as none.
-const CORRELATION_MIN: f64 = 0.05;
-
 /// Sizes of the swarm to look at where one was recorded.
 const BEYOND: [u32; 3] = [2, 5, 10];
+/// What one run can hold.
+const AGENTS_MAX: u32 = 4_000_000;
 
 impl ImportedScenario {
     /// The scenario of a system. `source` says what it was made of, `table_name` how the table beside it will be called.
@@ -71,6 +71,7 @@ impl ImportedScenario {
             system,
             table_name,
             text: String::new(),
+            duration_s: 0.0,
             columns: Vec::new(),
             parameters: Vec::new(),
             assumptions: Vec::new(),
@@ -80,6 +81,7 @@ impl ImportedScenario {
         writer.work();
         writer.correlation();
         writer.provider();
+        writer.workers();
         writer.inbox();
         writer.topologies();
         writer.limits();
@@ -105,13 +107,35 @@ impl Writer<'_> {
         let (half_width, count) = if self.system.kind == WorkKind::Requests {
             (None, self.system.work_count)
         } else {
-            (half_width, count)
+            let epochs = self.system.epochs.filter(|_| key.ends_with(".solve"));
+            let of_epochs = epochs.map_or(0.0, |epochs| mean * epochs.uncertain_ratio());
+            (half_width.map(|half| half.hypot(of_epochs)), count)
         };
         let parameter =
             Parameter { key: key.to_owned(), mean, half_width, unit: "s", count, how: how.to_owned() };
         self.parameters.push(parameter);
         let interval = half_width.map(|half| format!(" ± {}", duration(half))).unwrap_or_default();
         format!("# {count} observed: mean {}{interval}, cv {:.2}; {how}", duration(mean), sample.cv())
+    }
+
+    /// Notes a number that was found, and writes its comment.
+    pub(super) fn comment(&mut self, key: &str, found: Estimate, unit: &'static str, how: &str) {
+        let Estimate { mean, half_width, count } = found;
+        let spelled = |value: f64| match unit {
+            "s" => duration(value),
+            "1/s" => rate(value),
+            _ => ((value * 1e4).round() / 1e4).to_string(),
+        };
+        let interval = half_width.map(|half| format!(" ± {}", spelled(half))).unwrap_or_default();
+        self.line(format!("# {count} observed: {}{interval}; {how}", spelled(mean)));
+        self.parameters.push(Parameter {
+            key: key.to_owned(),
+            mean,
+            half_width,
+            unit,
+            count,
+            how: how.to_owned(),
+        });
     }
 
     /// The distribution of observed times, as the scenario writes it.
@@ -132,6 +156,8 @@ impl Writer<'_> {
         // Where work comes from outside, and nobody waits for agents, more of them change nothing.
         let are_compared = self.system.is_queue() || !self.system.is_open();
         sizes.extend(BEYOND.iter().filter(|_| are_compared).map(|times| largest.saturating_mul(*times)));
+        sizes.iter_mut().for_each(|size| *size = AGENTS_MAX.min(*size));
+        sizes.dedup();
         self.line(format!("# Made by `ceiling import` of {source}."));
         self.line("# Behind each number stands how it was found. What the record does not tell is marked *assumed*.");
         self.line("");
@@ -153,18 +179,22 @@ impl Writer<'_> {
         self.line(format!("agents = {sizes:?}"));
         self.line("replicates = 10");
         let (settled_s, jobs_s) = self.queue_s(latency_s).unwrap_or((0.0, 0.0));
-        let warm_up_s = (10.0 * latency_s).max(3.0 * settled_s).max(1.0);
-        let measured_s = (100.0 * latency_s).max(100.0 * settled_s).max(jobs_s).clamp(60.0, 1e9);
-        self.line(format!("duration = {}", quoted(&duration(warm_up_s + measured_s))));
+        let warm_up_s = (10.0 * latency_s).max(3.0 * settled_s).clamp(1.0, 1e8);
+        let epochs_s = self.system.epochs.map_or(0.0, |epochs| 100.0 * epochs.length_s);
+        let measured_s =
+            (100.0 * latency_s).max(100.0 * settled_s).max(jobs_s).max(epochs_s).clamp(60.0, 1e9);
+        // Each phase counts as often as the others.
+        let period_s = self.system.profile.as_ref().map_or(measured_s, Profile::seconds);
+        let measured_s = (measured_s / period_s).ceil() * period_s;
+        self.duration_s = warm_up_s + measured_s;
+        self.line(format!("duration = {}", quoted(&duration(self.duration_s))));
         self.line(format!("warm_up = {}", quoted(&duration(warm_up_s))));
         self.line("");
     }
 
     /// The time of a workflow, roughly.
     fn latency_s(&self) -> f64 {
-        let steps = self.system.steps.iter();
-        let mean_s = |sample: usize| self.system.samples[sample].seconds.mean().map_or(0.0, |mean| mean.mean);
-        steps.map(|step| mean_s(step.sample)).sum::<f64>().clamp(1e-3, 1e7)
+        self.system.work_s().clamp(1e-3, 1e7)
     }
 
     /// How long it takes a queue to settle, and so many jobs to come. The busier it is, the longer its waits last.
@@ -174,182 +204,6 @@ impl Writer<'_> {
         let idle = 1.0 - self.system.load()?.min(0.98).sqrt();
         let workers = f64::from(self.system.busy_agent_count);
         Some((latency_s / workers / (idle * idle), JOB_COUNT / rate_hz.mean.max(1e-6)))
-    }
-
-    fn arrivals(&mut self) {
-        match &self.system.arrivals {
-            Arrivals::Closed { think, how, .. } => {
-                self.line("[workload.arrivals.closed]");
-                let comment = self.found("workload.arrivals.closed.think", think, how);
-                self.line(comment);
-                let think = self.distribution("think", think);
-                self.line(format!("think = {think}"));
-                let (agents, clients) = self.system.agents_and_clients();
-                if agents > 1 {
-                    self.line("# Agents that each client takes.");
-                    self.line(format!("agents_per_client = {agents}"));
-                }
-                if clients > 1 {
-                    self.line(format!("clients_per_agent = {clients}"));
-                }
-            }
-            Arrivals::Open { rate_hz, gap_cv, busiest_hz } => {
-                let process = self.system.process();
-                self.line(format!("[workload.arrivals.{process}]"));
-                let interval =
-                    rate_hz.half_width.map(|half| format!(" ± {}", rate(half))).unwrap_or_default();
-                self.line(format!(
-                    "# {} arrivals: {}{interval}; the time between two has a cv of {gap_cv:.2}",
-                    self.system.work_count,
-                    rate(rate_hz.mean)
-                ));
-                if let Some(busiest_hz) = busiest_hz {
-                    let busiest = rate(*busiest_hz);
-                    self.line(format!(
-                        "# In the busiest hour {busiest} came. What carries them is found with"
-                    ));
-                    self.line(format!("# --set workload.arrivals.{process}.rate='{busiest}'"));
-                }
-                self.line(format!("rate = {}", quoted(&rate(rate_hz.mean.max(1e-6)))));
-                if process == "gamma" {
-                    self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, 50.0)));
-                }
-                self.parameters.push(Parameter {
-                    key: "workload.arrivals.rate".to_owned(),
-                    mean: rate_hz.mean,
-                    half_width: rate_hz.half_width,
-                    unit: "1/s",
-                    count: self.system.work_count,
-                    how: "arrivals in equal stretches of the record".to_owned(),
-                });
-            }
-        }
-        self.line("");
-    }
-
-    fn work(&mut self) {
-        let system = self.system;
-        if let Some(law) = &system.token_law {
-            self.line("[workload.tokens]");
-            self.line(format!(
-                "# {} calls: their tokens explain {:.0} % of the variance of their time",
-                law.count,
-                100.0 * law.explained_ratio
-            ));
-            for (key, seconds) in
-                [("base", law.base_s), ("per_output", law.per_output_s), ("per_input", law.per_input_s)]
-            {
-                self.line(format!("{key} = {}", quoted(&duration(seconds))));
-            }
-        }
-        if system.is_task() {
-            if system.token_law.is_none() {
-                self.line("[workload.task]");
-            }
-            self.step_time(0, "workload.task.solve");
-            self.line("");
-            return;
-        }
-        if system.token_law.is_some() {
-            self.line("");
-        }
-        if system.roles.len() > 1 {
-            for (role, count) in system.weights() {
-                self.line(format!("[[role]]\nname = {}\nshare = {count}\n", quoted(role)));
-            }
-        }
-        for (place, step) in system.steps.iter().enumerate() {
-            self.line(format!("[[workload.workflow.step]]\nname = {}", quoted(&step.name)));
-            if system.roles.len() > 1 {
-                self.line(format!("role = {}", quoted(&step.role)));
-            }
-            if !step.after.is_empty() {
-                let before: Vec<String> = step
-                    .after
-                    .iter()
-                    .map(|before| quoted(&system.steps[usize::from(*before)].name))
-                    .collect();
-                self.line(format!("after = [{}]", before.join(", ")));
-            }
-            self.step_time(place, &format!("workload.workflow.step.{}.solve", step.name));
-            self.line("");
-        }
-    }
-
-    /// What the steps of a workflow have in common.
-    fn correlation(&mut self) {
-        let correlation = self.system.correlation;
-        if correlation >= CORRELATION_MIN {
-            self.line("[workload.correlation]");
-            self.line("# Workflows that take long in one step take long in others.");
-            self.line(format!("workflow = {correlation:.2}"));
-            self.line("");
-        }
-    }
-
-    /// The time of a step, or its tokens.
-    fn step_time(&mut self, place: usize, key: &str) {
-        let sample: &NamedSample = &self.system.samples[self.system.steps[place].sample];
-        let is_known =
-            self.system.steps[..place].iter().any(|other| other.sample == self.system.steps[place].sample);
-        if !is_known {
-            let how = if self.system.kind == WorkKind::Requests {
-                "the answer of the server at this load, what waited there included"
-            } else if self.system.is_whole {
-                "from the beginning to the end of the work, waits included"
-            } else {
-                "measured where the work was done"
-            };
-            let comment = self.found(key, &sample.seconds, how);
-            self.line(comment);
-        }
-        if self.system.token_law.is_none() {
-            let solve = self.distribution_once(&sample.name, &sample.seconds);
-            return self.line(format!("solve = {solve}"));
-        }
-        for (key, of) in [
-            ("input", (|tokens: &(u32, u32)| tokens.0) as fn(&(u32, u32)) -> u32),
-            ("output", |tokens| tokens.1),
-        ] {
-            let written = sample.tokens.iter().filter(|tokens| has_tokens(tokens));
-            let tokens: Sample = written.map(|tokens| f64::from(of(tokens))).collect();
-            let name = format!("{} {key}", sample.name);
-            let mean = tokens.mean().map_or(0.0, |mean| mean.mean);
-            let law = if tokens.is_constant() {
-                format!("{mean:.0}")
-            } else {
-                self.column_once(&name, &tokens);
-                let (file, column) = (quoted(self.table_name), quoted(&name));
-                format!("{{ empirical = {{ file = {file}, column = {column}, empty = \"skip\" }} }}")
-            };
-            self.line(format!("{key} = {law}"));
-        }
-    }
-
-    /// Steps may draw from the same column.
-    fn distribution_once(&mut self, name: &str, sample: &Sample) -> String {
-        let column_count = self.columns.len();
-        let is_there = self.columns.iter().any(|(other, _)| other == name);
-        let law = self.distribution(name, sample);
-        if is_there {
-            self.columns.truncate(column_count);
-        }
-        law
-    }
-
-    fn column_once(&mut self, name: &str, sample: &Sample) {
-        if !self.columns.iter().any(|(other, _)| other == name) {
-            self.columns.push((name.to_owned(), sample.condensed()));
-        }
-    }
-
-    fn provider(&mut self) {
-        if let Some(concurrency) = self.system.provider_concurrency {
-            self.line("[provider]");
-            self.line("# At the highest load no more were answered than so many at a time allow.");
-            self.line(format!("concurrency = {concurrency}"));
-            self.line("");
-        }
     }
 
     fn inbox(&mut self) {

@@ -9,7 +9,7 @@ use super::record::Name;
 use super::work::{Piece, Work};
 
 /// Workflows with more pieces than this are one step: a scenario has 64 at most.
-const STEPS_MAX: usize = 40;
+pub(super) const STEPS_MAX: usize = 40;
 /// The share of the workflows that has to have a shape.
 const SHARE_MIN: f64 = 0.6;
 /// The share of them in which a step has to end before another begins to be waited for. The clocks of the rest may be off.
@@ -164,10 +164,31 @@ fn agent_of_most<'w>(works: impl Iterator<Item = &'w Work>) -> Name {
 
 /// The pieces of a workflow by whose they are, and those of one agent by their beginning; `None` if they are too many.
 fn in_order(work: &Work) -> Option<Vec<Piece>> {
-    let mut pieces = Some(work.pieces.clone()).filter(|pieces| pieces.len() <= STEPS_MAX)?;
+    let mut pieces = work.pieces.clone();
     // Those that begin together are told apart by chance, and not by which of them ended first.
     pieces.sort_by_key(|piece| (piece.agent, piece.step, piece.start_ns, piece.tie_breaker));
-    Some(pieces)
+    pieces.dedup_by(|next, last| take_retry(last, next));
+    (pieces.len() <= STEPS_MAX).then_some(pieces)
+}
+
+/// Makes `next` a part of `last` if it is another try of that, and tells whether it is.
+fn take_retry(last: &mut Piece, next: &Piece) -> bool {
+    let is_retry =
+        last.has_failed && (last.agent, last.step) == (next.agent, next.step) && last.end_ns <= next.start_ns;
+    if is_retry {
+        // What goes back into a queue holds nobody meanwhile.
+        let wait_ns =
+            if next.queued_ns.is_some() { next.start_ns - last.end_ns } else { next.wait_before_ns };
+        last.idle_ns += next.idle_ns + wait_ns;
+        (last.end_ns, last.asked_ns.1) = (next.end_ns, next.asked_ns.1);
+        (last.tokens, last.has_failed) = (next.tokens, next.has_failed);
+    }
+    is_retry
+}
+
+/// The steps of a workflow; `None` if they are too many.
+pub(super) fn signature_of(work: &Work) -> Option<Signature> {
+    in_order(work).map(|pieces| signature(&pieces))
 }
 
 fn signature(pieces: &[Piece]) -> Signature {
@@ -184,21 +205,14 @@ mod tests {
 
     fn work(pieces: &[(u32, i64, i64)]) -> Work {
         let piece = |&(agent, start_ns, end_ns): &(u32, i64, i64)| Piece {
-            tie_breaker: 0,
-            transit_ns: None,
-            step: Name::NONE,
             agent: Name(agent),
-            call: Name::NONE,
-            instance: 0,
             start_ns,
             end_ns,
-            queued_ns: None,
             asked_ns: (start_ns, end_ns),
-            tokens: (0, 0),
-            has_failed: false,
+            ..Piece::default()
         };
         let pieces: Vec<Piece> = pieces.iter().map(piece).collect();
-        Work { session: 0, lead: None, start_ns: 0, end_ns: 100, pieces, visits: Vec::new(), hop_ns: None }
+        Work { session: 0, lead: None, start_ns: 0, end_ns: 100, pieces, ..Work::default() }
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::privacy::public_name;
 use super::record::{Name, Names};
 use super::sample::Sample;
 use super::shape::Shape;
@@ -34,43 +35,53 @@ pub(super) fn roles(shape: &Shape, names: &Names, is_anonymous: bool) -> BTreeMa
             continue;
         }
         let number = roles.len() + 1;
-        let told = names.text(step.agent);
-        let clean: String =
-            told.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).take(60).collect();
-        let is_unnamed = is_anonymous || clean.trim().is_empty();
-        let name = if is_unnamed { format!("role {number}") } else { clean.trim().to_owned() };
+        let name = public_name(names.text(step.agent))
+            .filter(|_| !is_anonymous)
+            .unwrap_or_else(|| format!("role {number}"));
         let name = unique(&name, |name| roles.values().any(|other| other == name));
         roles.insert(step.agent, name);
     }
     roles
 }
 
-/// The steps with their times. Steps of one role that take equally long share their sample.
-pub(super) fn steps(
-    shape: &Shape,
-    of_shape: &[Vec<Piece>],
+/// How the times of steps are taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Timing {
+    /// From their beginning.
+    Own,
+    /// From the end of the step before: without a coordinator nothing else could take the time between two.
+    SinceStepBefore,
+    /// From their beginning, and each name for itself: all jobs have the same role.
+    ByName,
+}
+
+/// Adds the steps of a shape with their times. Steps of one role that take equally long share their sample.
+pub(super) fn add_steps(
+    (steps, samples): (&mut Vec<FittedStep>, &mut Vec<NamedSample>),
+    (shape, of_shape): (&Shape, &[Vec<Piece>]),
     roles: &BTreeMap<Name, String>,
     (names, is_anonymous): (&Names, bool),
-    from_end_before: bool,
-) -> (Vec<FittedStep>, Vec<NamedSample>) {
-    let mut samples: Vec<NamedSample> = Vec::new();
-    let mut steps = Vec::new();
+    timing: Timing,
+) {
+    let first = steps.len();
     let count_of = |agent: Name| shape.steps.iter().filter(|step| step.agent == agent).count();
     for (place, step) in shape.steps.iter().enumerate() {
         let seconds = |pieces: &Vec<Piece>| {
             let piece = pieces[place];
-            // Without a coordinator nothing else could take the time between two steps.
             let before = step.after.iter().map(|before| pieces[usize::from(*before)].end_ns).max();
-            let from_ns = before.filter(|_| from_end_before).unwrap_or(piece.start_ns);
-            (piece.end_ns - from_ns) as f64 / 1e9
+            let from_ns = before
+                .filter(|_| timing == Timing::SinceStepBefore)
+                .map_or(piece.start_ns, |end_ns| end_ns + piece.wait_before_ns);
+            (piece.end_ns - from_ns - piece.idle_ns) as f64 / 1e9
         };
         let role = &roles[&step.agent];
         let number = shape.steps[..=place].iter().filter(|other| other.agent == step.agent).count();
         let name = match names.text(step.name) {
             "" if count_of(step.agent) > 1 => format!("{role} {number}"),
             "" => role.clone(),
-            _ if is_anonymous => format!("step {}", place + 1),
-            told => told.to_owned(),
+            told => public_name(told)
+                .filter(|_| !is_anonymous)
+                .unwrap_or_else(|| format!("step {}", first + place + 1)),
         };
         let name = unique(&name, |name| steps.iter().any(|other: &FittedStep| other.name == name));
         let own = NamedSample {
@@ -82,6 +93,7 @@ pub(super) fn steps(
             (other.role == *role && are_alike(&samples[other.sample].seconds, &own.seconds))
                 .then_some(other.sample)
         });
+        let alike = alike.filter(|_| timing != Timing::ByName);
         let sample = alike.unwrap_or(samples.len());
         match alike {
             Some(alike) => {
@@ -91,7 +103,12 @@ pub(super) fn steps(
             }
             None => samples.push(own),
         }
-        steps.push(FittedStep { name, role: role.clone(), after: step.after.clone(), sample });
+        steps.push(FittedStep {
+            name,
+            role: role.clone(),
+            after: step.after.iter().map(|before| before + first as u16).collect(),
+            sample,
+        });
     }
     // A column has one name, and other times have theirs.
     for place in 0..samples.len() {
@@ -100,11 +117,10 @@ pub(super) fn steps(
         };
         samples[place].name = unique(&samples[place].name, is_taken);
     }
-    (steps, samples)
 }
 
 /// Names of columns that are no times of steps.
-const OTHER_COLUMNS: [&str; 3] = ["think", "coordinator result", "coordinator submit"];
+const OTHER_COLUMNS: [&str; 4] = ["think", "scheduler", "coordinator result", "coordinator submit"];
 
 /// Whether the means of two samples differ by no more than chance would have them.
 fn are_alike(one: &Sample, other: &Sample) -> bool {

@@ -1,19 +1,22 @@
 //! System: what a record says of the system that wrote it, as far as a scenario can hold it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 use super::arrivals::Arrivals;
 use super::calls::Calls;
-use super::coordinator::{Coordinator, at_once};
-use super::record::{Name, Names};
-use super::recording::Recording;
+use super::coordinator::Coordinator;
+use super::correlation::Epochs;
+use super::profile::Profile;
+use super::provider::Provider;
+use super::runs::Gaps;
 use super::sample::Sample;
-use super::shape::Shape;
 use super::spelling::{listed, rate};
-use super::steps::{FittedStep, NamedSample, roles, steps};
+use super::steps::{FittedStep, NamedSample};
 use super::token_law::TokenLaw;
-use super::work::{Piece, Visit, Work};
-use crate::random::normal_quantile;
+use super::work::Work;
+use super::workers::Workers;
+use crate::analysis::Estimate;
 
 /// What the work of a system is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,14 +51,21 @@ fn counted(count: usize, one: &str) -> String {
 pub struct System {
     /// Who brings its work.
     pub arrivals: Arrivals,
+    /// How their rate changes, if it does.
+    pub(super) profile: Option<Profile>,
     pub(super) steps: Vec<FittedStep>,
+    /// The steps of each kind of workflow, and its share of all.
+    pub(super) kinds: Vec<(Range<usize>, f64)>,
     /// Roles with the agents that a workflow needs of each at the same time.
     pub(super) roles: Vec<(String, u32)>,
     pub(super) samples: Vec<NamedSample>,
     pub(super) token_law: Option<TokenLaw>,
     pub(super) coordinator: Option<Coordinator>,
-    /// Calls that a server was seen to answer at the same time, at most.
-    pub(super) provider_concurrency: Option<u32>,
+    pub(super) provider: Provider,
+    /// The workers of the roles at which calls waited.
+    pub(super) workers: BTreeMap<String, Workers>,
+    /// What lies between jobs, if they are parts of runs.
+    pub(super) run_gaps: Option<Gaps>,
     /// How calls that name no agent were read, if there are any.
     pub(super) calls: Option<Calls>,
     /// One way of a message.
@@ -77,56 +87,61 @@ pub struct System {
     /// Mean time from the first beginning to the last end of the steps of a workflow.
     pub(super) round_s: Option<f64>,
     /// Correlation among the times of the steps of one workflow.
-    pub correlation: f64,
+    pub correlation: Option<Estimate>,
+    pub(super) epochs: Option<Epochs>,
 }
 
 /// Where nobody waited for an agent there are so many times the agents that were seen to work: they limit nothing.
 pub(super) const SPARE: u32 = 20;
 
 impl System {
-    /// What recordings of a system say of it.
-    pub(super) fn of(recordings: &[Recording], names: &Names, is_anonymous: bool) -> System {
-        let works = || recordings.iter().flat_map(|recording| &recording.works);
-        let pieces = || works().flat_map(|work| &work.pieces);
-        let shape = Shape::of(works());
-        let tells_waits = works()
-            .any(|work| work.lead.is_none() && work.pieces.iter().any(|piece| piece.queued_ns.is_some()));
-        let arrivals = Arrivals::of(recordings, tells_waits);
-        // Jobs that come whatever is under way were queued, even if nobody wrote when.
-        let are_jobs = recordings.iter().all(|recording| recording.is_of_jobs)
-            && works().all(|work| work.pieces.len() == 1);
-        let is_queue = tells_waits || are_jobs && matches!(arrivals, Arrivals::Open { .. });
-        let coordinator = Coordinator::of(recordings, &shape, names)
-            .filter(|coordinator| !is_queue || coordinator.has_own_spans);
-        let roles = roles(&shape, names, is_anonymous);
-        let settled = recordings.iter().flat_map(Recording::settled);
-        let of_shape: Vec<Vec<Piece>> = settled.filter_map(|work| shape.pieces(work)).collect();
-        let (steps, samples) =
-            steps(&shape, &of_shape, &roles, (names, is_anonymous), coordinator.is_none() && !is_queue);
-        let needs = shape.needs();
-        let failed_count = pieces().filter(|piece| piece.has_failed).count();
+    /// A system of which nothing is known but who brings its work.
+    pub(super) fn without_steps(kind: WorkKind, arrivals: Arrivals) -> System {
         System {
             arrivals,
-            tells_waits,
-            token_law: TokenLaw::of(&samples),
-            provider_concurrency: None,
-            steps,
-            roles: needs.iter().map(|(agent, count)| (roles[agent].clone(), *count)).collect(),
-            samples,
-            calls: recordings.iter().find_map(|recording| recording.calls),
-            latency_s: latency_s(works()),
-            inbox: inbox(works().flat_map(|work| &work.visits), names),
-            instance_counts: instance_counts(&shape, &of_shape, &roles),
-            busy_agent_count: recordings.iter().map(agent_count).max().unwrap_or(1),
-            kind: if is_queue { WorkKind::Jobs } else { WorkKind::Workflows },
-            shape_share: shape.share,
-            is_whole: shape.is_whole,
-            work_count: works().count(),
-            failure_ratio: failed_count as f64 / pieces().count().max(1) as f64,
-            round_s: round_s(&of_shape),
-            correlation: correlation(&of_shape),
-            coordinator,
+            kind,
+            profile: None,
+            steps: Vec::new(),
+            kinds: Vec::new(),
+            roles: Vec::new(),
+            samples: Vec::new(),
+            token_law: None,
+            coordinator: None,
+            provider: Provider::default(),
+            workers: BTreeMap::new(),
+            run_gaps: None,
+            calls: None,
+            latency_s: None,
+            inbox: None,
+            instance_counts: Vec::new(),
+            busy_agent_count: 1,
+            tells_waits: false,
+            shape_share: 1.0,
+            is_whole: true,
+            work_count: 0,
+            failure_ratio: 0.0,
+            round_s: None,
+            correlation: None,
+            epochs: None,
         }
+    }
+
+    /// Whether the scenario would give this work up, so that it has no latency.
+    pub(super) fn gives_up(&self, work: &Work) -> bool {
+        self.provider.retry.is_some() && work.is_given_up()
+    }
+
+    pub(super) fn step_s(&self, step: usize) -> f64 {
+        self.samples[self.steps[step].sample].seconds.mean_s()
+    }
+
+    /// The mean time of all steps of a workflow together.
+    pub(super) fn work_s(&self) -> f64 {
+        let of_kinds = self
+            .kinds
+            .iter()
+            .flat_map(|(steps, share)| steps.clone().map(move |step| share * self.step_s(step)));
+        of_kinds.sum()
     }
 
     /// Observed times of steps, by the names of their columns.
@@ -141,7 +156,11 @@ impl System {
 
     /// Who works with whom, in a sentence.
     pub fn sentence(&self) -> String {
-        let works = self.kind.counted(self.work_count);
+        let works = match (&self.run_gaps, self.kinds.len()) {
+            (None, _) => self.kind.counted(self.work_count),
+            (_, 1) => format!("{} of {}", counted(self.work_count, "run"), counted(self.steps.len(), "job")),
+            (_, count) => format!("{} of {count} kinds", counted(self.work_count, "run")),
+        };
         let arrivals = match &self.arrivals {
             Arrivals::Closed { client_counts, .. } if client_counts[..] == [1] => {
                 "one client waits for its answers".to_owned()
@@ -150,7 +169,7 @@ impl System {
                 format!("{} clients wait for their answers", listed(client_counts))
             }
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
-                let busiest = busiest_hz.map(|hz| format!(", {} in the busiest hour", rate(hz)));
+                let busiest = busiest_hz.map(|hz| format!(", {} at the peak", rate(hz)));
                 format!("{} come from outside{}", rate(rate_hz.mean), busiest.unwrap_or_default())
             }
         };
@@ -166,7 +185,10 @@ impl System {
 
     /// Whether anything in it can be full: a coordinator, workers, or a server's limit.
     pub fn can_be_full(&self) -> bool {
-        self.coordinator.is_some() || self.is_queue() || self.provider_concurrency.is_some()
+        self.coordinator.is_some()
+            || self.is_queue()
+            || self.provider.limit.is_some()
+            || !self.workers.is_empty()
     }
 
     /// Whether its jobs waited in a queue for a worker.
@@ -192,16 +214,14 @@ impl System {
         }
     }
 
-    /// The setting that lets work come as in the busiest hour, if the record has one that stands out.
-    pub fn busiest_setting(&self) -> Option<String> {
-        let Arrivals::Open { busiest_hz: Some(hz), .. } = self.arrivals else { return None };
-        Some(format!("workload.arrivals.{}.rate={}", self.process(), rate(hz)))
-    }
-
     /// The settings that let so many times as much work come, if it comes from outside.
     pub fn more_work_setting(&self, times: f64) -> Option<String> {
-        let Arrivals::Open { rate_hz, .. } = &self.arrivals else { return None };
-        Some(format!("workload.arrivals.{}.rate={}", self.process(), rate(times * rate_hz.mean)))
+        let Arrivals::Open { rate_hz, busiest_hz, .. } = &self.arrivals else { return None };
+        Some(format!(
+            "workload.arrivals.{}.rate={}",
+            self.process(),
+            rate(times * busiest_hz.unwrap_or(rate_hz.mean))
+        ))
     }
 
     /// Whether nobody knows how many agents there are: enough, since none was waited for.
@@ -211,14 +231,18 @@ impl System {
 
     /// What a piece of its work is called.
     pub fn work_name(&self) -> &'static str {
-        if self.is_queue() { "jobs" } else { "workflows" }
+        match self.kind {
+            _ if self.run_gaps.is_some() => "runs",
+            WorkKind::Jobs => "jobs",
+            WorkKind::Requests => "requests",
+            WorkKind::Workflows => "workflows",
+        }
     }
 
     /// Work that comes ÷ work that all workers of a queue can do.
     pub(super) fn load(&self) -> Option<f64> {
         let Arrivals::Open { rate_hz, .. } = &self.arrivals else { return None };
-        let mean_s = self.samples[0].seconds.mean()?.mean;
-        self.is_queue().then(|| rate_hz.mean * mean_s / f64::from(self.busy_agent_count))
+        self.is_queue().then(|| rate_hz.mean * self.work_s() / f64::from(self.busy_agent_count))
     }
 
     /// At how many agents the coordinator would be full, if its work grew with them as recorded.
@@ -266,105 +290,4 @@ impl System {
             Arrivals::Open { .. } => vec![self.busy_agent_count.saturating_mul(SPARE)],
         }
     }
-}
-
-/// Agents or workers that were there at the same time: from their first work to their last, if it is told whose it was.
-fn agent_count(recording: &Recording) -> u32 {
-    let mut workers: BTreeMap<u64, (i64, i64)> = BTreeMap::new();
-    let pieces = || recording.works.iter().flat_map(|work| &work.pieces);
-    for piece in pieces() {
-        let (from_ns, until_ns) = workers.entry(piece.instance).or_insert((piece.start_ns, piece.end_ns));
-        (*from_ns, *until_ns) = ((*from_ns).min(piece.start_ns), (*until_ns).max(piece.end_ns));
-    }
-    if workers.contains_key(&0) || have_slots(pieces()) {
-        return at_once(pieces().map(|piece| (piece.start_ns, piece.end_ns)));
-    }
-    at_once(workers.into_values())
-}
-
-/// Whether workers do several things at once: then what is named are hosts with several slots. Times that were rounded
-/// overlap a little.
-fn have_slots<'p>(pieces: impl Iterator<Item = &'p Piece>) -> bool {
-    let mut all: Vec<&Piece> = pieces.collect();
-    all.sort_by_key(|piece| (piece.instance, piece.start_ns));
-    let overlaps = all.windows(2).filter(|pair| {
-        let shorter_ns = pair.iter().map(|piece| piece.end_ns - piece.start_ns).min().unwrap_or(0);
-        pair[0].instance == pair[1].instance && pair[1].start_ns < pair[0].end_ns - shorter_ns / 10
-    });
-    overlaps.count() * 10 > all.len()
-}
-
-/// How many agents of each role there are, if their spans tell which one it was.
-fn instance_counts(
-    shape: &Shape,
-    of_shape: &[Vec<Piece>],
-    roles: &BTreeMap<Name, String>,
-) -> Vec<(String, u32)> {
-    let mut instances: BTreeMap<Name, BTreeSet<u64>> = BTreeMap::new();
-    for pieces in of_shape {
-        for (step, piece) in shape.steps.iter().zip(pieces) {
-            if piece.instance == 0 {
-                return Vec::new();
-            }
-            instances.entry(step.agent).or_default().insert(piece.instance);
-        }
-    }
-    instances.iter().map(|(agent, of_role)| (roles[agent].clone(), of_role.len() as u32)).collect()
-}
-
-/// One way of a message: half of what callers waited beyond the work, or what lies between two queues.
-fn latency_s<'w>(works: impl Iterator<Item = &'w Work> + Clone) -> Option<f64> {
-    let hops: Sample =
-        works.clone().filter_map(|work| work.hop_ns).map(|hop_ns| hop_ns as f64 / 1e9).collect();
-    if hops.count() > 0 {
-        return Some(hops.quantile(0.5));
-    }
-    let ways = works.flat_map(|work| &work.pieces).filter_map(|piece| piece.transit_ns);
-    let ways: Sample =
-        ways.filter(|transit_ns| *transit_ns > 0).map(|transit_ns| transit_ns as f64 / 2e9).collect();
-    ways.mean().map(|mean| mean.mean)
-}
-
-/// What agents spend on the messages that they handle, and on those that they send.
-fn inbox<'v>(visits: impl Iterator<Item = &'v Visit>, names: &Names) -> Option<(Sample, Sample)> {
-    let own = visits.filter(|visit| visit.is_inbox);
-    let (sent, handled): (Vec<&Visit>, Vec<&Visit>) =
-        own.partition(|visit| names.text(visit.name).starts_with("send "));
-    let seconds = |visits: &[&Visit]| visits.iter().map(|visit| visit.seconds()).collect::<Sample>();
-    let has_any = !sent.is_empty() || !handled.is_empty();
-    has_any.then(|| (seconds(&handled), seconds(&sent)))
-}
-
-fn round_s(of_shape: &[Vec<Piece>]) -> Option<f64> {
-    let seconds = |pieces: &Vec<Piece>| {
-        let first_ns = pieces.iter().map(|piece| piece.start_ns).min()?;
-        Some((pieces.iter().map(|piece| piece.end_ns).max()? - first_ns) as f64 / 1e9)
-    };
-    of_shape.iter().filter_map(seconds).collect::<Sample>().mean().map(|mean| mean.mean)
-}
-
-/// The intraclass correlation of the times within workflows, of their normal scores: whatever their distribution, that is
-/// the correlation with which a scenario draws them.
-fn correlation(of_shape: &[Vec<Piece>]) -> f64 {
-    let Some(size) = of_shape.first().map(Vec::len).filter(|size| *size > 1) else { return 0.0 };
-    let count = of_shape.len();
-    let mut scores = vec![vec![0.0; size]; count];
-    for step in 0..size {
-        let length_ns = |place: &usize| of_shape[*place][step].end_ns - of_shape[*place][step].start_ns;
-        let mut order: Vec<usize> = (0..count).collect();
-        order.sort_by_key(length_ns);
-        for (rank, place) in order.into_iter().enumerate() {
-            scores[place][step] = normal_quantile((rank as f64 + 0.5) / count as f64);
-        }
-    }
-    let (mut between, mut within) = (0.0, 0.0);
-    for own in &scores {
-        let mean = own.iter().sum::<f64>() / size as f64;
-        between += size as f64 * mean * mean;
-        within += own.iter().map(|score| (score - mean) * (score - mean)).sum::<f64>();
-    }
-    between /= (count.max(2) - 1) as f64;
-    within /= (count * (size - 1)) as f64;
-    let total = between + (size as f64 - 1.0) * within;
-    if total > 0.0 { ((between - within) / total).clamp(0.0, 1.0) } else { 0.0 }
 }

@@ -16,6 +16,8 @@ pub(super) struct TokenLaw {
     pub(super) base_s: f64,
     pub(super) per_input_s: f64,
     pub(super) per_output_s: f64,
+    /// Half of the 95 % intervals of the base, the time per output and, if it was fitted, that per input.
+    pub(super) half_widths_s: [Option<f64>; 3],
     /// Share of the variance that it explains.
     pub(super) explained_ratio: f64,
     pub(super) count: usize,
@@ -49,7 +51,8 @@ impl TokenLaw {
         let (inputs, outputs, both) = (product(0, 0), product(1, 1), product(0, 1));
         let (of_input, of_output, total) = (product(0, 2), product(1, 2), product(2, 2));
         let determinant = inputs * outputs - both * both;
-        let (per_input_s, per_output_s) = match counts_input && determinant > 1e-9 * inputs * outputs {
+        let has_input = counts_input && determinant > 1e-9 * inputs * outputs;
+        let (per_input_s, per_output_s) = match has_input {
             true => (
                 (of_input * outputs - of_output * both) / determinant,
                 (of_output * inputs - of_input * both) / determinant,
@@ -62,7 +65,22 @@ impl TokenLaw {
         let is_finite = explained_ratio.is_finite() && base_s.is_finite();
         // A base of less than nothing by a hair is none.
         let base_s = if base_s > -0.01 * means[2] { base_s.max(0.0) } else { base_s };
+        // The variance of input × per_input + output × per_output, in units of that of the residuals.
+        let variance = |input: f64, output: f64| match has_input {
+            true => {
+                (input * input * outputs - 2.0 * input * output * both + output * output * inputs)
+                    / determinant
+            }
+            false => output * output / outputs,
+        };
+        let residual = (total * (1.0 - explained_ratio) / (count - 3.0)).max(0.0);
+        let variances = [
+            Some(1.0 / count + variance(means[0], means[1])),
+            Some(variance(0.0, 1.0)),
+            has_input.then(|| variance(1.0, 0.0)),
+        ];
         is_finite.then_some(TokenLaw {
+            half_widths_s: variances.map(|variance| Some(1.96 * (variance? * residual).sqrt())),
             base_s,
             per_input_s,
             per_output_s,

@@ -43,9 +43,12 @@ fn forecast(backtest: &Backtest, works: &str) -> String {
     let missed: Vec<&str> =
         backtest.comparisons.iter().filter(|one| !one.is_covered()).map(|one| one.what).collect();
     let worst = 100.0 * backtest.worst_error();
-    let has_latency = backtest.comparisons.iter().any(|one| one.what.starts_with("latency"));
-    let main = if has_latency { "throughput and latency" } else { "throughput" };
+    let main: Vec<&str> = backtest.main().iter().map(|one| one.what.trim_end_matches(", mean")).collect();
+    let main = main.join(" and ");
     let mut text = match missed[..] {
+        [] if backtest.comparisons.is_empty() => {
+            "The forecast misses: the scenario does not keep up with this load.\n".to_owned()
+        }
         [] if backtest.is_vague() => {
             "The forecast proves little, since its intervals are wide: the record is short or uneven, or the system \
                                       close to its limit.\n"
@@ -64,6 +67,12 @@ fn forecast(backtest: &Backtest, works: &str) -> String {
     }
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
     text += &format!("\nheld back: {work_count} {works} in {length_s:.0} s, at {agent_count} agents\n");
+    if backtest.comparisons.is_empty() {
+        return text;
+    }
+    if backtest.is_load_given {
+        text += "The runs were given its rate of arrivals, which the rest of the record does not tell.\n";
+    }
     let row = |one: &Comparison| {
         let forecast = value_with_unit(one.forecast, one.unit);
         let half = format!("± {}", beside(one.half_width, one.forecast, one.unit));
@@ -103,6 +112,7 @@ fn beside(value: f64, other: f64, unit: &str) -> String {
     };
     let value = value * scale;
     let decimals = match value {
+        _ if unit.is_empty() && value.fract() == 0.0 => 0,
         100.0.. | 0.0 => 0,
         10.0.. => 1,
         1.0.. => 2,
@@ -138,6 +148,7 @@ pub fn told_to_programs(imported: &Imported) -> Value {
         json!({
             "agents": backtest.agent_count, "workflows": backtest.work_count, "length_s": backtest.length_s,
             "compared": compared.collect::<Vec<Value>>(), "likely_cause": backtest.likely_cause,
+            "is_load_given": backtest.is_load_given,
         })
     });
     json!({

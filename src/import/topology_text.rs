@@ -51,6 +51,9 @@ impl Writer<'_> {
         self.line(format!(
             "[[topology]]\nname = \"without coordinator\"\n{assignment}coordination.independent = {{}}"
         ));
+        if system.latency_s.is_none() {
+            self.assume(format!("a message takes {} one way", hub.latency), "spans of both sides of a call");
+        }
         let cores = coordinator.cores;
         if !coordinator.has_own_spans {
             self.assume(
@@ -89,6 +92,15 @@ impl Writer<'_> {
     /// A topology with the coordinator in so many shards. Comments stand with the first one.
     fn hub(&mut self, name: &str, shard_count: u32, hub: &HubText, has_comments: bool) {
         self.line(format!("[[topology]]\nname = {}", quoted(name)));
+        if has_comments {
+            self.line(match self.system.latency_s {
+                Some(_) => format!(
+                    "# {} observed: what a message takes beyond the work, one way",
+                    self.system.work_count
+                ),
+                None => "# *Assumed*: that of a data centre.".to_owned(),
+            });
+        }
         self.line(format!("transport.latency = {}", quoted(&hub.latency)));
         if shard_count > 1 {
             self.line(format!("coordination.sharded_hub.shards = {shard_count}"));
@@ -146,7 +158,7 @@ impl Writer<'_> {
     /// What the scenario leaves out, for those who rely on it.
     pub(super) fn limits(&mut self) {
         let system = self.system;
-        if system.kind == WorkKind::Requests && system.provider_concurrency.is_some() {
+        if system.kind == WorkKind::Requests && system.provider.limit.is_some() {
             return;
         }
         if system.kind == WorkKind::Requests {
@@ -178,13 +190,13 @@ impl Writer<'_> {
                 "a longer record, or whether more workers help out at times",
             );
         }
-        if system.failure_ratio > 0.0 {
+        if system.failure_ratio > 0.0 && system.provider.retry_count == 0 {
             self.assume(
                 format!(
-                    "failures cost their time and nothing else; {:.2} % failed",
+                    "work fails as often at any load, and costs the time of its tries; {:.2} % failed",
                     100.0 * system.failure_ratio
                 ),
-                "whether and when failed calls are made again; `[provider]` simulates that",
+                "the share that fails at a higher load",
             );
         }
         if system.is_queue() && !system.tells_waits {
@@ -194,22 +206,42 @@ impl Writer<'_> {
             );
         }
         if !system.is_queue() {
+            self.unseen_limits();
+        }
+    }
+
+    /// What may be full at a higher load, though nothing waited for it.
+    fn unseen_limits(&mut self) {
+        let system = self.system;
+        let unlimited = system
+            .roles
+            .iter()
+            .map(|(role, _)| role.as_str())
+            .filter(|role| !system.workers.contains_key(*role));
+        let unlimited: Vec<&str> = unlimited.collect();
+        if !system.workers.is_empty() && !unlimited.is_empty() {
+            self.assume(
+                format!(
+                    "there are workers enough at {}, since no call was seen to wait there",
+                    unlimited.join(", ")
+                ),
+                "how many calls each can work on at a time; a limit is a `[[resource]]`",
+            );
+        }
+        if system.provider.limit.is_none() && system.workers.is_empty() {
             self.assume(
                 "the model answers as fast however many call it",
                 "latency of the model's calls against how many are under way; a limit is `provider.concurrency`",
             );
-            if system.is_open() {
-                self.assume(
+        }
+        if system.is_open() {
+            self.assume(
                     "work comes whatever is under way",
                     "who asked: with `gen_ai.conversation.id`, clients that wait for their answers are told apart",
                 );
-            }
-            if system.assumes_agents() {
-                self.assume(
-                    "there are agents enough for all that comes",
-                    "how many can work at the same time",
-                );
-            }
+        }
+        if system.assumes_agents() {
+            self.assume("there are agents enough for all that comes", "how many can work at the same time");
         }
     }
 }

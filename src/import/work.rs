@@ -4,16 +4,18 @@
 //! sides of a call were written, the time is that of the side that did the work. What lies between pieces belongs to who
 //! leads them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::calls::settle;
+use super::file_groups::recordings_of_files;
+use super::model_calls::{ModelCall, model_calls};
 use super::record::{LeftOut, Name, Record, Span, SpanKind};
 use super::recording::Recording;
 use super::services::{Tree, adopt};
 use crate::random::mixed;
 
 /// What one agent did of a workflow without interruption.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct Piece {
     /// A number by chance, which tells those apart that began together.
     pub(super) tie_breaker: u64,
@@ -33,10 +35,20 @@ pub(super) struct Piece {
     pub(super) asked_ns: (i64, i64),
     pub(super) tokens: (u32, u32),
     pub(super) has_failed: bool,
+    /// What it was found to have waited for a worker before it began.
+    pub(super) wait_before_ns: i64,
+    /// What of its time was no work: waits for a slot, and tries that a scenario makes by itself.
+    pub(super) idle_ns: i64,
+}
+
+impl Piece {
+    pub(super) fn work_ns(&self) -> i64 {
+        (self.end_ns - self.start_ns - self.idle_ns).max(0)
+    }
 }
 
 /// One workflow.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Work {
     pub(super) session: u64,
     /// Who leads it, if that was written.
@@ -49,6 +61,15 @@ pub(super) struct Work {
     pub(super) visits: Vec<Visit>,
     /// The shortest way from one program to another, if all spans tell when they were queued.
     pub(super) hop_ns: Option<i64>,
+    pub(super) model_calls: Vec<ModelCall>,
+    pub(super) span_count: usize,
+}
+
+impl Work {
+    /// Whether a call of the model failed and was not made again.
+    pub(super) fn is_given_up(&self) -> bool {
+        self.model_calls.iter().any(ModelCall::is_given_up)
+    }
 }
 
 /// The time that a program without any agent spent on a workflow, a coordinator for example, or an agent's inbox.
@@ -94,12 +115,17 @@ pub(super) fn recordings(record: &mut Record) -> Vec<Recording> {
         }
         works[recording_of[usize::from(trace[0].file)]].push(work(trace));
     }
+    // Not all of a large record has to be in memory twice.
+    drop(spans);
     let calls = settle(&mut works);
     let works = works.into_iter().filter(|works| !works.is_empty());
     let mut recordings: Vec<Recording> =
         works.map(|works| Recording { calls, ..Recording::of(works) }).collect();
-    let cut_count: usize = recordings.iter_mut().map(Recording::leave_out_cut).sum();
+    let cut: Vec<Work> = recordings.iter_mut().flat_map(Recording::leave_out_cut).collect();
+    let cut_count = cut.len();
     if cut_count > 0 {
+        *record.left_out.entry(LeftOut::Unfinished).or_default() +=
+            cut.iter().map(|work| work.span_count as u64).sum::<u64>();
         record.notes.push(format!("{cut_count} workflows were cut by the end of the record: left out"));
     }
     recordings
@@ -116,82 +142,6 @@ fn is_whole(trace: &[Span]) -> bool {
     let has_caller = |span: &Span| span.parent != 0;
     trace.iter().any(|span| !has_caller(span))
         && trace.iter().all(|span| !has_caller(span) || parent_of(trace, span).is_some())
-}
-
-/// By file: which recording it belongs to. Files that tell of the same workflows are one.
-fn recordings_of_files(spans: &[Span]) -> Vec<usize> {
-    let count = spans.iter().map(|span| usize::from(span.file) + 1).max().unwrap_or(0);
-    let mut first: Vec<usize> = (0..count).collect();
-    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
-        let lowest = trace.iter().map(|span| first[usize::from(span.file)]).min().unwrap_or(0);
-        for span in trace {
-            let joined = first[usize::from(span.file)];
-            if joined != lowest {
-                first.iter_mut().filter(|one| **one == joined).for_each(|one| *one = lowest);
-            }
-        }
-    }
-    join_overlapping(spans, &mut first);
-    let mut numbers = BTreeMap::new();
-    for one in &first {
-        let next = numbers.len();
-        numbers.entry(*one).or_insert(next);
-    }
-    first.iter().map(|one| numbers[one]).collect()
-}
-
-/// Earlier times are those of a clock that counts from a zero of its own.
-const DATED_FROM_NS: i64 = 946_684_800_000_000_000;
-
-/// What is told in some files: from when to when, by whom, and in how many workflows.
-#[derive(Debug, Default)]
-struct Told {
-    start_ns: i64,
-    end_ns: i64,
-    workers: BTreeSet<u64>,
-    work_count: usize,
-    /// Whether they are job logs: a part of the jobs may stand in the next one, too.
-    is_of_jobs: bool,
-}
-
-/// Files that tell of the same time by the same clock are of one system: a log for each worker, or for each workflow. Not
-/// if workers are in several of them: then a system was run again.
-fn join_overlapping(spans: &[Span], first: &mut [usize]) {
-    let mut told: BTreeMap<usize, Told> = BTreeMap::new();
-    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
-        let one = told.entry(first[usize::from(trace[0].file)]).or_insert_with(|| Told {
-            start_ns: i64::MAX,
-            end_ns: i64::MIN,
-            ..Told::default()
-        });
-        one.work_count += 1;
-        one.is_of_jobs = trace.iter().all(|span| span.kind == SpanKind::Job);
-        for span in trace {
-            (one.start_ns, one.end_ns) = (one.start_ns.min(span.start_ns), one.end_ns.max(span.end_ns));
-            one.workers.extend(Some(span.instance).filter(|instance| *instance != 0));
-        }
-    }
-    let mut by_start: Vec<(usize, Told)> =
-        told.into_iter().filter(|(_, told)| told.start_ns > DATED_FROM_NS).collect();
-    by_start.sort_by_key(|(_, told)| told.start_ns);
-    let mut known: Option<(usize, Told)> = None;
-    for (joined, told) in by_start {
-        let goes_with = |known: &&mut (usize, Told)| {
-            let is_one = told.work_count == 1 || known.1.work_count == 1;
-            let are_jobs = told.is_of_jobs && known.1.is_of_jobs;
-            told.start_ns < known.1.end_ns
-                && (is_one || are_jobs || known.1.workers.is_disjoint(&told.workers))
-        };
-        match known.as_mut().filter(goes_with) {
-            Some((into, known)) => {
-                first.iter_mut().filter(|one| **one == joined).for_each(|one| *one = *into);
-                known.end_ns = known.end_ns.max(told.end_ns);
-                known.work_count += told.work_count;
-                known.workers.extend(told.workers);
-            }
-            None => known = Some((joined, told)),
-        }
-    }
 }
 
 /// The span that caused `span`, in the same trace, which is sorted by IDs.
@@ -252,6 +202,7 @@ fn work(trace: &[Span]) -> Work {
         roots.iter().for_each(|root| pieces.push(piece_of(root, None)));
     }
     pieces.sort_by_key(|piece: &Piece| (piece.start_ns, piece.tie_breaker));
+    let model_calls = model_calls(trace, &pieces);
     // An agent's own calls are its loop. Of a program's it is decided when all are known.
     if tree.leader.is_none_or(|leader| leader.kind == SpanKind::Agent || leader.agent != Name::NONE) {
         pieces = in_one(&pieces, lead);
@@ -266,6 +217,8 @@ fn work(trace: &[Span]) -> Work {
         pieces,
         visits: if tree.is_plain || tree.calls_services() { Vec::new() } else { visits(trace) },
         hop_ns: hop_ns(trace),
+        model_calls,
+        span_count: trace.len(),
     }
 }
 
@@ -345,6 +298,8 @@ pub(super) fn piece_of(span: &Span, inner: Option<&Span>) -> Piece {
         asked_ns: (worked.queued_ns.unwrap_or(i64::MAX).min(span.start_ns), span.end_ns),
         tokens: span.tokens,
         has_failed: span.has_failed || worked.has_failed,
+        wait_before_ns: 0,
+        idle_ns: 0,
     }
 }
 
@@ -366,7 +321,7 @@ pub(super) fn in_one(pieces: &[Piece], lead: Option<Name>) -> Vec<Piece> {
                 (last.end_ns, last.asked_ns.1) = (piece.end_ns, piece.asked_ns.1);
                 last.tokens.0 = last.tokens.0.saturating_add(piece.tokens.0);
                 last.tokens.1 = last.tokens.1.saturating_add(piece.tokens.1);
-                last.has_failed |= piece.has_failed;
+                last.has_failed = piece.has_failed;
             }
             _ => joined.push(*piece),
         }

@@ -139,6 +139,8 @@ pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
             "job",
             "stage",
             "art",
+            "task_id",
+            "step",
         ],
     ),
     (
@@ -148,6 +150,8 @@ pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
             "parent_id",
             "run",
             "run_id",
+            "dag_run_id",
+            "build_id",
             "workflow",
             "workflow_id",
             "pipeline",
@@ -172,3 +176,9 @@ pub(super) const DATE_NAMES: [(JobColumn, &[&str]); 3] = [
     (JobColumn::Started, &["start_date", "started_date", "begin_date", "startdatum", "date", "datum", "day"]),
     (JobColumn::Ended, &["end_date", "ended_date", "finish_date", "enddatum", "date", "datum", "day"]),
 ];
+
+/// What logs call the ID by which other jobs name a job as their parent.
+pub(super) const JOB_IDS: [&str; 4] = ["id", "job_id", "uuid", "task_id"];
+
+/// What Airflow calls the pipeline that a run is of.
+pub(super) const PIPELINE: &str = "dag_id";

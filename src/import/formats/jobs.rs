@@ -7,14 +7,14 @@
 //!
 //! Columns are found by their usual names, or given.
 
-use std::collections::BTreeSet;
-
 use super::event_log::EventLog;
 use super::job_columns::{Columns, JobColumn, NamedColumn};
+use super::job_names::{JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::lifecycle::Lifecycle;
 use crate::import::clock::{Clock, Instant, slashed};
 use crate::import::record::{LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
+use crate::import::runs::JobLink;
 use crate::random::mixed;
 use crate::tables::{Lines, Table, TableDefect, excerpt};
 
@@ -31,13 +31,21 @@ pub(super) struct Job<'t> {
     pub(super) round: u64,
     /// Its ID, or that of all that is told of it.
     pub(super) id: u64,
+    pub(super) link: JobLink,
+}
+
+/// Where a job belongs. Airflow calls the runs of all its pipelines alike, by their time.
+pub(super) fn link(key: &str, parent: &str, pipeline: &str) -> JobLink {
+    let id = |text: &str| if text.is_empty() { 0 } else { id_of(&format!("{pipeline}={text}")) };
+    JobLink { key: id(key), parent: id(parent) }
 }
 
 /// Takes a job in.
 pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     record.read_count += 1;
     let outcome = job.outcome.to_lowercase();
-    if ["cancelled", "canceled", "skipped", "aborted", "abgebrochen", "storniert"].contains(&outcome.as_str())
+    if ["cancelled", "canceled", "skipped", "upstream_failed", "aborted", "abgebrochen", "storniert"]
+        .contains(&outcome.as_str())
     {
         return record.leave_out(LeftOut::Cancelled);
     }
@@ -51,8 +59,10 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     let is_known = !job.worker.is_empty() && job.id != 0 && start_ns != end_ns;
     let id = if is_known { job.id } else { record.read_count };
     let (kind, worker) = (record.names.of(job.kind), record.names.of("worker"));
+    if job.link != JobLink::default() {
+        record.job_links.insert(id, job.link);
+    }
     record.add(Span {
-        // Jobs of one run are jobs each for itself: what they wait for is a worker.
         trace: if job.round == 0 { id } else { job.round },
         id,
         parent: 0,
@@ -66,6 +76,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         has_failed: [
             "failure",
             "failed",
+            "up_for_retry",
             "error",
             "timed_out",
             "timeout",
@@ -114,7 +125,8 @@ pub(super) fn read_jobs(
     let slurm_id = table.names().iter().position(|name| name.trim() == "JobID");
     let (before, mut last_ns) = (record.spans.len(), None);
     let mut rows: Option<(Rows, Clock)> = None;
-    let mut parents = Parents::default();
+    let place = |name: &str| table.names().iter().position(|own| own.trim().eq_ignore_ascii_case(name));
+    let link_places = [JOB_IDS.into_iter().find_map(place), place(PIPELINE)];
     while advance(&mut table, lines, record)? {
         let (rows, clock) = rows.get_or_insert_with(|| {
             let counts_days = columns.counts_days(&table);
@@ -154,50 +166,18 @@ pub(super) fn read_jobs(
         if started.is_some() && ended.is_none() && has_unread_end(&columns, &table, record) {
             continue;
         }
-        parents.add(text(JobColumn::Parent));
+        let [key, pipeline] = link_places.map(|place| place.map_or("", |place| table.field(place).trim()));
+        let is_linked = columns.has(JobColumn::Parent) && !matches!(rows, Rows::Events(_));
+        let link = if is_linked { link(key, text(JobColumn::Parent), pipeline) } else { JobLink::default() };
         let (worker, kind, outcome) =
             (text(JobColumn::Worker), text(JobColumn::Kind), text(JobColumn::Outcome));
         // The same row an hour later, where a clock was set back, is another job.
         let shown = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
         let id = (0..table.names().len()).fold(shown, |id, place| mixed(id, id_of(table.field(place))));
-        add_job(&Job { queued, started, ended, worker, kind, outcome, round, id }, record);
-    }
-    if parents.have_several() && !columns.are_events() {
-        note(parents.sentence(&columns.name(&table, JobColumn::Parent)), record);
+        add_job(&Job { queued, started, ended, worker, kind, outcome, round, id, link }, record);
     }
     Ok(dates)
 }
-
-/// The runs that jobs are parts of, where a log tells them.
-#[derive(Debug, Default)]
-struct Parents {
-    known: BTreeSet<u64>,
-    job_count: usize,
-}
-
-impl Parents {
-    fn add(&mut self, parent: &str) {
-        if !parent.is_empty() {
-            self.known.insert(id_of(parent));
-            self.job_count += 1;
-        }
-    }
-
-    /// Whether runs have several jobs each. What has hundreds of them is a kind of jobs, or a team.
-    fn have_several(&self) -> bool {
-        let count = self.known.len();
-        count > 1 && (3 * count..=2 * STEPS_MAX * count).contains(&(2 * self.job_count))
-    }
-
-    fn sentence(&self, name: &str) -> String {
-        format!(
-            "jobs of the same {name} are not put together: each is one of its own, and how long all of them take is not told"
-        )
-    }
-}
-
-/// A run with more jobs than this is no workflow.
-const STEPS_MAX: usize = 40;
 
 const DAY_NS: i64 = 86_400_000_000_000;
 /// Clocks that disagree do so by less, and are set back by no more.

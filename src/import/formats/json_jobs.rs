@@ -6,7 +6,8 @@ use serde_json::Value;
 
 use super::fields::{field, plain_text, text};
 use super::job_columns::{JobColumn, NamedColumn, column_of, duration_ns};
-use super::jobs::{Job, add_job};
+use super::job_names::{JOB_IDS, PIPELINE};
+use super::jobs::{Job, add_job, link};
 use crate::import::clock::{Clock, Instant};
 use crate::import::record::{Record, id_of};
 
@@ -43,6 +44,11 @@ pub(super) fn add_jobs(document: &Value, (named, clock): (&[NamedColumn], &Clock
                 kind: &text_of(JobColumn::Kind),
                 outcome: &outcome,
                 round: 0,
+                link: link(
+                    &text(job, &JOB_IDS).unwrap_or_default(),
+                    &text_of(JobColumn::Parent),
+                    &text(job, &[PIPELINE]).unwrap_or_default(),
+                ),
                 id: text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| id_of(&id)),
             },
             record,

@@ -211,7 +211,7 @@ fn an_hour_that_comes_twice_has_as_much_work_as_others() {
     let imported = Files::of(&[("log.csv", text.as_bytes())]).imported(in_zone);
     let rate_hz = found(&imported, "workload.arrivals.rate").mean;
     assert!((rate_hz * 60.0 - 1.0).abs() < 0.01, "{rate_hz}");
-    assert_eq!(imported.system.busiest_setting(), None);
+    assert!(!imported.scenario.text.contains("workload.phase"), "{}", imported.scenario.text);
 }
 
 #[test]
@@ -297,18 +297,4 @@ fn jobs_without_a_queue_time_are_jobs_all_the_same() {
     assert!(!imported.scenario.assumptions.iter().any(|one| one.what.contains("model")));
     let compared = imported.backtest.expect("a part was held back").comparisons;
     assert_eq!(compared.iter().map(|one| one.what).collect::<Vec<_>>(), ["throughput", "workers busy"]);
-}
-
-#[test]
-fn a_log_tells_that_runs_are_not_put_together() {
-    let clean = clean();
-    let rows = clean.lines().enumerate().map(|(place, row)| match place {
-        0 => format!("{row},run_id\n"),
-        place => format!("{row},run {}\n", place / 3),
-    });
-    let notes = imported(rows.collect::<String>()).record.notes;
-    assert!(
-        notes.iter().any(|note| note.contains("jobs of the same run_id are not put together")),
-        "{notes:?}"
-    );
 }

@@ -1,9 +1,16 @@
 //! Import: what a record says is found again, however it is written.
 
+mod correlation;
+mod daily_load;
+mod damaged;
 mod desk;
 mod formats;
+mod generator;
 mod job_logs;
 mod known_truth;
+mod limits;
+mod runs;
+mod samples;
 mod spans;
 mod teams;
 mod transcripts;
@@ -11,7 +18,7 @@ mod transcripts;
 use std::fs;
 use std::path::PathBuf;
 
-use coordination_ceiling::import::{Import, Imported, Parameter};
+use coordination_ceiling::import::{Comparison, Import, Imported, Parameter};
 use tempfile::TempDir;
 
 /// Files of a record, in a folder of their own.
@@ -49,4 +56,25 @@ fn found<'i>(imported: &'i Imported, key: &str) -> &'i Parameter {
     let parameters = &imported.scenario.parameters;
     let parameter = parameters.iter().find(|parameter| parameter.key == key);
     parameter.unwrap_or_else(|| panic!("no {key} in {parameters:?}"))
+}
+
+/// What comes of one file, with a forecast of its last third that misses nothing.
+fn forecast(text: &str) -> Imported {
+    let files = Files::of(&[("record", text.as_bytes())]);
+    let imported = Import::default().run(&files.paths, &[], "times.csv").expect("it is a record");
+    let compared = &imported.backtest.as_ref().expect("a part was held back").comparisons;
+    assert!(!compared.is_empty() && compared.iter().all(Comparison::is_covered), "{compared:#?}");
+    imported
+}
+
+/// A parameter differs from its true value by no more than this share of it.
+#[track_caller]
+fn assert_near(imported: &Imported, key: &str, truth: f64, ratio: f64) {
+    let own = found(imported, key);
+    assert!((own.mean - truth).abs() <= ratio * truth, "{truth}: {own:?}");
+}
+
+#[track_caller]
+fn assert_lacks(imported: &Imported, words: &str) {
+    assert!(!imported.scenario.text.contains(words), "{}", imported.scenario.text);
 }

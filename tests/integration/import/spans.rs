@@ -1,6 +1,6 @@
 //! Spans: in any order, twice, cut, and by clocks that disagree.
 
-use coordination_ceiling::import::{Import, Imported, LeftOut};
+use coordination_ceiling::import::{Import, Imported, LeftOut, told, told_to_programs};
 
 use super::{Files, found, imported};
 
@@ -184,4 +184,32 @@ fn calls_of_a_model_with_work_between_them_are_steps() {
         assert_eq!(told.len(), usize::from(why.is_some()), "{told:?}");
         assert!(why.is_none_or(|why| told[0].contains("loop") && told[0].contains(why)), "{told:?}");
     }
+}
+
+#[test]
+fn paths_hosts_users_and_prompts_in_names_are_not_written() {
+    for name in [
+        "GET /users/secret",
+        "secret.example.com",
+        "secret:8080",
+        "mail secret@example",
+        "SELECT 'secret'",
+        "tell me the secret of a long life",
+    ] {
+        let imported =
+            imported(record(4_000).join("\n").replace("researcher", name).replace("8080s", "8080"));
+        let scenario = &imported.scenario;
+        let written =
+            format!("{}{}{}{}", scenario.text, scenario.table, told(&imported), told_to_programs(&imported));
+        assert!(!written.contains("secret"), "{written}");
+    }
+}
+
+#[test]
+fn work_that_the_end_of_the_record_cut_is_counted_as_left_out() {
+    let whole = (0..60).map(|number| line("bot", number, ("a", ""), "invoke_agent bot", (0, 900)));
+    let cut = (60..66)
+        .map(|number| line("bot", number, ("a", ""), "invoke_agent bot", (0, (70 - number as i64) * 3_000)));
+    let record = imported(whole.chain(cut).collect::<Vec<String>>().join("\n")).record;
+    assert_eq!((record.read_count, record.used_count()), (66, 60));
 }

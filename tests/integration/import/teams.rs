@@ -76,7 +76,7 @@ fn round_s(known: &Imported, size: u32) -> f64 {
     let values: Vec<String> = (0..500)
         .map(|place| format!("\"{:.3} s\"", turns.quantile((f64::from(place) + 0.5) / 500.0)))
         .collect();
-    let correlation = known.system.correlation;
+    let correlation = known.system.correlation.expect("rounds have two turns").mean;
     let mut text = format!(
         "agents = [{size}]\nreplicates = 4\nduration = \"200000 s\"\nwarm_up = \"100 s\"\n\
          workload.arrivals.closed.agents_per_client = {size}\nworkload.correlation.workflow = {correlation}\n"

@@ -1,0 +1,86 @@
+//! Arrivals text: who brings the work, and when, as a scenario writes it.
+
+use super::arrivals::Arrivals;
+use super::profile::Profile;
+use super::scenario_text::Writer;
+use super::spelling::{duration, quoted, rate};
+use crate::analysis::Estimate;
+
+/// How busy `ceiling find` lets a resource be.
+const BUSY_PCT_MAX: f64 = 80.0;
+
+impl Writer<'_> {
+    pub(super) fn arrivals(&mut self) {
+        match &self.system.arrivals {
+            Arrivals::Closed { think, how, .. } => {
+                self.line("[workload.arrivals.closed]");
+                let comment = self.found("workload.arrivals.closed.think", think, how);
+                self.line(comment);
+                let think = self.distribution("think", think);
+                self.line(format!("think = {think}"));
+                let (agents, clients) = self.system.agents_and_clients();
+                if agents > 1 {
+                    self.line("# Agents that each client takes.");
+                    self.line(format!("agents_per_client = {agents}"));
+                }
+                if clients > 1 {
+                    self.line(format!("clients_per_agent = {clients}"));
+                }
+            }
+            Arrivals::Open { rate_hz, gap_cv, .. } => self.open(*rate_hz, *gap_cv),
+        }
+        self.line("");
+    }
+
+    fn open(&mut self, mean_hz: Estimate, gap_cv: f64) {
+        let system = self.system;
+        let (rate_hz, how) = match &system.profile {
+            Some(profile) => {
+                let peak = profile.peak();
+                (
+                    profile.estimate(peak.rate_hz(), peak.count),
+                    format!("arrivals at the peak, {}", profile.name(peak)),
+                )
+            }
+            None => (
+                Estimate { count: system.work_count, ..mean_hz },
+                "arrivals in equal stretches of the record".to_owned(),
+            ),
+        };
+        self.line(format!("[workload.arrivals.{}]", system.process()));
+        self.comment("workload.arrivals.rate", rate_hz, "1/s", &how);
+        self.line(format!("rate = {}", quoted(&rate(rate_hz.mean.max(1e-6)))));
+        self.line(format!("# The time between two arrivals has a cv of {gap_cv:.2}."));
+        if system.process() == "gamma" {
+            self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, 50.0)));
+        }
+        if let Some(profile) = &system.profile {
+            self.phases(profile);
+        }
+    }
+
+    fn phases(&mut self, profile: &Profile) {
+        let peak_hz = profile.peak().rate_hz();
+        for phase in &profile.phases {
+            let half_hz = profile.estimate(phase.rate_hz(), phase.count).half_width;
+            let found = half_hz.map(|half_hz| format!(": {} ± {}", rate(phase.rate_hz()), rate(half_hz)));
+            self.line(format!("\n[[workload.phase]]\nname = {}", quoted(&profile.name(phase))));
+            self.line(format!("lasts = {}", quoted(&duration(phase.seconds()))));
+            self.line(format!("# {} arrivals{}", phase.count, found.unwrap_or_default()));
+            self.line(format!("load = {:.4}", phase.rate_hz() / peak_hz));
+        }
+        let busy_pct = (BUSY_PCT_MAX * profile.mean_hz().mean / peak_hz).max(0.1);
+        self.line("\n[ceiling]");
+        self.line(format!(
+            "# Busy shares are those of all phases together: this is {BUSY_PCT_MAX} % at the peak."
+        ));
+        self.line(format!("limits = [\"busiest resource <= {busy_pct:.1} %\"]"));
+        self.assume(
+format!("the peak is to be carried: `find` allows {busy_pct:.1} % busy over all phases, which is {BUSY_PCT_MAX} % at the peak"),
+"how long work may wait then, and give that to `find` as a `--limit`",
+);
+        if profile.period_ns.is_none() {
+            self.assume("the load of the record comes again and again", "several whole days, or weeks");
+        }
+    }
+}

@@ -1,0 +1,25 @@
+//! Privacy: what of a name may be written. Programs call their spans after addresses, files, queries and prompts.
+
+/// What has more words is a sentence.
+const WORDS_MAX: usize = 6;
+const LETTERS_MAX: usize = 60;
+/// What the name of a host with a single dot ends in.
+const DOMAINS: [&str; 12] =
+    ["com", "net", "org", "io", "ai", "dev", "cloud", "internal", "local", "lan", "corp", "svc"];
+
+/// The name up to its first word that may be a path, a host, a user or a value; `None` if nothing is left.
+pub(super) fn public_name(name: &str) -> Option<String> {
+    let words = name.split(|letter: char| letter.is_whitespace() || letter.is_control());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let public: Vec<&str> = words.iter().copied().take_while(|word| !is_private(word)).collect();
+    let name: String = public.join(" ").chars().take(LETTERS_MAX).collect();
+    (!name.is_empty() && words.len() <= WORDS_MAX).then(|| name.trim_end().to_owned())
+}
+
+fn is_private(word: &str) -> bool {
+    let bare = word.trim_matches(|letter: char| !letter.is_alphanumeric());
+    let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    let has_domain =
+        bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || DOMAINS.contains(&last));
+    word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\'']) || has_port || has_domain
+}

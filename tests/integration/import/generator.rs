@@ -1,0 +1,87 @@
+//! Generator: records of systems whose truth is known. It shares no code with the simulator.
+
+use std::collections::BTreeMap;
+
+/// Midnight before 2 June 2026, in seconds since 1970.
+pub(super) const MIDNIGHT_S: f64 = 1_780_358_400.0;
+
+/// Random numbers by SplitMix64.
+pub(super) struct Chance(pub(super) u64);
+
+impl Chance {
+    pub(super) fn uniform(&mut self) -> f64 {
+        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let word = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        ((word >> 12) as f64 + 0.5) / (1_u64 << 52) as f64
+    }
+
+    pub(super) fn lognormal(&mut self, mean: f64, sigma: f64) -> f64 {
+        let normal =
+            (-2.0 * libm::log(self.uniform())).sqrt() * libm::cos(std::f64::consts::TAU * self.uniform());
+        mean * libm::exp(sigma * normal - sigma * sigma / 2.0)
+    }
+
+    /// The instants of a Poisson process.
+    pub(super) fn arrivals(&mut self, rate_hz: f64, length_s: f64) -> Vec<f64> {
+        let instants =
+            std::iter::successors(Some(0.0), |at_s| Some(at_s - libm::log(self.uniform()) / rate_hz));
+        instants.take_while(|at_s| *at_s < length_s).collect()
+    }
+}
+
+/// Workers that serve in order, by when each is free.
+pub(super) struct Pool(Vec<f64>);
+
+impl Pool {
+    pub(super) fn of(count: usize) -> Pool {
+        Pool(vec![0.0; count])
+    }
+
+    pub(super) fn is_full(&self, at_s: f64) -> bool {
+        self.0.iter().all(|free_s| *free_s > at_s)
+    }
+
+    /// When work that comes now begins and ends, and who does it.
+    pub(super) fn serve(&mut self, at_s: f64, work_s: f64) -> (f64, f64, usize) {
+        let first = self.0.iter_mut().enumerate().min_by(|one, other| one.1.total_cmp(other.1));
+        let (worker, free_s) = first.expect("there is a worker");
+        let start_s = at_s.max(*free_s);
+        *free_s = start_s + work_s;
+        (start_s, *free_s, worker)
+    }
+}
+
+/// Takes the turns of all arrivals in the order of time. `act` gets the number of one, that of its turn and the time, and
+/// says when its next turn is.
+pub(super) fn in_turns(arrivals: &[f64], mut act: impl FnMut(usize, usize, f64) -> Option<f64>) {
+    let mut due: BTreeMap<(u64, usize), usize> =
+        arrivals.iter().enumerate().map(|(number, at_s)| ((at_s.to_bits(), number), 0)).collect();
+    while let Some(((at, number), turn)) = due.pop_first() {
+        due.extend(
+            act(number, turn, f64::from_bits(at)).map(|next_s| ((next_s.to_bits(), number), turn + 1)),
+        );
+    }
+}
+
+/// A span on a line of its own.
+pub(super) fn span(
+    trace: usize,
+    (id, parent): (&str, &str),
+    (service, name): (&str, &str),
+    (start_s, end_s): (f64, f64),
+    has_failed: bool,
+) -> String {
+    let [start_ns, end_ns] =
+        [start_s, end_s].map(|at_s| MIDNIGHT_S as i64 * 1_000_000_000 + (at_s * 1e9) as i64);
+    let code = 1 + u8::from(has_failed);
+    format!(
+        r#"{{"trace_id":"t{trace}","span_id":"{id}","parent_span_id":"{parent}","name":"{name}","start_time_unix_nano":{start_ns},"end_time_unix_nano":{end_ns},"resource_attributes":{{"service.name":"{service}"}},"status":{{"code":{code}}}}}"#
+    ) + "\n"
+}
+
+/// The fields `queued,started,ended,worker` of a job that a pool has served.
+pub(super) fn job(queued_s: f64, (start_s, end_s, worker): (f64, f64, usize)) -> String {
+    let [queued, started, ended] = [queued_s, start_s, end_s].map(|at_s| MIDNIGHT_S + at_s);
+    format!("{queued:.1},{started:.1},{ended:.1},w{worker}")
+}

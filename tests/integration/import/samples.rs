@@ -1,0 +1,47 @@
+//! Samples: small valid records for the readers that those in `readers/samples.rs` do not reach.
+
+pub(crate) fn records() -> Vec<Vec<u8>> {
+    let codex = r#"{"timestamp":"2026-05-21T08:00:00Z","type":"event_msg","payload":{"type":"user_message"}}
+{"timestamp":"2026-05-21T08:00:04Z","type":"response_item","payload":{"type":"function_call","call_id":"c"}}
+{"timestamp":"2026-05-21T08:00:04Z","type":"event_msg","payload":{"type":"token_count","info":{"last_token_usage":{"input_tokens":100,"output_tokens":10}}}}
+{"timestamp":"2026-05-21T08:00:06Z","type":"response_item","payload":{"type":"function_call_output","call_id":"c"}}
+{"timestamp":"2026-05-21T08:00:10Z","type":"response_item","payload":{"type":"message","role":"assistant"}}"#;
+    let atif = r#"{"schema_version":"ATIF-v1.7","session_id":"s","steps":[{"source":"user","timestamp":"2026-05-21T08:00:00Z"},{"source":"agent","timestamp":"2026-05-21T08:00:09Z","metrics":{"completion_tokens":9}}]}"#;
+    let phoenix = r#"{"context.trace_id":"t","context.span_id":"a","span_kind":"LLM","name":"writer","start_time":"2024-05-29T13:46:19Z","end_time":"2024-05-29T13:46:29Z"}"#;
+    let span_rows = "context.trace_id,context.span_id,parent_id,span_kind,name,status_code,start_time,end_time\n\
+                     t,a,,AGENT,bot,OK,2024-05-29T13:46:10Z,2024-05-29T13:46:29Z\n\
+                     t,b,a,LLM,ask,ERROR,2024-05-29T13:46:10Z,2024-05-29T13:46:15Z\n\
+                     t,c,a,LLM,ask,OK,2024-05-29T13:46:17Z,2024-05-29T13:46:29Z\n";
+    let k6_lines = r#"{"type":"Point","metric":"http_req_duration","data":{"time":"2017-05-09T14:34:45+02:00","value":459.8}}"#;
+    let k6_summary = r#"{"metrics":{"http_req_duration":{"avg":200,"med":180,"max":900},"http_reqs":{"rate":8,"count":480}}}"#;
+    let locust_history = "Timestamp,User Count,Name,50%,95%,Total Request Count,Total Average Response Time\n\
+                          1797530646,0,Aggregated,N/A,N/A,0,0\n1797530647,5,Aggregated,25,110,9,28.4\n";
+    let vllm_lists = r#"{"completed":2,"request_throughput":1.5,"ttfts":[0.1,0.2],"itls":[[0.1,0.2],[0.3]]}"#;
+    let job_object =
+        r#"{"id":"a","createdAt":"2026-06-02T10:00:00Z","wait":3,"duration_ms":900,"runner":"w"}"#;
+    let events = "run,type,t,agent\n1,round_start,1,\n1,reply,4,a\n1,reply,6,b\n";
+    let changes = "timestamp,job_id,event,worker\n2,17,created,\n9,17,started,w\n57,17,finished,w\n";
+    let run = |run: u32| {
+        let last = ["test", "lint"][run as usize % 2];
+        format!("{run},build,{run}00,{run}01,{run}20,a\n{run},{last},{run}25,{run}26,{run}50,b\n")
+    };
+    let runs = format!("run_id,name,queued,started,ended,worker\n{}", (1..=24).map(run).collect::<String>());
+    let starts_s = (1..1_200).filter(|at_s| at_s % if *at_s < 900 { 30 } else { 3 } == 0);
+    let rush = starts_s.fold("queued,duration\n".to_owned(), |text, at_s| text + &format!("{at_s},2\n"));
+    let texts = [
+        codex,
+        atif,
+        phoenix,
+        span_rows,
+        k6_lines,
+        k6_summary,
+        locust_history,
+        vllm_lists,
+        job_object,
+        events,
+        changes,
+        &runs,
+        &rush,
+    ];
+    texts.map(|text| text.as_bytes().to_vec()).to_vec()
+}
