@@ -4,6 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
+#[path = "../../tests/integration/import/samples.rs"]
+mod import_samples;
 #[path = "../../tests/integration/readers/reading.rs"]
 mod reading;
 #[path = "../../tests/integration/readers/samples.rs"]
@@ -35,7 +37,7 @@ impl Reader {
             Reader::Table => ("table", samples::tables()),
             Reader::Results => ("results", samples::results()),
             Reader::RunCache => ("run_cache", samples::run_cache()),
-            Reader::Import => ("import", samples::records()),
+            Reader::Import => ("import", [samples::records(), import_samples::records()].concat()),
         };
         let corpus = here.join("corpus").join(target);
         fs::create_dir_all(&corpus).expect("the corpus can be written to");
