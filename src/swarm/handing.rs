@@ -160,6 +160,11 @@ impl<P: Ports> Fabric<P> {
         self.tasks.get_mut(task).is_released = false;
     }
 
+    /// The workflow goes on with `task`, which may have been a second account.
+    pub fn take_over(&mut self, task: TaskId) {
+        self.tasks.get_mut(task).is_released = true;
+    }
+
     /// `task` has come the same way as `companion`, in the same messages.
     pub fn share_account(&mut self, companion: TaskId, task: TaskId) {
         let state = *self.tasks.get(companion);

@@ -23,7 +23,7 @@ pub struct PollEnd {
 }
 
 /// A poll on its way, or its reply.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct PollSpan {
     end: PollEnd,
     /// What it was sent for, as its plane numbers it: a reply tells of nothing else.
@@ -32,6 +32,8 @@ struct PollSpan {
     /// Up to when it was in each part.
     stops: [(SimTime, Part); PollSpan::STOPS_MAX],
     stop_count: u8,
+    /// The stops after these, of a poll that faults have interrupted.
+    further_stops: Vec<(SimTime, Part)>,
     is_open: bool,
 }
 
@@ -68,15 +70,20 @@ impl PollSpan {
     const STOPS_MAX: usize = 8;
 
     fn charge(&mut self, until: SimTime, part: Part) {
-        let last = self.stops().last().map_or(self.sent_at, |(until, _)| *until);
-        if until > last {
-            self.stops[usize::from(self.stop_count)] = (until, part);
-            self.stop_count += 1;
+        if until <= self.stops().next_back().map_or(self.sent_at, |(until, _)| until) {
+            return;
+        }
+        match self.stops.get_mut(usize::from(self.stop_count)) {
+            Some(stop) => {
+                *stop = (until, part);
+                self.stop_count += 1;
+            }
+            None => self.further_stops.push((until, part)),
         }
     }
 
-    fn stops(&self) -> &[(SimTime, Part)] {
-        &self.stops[..usize::from(self.stop_count)]
+    fn stops(&self) -> impl DoubleEndedIterator<Item = (SimTime, Part)> {
+        self.stops[..usize::from(self.stop_count)].iter().chain(&self.further_stops).copied()
     }
 }
 
@@ -106,7 +113,7 @@ impl Polls {
 
     fn close(&mut self, span: TaskId) -> PollSpan {
         let index = span.poll_index();
-        let closed = self.spans[index];
+        let closed = self.spans[index].clone();
         assert!(closed.is_open, "a poll ends once");
         self.spans[index].is_open = false;
         self.free.push(index as u32);
@@ -148,6 +155,7 @@ impl<P: Ports> Fabric<P> {
             sent_at,
             stops: [(SimTime::ZERO, Part::Wire); PollSpan::STOPS_MAX],
             stop_count: 0,
+            further_stops: Vec::new(),
             is_open: true,
         });
         let message = Message::new(Party::Station(asker.inbox()), asked.inbox(), task, bytes, kind);
@@ -256,7 +264,7 @@ impl<P: Ports> Fabric<P> {
     /// Charges a task with the gap until a poll was sent, and with where that was since: nothing twice.
     fn charge_span(&mut self, span: &PollSpan, task: TaskId) {
         self.charge_task(task, span.sent_at, Part::PollGap);
-        span.stops().iter().for_each(|(until, part)| self.charge_task(task, *until, *part));
+        span.stops().for_each(|(until, part)| self.charge_task(task, until, part));
     }
 }
 
@@ -278,16 +286,17 @@ mod tests {
             sent_at: at(10),
             stops: [(SimTime::ZERO, Part::Wire); PollSpan::STOPS_MAX],
             stop_count: 0,
+            further_stops: Vec::new(),
             is_open: true,
         };
         for (until, part) in [(10, Part::StationWait), (13, Part::StationService), (20, Part::Wire)] {
             span.charge(at(until), part);
         }
-        assert_eq!(span.stops(), [(at(13), Part::StationService), (at(20), Part::Wire)]);
+        assert_eq!(span.stops().collect::<Vec<_>>(), [(at(13), Part::StationService), (at(20), Part::Wire)]);
         // What was done at 12 is charged with what lies behind that.
         let mut task = Task::new(Work::default(), at(0), 0, 0);
         task.charge(at(12), Part::Decide);
-        span.stops().iter().for_each(|(until, part)| task.charge(*until, *part));
+        span.stops().for_each(|(until, part)| task.charge(until, part));
         assert_eq!(task.parts_ns()[Part::StationService as usize], 1);
         assert_eq!(task.parts_ns()[Part::Wire as usize], 7);
     }

@@ -293,7 +293,9 @@ impl<P: Ports> Fabric<P> {
         };
         let present = present.map(|(station, job)| {
             let job = job.map(|job| self.plant.jobs.get(job));
-            let task = job.and_then(|job| self.traced_task(job.message.task));
+            // What a withdrawn job was about may have ended since.
+            let task =
+                job.filter(|job| job.stage != Stage::Void).and_then(|job| self.traced_task(job.message.task));
             (station, job.map(Occupation::of), task.map(TaskAddress::of))
         });
         if let Some(log) = &mut self.trace {

@@ -61,7 +61,7 @@ impl WorkQueue {
                 Some(read) => self.claims.copy(*read, fabric),
                 None => {
                     let Some(task) = self.queues[role].waiting.pop() else { break };
-                    fabric.discard(self.job_length(task, fabric));
+                    fabric.discard(self.queues[role].bytes[task.index()]);
                     fabric.note_fetched(now - self.queues[role].since[task.index()]);
                     if !self.parameters.claim_gap.is_zero() {
                         self.queues[role].read.push_back((task, now + self.parameters.claim_gap));
@@ -98,7 +98,7 @@ impl WorkQueue {
         // Some may have come while the queue looked.
         let role = self.workers.get(agent).role;
         if let Some(task) = self.queues[usize::from(role)].waiting.pop() {
-            fabric.discard(self.job_length(task, fabric));
+            fabric.discard(self.queues[usize::from(role)].bytes[task.index()]);
             self.offer(task, fabric);
         }
     }

@@ -87,13 +87,14 @@ impl WorkQueue {
             fabric.note_done_again();
             return true;
         };
+        fabric.take_over(task);
         for other in others {
             self.claims.end_lease(other);
             fabric.step_aside(other);
-            let bytes = self.job_length(other, fabric);
+
             let queue = &mut self.queues[usize::from(fabric.role(other))];
             if queue.waiting.remove(other) {
-                fabric.discard(bytes);
+                fabric.discard(queue.bytes[other.index()]);
                 self.claims.finish(other);
                 fabric.retire(other);
             }
@@ -151,9 +152,10 @@ impl WorkQueue {
     pub(super) fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let role = fabric.role(task);
         let Some(agent) = self.workers.take_waiting(role) else {
-            fabric.retain(self.job_length(task, fabric));
+            let bytes = self.job_length(task, fabric);
+            fabric.retain(bytes);
             let priority = fabric.task(task).work.priority;
-            return self.queues[usize::from(role)].put(task, priority, fabric.now());
+            return self.queues[usize::from(role)].put(task, priority, bytes, fabric.now());
         };
         fabric.assign(task, agent);
         let demand = self.sending(self.job_length(task, fabric), fabric);

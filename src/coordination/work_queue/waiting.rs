@@ -12,15 +12,19 @@ pub(super) struct Waiting {
     pub(super) waiting: WaitingList,
     /// By place of a task: since when it waits.
     pub(super) since: Vec<SimTime>,
+    /// By place of a task: its length when it was put. Its context may grow while it waits.
+    pub(super) bytes: Vec<u32>,
     /// Jobs that somebody has read, and until when the claim is not written.
     pub(super) read: VecDeque<(TaskId, SimTime)>,
 }
 
 impl Waiting {
-    pub(super) fn put(&mut self, task: TaskId, priority: u8, now: SimTime) {
+    pub(super) fn put(&mut self, task: TaskId, priority: u8, bytes: u32, now: SimTime) {
         if self.since.len() <= task.index() {
             self.since.resize(task.index() + 1, SimTime::ZERO);
+            self.bytes.resize(task.index() + 1, 0);
         }
+        self.bytes[task.index()] = bytes;
         self.since[task.index()] = now;
         self.waiting.push(task, priority);
     }
