@@ -16,4 +16,4 @@ mod trial;
 pub use property::Property;
 pub use scenario::{DrawnScenario, Extent, drawn_scenario};
 pub use search::{Finding, Fuzzed, Fuzzing, fuzz};
-pub use trial::{Complaint, Trial, is_trying};
+pub use trial::{Complaint, Trial, complaint_about, is_trying};

@@ -6,7 +6,7 @@ use crate::experiment::{CellResult, Execution, Plan, Unobserved, execute};
 use crate::kernel::TieOrder;
 use crate::metrics::{Metric, ResourceKind, RunStatus, RunSummary};
 use crate::report::{Study, runs_csv};
-use crate::simulation::{TraceRequest, trace};
+use crate::simulation::{RunRequest, TraceRequest, run, trace};
 
 /// Something that must hold of every run.
 #[derive(Clone, Copy, Debug)]
@@ -31,6 +31,9 @@ impl Property {
         Property { name: "the same bytes for any number of threads", check: bytes_are_the_same },
     ];
 }
+
+/// For how many times the duration of a run its first completed workflow is waited for.
+const LONG_DRAIN_FACTOR: f64 = 50.0;
 
 /// What rounding may add to a ratio or a mean.
 const ROUNDING: f64 = 1e-9;
@@ -66,7 +69,15 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     let (file, counts) = (&trial.loaded.file, trial.summary.counts);
     let is_hindered = !(file.fault.is_empty() && file.resource.is_empty() && file.record.is_empty());
     let is_due = !is_hindered && file.provider.is_none() && counts.events >= EVENT_COUNT_MIN;
-    hold(!is_due || counts.completed > 0, || "no workflow is ever completed".to_owned())
+    if !is_due || counts.completed > 0 {
+        return Ok(());
+    }
+    // Under overload the later steps of the first workflow wait behind the first steps of many others.
+    let mut scenario = trial.loaded.scenario.clone();
+    scenario.horizon.drain = scenario.horizon.duration.map(|duration| duration.scaled(LONG_DRAIN_FACTOR));
+    let drained =
+        run(&RunRequest { scenario: &scenario, ..trial.request }).map_err(|error| error.to_string())?;
+    hold(drained.counts.completed > 0, || "no workflow is ever completed".to_owned())
 }
 
 fn books_close(trial: &Trial<'_>) -> Result<(), String> {

@@ -12,6 +12,8 @@ use super::parts::{
 pub struct DrawnScenario {
     /// Its seed.
     pub seed: u64,
+    /// Runs of it. Most have one: another scenario finds more than another replicate.
+    pub replicate_count: u32,
     /// Size of the swarm.
     pub agent_count: u32,
     /// Length of a run, of which the first fifth is warm-up.
@@ -69,11 +71,11 @@ impl DrawnScenario {
     }
 
     /// The scenario, with runs that are so many times as long.
-    pub fn text(&self, times: u32) -> String {
-        let DrawnScenario { seed, agent_count, message_us, work, workflow, .. } = self;
-        let duration_s = self.duration_s * times;
+    pub fn text(&self, times: impl Into<f64>) -> String {
+        let DrawnScenario { seed, replicate_count, agent_count, message_us, work, workflow, .. } = self;
+        let duration_s = libm::ceil(f64::from(self.duration_s) * times.into()) as u32;
         let mut text = format!(
-            "seed = {seed}\nagents = [{agent_count}]\nreplicates = 2\nduration = \"{duration_s} s\"\n\
+            "seed = {seed}\nagents = [{agent_count}]\nreplicates = {replicate_count}\nduration = \"{duration_s} s\"\n\
              warm_up = \"{} s\"\nbudget.events = {}\n",
             duration_s / 5,
             Self::EVENT_COUNT_MAX
@@ -136,11 +138,11 @@ prop_compose! {
         resources in prop::collection::vec(resource(), count(extent, 3)),
         record in prop::option::weighted(0.2, record()),
         faults in prop::collection::vec(fault(), count(extent, 4)),
-        topology in topology(),
+        (topology, replicate_count) in (topology(), prop_oneof![9 => Just(1_u32), 1 => Just(2)]),
     ) -> DrawnScenario {
         DrawnScenario {
             seed, agent_count, duration_s, message_us, arrivals, differences, work, workflow, subject, provider, resources,
-            record, faults, topology,
+            record, faults, topology, replicate_count,
         }
     }
 }

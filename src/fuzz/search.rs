@@ -1,5 +1,6 @@
 //! Search: many scenarios on many threads, and what is found in the smallest form that still has it.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -56,13 +57,16 @@ pub struct Finding {
 pub(super) const EVENT_COUNT_MIN: u64 = 10_000;
 
 /// How many times as long as drawn a run is at most, to have as many.
-const TIMES_MAX: u64 = 64;
+const TIMES_MAX: f64 = 64.0;
 
 /// Scenarios do not differ in how much work they are expected to be.
 const PIECE: Piece = Piece { topology: 0, agent_count: 0, is_pilot: false };
 
 /// Scenarios that are tried in the search for a smaller one.
 const SHRINKS_MAX: u32 = 2_000;
+
+/// Events after which that search ends: a run that never ends takes its whole budget each time.
+const SHRINK_EVENT_COUNT_MAX: u64 = 10_000_000;
 
 /// One of so many scenarios has all parts.
 const FULL_EVERY: u64 = 3;
@@ -133,7 +137,7 @@ fn kinds<'a>(all: impl Iterator<Item = &'a Tried>) -> Vec<Vec<u64>> {
 struct Drawn<T> {
     tree: T,
     /// How many times as long as it was drawn its runs are.
-    times: u32,
+    times: f64,
     tried: Tried,
 }
 
@@ -148,17 +152,16 @@ fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Dra
         if extent == Extent::Full && !scenario.is_full() {
             continue;
         }
-        let mut times = 1;
+        let mut times = 1.0;
         while let Some(tried) = tried(&scenario.text(times), fuzzing.properties, EVENT_COUNT_MIN) {
             if tried.event_count >= EVENT_COUNT_MIN {
                 return Drawn { tree, times, tried };
             }
-            // A fifth more than it takes by the events so far, since they do not come evenly.
-            let longer = u64::from(times) * (EVENT_COUNT_MIN * 6 / 5) / tried.event_count.max(1) + 1;
-            if longer > TIMES_MAX {
+            // More than it takes by the events so far, since they do not come evenly.
+            times *= 1.15 * EVENT_COUNT_MIN as f64 / tried.event_count.max(1) as f64;
+            if times > TIMES_MAX {
                 break;
             }
-            times = (longer as u32).max(times + 1);
         }
     }
 }
@@ -169,13 +172,18 @@ impl<T: ValueTree<Value = DrawnScenario>> Drawn<T> {
         let complaint = self.tried.complaint.expect("it was found to have one");
         let (property, kind) = (complaint.property, complaint.kind());
         let mut smallest = (complaint, self.tree.current().text(self.times));
+        let spent_count = Cell::new(0);
         let found = |text: &str| {
-            let found = tried(text, properties, 0).and_then(|tried| tried.complaint);
-            found.filter(|found| found.property == property && found.kind() == kind)
+            if spent_count.get() > SHRINK_EVENT_COUNT_MAX {
+                return None;
+            }
+            let tried = tried(text, properties, 0)?;
+            spent_count.set(spent_count.get() + tried.event_count);
+            tried.complaint.filter(|found| found.property == property && found.kind() == kind)
         };
         let mut has_it = |text: String| found(&text).map(|complaint| smallest = (complaint, text)).is_some();
-        while self.times > 1 && has_it(self.tree.current().text(self.times / 2)) {
-            self.times /= 2;
+        while self.times >= 2.0 && has_it(self.tree.current().text(self.times / 2.0)) {
+            self.times /= 2.0;
         }
         let mut is_smaller = self.tree.simplify();
         for _ in 0..SHRINKS_MAX {

@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::Property;
 use crate::kernel::{QueueKind, SimTime, TieOrder};
-use crate::metrics::RunSummary;
+use crate::metrics::{RunStatus, RunSummary};
 use crate::scenario::document::Sources;
 use crate::scenario::{Loaded, NoFiles};
 use crate::simulation::{RunRequest, run};
@@ -52,7 +52,14 @@ pub(super) struct Tried {
 /// What a run must have in any case.
 const RESULT: &str = "every run ends with a result";
 
-/// Runs a scenario and checks `properties`, if it has `event_count_min` events at least. `None` if it makes no sense.
+/// The first property that does not hold of a scenario, such as one that was found before.
+pub fn complaint_about(text: &str) -> Option<Complaint> {
+    let untried = || Some(Complaint { property: RESULT, message: "it is not valid, or too long".to_owned() });
+    tried(text, Property::ALL, 0).map_or_else(untried, |tried| tried.complaint)
+}
+
+/// Runs a scenario and checks `properties`, if it has `event_count_min` events at least. `None` if it makes no sense,
+/// or is too long.
 pub(super) fn tried(text: &str, properties: &[Property], event_count_min: u64) -> Option<Tried> {
     let without_result = |message: String| {
         let complaint = Complaint { property: RESULT, message };
@@ -83,6 +90,9 @@ pub(super) fn tried(text: &str, properties: &[Property], event_count_min: u64) -
             Ok(Err(error)) => return Some(without_result(error.to_string())),
             Err(panic) => return Some(without_result(panic)),
         }
+        if summaries.last().is_some_and(|last| is_too_long(&RunRequest { replicate, ..request }, last)) {
+            return None;
+        }
         let event_count = summaries[0].counts.events;
         if event_count < event_count_min {
             return Some(Tried { event_count, complaint: None });
@@ -96,6 +106,25 @@ pub(super) fn tried(text: &str, properties: &[Property], event_count_min: u64) -
     });
     Some(Tried { event_count, complaint })
 }
+
+/// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: it
+/// ends with a larger one, or is a storm of work that is lost and released again at once, as by clients without a pause
+/// that cancel each other's work.
+fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary) -> bool {
+    let ends_later = || {
+        let mut scenario = request.scenario.clone();
+        scenario.budget.events *= BUDGET_FACTOR;
+        let longer = caught(|| run(&RunRequest { scenario: &scenario, ..*request }));
+        matches!(longer, Ok(Ok(longer)) if longer.status != RunStatus::Unstable)
+    };
+    summary.status == RunStatus::Unstable && (summary.counts.lost >= STORM_LOST_COUNT || ends_later())
+}
+
+/// How many times its budget a run may take before it counts as endless.
+const BUDGET_FACTOR: u64 = 20;
+
+/// Far more lost workflows than drawn scenarios have in which work takes time.
+const STORM_LOST_COUNT: u64 = 5_000;
 
 thread_local! {
     static IS_TRYING: Cell<bool> = const { Cell::new(false) };

@@ -98,8 +98,9 @@ impl PlanesVisitor for Tracing<'_, '_> {
             return Tracing { request: &TraceRequest { run, ..*self.request } }
                 .visit::<C, L, IS_PLAIN>(coordination, learning);
         }
-        let logged = |order: TraceOrder| {
-            let settings = request.settings();
+        let logged = |order: TraceOrder, ends_at: SimTime| {
+            let mut settings = request.settings();
+            settings.drain_until = settings.drain_until.min(ends_at);
             let recorder = StandardRecorder::of_pilot(settings.window);
             let mut run = request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
             run.fabric.follow_for_trace(order);
@@ -113,11 +114,13 @@ impl PlanesVisitor for Tracing<'_, '_> {
         };
         let nothing = (SimTime::MAX, SimTime::MAX);
         let order = TraceOrder { followed: task, finds_lost, span: nothing, job_count_max: 0 };
-        let found = logged(order)?.0.completed;
+        let found = logged(order, SimTime::MAX)?.0.completed;
         let Some(found) = found else { return Ok(None) };
         let span = (from.unwrap_or(found.released_at), until.unwrap_or(found.completed_at));
+        // Jobs are logged when they end, which may be after the span.
+        let ends_at = if job_count_max == 0 { span.1.max(found.completed_at) } else { SimTime::MAX };
         let (log, stations, of_learning) =
-            logged(TraceOrder { followed: Some(found.task), finds_lost, span, job_count_max })?;
+            logged(TraceOrder { followed: Some(found.task), finds_lost, span, job_count_max }, ends_at)?;
         Ok(log.completed.map(|task| Trace {
             task,
             entries: log.entries,

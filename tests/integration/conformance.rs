@@ -199,6 +199,23 @@ fn the_books_close_under_every_circumstance_on_every_calendar_and_by_the_seed_al
     });
 }
 
+/// One kind of work for all changes nothing, but takes a run out of the plain loop.
+#[test]
+fn the_plain_loop_gives_the_same_run_as_the_other() {
+    for pair in pairs_without_problems() {
+        for circumstance in [&[][..], &FREE, &[THINKING], &[OPEN]] {
+            let [plain, other] = [&[][..], &["workload.kind=[{ name = 'all', share = 1 }]"]].map(|kind| {
+                let scenario = loaded(&pair.text, &[circumstance, kind].concat()).scenario;
+                RunSummary {
+                    groups: Vec::new(),
+                    ..run_of(&scenario, &scenario.topologies[0], QueueKind::Auto)
+                }
+            });
+            assert_eq!(plain, other, "{}, {circumstance:?}", pair.name);
+        }
+    }
+}
+
 /// The first events of every shipped scenario, at its smallest and at its largest size.
 #[test]
 fn every_calendar_gives_the_same_run_of_every_shipped_scenario() {

@@ -4,13 +4,15 @@ use std::num::NonZeroU64;
 
 use coordination_ceiling::coordination::CoordinationChoice;
 use coordination_ceiling::experiment::Observer;
-use coordination_ceiling::fuzz::{Extent, Finding, Fuzzed, Fuzzing, Property, Trial, drawn_scenario, fuzz};
+use coordination_ceiling::fuzz::{
+    Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
+};
 use coordination_ceiling::learning::LearningChoice;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use super::the_same_cases;
-use crate::sweep::{Sweep, load};
+use crate::sweep::{Sweep, load, of_package};
 
 struct Unobserved;
 
@@ -27,6 +29,16 @@ fn every_property_holds_of_scenarios_at_random() {
     assert_eq!(fuzzed.findings, []);
     assert!(fuzzed.event_count >= 150 * 10_000, "{} events", fuzzed.event_count);
     assert!(fuzzed.full_count >= 50, "{} have steps, resources and faults", fuzzed.full_count);
+}
+
+/// Each is the smallest form of a drawn scenario that is too rare for the test above.
+#[test]
+fn every_property_holds_of_rare_scenarios() {
+    for entry in std::fs::read_dir(of_package("tests/data/regressions")).expect("the folder is there") {
+        let path = entry.expect("it can be read").path();
+        let text = std::fs::read_to_string(&path).expect("it is text");
+        assert_eq!(complaint_about(&text), None, "{}", path.display());
+    }
 }
 
 /// A message that is lost is a fault that was planted: most scenarios lose none.
