@@ -9,7 +9,7 @@ use std::{io, thread};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use super::trial::{Tried, tried};
+use super::trial::{ANY_EVENT_COUNT, Tried, tried};
 use super::{Complaint, DrawnScenario, Extent, Property, drawn_scenario};
 use crate::experiment::{Clock, Observer, Piece};
 use crate::random::{Address, Purpose};
@@ -58,6 +58,10 @@ pub(super) const EVENT_COUNT_MIN: u64 = 10_000;
 
 /// How many times as long as drawn a run is at most, to have as many.
 const TIMES_MAX: f64 = 64.0;
+
+/// A run with more events than this is shortened once, to no less than `TIMES_MIN` of its duration.
+const EVENT_COUNT_LONG: u64 = 30_000;
+const TIMES_MIN: f64 = 0.3;
 
 /// Scenarios do not differ in how much work they are expected to be.
 const PIECE: Piece = Piece { topology: 0, agent_count: 0, is_pilot: false };
@@ -152,13 +156,15 @@ fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Dra
         if extent == Extent::Full && !scenario.is_full() {
             continue;
         }
-        let mut times = 1.0;
-        while let Some(tried) = tried(&scenario.text(times), fuzzing.properties, EVENT_COUNT_MIN) {
-            if tried.event_count >= EVENT_COUNT_MIN {
+        let (mut times, mut event_counts) = (1.0, EVENT_COUNT_MIN..=EVENT_COUNT_LONG);
+        while let Some(tried) = tried(&scenario.text(times), fuzzing.properties, &event_counts) {
+            if tried.complaint.is_some() || event_counts.contains(&tried.event_count) {
                 return Drawn { tree, times, tried };
             }
             // More than it takes by the events so far, since they do not come evenly.
             times *= 1.15 * EVENT_COUNT_MIN as f64 / tried.event_count.max(1) as f64;
+            times = times.max(TIMES_MIN);
+            event_counts = EVENT_COUNT_MIN..=u64::MAX;
             if times > TIMES_MAX {
                 break;
             }
@@ -177,7 +183,7 @@ impl<T: ValueTree<Value = DrawnScenario>> Drawn<T> {
             if spent_count.get() > SHRINK_EVENT_COUNT_MAX {
                 return None;
             }
-            let tried = tried(text, properties, 0)?;
+            let tried = tried(text, properties, &ANY_EVENT_COUNT)?;
             spent_count.set(spent_count.get() + tried.event_count);
             tried.complaint.filter(|found| found.property == property && found.kind() == kind)
         };

@@ -2,6 +2,7 @@
 
 use std::any::Any;
 use std::cell::Cell;
+use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::Property;
@@ -49,21 +50,28 @@ pub(super) struct Tried {
     pub(super) complaint: Option<Complaint>,
 }
 
+/// For a scenario that is checked however long it is.
+pub(super) const ANY_EVENT_COUNT: RangeInclusive<u64> = 0..=u64::MAX;
+
 /// What a run must have in any case.
 const RESULT: &str = "every run ends with a result";
 
 /// The first property that does not hold of a scenario, such as one that was found before.
 pub fn complaint_about(text: &str) -> Option<Complaint> {
-    let untried = || Some(Complaint { property: RESULT, message: "it is not valid, or too long".to_owned() });
-    tried(text, Property::ALL, 0).map_or_else(untried, |tried| tried.complaint)
+    let untried = || Some(Complaint { property: RESULT, message: "it is not valid".to_owned() });
+    tried(text, Property::ALL, &ANY_EVENT_COUNT).map_or_else(untried, |tried| tried.complaint)
 }
 
-/// Runs a scenario and checks `properties`, if it has `event_count_min` events at least. `None` if it makes no sense,
+/// Runs a scenario and checks `properties`, if its number of events is in `event_counts`. `None` if it makes no sense,
 /// or is too long.
-pub(super) fn tried(text: &str, properties: &[Property], event_count_min: u64) -> Option<Tried> {
+pub(super) fn tried(
+    text: &str,
+    properties: &[Property],
+    event_counts: &RangeInclusive<u64>,
+) -> Option<Tried> {
     let without_result = |message: String| {
         let complaint = Complaint { property: RESULT, message };
-        Tried { event_count: event_count_min, complaint: Some(complaint) }
+        Tried { event_count: *event_counts.start(), complaint: Some(complaint) }
     };
     let loaded =
         match caught(|| Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut NoFiles)) {
@@ -90,11 +98,13 @@ pub(super) fn tried(text: &str, properties: &[Property], event_count_min: u64) -
             Ok(Err(error)) => return Some(without_result(error.to_string())),
             Err(panic) => return Some(without_result(panic)),
         }
-        if summaries.last().is_some_and(|last| is_too_long(&RunRequest { replicate, ..request }, last)) {
+        if *event_counts != ANY_EVENT_COUNT
+            && summaries.last().is_some_and(|last| is_too_long(&RunRequest { replicate, ..request }, last))
+        {
             return None;
         }
         let event_count = summaries[0].counts.events;
-        if event_count < event_count_min {
+        if !event_counts.contains(&event_count) && summaries[0].status != RunStatus::Unstable {
             return Some(Tried { event_count, complaint: None });
         }
     }
@@ -108,7 +118,7 @@ pub(super) fn tried(text: &str, properties: &[Property], event_count_min: u64) -
 }
 
 /// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: it
-/// ends with a larger one, or is a storm of work that is lost and released again at once, as by clients without a pause
+/// ends with a larger one, or is a storm of work that is lost and released again at once, by clients without a pause
 /// that cancel each other's work.
 fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary) -> bool {
     let ends_later = || {
@@ -117,7 +127,9 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary) -> bool {
         let longer = caught(|| run(&RunRequest { scenario: &scenario, ..*request }));
         matches!(longer, Ok(Ok(longer)) if longer.status != RunStatus::Unstable)
     };
-    summary.status == RunStatus::Unstable && (summary.counts.lost >= STORM_LOST_COUNT || ends_later())
+    let cancels = request.scenario.workload.records.iter().any(|record| record.cancels_waiting);
+    let is_storm = cancels && summary.counts.lost >= STORM_LOST_COUNT;
+    summary.status == RunStatus::Unstable && (is_storm || ends_later())
 }
 
 /// How many times its budget a run may take before it counts as endless.

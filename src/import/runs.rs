@@ -40,7 +40,11 @@ pub(super) fn join(record: &mut Record) -> bool {
     jobs.dedup();
     // A job that failed and its next try are one step.
     jobs.dedup_by(|next, last| {
-        (next.0, next.1) == (last.0, last.1) && last.4 && std::mem::replace(&mut last.4, next.4)
+        let is_retry = (next.0, next.1) == (last.0, last.1) && last.4;
+        if is_retry {
+            last.4 = next.4;
+        }
+        is_retry
     });
     let mut counts: BTreeMap<Vec<Name>, usize> = BTreeMap::new();
     for run in jobs.chunk_by(|one, other| one.0 == other.0) {
@@ -100,7 +104,7 @@ pub(super) fn shapes<'w>(works: impl Iterator<Item = &'w Work> + Clone) -> Vec<S
     for (signature, work) in works.filter_map(|work| Some((signature_of(work)?, work))) {
         kinds.entry(signature).or_default().push(work);
     }
-    // A third may have been held back since the kinds were counted.
+    // Each run counts twice, so that a kind stays usual if up to half of its runs were held back.
     let kinds = kinds.into_iter().map(|(steps, works)| (steps.len(), 2 * works.len(), works));
     let shape = |(.., works): (usize, usize, Vec<&Work>)| {
         let mut shape = Shape::of(works.iter().copied());

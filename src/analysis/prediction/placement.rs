@@ -14,6 +14,9 @@ use crate::simulation::replicate_seed;
 const PLACEMENT_COUNT_MAX: u64 = 64;
 const PLACEMENT_COUNT_MIN: u64 = 8;
 
+/// From this busy share on, more agents make a station no busier.
+const SATURATED_RATIO: f64 = 0.98;
+
 /// The largest number of random draws for them: beyond that more runs are faster.
 const DRAW_COUNT_MAX: u64 = 200_000;
 
@@ -63,11 +66,12 @@ impl Excess {
         }
     }
 
-    /// The busy share as it would be with the mean placement.
-    pub fn removed_from(self, busy_ratio: f64) -> f64 {
+    /// As a busy share, where that of all replicates is `busy_ratio_mean`. Its mean over all placements is zero.
+    pub fn load(self, busy_ratio_mean: f64) -> f64 {
         match self {
-            Excess::Load(load) => busy_ratio - load,
-            Excess::Agents(factor) => busy_ratio / factor,
+            Excess::Load(load) => load,
+            Excess::Agents(_) if busy_ratio_mean >= SATURATED_RATIO => 0.0,
+            Excess::Agents(factor) => busy_ratio_mean * (factor - 1.0),
         }
     }
 }

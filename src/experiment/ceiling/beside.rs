@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use super::super::{Cell, Execution, ExperimentError, RunResult};
 use super::evaluations::{Evaluation, runs_of_cell};
 use super::find::{find_ceiling, search, sizes};
-use super::found::FoundCeiling;
+use super::found::{Criterion, FoundCeiling};
 use super::length::{Length, is_part_enough};
 use super::variable::Size;
 use crate::analysis::{Estimate, relative_change};
@@ -94,7 +94,9 @@ impl<'a> Baseline<'a> {
             search.references.clone_from(references);
             search.bracket_near(start, !scenario.grows_with_agents())
         })?;
-        if found.per_replicate.len() < references.len() {
+        if matches!(found.broke_first, Some(Criterion::Limit(_)))
+            && found.per_replicate.len() < references.len()
+        {
             found.estimate = moved(references, &found.per_replicate).or(found.estimate);
         }
         Ok(FoundBeside::Again(Box::new(found)))

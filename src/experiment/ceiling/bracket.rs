@@ -262,14 +262,14 @@ pub(super) fn holds_at(
     value: f64,
     replicate_count: u32,
 ) -> Result<bool, Halt> {
-    let mut measurement = measure_briefly(objective, value)?;
+    let mut measurement = objective.evaluate(value, BRIEF_REPLICATES.min(replicate_count))?;
     let is_sure = |scores: &Vec<f64>| {
         let (count, mean) = (scores.len() as f64, mean(scores));
         let squares: f64 = scores.iter().map(|score| (score - mean) * (score - mean)).sum();
         mean.abs() > SURE_ERRORS * (squares / (count * (count - 1.0))).sqrt()
     };
-    let is_decided = objective.is_plain(&measurement) || measurement.scores.iter().flatten().all(is_sure);
-    if !is_decided || objective.run_size(value) == RunSize::Small {
+    let is_decided = measurement.scores.iter().flatten().all(is_sure);
+    if !is_decided || !objective.is_even() {
         measurement = objective.evaluate(value, replicate_count)?;
     }
     Ok(!objective.broken(&measurement).is_any())

@@ -3,10 +3,10 @@
 use std::ops::Range;
 
 use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
-use super::length::{Length, RunSize, glance};
-use super::objective::busiest_limit;
+use super::length::{Length, RunSize, glance, has_constant_work};
 use super::variable::Variable;
 use crate::analysis::Excess;
+use crate::metrics::ResourceLoad;
 use crate::scenario::{Horizon, Scenario};
 
 /// The runs of one topology at one value of what is searched.
@@ -136,18 +136,23 @@ impl<'a> Evaluations<'a> {
         Ok(self.glanced(value))
     }
 
-    /// Whether a glance at the largest swarm that was run shows about its load. It does not where the load builds up
+    /// Whether a glance at the largest swarm that was run shows about all its loads. It does not where a load builds up
     /// slowly: clients begin with a long pause, or histories grow.
     fn are_glances_valid(&mut self, horizon: Horizon) -> Result<bool, Halt> {
         if let Some(are_valid) = self.are_glances_valid {
             return Ok(are_valid);
         }
         let Some(largest) = self.done.iter().max_by_key(|one| one.agent_count) else { return Ok(false) };
-        let load = largest.runs.first().and_then(busiest_limit);
+        let loads = largest.runs.first().map(limiting_loads).unwrap_or_default();
         let (scenario, agent_count) = self.variable.at(largest.value).ok_or(Halt::OutOfRange)?;
         let runs = self.execute(&Scenario { horizon, ..scenario.into_owned() }, agent_count, 0..1)?;
-        let loads = runs.first().and_then(busiest_limit).zip(load);
-        let are_valid = loads.is_some_and(|(glanced, load)| glanced >= GLANCE_LOAD_RATIO_MIN * load);
+        let glanced = limiting_loads(&runs[0]);
+        let is_shown = |load: &ResourceLoad| {
+            glanced.iter().any(|other| {
+                other.sort() == load.sort() && other.busy_ratio >= GLANCE_LOAD_RATIO_MIN * load.busy_ratio
+            })
+        };
+        let are_valid = !loads.is_empty() && loads.iter().all(is_shown);
         Ok(*self.are_glances_valid.insert(are_valid))
     }
 
@@ -171,7 +176,9 @@ impl<'a> Evaluations<'a> {
 
     /// The size of the whole run at a value, by the nearest that was run.
     pub(super) fn run_size(&self, value: f64) -> RunSize {
-        let agent_count = self.agent_count(value).unwrap_or_default();
+        // Epochs, bursts and faults move all workflows of a run together.
+        let steady = self.variable.at(value).filter(|(scenario, _)| has_constant_work(scenario));
+        let Some((_, agent_count)) = steady else { return RunSize::Small };
         let nearest = self.nearest(value, agent_count).map(|(one, _)| one.runs[0].summary.counts);
         nearest.zip(self.events_of_run(value, agent_count)).map_or(RunSize::Small, |(counts, event_count)| {
             RunSize::of(event_count, event_count * counts.completed as f64 / counts.events as f64)
@@ -303,6 +310,11 @@ pub(super) fn runs_of_cell(
 ) -> Result<Vec<RunResult>, ExperimentError> {
     let cells = execute_replicates(&Plan { scenario, cells: vec![cell] }, replicates, execution)?;
     Ok(cells.into_iter().flat_map(|cell| cell.runs).collect())
+}
+
+/// The loads of a run that limit the size of the swarm.
+fn limiting_loads(run: &RunResult) -> Vec<ResourceLoad> {
+    run.summary.figures.resources().iter().filter(|load| load.is_limit()).cloned().collect()
 }
 
 /// The larger of two values ÷ the smaller.

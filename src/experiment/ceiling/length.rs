@@ -34,7 +34,7 @@ const CENSORED_ONE_IN: u64 = 50;
 /// The warm-up and the window of a glance, in latencies.
 const GLANCE_LATENCY_COUNTS: (f64, f64) = (2.0, 1.0);
 
-/// Workflows of a whole run from which on chance moves a busy share by a few hundredths at most.
+/// Workflows of a run from which on chance moves a busy share by a few hundredths at most.
 const MEDIUM_WORKFLOW_COUNT: f64 = 3_000.0;
 
 /// How much one run says about a busy share.
@@ -79,7 +79,10 @@ fn part_of_window(scenario: &Scenario, topology: usize, event_count: f64, done: 
         true => LARGE_LATENCY_COUNT_MIN,
         false => LATENCY_COUNT_MIN,
     };
-    let enough = (EVENT_COUNT / event_count).max(latency_count * latency_s / window_s);
+    let counts = done.iter().filter_map(|one| one.runs.first()).map(|run| run.summary.counts);
+    let largest = counts.max_by_key(|counts| counts.completed).unwrap_or_default();
+    let of_workflows = MEDIUM_WORKFLOW_COUNT * largest.events as f64 / largest.completed as f64;
+    let enough = (EVENT_COUNT.max(of_workflows) / event_count).max(latency_count * latency_s / window_s);
     let mut part = 1.0;
     while part / 2.0 >= enough {
         part /= 2.0;
@@ -110,7 +113,7 @@ pub(super) fn glance(scenario: &Scenario, event_count: f64, done: &[Evaluation])
 }
 
 /// Whether work comes, and is done, at the same rate all the time.
-fn has_constant_work(scenario: &Scenario) -> bool {
+pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
     let is_uneven = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
     let WorkloadPlan { epoch, backlog, phases, .. } = &scenario.workload;
     epoch.is_none() && backlog.is_none() && phases.is_empty() && !is_uneven && scenario.faults.is_empty()

@@ -11,8 +11,7 @@ use crate::scenario::{Limit, Limited};
 /// Figures are raised to this before their logarithm is taken: less than a nanosecond is not measured.
 pub(super) const FIGURE_MIN: f64 = 1e-10;
 
-/// A busy share this far from its level needs no further replicates, nor a larger figure that is no time and this share of
-/// its level away.
+/// A figure that is this far from its level needs no further replicates. For levels above 1 it is relative to the level.
 const PLAIN_SHARE: f64 = 0.2;
 
 /// The same for a time, as the logarithm of its ratio to the level: half of it, or double.
@@ -188,10 +187,11 @@ impl Criteria<'_> {
         let scores = self.limits.iter().map(|limit| {
             let mut figures = figures(limit, runs, &of_smallest, growth).filter(|_| !is_given_up)?;
             if let Some(excesses) = excesses.as_ref().filter(|_| is_of_coordinators(limit)) {
+                let busy_ratio = mean(&figures);
                 figures
                     .iter_mut()
                     .zip(excesses)
-                    .for_each(|(figure, excess)| *figure = excess.removed_from(*figure));
+                    .for_each(|(figure, excess)| *figure -= excess.load(busy_ratio));
             }
             Some(figures.into_iter().map(|figure| score(limit, figure)).collect())
         });
@@ -275,7 +275,7 @@ fn is_full_beside_agents(run: &RunResult) -> bool {
 }
 
 /// The busy share of the busiest resource that limits the size of the swarm.
-pub(super) fn busiest_limit(run: &RunResult) -> Option<f64> {
+fn busiest_limit(run: &RunResult) -> Option<f64> {
     let limits = run.summary.figures.resources().iter().filter(|load| load.is_limit());
     limits.map(|load| load.busy_ratio).reduce(f64::max)
 }

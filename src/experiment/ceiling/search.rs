@@ -19,7 +19,7 @@ const BLOCK_REPLICATES: u32 = 10;
 /// Further sizes that are measured for the scalability law, relative to the crossing.
 const AROUND: [f64; 5] = [0.125, 0.25, 0.5, 2.0, 4.0];
 
-/// Replicates there. Of large runs one is enough but at the smallest size, and the largest size is left out.
+/// Replicates there. If runs are large, only the first size has as many, the others one, and the last none.
 const AROUND_REPLICATES: u32 = 2;
 
 /// A search under way.
@@ -280,7 +280,19 @@ impl<'g> Search<'g> {
     }
 
     fn note(&mut self, crossing: Crossing) {
-        let Crossing { limit, per_replicate, is_censored, .. } = crossing;
+        let Crossing { limit, per_replicate, is_censored, design, .. } = crossing;
+        // A single run may have put an end of the bracket on the wrong side.
+        let found = mean(&per_replicate);
+        let (lower, upper) = match self.holds_at < self.breaks_at {
+            true => (&mut self.holds_at, &mut self.breaks_at),
+            false => (&mut self.breaks_at, &mut self.holds_at),
+        };
+        if *lower > Some(found) {
+            *lower = design.into_iter().rfind(|value| *value <= found).or(*lower);
+        }
+        if *upper < Some(found) {
+            *upper = design.into_iter().find(|value| *value >= found).or(*upper);
+        }
         self.crossed = Some(Crossed { limit: Some(limit), per_replicate, is_censored, resolution: 0.0 });
     }
 

@@ -56,7 +56,7 @@ pub fn find_load(
 }
 
 /// Searches between two values for the one from which on all criteria hold, upwards or downwards. If only whole numbers
-/// are allowed, it is exact for the replicates of one block: [`FoundCeiling::holds_at`].
+/// are allowed, it is decided by the mean of a block of replicates: [`FoundCeiling::holds_at`].
 ///
 /// # Errors
 /// If a run has no result.
