@@ -92,7 +92,9 @@ fn by_session(works: &[&Work]) -> Option<(u32, Sample)> {
     let lasts = |works: &&Vec<&Work>| {
         works.last().map_or(0, |last| last.start_ns) - works[0].start_ns > length_ns / 2
     };
-    if sessions.contains_key(&0) || sessions.values().filter(lasts).count() * 2 < sessions.len() {
+    // A few workflows may not say who asked.
+    let unknown_count = sessions.remove(&0).map_or(0, |works| works.len());
+    if unknown_count * 20 > works.len() || sessions.values().filter(lasts).count() * 2 < sessions.len() {
         return None;
     }
     let pairs = sessions.values().flat_map(|works| works.windows(2));

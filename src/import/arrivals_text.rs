@@ -3,6 +3,7 @@
 use super::arrivals::Arrivals;
 use super::profile::Profile;
 use super::scenario_text::Writer;
+use super::schedule::Schedule;
 use super::spelling::{duration, quoted, rate};
 use crate::analysis::Estimate;
 
@@ -27,9 +28,21 @@ impl Writer<'_> {
                     self.line(format!("clients_per_agent = {clients}"));
                 }
             }
-            Arrivals::Open { rate_hz, gap_cv, .. } => self.open(*rate_hz, *gap_cv),
+            Arrivals::Open { rate_hz, gap_cv, .. } => match self.system.schedule {
+                Some(schedule) => self.bursts(schedule),
+                None => self.open(*rate_hz, *gap_cv),
+            },
         }
         self.line("");
+    }
+
+    fn bursts(&mut self, Schedule { job_count, every_s, burst_count }: Schedule) {
+        self.line("[workload.arrivals.bursts]");
+        let exactly = |mean| Estimate { mean, half_width: None, count: burst_count };
+        self.comment("workload.arrivals.bursts.count", exactly(job_count as f64), "1", "what comes at once");
+        self.line(format!("count = {job_count}"));
+        self.comment("workload.arrivals.bursts.every", exactly(every_s), "s", "from one burst to the next");
+        self.line(format!("every = {}", quoted(&duration(every_s))));
     }
 
     fn open(&mut self, mean_hz: Estimate, gap_cv: f64) {

@@ -11,6 +11,7 @@ use super::record::{Name, Names};
 use super::recording::Recording;
 use super::runs::{self, Gaps};
 use super::sample::Sample;
+use super::schedule::Schedule;
 use super::shape::Shape;
 use super::steps::{Timing, add_steps, roles};
 use super::system::{System, WorkKind};
@@ -52,6 +53,7 @@ impl System {
             latency_s: latency_s(works()),
             inbox: inbox(works().flat_map(|work| &work.visits), names),
             busy_agent_count: recordings.iter().map(agent_count).max().unwrap_or(1),
+            schedule: is_queue.then(|| Schedule::of(recordings)).flatten(),
             run_gaps: are_runs.then(Gaps::default),
             shape_share: shapes.iter().map(|shape| shape.share).sum(),
             is_whole: shape.is_whole,

@@ -20,6 +20,9 @@ pub(super) enum HeldLoad {
 impl HeldLoad {
     /// `None` if the arrivals of the scenario will do.
     pub(super) fn of(system: &System, known: &[Recording], held: &Recording) -> Option<HeldLoad> {
+        if system.schedule.is_some() {
+            return None;
+        }
         let Arrivals::Open { rate_hz, .. } = &system.arrivals else { return None };
         if let Some(period_ns) = system.profile.as_ref().and_then(|profile| profile.period_ns)
             && let Some(profile) = Profile::of(known).filter(|known| known.period_ns == Some(period_ns))

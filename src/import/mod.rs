@@ -38,6 +38,7 @@ mod results;
 mod runs;
 mod sample;
 mod scenario_text;
+mod schedule;
 mod services;
 mod shape;
 mod spelling;
@@ -193,7 +194,7 @@ impl Import {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
         let mut system = System::of(&mut known, &record.names, self.is_anonymous);
-        if let Some(profile) = profile.filter(|_| system.is_open()) {
+        if let Some(profile) = profile.filter(|_| system.is_open() && system.schedule.is_none()) {
             system.arrivals = Arrivals::in_phases(&known, &profile);
             system.profile = Some(profile);
         }

@@ -11,6 +11,7 @@ use super::profile::Profile;
 use super::provider::Provider;
 use super::runs::Gaps;
 use super::sample::Sample;
+use super::schedule::Schedule;
 use super::spelling::{listed, rate};
 use super::steps::{FittedStep, NamedSample};
 use super::token_law::TokenLaw;
@@ -53,6 +54,8 @@ pub struct System {
     pub arrivals: Arrivals,
     /// How their rate changes, if it does.
     pub(super) profile: Option<Profile>,
+    /// The times at which its jobs come, if they are fixed.
+    pub(super) schedule: Option<Schedule>,
     pub(super) steps: Vec<FittedStep>,
     /// The steps of each kind of workflow, and its share of all.
     pub(super) kinds: Vec<(Range<usize>, f64)>,
@@ -101,6 +104,7 @@ impl System {
             arrivals,
             kind,
             profile: None,
+            schedule: None,
             steps: Vec::new(),
             kinds: Vec::new(),
             roles: Vec::new(),
@@ -216,6 +220,9 @@ impl System {
 
     /// The settings that let so many times as much work come, if it comes from outside.
     pub fn more_work_setting(&self, times: f64) -> Option<String> {
+        if let Some(schedule) = self.schedule {
+            return Some(format!("workload.arrivals.bursts.count={:.0}", times * schedule.job_count as f64));
+        }
         let Arrivals::Open { rate_hz, busiest_hz, .. } = &self.arrivals else { return None };
         Some(format!(
             "workload.arrivals.{}.rate={}",

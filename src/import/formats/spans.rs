@@ -106,7 +106,7 @@ fn add(value: &Value, service: &str, clock: &Clock, record: &mut Record) {
     });
     let session = own_text(&SESSION).or_else(|| Some(text(value, &["session_id"])?.into_owned()));
     // The session of LangSmith is its project.
-    let session = session.filter(|_| value.get("run_type").is_none());
+    let session = session.filter(|session| !session.is_empty() && value.get("run_type").is_none());
     // `chat gpt-4` is called after its model, and `planner` as it is.
     let is_operation = kind == SpanKind::Model && short(&name) != name;
     let model = if is_operation { own_text(&MODEL) } else { None };
@@ -116,7 +116,7 @@ fn add(value: &Value, service: &str, clock: &Clock, record: &mut Record) {
         trace: id_of(&trace),
         id: id_of(&id),
         parent,
-        session: session.map_or(0, |session| id_of(&session)),
+        session: session.map_or(0, |session| id_of(&format!("={session}"))),
         instance: own_text(&["gen_ai.agent.id"]).map_or(0, |instance| id_of(&format!("={instance}"))),
         queued_ns: attribute(value, &["ceiling.wait_s"])
             .and_then(|wait| number_of(&wait))

@@ -70,3 +70,15 @@ fn workers_are_found_for_the_peak() {
     // 130 /h × 2 min ÷ 80 % = 5.4 workers; the mean would take 1.5.
     assert!(String::from_utf8_lossy(&output.stdout).contains("needs 5."), "{output:?}");
 }
+
+#[test]
+fn jobs_on_a_schedule_come_in_bursts() {
+    let (mut chance, mut pool) = (Chance(1), Pool::of(4));
+    let mut text = "queued,started,ended,worker\n".to_owned();
+    for at_s in (0..600).map(|number| f64::from(number / 6 * 3_600)) {
+        text += &(job(at_s, pool.serve(at_s, chance.lognormal(120.0, 0.5))) + "\n");
+    }
+    let imported = forecast(&text);
+    assert_near(&imported, "workload.arrivals.bursts.count", 6.0, 1e-6);
+    assert_near(&imported, "workload.arrivals.bursts.every", 3_600.0, 1e-6);
+}
