@@ -161,7 +161,7 @@ fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf
         let (before, text) = (std::fs::read_to_string(&path).ok(), claims_markdown(&tested));
         if before.as_ref().is_some_and(|before| !before.starts_with(CLAIMS_TITLE)) {
             tell(format_args!("note: {} stays as it is: another hand has written it", path.display()));
-        } else if options.check && before != text {
+        } else if options.check && before.is_some() && before != text {
             return Ok(Some(path));
         } else if let Some(text) = text.filter(|_| !options.check) {
             write_file(&path, text.as_bytes()).map_err(|error| unreadable(&path, &error))?;
