@@ -15,6 +15,7 @@ mod scalability_law;
 mod sensitivity;
 mod sharing;
 mod slope;
+mod start_up;
 mod verdict;
 
 pub use binding::late_binding;
@@ -35,4 +36,5 @@ pub use scalability_law::{Fitted, ScalabilityLaw};
 pub use sensitivity::{could_be_zero, elasticity, relative_change};
 pub use sharing::without_sharing;
 pub use slope::log_log_slope;
+pub use start_up::start_up_bias;
 pub use verdict::{Judgement, Side, Verdict};

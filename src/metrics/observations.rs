@@ -56,6 +56,16 @@ impl Observations {
         &self.values_s
     }
 
+    /// The values in classes between the stored ones: the middle of each in seconds, and how many there are.
+    pub fn classes(&self) -> impl Iterator<Item = (f64, f64)> {
+        self.values_s.iter().enumerate().map(|(index, upper_s)| {
+            let count =
+                rank(index, self.count) - index.checked_sub(1).map_or(0, |before| rank(before, self.count));
+            let lower_s = if count > 1 { self.values_s[index - 1] } else { *upper_s };
+            (f64::from(lower_s.midpoint(*upper_s)), count as f64)
+        })
+    }
+
     /// The number of values that are not larger than `value_s`, and of those that are smaller. Between stored values
     /// they are interpolated.
     pub fn ranks_of(&self, value_s: f32) -> [f64; 2] {

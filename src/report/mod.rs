@@ -2,6 +2,7 @@
 //! or not at all. It computes no results.
 
 mod annotation;
+mod caveats;
 mod ceilings;
 mod cell_list;
 #[cfg(feature = "charts")]

@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use super::caveats::caveats;
 use super::headline_metric::HeadlineMetric;
 use super::table::{Notation, count};
 use super::{Study, SweepStudy};
@@ -54,20 +55,40 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
     };
     let limit = written_limit(study.loaded, metric).filter(|_| !swept.is_swept());
     if let Some(limit) = limit {
-        return held(name, &cells, limit, study.loaded.scenario.grows_with_agents());
+        let answer = held(name, &cells, limit, study.loaded.scenario.grows_with_agents())?;
+        let holds = |cell: &CellResult| {
+            limit.limited.is_busy_share() && cell.estimate(metric).is_some_and(|one| limit.holds(one.mean))
+        };
+        return Some(answer + &caveats_of_largest(study, &cells, holds));
     }
     if !swept.is_swept() && metric == Metric::BusiestResource {
-        return match study.loaded.scenario.grows_with_agents() {
+        let answer = match study.loaded.scenario.grows_with_agents() {
             true => carried(name, &cells),
             false => enough(name, &cells),
         };
+        return Some(answer? + &caveats_of_largest(study, &cells, is_carried));
     }
     let (from, to) = ends(swept, study, topology, &HeadlineMetric { metric, ..asked.clone() })?;
     let what = format!("{}{}", super::metric_words::phrase(metric), asked.whose(study.loaded));
+    let name = match cells.last().filter(|_| swept.is_swept() && cells.len() > 1) {
+        Some(largest) => format!("{name} with {}", agents(largest)),
+        None => name.to_owned(),
+    };
     Some(match from == to {
         true => format!("{name}: {what} {from}."),
         false => format!("{name}: {what} {from}; {to}."),
     })
+}
+
+/// The caveats of the largest swarm of which an answer says that it is within its limit.
+fn caveats_of_largest(
+    study: &Study<'_>,
+    cells: &[&CellResult],
+    holds: impl Fn(&CellResult) -> bool,
+) -> String {
+    let largest = cells.iter().rfind(|cell| holds(cell));
+    largest
+        .map_or_else(String::new, |cell| caveats(&study.loaded.scenario, cell.cell.agent_count, &cell.runs))
 }
 
 /// A figure of the first and of the last cell: over the sizes, or the largest size over the values of a sweep. Of several

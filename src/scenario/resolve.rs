@@ -64,6 +64,13 @@ pub(super) fn resolve(
             warm_up: match file.warm_up {
                 // What waits at the beginning is measured from there.
                 WarmUp::Auto if file.workload.backlog.is_some() => Some(SimDuration::ZERO),
+                // The first phase, or the time before a fault, would be taken for the warm-up.
+                WarmUp::Auto
+                    if !file.workload.phase.is_empty()
+                        || file.fault.iter().any(|fault| fault.at.is_some()) =>
+                {
+                    Some(SimDuration::ZERO)
+                }
                 WarmUp::Auto => None,
                 WarmUp::Given(duration) => Some(duration),
             },

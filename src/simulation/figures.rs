@@ -59,12 +59,17 @@ impl Findings<'_, '_> {
     pub(super) fn groups(&mut self) -> Vec<Figures> {
         let recorder = &mut self.remains.recorder;
         let has_deadline = recorder.deadline.is_some();
-        let of_group = |group: &mut LatencyRecord| {
+        let of_group = |(place, group): (usize, &mut LatencyRecord)| {
             let mut figures = Figures::default();
             group.figures(self.window, has_deadline, &mut figures);
+            if let Some(phase) = place.checked_sub(recorder.kind_count) {
+                let time_s = |until| recorder.phases.time_in(phase, until).as_s();
+                let length_s = time_s(self.window.closes_at()) - time_s(self.window.opens_at());
+                figures.set(Metric::Throughput, group.completed_in_window as f64 / length_s);
+            }
             figures
         };
-        recorder.groups.iter_mut().map(of_group).collect()
+        recorder.groups.iter_mut().enumerate().map(of_group).collect()
     }
 
     /// The busiest station that is no mind and no gate; of equals the first.

@@ -47,6 +47,20 @@ impl Phases {
         })
     }
 
+    /// The highest load ÷ the mean load; `None` without phases.
+    pub fn peak_ratio(&self) -> Option<f64> {
+        let peak = self.list.iter().map(|phase| phase.load).reduce(f64::max)?;
+        Some(peak * self.period.as_s() / self.room_s)
+    }
+
+    /// For how long the phase at `index` has lasted in all, up to an instant.
+    pub fn time_in(&self, index: usize, until: SimTime) -> SimDuration {
+        let begins_ns: u64 = self.list[..index].iter().map(|phase| phase.lasts.as_ns()).sum();
+        let (lasts_ns, period_ns) = (self.list[index].lasts.as_ns(), self.period.as_ns());
+        let last_ns = (until.as_ns() % period_ns).saturating_sub(begins_ns).min(lasts_ns);
+        SimDuration::from_ns(until.as_ns() / period_ns * lasts_ns + last_ns)
+    }
+
     /// Whether the rate is always the same.
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()

@@ -187,8 +187,8 @@ mod tests {
 
     #[test]
     fn shortened_runs_are_compared_with_shortened_ones() {
-        let scenario = hubs(&["ceiling.precision=5 %", "duration=30000 s"]);
-        let known = find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY).expect("it runs");
+        let (short, scenario) = (hubs(&["ceiling.precision=5 %"]), hubs(&["duration=30000 s"]));
+        let known = find_ceiling(&short, 0, &short.ceiling, &PLAINLY).expect("it runs");
         let baseline = Baseline::new(&scenario, 0, &known, &PLAINLY).expect("it runs");
         assert_ne!(baseline.length, Length::WHOLE);
         assert!(matches!(baseline.beside(&scenario, &scenario.ceiling, &PLAINLY), Ok(FoundBeside::Unmoved)));

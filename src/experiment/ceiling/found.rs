@@ -178,7 +178,11 @@ impl FoundCeiling {
         let is_near = |one: &Evaluation| (one.value - mean).abs() <= NEAR_SHARE * mean;
         let (agents, loads) = self.totals(is_near, |_, load, _| load)?;
         let (_, throughputs) = self.totals(is_near, |_, _, throughput| throughput)?;
-        let per_agent = self.totals(is_light, |_, _, throughput| throughput);
+        // Open arrivals bring as much work however long it waits, and most runs are near the ceiling.
+        let is_closed = |one: &Evaluation| {
+            one.runs.iter().all(|run| run.summary.figures.get(Metric::OfferedLoad).is_none())
+        };
+        let per_agent = self.totals(|one| is_light(one) && is_closed(one), |_, _, throughput| throughput);
         let per_agent = per_agent.map_or(throughputs / agents, |(agents, throughputs)| throughputs / agents);
         (loads > 0.0 && per_agent > 0.0).then(|| throughputs / loads / per_agent)
     }

@@ -7,14 +7,18 @@
 use std::borrow::Cow;
 
 use super::evaluations::Evaluation;
+use crate::analysis::start_up_bias;
 use crate::kernel::SimDuration;
 use crate::learning::LearningPlane;
-use crate::metrics::{Metric, RunCounts};
+use crate::metrics::{Metric, RunCounts, RunSummary};
 use crate::scenario::{CeilingQuestion, Horizon, Scenario};
 use crate::workload::{ArrivalPlan, WorkloadPlan};
 
 /// Events after which busy shares are precise enough.
 const EVENT_COUNT: f64 = 200_000.0;
+
+/// What a shorter window may add to the share of the load that is missed while the swarm fills.
+const BIAS_MAX: f64 = 0.002;
 
 /// The window is at least as long as this many latencies.
 const LATENCY_COUNT_MIN: f64 = 100.0;
@@ -79,12 +83,16 @@ fn part_of_window(scenario: &Scenario, topology: usize, event_count: f64, done: 
         true => LARGE_LATENCY_COUNT_MIN,
         false => LATENCY_COUNT_MIN,
     };
-    let counts = done.iter().filter_map(|one| one.runs.first()).map(|run| run.summary.counts);
-    let largest = counts.max_by_key(|counts| counts.completed).unwrap_or_default();
-    let of_workflows = MEDIUM_WORKFLOW_COUNT * largest.events as f64 / largest.completed as f64;
+    let firsts = done.iter().filter_map(|one| one.runs.first()).map(|run| &run.summary);
+    let is_light = |run: &&RunSummary| {
+        run.figures.get(Metric::TaskLatencyMean).is_some_and(|own_s| own_s <= 2.0 * latency_s)
+    };
+    let Some(largest) = firsts.filter(is_light).max_by_key(|run| run.counts.completed) else { return 1.0 };
+    let of_workflows = MEDIUM_WORKFLOW_COUNT * largest.counts.events as f64 / largest.counts.completed as f64;
+    let bias = |part: f64| start_up_bias(largest, largest.warm_up_s + part * window_s).unwrap_or(0.0);
     let enough = (EVENT_COUNT.max(of_workflows) / event_count).max(latency_count * latency_s / window_s);
     let mut part = 1.0;
-    while part / 2.0 >= enough {
+    while part / 2.0 >= enough && bias(part / 2.0) - bias(1.0) <= BIAS_MAX {
         part /= 2.0;
     }
     part

@@ -4,6 +4,7 @@ use super::super::table::Notation;
 use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents};
 use crate::analysis::Estimate;
 use crate::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict};
+use crate::report::caveats::caveats;
 
 /// Agents that limit nothing are mentioned if they are busier than this.
 const BUSY_MIN: f64 = 0.8;
@@ -26,7 +27,16 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         Searched::Load(key) => loaded(study, name, &key.key, found),
         Searched::Need(key, _) => enough(study, name, &key.key, found),
     };
-    answer + if is_cut_off { CUT_OFF } else { "" }
+    answer + &caveats_at_ceiling(study, found) + if is_cut_off { CUT_OFF } else { "" }
+}
+
+/// The caveats of the value with most runs, which is next to the ceiling, if busy shares are limited.
+fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
+    let scenario = &study.loaded.scenario;
+    let is_of_busy_shares = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+    let most = found.evaluations.iter().max_by_key(|one| one.runs.len());
+    let most = most.filter(|one| is_of_busy_shares && found.holds_at.is_some() && one.runs.len() > 1);
+    most.map_or_else(String::new, |one| caveats(scenario, one.agent_count, &one.runs))
 }
 
 fn carried(name: &str, found: &FoundCeiling) -> String {

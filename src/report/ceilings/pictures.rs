@@ -85,7 +85,7 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
             bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
         }
         (None, Ending::HoldsThroughout, Some(up_to)) => {
-            IntervalBar::beyond(up_to, colour).with_note(format!("none up to {up_to}"))
+            IntervalBar::beyond(up_to, colour).with_note(format!("at least {up_to}"))
         }
         (None, Ending::BudgetSpent, Some(up_to)) => {
             IntervalBar::beyond(up_to, colour).with_note(format!("above {up_to}: events spent"))

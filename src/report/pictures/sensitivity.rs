@@ -64,7 +64,9 @@ fn chart(study: &Study<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
 fn row(row: &Row<'_>) -> BarRow {
     let values: Vec<String> = row.effects.iter().map(|(variation, _)| changed(variation)).collect();
     let detail = format!("{}: {}", row.tried.parameter.text, values.join(", ")).replace('-', "−");
-    BarRow::new(row.tried.parameter.label.clone(), row.effects.iter().map(bar)).with_detail(detail)
+    // Long labels lose their middle, which tells them apart.
+    let label = row.tried.parameter.label.trim_start_matches("workload.");
+    BarRow::new(label.to_owned(), row.effects.iter().map(bar)).with_detail(detail)
 }
 
 fn bar((variation, effect): &(&Variation, Effect)) -> IntervalBar {

@@ -4,6 +4,10 @@
 
 use std::process::Command;
 
+use coordination_ceiling::metrics::Metric;
+
+use crate::sweep::Sweep;
+
 /// What was found of the only topology.
 struct Answer {
     /// The first sentence that is printed.
@@ -245,4 +249,49 @@ coordination.work_queue = {}
     let Answer { sentence, found, station, .. } = answer(text, &[]);
     assert!(sentence.starts_with("With workers, no number of agents is enough for this work"), "{sentence}");
     assert!(found.is_nan() && station == "gate (reviewers)", "{found}, {station}");
+}
+
+/// A night and a day of a hub that takes 1 s for a task: 0.01 /s × N × 1 s is 80 % at 80 agents.
+const NIGHT_AND_DAY: &str = r#"
+    agents = [70]
+    duration = "2 h"
+    workload.task.solve = { exponential = { mean = "10 s" } }
+    workload.arrivals.poisson.rate_per_agent = "0.01 /s"
+    workload.phase = [{ name = "night", lasts = "1 h", load = 0.8 }, { name = "day", lasts = "1 h", load = 1.2 }]
+    topology = [{ name = "hub", coordination.hub = { cores = 1, result = "1 s" } }]
+"#;
+
+#[test]
+fn a_quiet_phase_is_no_warm_up() {
+    let answer = answer(NIGHT_AND_DAY, &[]);
+    assert_is_full(&answer, "hub", 80.0);
+    assert!(answer.sentence.ends_with("the peak has 1.2 times the load."), "{}", answer.sentence);
+}
+
+#[test]
+fn the_throughput_of_a_phase_is_that_of_its_own_time() {
+    for run in Sweep::of_text(NIGHT_AND_DAY, &["duration=11 h", "replicates=1"]).summaries() {
+        for (phase, expected_hz) in [0.56, 0.84].into_iter().enumerate() {
+            let found_hz = run.groups[phase].get(Metric::Throughput).expect("work is done");
+            assert!((found_hz / expected_hz - 1.0).abs() < 0.03, "{found_hz} /s in phase {phase}");
+        }
+    }
+}
+
+/// 1 /s × 100 s ÷ 80 % are 125 agents. A run of 1,000 s from an empty swarm misses 50 s of their work, which is 5 %.
+#[test]
+fn runs_that_are_short_for_their_tasks_are_told() {
+    let text = r#"
+        agents = [200]
+        duration = "1000 s"
+        warm_up = "0 s"
+        ceiling.agents_max = 400
+        workload.task.solve = "100 s"
+        workload.arrivals.poisson.rate = "1 /s"
+        topology = [{ name = "hub", coordination.hub = { result = "1 ms" } }]
+    "#;
+    let short = answer(text, &[]).sentence;
+    assert!(short.contains("busy shares may be off by 5."), "{short}");
+    let long = answer(text, &["--set", "warm_up=200 s"]);
+    assert!((long.found / 125.0 - 1.0).abs() < 0.02 && !long.sentence.contains("short"), "{}", long.sentence);
 }
