@@ -3,7 +3,7 @@
 use super::Trial;
 use super::search::EVENT_COUNT_MIN;
 use crate::experiment::{CellResult, Execution, Plan, Unobserved, execute};
-use crate::kernel::TieOrder;
+use crate::kernel::{SimTime, TieOrder};
 use crate::metrics::{Metric, ResourceKind, RunStatus, RunSummary};
 use crate::report::{Study, runs_csv};
 use crate::simulation::{RunRequest, TraceRequest, run, trace};
@@ -75,8 +75,8 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     // Under overload the later steps of the first workflow wait behind the first steps of many others.
     let mut scenario = trial.loaded.scenario.clone();
     scenario.horizon.drain = scenario.horizon.duration.map(|duration| duration.scaled(LONG_DRAIN_FACTOR));
-    let drained =
-        run(&RunRequest { scenario: &scenario, ..trial.request }).map_err(|error| error.to_string())?;
+    let drained = run(&RunRequest { scenario: &scenario, opens_at: SimTime::ZERO, ..trial.request })
+        .map_err(|error| error.to_string())?;
     hold(drained.counts.completed > 0, || "no workflow is ever completed".to_owned())
 }
 

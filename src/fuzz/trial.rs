@@ -11,6 +11,7 @@ use crate::metrics::{RunStatus, RunSummary};
 use crate::scenario::document::Sources;
 use crate::scenario::{Loaded, NoFiles};
 use crate::simulation::{RunRequest, run};
+use crate::swarm::Source;
 
 /// The first run of a scenario.
 #[derive(Clone, Copy, Debug)]
@@ -117,23 +118,27 @@ pub(super) fn tried(
     Some(Tried { event_count, complaint })
 }
 
-/// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: it
-/// ends with a larger one, or is a storm of work that is lost and released again at once, by clients without a pause
+/// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: with
+/// a larger one its time goes on, or it is a storm of work that is lost and released again at once, by clients without a pause
 /// that cancel each other's work.
 fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary) -> bool {
-    let ends_later = || {
+    let goes_on = || {
         let mut scenario = request.scenario.clone();
         scenario.budget.events *= BUDGET_FACTOR;
         let longer = caught(|| run(&RunRequest { scenario: &scenario, ..*request }));
-        matches!(longer, Ok(Ok(longer)) if longer.status != RunStatus::Unstable)
+        let Ok(Ok(RunSummary { status, counts, .. })) = longer else { return false };
+        let is_open = scenario.workload.arrivals.source(request.agent_count) == Source::Open;
+        status != RunStatus::Unstable
+            || counts.completed > summary.counts.completed
+            || is_open && counts.released > summary.counts.released
     };
     let cancels = request.scenario.workload.records.iter().any(|record| record.cancels_waiting);
     let is_storm = cancels && summary.counts.lost >= STORM_LOST_COUNT;
-    summary.status == RunStatus::Unstable && (is_storm || ends_later())
+    summary.status == RunStatus::Unstable && (is_storm || goes_on())
 }
 
-/// How many times its budget a run may take before it counts as endless.
-const BUDGET_FACTOR: u64 = 20;
+/// How many times its budget a run gets to show that.
+const BUDGET_FACTOR: u64 = 2;
 
 /// Far more lost workflows than drawn scenarios have in which work takes time.
 const STORM_LOST_COUNT: u64 = 5_000;
