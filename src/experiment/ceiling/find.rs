@@ -166,7 +166,8 @@ pub(super) fn search(
     let unmeasured = unmeasured.cloned().collect();
     let estimate = crossed.as_ref().and_then(Crossed::estimate);
     let place = estimate.map(|estimate| estimate.mean).or(breaks_at);
-    let station = place.and_then(|place| fullest_resource(&nearest(&evaluations, place)?.runs));
+    let run_count = crossed.as_ref().map_or(0, |crossed| crossed.per_replicate.len());
+    let station = place.and_then(|place| fullest_resource(&nearest(&evaluations, place, run_count)?.runs));
     let station = station.map(|fullest| fullest.name);
     Ok(FoundCeiling {
         is_need: false,
@@ -206,10 +207,13 @@ fn is_unmeasured(limit: &Limit, evaluations: &[Evaluation]) -> bool {
     runs.all(|run| run.summary.figures.get(metric).is_none())
 }
 
-/// The evaluation nearest to a value.
-fn nearest(evaluations: &[Evaluation], place: f64) -> Option<&Evaluation> {
+/// The evaluation nearest to a value, of those with at least so many runs.
+fn nearest(evaluations: &[Evaluation], place: f64, run_count: usize) -> Option<&Evaluation> {
     let distance = |one: &&Evaluation| (one.value - place).abs();
-    evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))
+    evaluations
+        .iter()
+        .filter(|one| one.runs.len() >= run_count)
+        .min_by(|one, other| distance(one).total_cmp(&distance(other)))
 }
 
 #[cfg(test)]

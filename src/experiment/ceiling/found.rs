@@ -175,7 +175,9 @@ impl FoundCeiling {
             let (values, loads) = self.totals(is_light, |_, load, _| load).filter(|_| is_load)?;
             return (loads > 0.0).then_some(values / loads);
         }
-        let is_near = |one: &Evaluation| (one.value - mean).abs() <= NEAR_SHARE * mean;
+        let is_near = |one: &Evaluation| {
+            (one.value - mean).abs() <= NEAR_SHARE * mean && one.runs.len() >= self.per_replicate.len()
+        };
         let (agents, loads) = self.totals(is_near, |_, load, _| load)?;
         let (_, throughputs) = self.totals(is_near, |_, _, throughput| throughput)?;
         // Open arrivals bring as much work however long it waits, and most runs are near the ceiling.
