@@ -7,6 +7,8 @@ use crate::kernel::{SimTime, TieOrder};
 use crate::metrics::{Metric, ResourceKind, RunStatus, RunSummary};
 use crate::report::{Study, runs_csv};
 use crate::simulation::{RunRequest, TraceRequest, run, trace};
+use crate::swarm::Source;
+use crate::workload::ArrivalPlan;
 
 /// Something that must hold of every run.
 #[derive(Clone, Copy, Debug)]
@@ -72,9 +74,13 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     if !is_due || counts.completed > 0 {
         return Ok(());
     }
-    // Under overload the later steps of the first workflow wait behind the first steps of many others.
+    // Under overload each step waits behind more work than the one before it, so the arrivals end after the first ones.
     let mut scenario = trial.loaded.scenario.clone();
-    scenario.horizon.drain = scenario.horizon.duration.map(|duration| duration.scaled(LONG_DRAIN_FACTOR));
+    let drain = scenario.horizon.duration.unwrap_or_default().scaled(LONG_DRAIN_FACTOR);
+    scenario.horizon.drain = Some(drain);
+    if scenario.workload.arrivals.source(trial.request.agent_count) == Source::Open {
+        scenario.workload.arrivals = ArrivalPlan::Bursts { count: trial.request.agent_count, every: drain };
+    }
     let drained = run(&RunRequest { scenario: &scenario, opens_at: SimTime::ZERO, ..trial.request })
         .map_err(|error| error.to_string())?;
     hold(drained.counts.completed > 0, || "no workflow is ever completed".to_owned())

@@ -219,11 +219,11 @@ impl<T: ValueTree<Value = DrawnScenario>> Drawn<T> {
     }
 }
 
-/// What stands before all tables of a scenario, and each of them.
+/// What stands before all tables of a scenario, and each of them. A line that names what all work holds counts as a table.
 fn tables(text: &str) -> Vec<String> {
     let mut tables = vec![String::new()];
     for line in text.split_inclusive('\n') {
-        if line.starts_with('[') {
+        if line.starts_with('[') || line.starts_with("workload.") && line.contains(".holds") {
             tables.push(String::new());
         }
         tables.last_mut().expect("there is one").push_str(line);
