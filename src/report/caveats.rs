@@ -2,11 +2,15 @@
 
 use super::table::Notation;
 use crate::analysis::start_up_bias;
-use crate::experiment::RunResult;
+use crate::experiment::{RunResult, fullest_resource};
 use crate::scenario::Scenario;
 
 /// From this share of the load on, what runs miss while the swarm fills is told.
 const BIAS_MIN: f64 = 0.03;
+
+/// The same where nothing is as busy as `BUSY_MIN`, so that a small error changes no answer.
+const IDLE_BIAS_MIN: f64 = 0.5;
+const BUSY_MIN: f64 = 0.1;
 
 /// From this ratio of the peak to the mean on, it is told.
 const PEAK_RATIO_MIN: f64 = 1.05;
@@ -18,7 +22,9 @@ pub(super) fn caveats(scenario: &Scenario, agent_count: u32, runs: &[RunResult])
     let bias = biases.sum::<f64>() / runs.len() as f64;
     let peak_ratio = scenario.workload.phases.peak_ratio();
     let mut text = String::new();
-    if bias >= BIAS_MIN && scenario.workload.backlog.is_none() {
+    let is_busy = fullest_resource(runs).is_some_and(|load| load.busy_ratio >= BUSY_MIN);
+    let bias_min = if is_busy { BIAS_MIN } else { IDLE_BIAS_MIN };
+    if bias >= bias_min && scenario.workload.backlog.is_none() {
         text += &format!(
             " But the runs are short for tasks this long, and busy shares may be off by {} or more: give a longer \
              `duration` and `warm_up`.",

@@ -15,7 +15,7 @@ use super::scenario::{Horizon, Scenario, Topology};
 use super::warm_up::WarmUp;
 use super::workload_file::ArrivalsFile;
 use crate::coordination::CoordinationChoice;
-use crate::kernel::{SimDuration, SimTime};
+use crate::kernel::SimTime;
 use crate::quantities::listed;
 use crate::random::Samplers;
 use crate::swarm::{AgentClass, Assignment, Budget, ContextFlow, Costs, Retry, Transport};
@@ -61,19 +61,7 @@ pub(super) fn resolve(
         horizon: Horizon {
             // Work that all waits at the beginning takes as long as it takes.
             duration: file.duration.filter(|_| !file.workload.is_backlog_alone()),
-            warm_up: match file.warm_up {
-                // What waits at the beginning is measured from there.
-                WarmUp::Auto if file.workload.backlog.is_some() => Some(SimDuration::ZERO),
-                // The first phase, or the time before a fault, would be taken for the warm-up.
-                WarmUp::Auto
-                    if !file.workload.phase.is_empty()
-                        || file.fault.iter().any(|fault| fault.at.is_some()) =>
-                {
-                    Some(SimDuration::ZERO)
-                }
-                WarmUp::Auto => None,
-                WarmUp::Given(duration) => Some(duration),
-            },
+            warm_up: file.known_warm_up(),
             drain: file.drain,
         },
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },

@@ -7,6 +7,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use super::file::ScenarioFile;
 use crate::kernel::SimDuration;
 
 /// What is cut at the beginning of a run.
@@ -17,6 +18,20 @@ pub enum WarmUp {
     Auto,
     /// So long.
     Given(SimDuration),
+}
+
+impl ScenarioFile {
+    /// What is cut before measuring; `None` if it is to be detected. A backlog is measured from the beginning, and a first
+    /// phase or the time before a fault would be taken for the warm-up.
+    pub(super) fn known_warm_up(&self) -> Option<SimDuration> {
+        let changes = self.workload.backlog.is_some()
+            || !self.workload.phase.is_empty()
+            || self.fault.iter().any(|fault| fault.at.is_some());
+        match self.warm_up {
+            WarmUp::Auto => changes.then_some(SimDuration::ZERO),
+            WarmUp::Given(duration) => Some(duration),
+        }
+    }
 }
 
 impl Serialize for WarmUp {

@@ -121,7 +121,6 @@ impl StandardRecorder {
     }
 
     /// A task that was released in the window has been completed, or is followed no further.
-    #[inline]
     fn follow(&mut self, now: SimTime, task: &Task) {
         let (latency, deadline) = (now - task.released_at, self.deadline);
         self.whole.follow(latency, task, deadline);
@@ -146,7 +145,6 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    #[inline]
     fn on_step_ended(&mut self, now: SimTime, task: &Task, is_done: bool) {
         if self.window.contains(now) {
             self.input_tokens += u64::from(task.work.input_tokens);
@@ -246,7 +244,6 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    #[inline]
     fn on_coordinator_served(&mut self, now: SimTime, index: usize, wait: SimDuration, stay: SimDuration) {
         if self.window.contains(now)
             && let Some(visits) = self.coordinators.get_mut(index)
@@ -358,7 +355,6 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    #[inline]
     fn watches_load(&self) -> bool {
         self.timeline.is_some()
     }
