@@ -1,6 +1,7 @@
 //! Schedule: whether the jobs of a queue come several at once, at equal intervals, as cron starts them.
 
 use super::recording::Recording;
+use super::sample::Sample;
 
 /// Bursts from which on a regularity is no chance.
 const BURST_COUNT_MIN: usize = 6;
@@ -27,8 +28,9 @@ impl Schedule {
         if bursts.len() < BURST_COUNT_MIN {
             return None;
         }
-        let every_s = median(bursts.windows(2).map(|pair| pair[1][0] - pair[0][0]));
-        let job_count = median(bursts.iter().map(|burst| burst.len() as f64)) as usize;
+        let every_s = bursts.windows(2).map(|pair| pair[1][0] - pair[0][0]).collect::<Sample>().quantile(0.5);
+        let job_count =
+            bursts.iter().map(|burst| burst.len() as f64).collect::<Sample>().quantile(0.5).round() as usize;
         let is_regular = |pair: &&[&[f64]]| {
             let (burst, next) = (pair[0], pair[1]);
             let off_s = (next[0] - burst[0] - every_s).abs().max(burst[burst.len() - 1] - burst[0]);
@@ -37,10 +39,4 @@ impl Schedule {
         let is_kept = bursts.windows(2).filter(is_regular).count() * 10 >= (bursts.len() - 1) * 9;
         (is_kept && job_count > 1).then_some(Schedule { job_count, every_s, burst_count: bursts.len() })
     }
-}
-
-fn median(values: impl Iterator<Item = f64>) -> f64 {
-    let mut values: Vec<f64> = values.collect();
-    values.sort_by(f64::total_cmp);
-    values[values.len() / 2]
 }
