@@ -208,7 +208,10 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
     match (base.estimate, base.ending) {
         (Some(estimate), _) => {
             let found = Notation::Plain.short_estimate(in_agents(base, estimate));
-            format!("N* is {found} agents{first}{station}; changes are paired over {} runs", estimate.count)
+            format!(
+                "N* is {found} agents{first}{station}; changes are paired over up to {} runs",
+                estimate.count
+            )
         }
         (None, Ending::HoldsThroughout) => format!("no ceiling up to {largest} agents, so nothing moves it"),
         (None, Ending::NeverHolds) => {

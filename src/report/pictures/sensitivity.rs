@@ -57,7 +57,8 @@ fn chart(study: &Study<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
     let mut heading =
         heading_of_search(&study.loaded.scenario, &format!("What moves the ceiling of {name}?"));
     let half_width = half_width.map_or_else(String::new, |half_width| format!(" ± {half_width:.1}"));
-    heading.subtitle = format!("N* = {mean:.1}{half_width} agents; changes are paired over {count} runs");
+    heading.subtitle =
+        format!("N* = {mean:.1}{half_width} agents; changes are paired over up to {count} runs");
     Some(Chart::intervals(heading, bars))
 }
 
