@@ -51,10 +51,9 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     }
 
     /// Runs to the end.
-    #[inline(never)]
     pub(super) fn finish(&mut self) -> End {
         loop {
-            let Some((at, event)) = self.step() else { return End::Finished };
+            let Some((at, event)) = self.advance(self.lasts_until) else { return End::Finished };
             if self.is_over(at, event) {
                 return End::Finished;
             }
@@ -77,6 +76,22 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
 
     /// Handles one event and returns it.
     pub(super) fn step(&mut self) -> Option<(SimTime, Event)> {
+        self.advance(SimTime::ZERO)
+    }
+
+    /// Handles events up to the first at or after `until`, or until the budget is spent. Returns the last one.
+    #[inline(never)]
+    fn advance(&mut self, until: SimTime) -> Option<(SimTime, Event)> {
+        loop {
+            let (at, event) = self.handle_next()?;
+            if at >= until || self.is_over_budget() {
+                return Some((at, event));
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn handle_next(&mut self) -> Option<(SimTime, Event)> {
         let (at, event) = self.fabric.next_event()?;
         if at > self.settings.drain_until {
             return None;
