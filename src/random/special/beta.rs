@@ -2,7 +2,7 @@
 
 use libm::{exp, log, sqrt};
 
-use super::interpolation::Interpolation;
+use super::interpolation::{Interpolation, Shapes};
 use super::inversion::{Point, invert};
 use super::normal::normal_quantile;
 use super::stirling::{SQRT_TWO_PI, below_peak, gamma_star};
@@ -113,7 +113,7 @@ impl BetaQuantile {
     /// Unless both shapes are above zero and finite.
     pub(in crate::random) fn of_shapes(a: f64, b: f64) -> BetaQuantile {
         let law = BetaLaw::of_shapes(a, b);
-        let interpolation = Interpolation::of(|u, v| {
+        let interpolation = Interpolation::cached(Shapes::Beta(a, b), |u, v| {
             let log_odds = law.log_odds(u, v);
             let (x, y) = parts(log_odds);
             (log_odds, law.density(x, y))

@@ -2,7 +2,7 @@
 
 use libm::{exp, lgamma, log, log1p, sqrt};
 
-use super::interpolation::Interpolation;
+use super::interpolation::{Interpolation, Shapes};
 use super::inversion::{Point, invert};
 use super::normal::normal_quantile;
 use super::stirling::{below_peak, gamma_peak};
@@ -162,7 +162,7 @@ impl GammaQuantile {
     /// Unless `shape` is above zero and finite.
     pub(in crate::random) fn of_shape(shape: f64) -> GammaQuantile {
         let law = GammaLaw::of_shape(shape);
-        let interpolation = Interpolation::of(|u, v| {
+        let interpolation = Interpolation::cached(Shapes::Gamma(shape), |u, v| {
             let y = law.log_quantile(u, v, || law.guess(u));
             (y, law.density(exp(y)))
         });

@@ -3,6 +3,8 @@
 //! The result of the inversion does not depend on the guess. With it a draw takes one evaluation of the law instead of
 //! three.
 
+use std::cell::RefCell;
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use libm::exp;
@@ -30,7 +32,35 @@ struct Knot {
     rise: f64,
 }
 
+/// The law that an interpolation is of.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Shapes {
+    Gamma(f64),
+    Beta(f64, f64),
+}
+
+/// How many interpolations a thread keeps.
+const RECENT_COUNT: usize = 16;
+
+thread_local! {
+    static RECENT: RefCell<VecDeque<(Shapes, Interpolation)>> = const { RefCell::new(VecDeque::new()) };
+}
+
 impl Interpolation {
+    /// The same as [`Interpolation::of`], unless one of this law was made recently. Sweeps and searches read a scenario again
+    /// and again, and an interpolation takes as long as the rest of that.
+    pub(super) fn cached(shapes: Shapes, solve: impl Fn(f64, f64) -> (f64, f64)) -> Interpolation {
+        RECENT.with_borrow_mut(|recent| {
+            if let Some((_, known)) = recent.iter().find(|(known, _)| *known == shapes) {
+                return known.clone();
+            }
+            let new = Interpolation::of(solve);
+            recent.truncate(RECENT_COUNT - 1);
+            recent.push_front((shapes, new.clone()));
+            new
+        })
+    }
+
     /// Through the y and the density of y that `solve` finds for each u and v = 1 − u.
     pub(super) fn of(solve: impl Fn(f64, f64) -> (f64, f64)) -> Interpolation {
         let steps = (2.0 * SCORE_MAX * KNOTS_PER_UNIT) as u32;
