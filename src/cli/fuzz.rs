@@ -22,6 +22,9 @@ pub(super) struct FuzzOptions {
     /// How many scenarios are run.
     #[arg(long, value_name = "K", value_parser = scenario_count, default_value = "200", allow_negative_numbers = true)]
     count: u64,
+    /// Events that each run has at least. Shorter runs try more combinations in the same time.
+    #[arg(long, value_name = "E", value_parser = event_count, default_value_t = fuzz::EVENT_COUNT_MIN, allow_negative_numbers = true)]
+    events: u64,
     /// Threads; what is found is the same for any number. [default: one per core]
     #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
@@ -39,6 +42,16 @@ fn scenario_count(text: &str) -> Result<u64, String> {
     Some(count).filter(|count| *count <= COUNT_MAX).ok_or_else(refusal)
 }
 
+/// The most events that can be asked of each run.
+const EVENT_COUNT_MAX: u64 = 100_000;
+
+fn event_count(text: &str) -> Result<u64, String> {
+    let count = one_or_more(text)?;
+    Some(count)
+        .filter(|count| *count <= EVENT_COUNT_MAX)
+        .ok_or_else(|| format!("{EVENT_COUNT_MAX} events are the most"))
+}
+
 /// Runs the scenarios, and fails if anything is wrong with one.
 pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
     let job_count = options.jobs.map_or_else(default_job_count, NonZeroUsize::get);
@@ -46,6 +59,7 @@ pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
     let fuzzing = Fuzzing {
         seed: options.seed,
         count: options.count,
+        event_count_min: options.events,
         job_count,
         properties: Property::ALL,
         clock: wall_ns,

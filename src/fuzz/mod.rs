@@ -15,5 +15,5 @@ mod trial;
 
 pub use property::Property;
 pub use scenario::{DrawnScenario, Extent, drawn_scenario};
-pub use search::{Finding, Fuzzed, Fuzzing, fuzz};
+pub use search::{EVENT_COUNT_MIN, Finding, Fuzzed, Fuzzing, fuzz};
 pub use trial::{Complaint, Trial, complaint_about, is_trying};

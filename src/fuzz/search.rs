@@ -21,6 +21,8 @@ pub struct Fuzzing<'a> {
     pub seed: u64,
     /// How many there are.
     pub count: u64,
+    /// Events that the run of each has at least.
+    pub event_count_min: u64,
     /// Threads. What is found does not depend on them.
     pub job_count: usize,
     /// What must hold.
@@ -53,14 +55,14 @@ pub struct Finding {
     pub text: String,
 }
 
-/// Events that the run of a scenario has at least.
-pub(super) const EVENT_COUNT_MIN: u64 = 10_000;
+/// Events that the run of a scenario has at least, unless another number is asked for.
+pub const EVENT_COUNT_MIN: u64 = 10_000;
 
 /// How many times as long as drawn a run is at most, to have as many.
 const TIMES_MAX: f64 = 64.0;
 
-/// A run with more events than this is shortened once, to no less than `TIMES_MIN` of its duration.
-const EVENT_COUNT_LONG: u64 = 30_000;
+/// A run with so many times the events that are asked for is shortened once, to no less than `TIMES_MIN` of its duration.
+const LONG_FACTOR: u64 = 3;
 const TIMES_MIN: f64 = 0.3;
 
 /// Scenarios do not differ in how much work they are expected to be.
@@ -150,22 +152,24 @@ fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Dra
     let extent = if number.is_multiple_of(FULL_EVERY) { Extent::Full } else { Extent::Any };
     let scenarios = drawn_scenario(extent);
     let mut runner = runner(fuzzing.seed, number);
+    let least = fuzzing.event_count_min;
+    let scale = least as f64 / EVENT_COUNT_MIN as f64;
     loop {
         let tree = scenarios.new_tree(&mut runner).expect("nothing is filtered as it is drawn");
         let scenario = tree.current();
         if extent == Extent::Full && !scenario.is_full() {
             continue;
         }
-        let (mut times, mut event_counts) = (1.0, EVENT_COUNT_MIN..=EVENT_COUNT_LONG);
+        let (mut times, mut event_counts) = (scale, least..=LONG_FACTOR * least.max(EVENT_COUNT_MIN));
         while let Some(tried) = tried(&scenario.text(times), fuzzing.properties, &event_counts) {
             if tried.complaint.is_some() || event_counts.contains(&tried.event_count) {
                 return Drawn { tree, times, tried };
             }
             // More than it takes by the events so far, since they do not come evenly.
-            times *= 1.15 * EVENT_COUNT_MIN as f64 / tried.event_count.max(1) as f64;
-            times = times.max(TIMES_MIN);
-            event_counts = EVENT_COUNT_MIN..=u64::MAX;
-            if times > TIMES_MAX {
+            times *= 1.15 * least as f64 / tried.event_count.max(1) as f64;
+            times = times.max(TIMES_MIN * scale);
+            event_counts = least..=u64::MAX;
+            if times > TIMES_MAX * scale.max(1.0) {
                 break;
             }
         }

@@ -19,7 +19,15 @@ struct Unobserved;
 impl Observer for Unobserved {}
 
 fn fuzzed(count: u64, job_count: usize, properties: &[Property]) -> Fuzzed {
-    let fuzzing = Fuzzing { seed: 1, count, job_count, properties, clock: || 0, observer: &Unobserved };
+    let fuzzing = Fuzzing {
+        seed: 1,
+        count,
+        event_count_min: 10_000,
+        job_count,
+        properties,
+        clock: || 0,
+        observer: &Unobserved,
+    };
     fuzz(&fuzzing).expect("threads can be started")
 }
 
