@@ -133,7 +133,7 @@ fn limits(loaded: &Loaded, metric: Metric) -> Vec<Guide> {
         };
         match (statement.measure, statement.subject, &statement.sizes) {
             (Measure::Figure(of), Subject::Topology(topology), Sizes::Between(..)) if of == metric => {
-                let label = format!("{}: {}", name(topology), words(level));
+                let label = format!("bound for {}: {}", name(topology), words(level));
                 Some(Guide::Limit { at: level, label, colour: Colour::Topology(topology) })
             }
             _ => None,

@@ -23,6 +23,8 @@ mod markdown_text;
 #[cfg(feature = "charts")]
 mod metric_words;
 #[cfg(feature = "charts")]
+mod panel_bars;
+#[cfg(feature = "charts")]
 mod pictures;
 mod recorded;
 mod records;
@@ -40,8 +42,6 @@ mod spreadsheet_text;
 mod study;
 #[cfg(feature = "charts")]
 mod sweep_axis;
-#[cfg(feature = "charts")]
-mod sweep_bars;
 #[cfg(feature = "charts")]
 mod sweep_map;
 #[cfg(feature = "charts")]

@@ -6,14 +6,14 @@
 //! panel for each combination of the others, at the largest size.
 
 use super::charts::{
-    Axis, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample, Series,
-    Size, Unit,
+    Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
+    Series, Size, Unit,
 };
 use super::headline_metric::HeadlineMetric;
+use super::panel_bars::sweep_bars;
 use super::pictures::{asked, marked, rendered, unsettled_key};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
-use super::sweep_bars::sweep_bars;
 use super::sweep_map::sweep_map;
 use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::turnover::turnover;
@@ -168,7 +168,9 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
         files.extend(rendered("answer", answer)?);
     }
     for (name, chart) in SUBJECTS.iter().flat_map(|subject| charts.charts(subject)) {
-        files.extend(rendered(&name, chart)?);
+        if !matches!(&chart.body, Body::Lines(lines) if !lines.panels.iter().any(Panel::shows_something)) {
+            files.extend(rendered(&name, chart)?);
+        }
     }
     if let Some(map) = map {
         files.extend(rendered("map", map)?);

@@ -117,8 +117,11 @@ pub(super) fn within_share(point: Point) -> Point {
     Point { interval: point.interval.map(|(lower, upper)| (lower.max(0.0), upper.min(1.0))), ..point }
 }
 
-/// A chart of those panels that have lines; none if there is no such panel.
+/// A chart of those panels that have lines; none if there is no such panel. Panels of zeros are left out beside others.
 pub(super) fn lines_over(x: Axis, panels: impl IntoIterator<Item = Panel>) -> Option<LineChart> {
-    let panels: Vec<Panel> = panels.into_iter().filter(|panel| !panel.series.is_empty()).collect();
+    let mut panels: Vec<Panel> = panels.into_iter().filter(|panel| !panel.series.is_empty()).collect();
+    if panels.iter().any(Panel::shows_something) {
+        panels.retain(Panel::shows_something);
+    }
     (!panels.is_empty()).then(|| LineChart::new(x).with_panels(panels))
 }

@@ -11,6 +11,7 @@ mod hub_cpu;
 mod latency;
 mod links;
 mod load;
+mod one_size;
 mod propagation;
 mod provider;
 mod redundant_work;
@@ -103,10 +104,17 @@ const PICTURES_OF_LEARNING: [(&str, Picture); 5] = [
     ("propagation", propagation::propagation),
 ];
 
+/// Those that are drawn as bars at a single size.
+const AS_BARS: [&str; 5] = ["answer", "latency", "hub_cpu", "resources", "throughput"];
+
 fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
     let of_learning = PICTURES_OF_LEARNING.into_iter().filter(|_| study.has_problems());
     let all = PICTURES.into_iter().chain(of_learning);
-    all.filter_map(|(name, picture)| Some((name, picture(study)?))).collect()
+    let fitting = |name, chart| match study.loaded.scenario.agent_counts[..] {
+        [agent_count] if AS_BARS.contains(&name) => one_size::as_bars(chart, agent_count),
+        _ => chart,
+    };
+    all.filter_map(|(name, picture)| Some((name, fitting(name, picture(study)?)))).collect()
 }
 
 /// The words around a chart of `study`: its question below the title, its seed at the foot.

@@ -33,5 +33,6 @@ fn proportional(study: &Study<'_>) -> Option<Series> {
     let each_hz = best / f64::from(first);
     let points = [first, last].map(|count| Point::at(f64::from(count), each_hz * f64::from(count)));
     let label = if study.has_problems() { "proportional to N" } else { "ideal" };
-    (first < last && best > 0.0).then(|| Series::new(label, Colour::Ideal).with_points(points).dotted())
+    (first < last && best > 0.0 && scenario.grows_with_agents())
+        .then(|| Series::new(label, Colour::Ideal).with_points(points).dotted())
 }

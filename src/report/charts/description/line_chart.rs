@@ -1,5 +1,6 @@
 //! Line chart: lines over a shared x axis, in one panel or in several small ones.
 
+use super::series::Reading;
 use crate::report::charts::description::{Axis, Colour, Key, Series};
 
 /// Lines over a shared x axis.
@@ -136,6 +137,14 @@ impl LineChart {
 }
 
 impl Panel {
+    /// Whether it has anything but zeros.
+    pub fn shows_something(&self) -> bool {
+        let mut points = self.series.iter().flat_map(|series| &series.points);
+        points.any(|point| {
+            !matches!(point.reading, Reading::Value(0.0) | Reading::Unsettled(0.0) | Reading::Missing)
+        })
+    }
+
     /// A panel without lines yet.
     #[must_use]
     pub fn new(title: impl Into<String>, y: Axis) -> Self {

@@ -66,7 +66,7 @@ fn free_px(bar: &IntervalBar, side: Side, frame: &PanelFrame) -> f64 {
     free * SHARE_MAX
 }
 
-/// Where the words of a bar begin: beyond its end, its interval and its marks.
+/// Where the words of a bar begin: beyond its end, its interval and the marks that they would cover.
 pub(crate) fn end_px(bar: &IntervalBar, side: Side, frame: &PanelFrame) -> f64 {
     let base = frame.x_px(range::base(&frame.x)).unwrap_or(frame.plot.left);
     let ends = match bar.reach {
@@ -76,14 +76,14 @@ pub(crate) fn end_px(bar: &IntervalBar, side: Side, frame: &PanelFrame) -> f64 {
         Reach::Beyond(_) | Reach::Absent => Vec::new(),
     };
     let marks = bar.marks.iter().copied().filter(|&mark| frame.x.holds(mark));
-    let places = ends.into_iter().chain(marks).filter_map(|value| frame.x_px(frame.x.clamp(value)));
-    places.fold(
-        base,
-        match side {
-            Side::Left => f64::min,
-            Side::Right => f64::max,
-        },
-    )
+    let place = |value| frame.x_px(frame.x.clamp(value));
+    let outer = match side {
+        Side::Left => f64::min,
+        Side::Right => f64::max,
+    };
+    let end = ends.into_iter().filter_map(place).fold(base, outer);
+    let reach_px = width_px(&bar.note, NOTE_PX, Weight::Regular) + beside_px(bar) + GAP_PX;
+    marks.filter_map(place).filter(|mark| (mark - end).abs() <= reach_px).fold(end, outer)
 }
 
 /// The note, cut to what the ruled area leaves for it.

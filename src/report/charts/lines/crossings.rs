@@ -13,7 +13,7 @@ use crate::report::charts::values::quantity::{rounded, wording};
 /// If the points around a crossing are farther apart than this ratio, both are shown instead of one value.
 const RATIO_MAX: f64 = 4.0;
 /// The same if one of them is a share as high as this: the curve has levelled off somewhere between them.
-const FULL_RATIO: f64 = 0.995;
+const FULL_RATIO: f64 = 0.98;
 const RING_PX: f64 = 5.0;
 const RING_LINE_PX: f64 = 2.0;
 
