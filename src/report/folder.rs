@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use tempfile::NamedTempFile;
 
-use super::manifest::{MANIFEST, stale_files};
+use super::manifest::{MANIFEST, displaced_manifest, stale_files};
 
 /// A file of a result.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -140,13 +140,14 @@ impl OutputFolder {
         let staging = tempfile::Builder::new().prefix(STAGING_PREFIX).tempdir_in(&self.path);
         let staging = staging.map_err(|source| self.error("cannot write to the folder", source))?;
         self.remove_abandoned(staging.path());
-        for file in files {
+        let displaced = displaced_manifest(&self.path, files);
+        for file in files.iter().chain(&displaced) {
             write_through(&staging.path().join(&file.name), &file.bytes)
                 .map_err(|source| self.error("cannot write the results", source))?;
         }
         let stale = stale_files(&self.path, files);
         let (manifest, others): (Vec<_>, Vec<_>) = files.iter().partition(|file| file.name == MANIFEST);
-        for file in others.into_iter().chain(manifest) {
+        for file in others.into_iter().chain(&displaced).chain(manifest) {
             let (from, to) = (staging.path().join(&file.name), self.path.join(&file.name));
             fs::rename(from, to).map_err(|source| self.error("cannot replace the results", source))?;
         }
@@ -260,7 +261,12 @@ mod tests {
         let folder = OutputFolder::new(parent.path());
         folder.write(&with_manifest(&["runs.csv", "verdicts.csv"])).expect("one command");
         folder.write(&with_manifest(&["ceilings.csv"])).expect("another");
-        assert_eq!(names(parent.path()), ["ceilings.csv", "manifest.json", "runs.csv", "verdicts.csv"]);
+        assert_eq!(
+            names(parent.path()),
+            ["ceilings.csv", "manifest.json", "runs.csv", "runs_manifest.json", "verdicts.csv"]
+        );
+        folder.write(&with_manifest(&["runs.csv"])).expect("the first one again");
+        assert_eq!(names(parent.path()), ["ceilings.csv", "manifest.json", "runs.csv"]);
     }
 
     #[cfg(unix)]

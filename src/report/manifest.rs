@@ -11,6 +11,12 @@ use crate::analysis::Precision;
 /// The name of its file.
 pub(super) const MANIFEST: &str = "manifest.json";
 
+/// Where the manifest of `ceiling run` is kept if another command writes to the same folder.
+pub(super) const RUNS_MANIFEST: &str = "runs_manifest.json";
+
+/// The table that only `ceiling run` writes.
+pub(super) const RUNS: &str = "runs.csv";
+
 /// Files with their hashes.
 pub(super) const HASHED: &str = "files_blake3";
 
@@ -109,7 +115,9 @@ pub fn with_combination(mut files: Vec<OutputFile>, words: &str) -> Vec<OutputFi
 /// The files that the same command has written to `folder` before, and that are not among the new `files`.
 pub(super) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
     let new = files.iter().find(|file| file.name == MANIFEST).and_then(|file| ListedFiles::of(&file.bytes));
-    let old = fs::read(folder.join(MANIFEST)).ok().and_then(|bytes| ListedFiles::of(&bytes));
+    let is_displaced = files.iter().any(|file| file.name == RUNS) && folder.join(RUNS_MANIFEST).is_file();
+    let old_name = if is_displaced { RUNS_MANIFEST } else { MANIFEST };
+    let old = fs::read(folder.join(old_name)).ok().and_then(|bytes| ListedFiles::of(&bytes));
     let (Some(new), Some(old)) = (new, old) else { return Vec::new() };
     if old.hashed.first() != new.hashed.first() {
         return Vec::new();
@@ -118,8 +126,17 @@ pub(super) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
     let is_stale = |name: &String| files.iter().all(|file| file.name != *name);
     // An edited manifest must not name files outside of the folder.
     let is_here = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
-    let names = old.hashed.into_iter().chain(others).filter(is_stale).filter(is_here);
+    let names =
+        old.hashed.into_iter().chain(others).chain([old_name.to_owned()]).filter(is_stale).filter(is_here);
     names.map(PathBuf::from).collect()
+}
+
+/// The manifest of the runs in `folder` under its other name, if `files` would replace it and leave the runs.
+pub(super) fn displaced_manifest(folder: &Path, files: &[OutputFile]) -> Option<OutputFile> {
+    let has = |name: &str| files.iter().any(|file| file.name == name);
+    let bytes = fs::read(folder.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
+    let is_of_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
+    is_of_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
 }
 
 /// The files that a manifest lists. Each command has a table of its own, which comes first.

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use csv::{Reader, StringRecord};
 use serde::Deserialize;
 
-use super::manifest::MANIFEST;
+use super::manifest::{MANIFEST, RUNS, RUNS_MANIFEST};
 use super::reason;
 use super::spreadsheet_text;
 use crate::analysis::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
@@ -52,8 +52,6 @@ struct ManifestFile {
     #[serde(default)]
     files_blake3: BTreeMap<String, String>,
 }
-
-const RUNS: &str = "runs.csv";
 
 /// The results in `folder`, with the name of the scenario; or those in each of its folders, sorted, with the names of
 /// the folders.
@@ -100,9 +98,14 @@ fn has_results(folder: &Path) -> bool {
 }
 
 fn study(folder: &Path) -> Result<RecordedStudy, ResultsError> {
-    let path = folder.join(MANIFEST);
-    let manifest: ManifestFile = serde_json::from_str(&text(&path)?)
-        .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })?;
+    let read = |path: PathBuf| -> Result<ManifestFile, ResultsError> {
+        serde_json::from_str(&text(&path)?)
+            .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })
+    };
+    let mut manifest = read(folder.join(MANIFEST))?;
+    if !manifest.files_blake3.contains_key(RUNS) && folder.join(RUNS_MANIFEST).is_file() {
+        manifest = read(folder.join(RUNS_MANIFEST))?;
+    }
     let path = folder.join(RUNS);
     let text = text(&path)?;
     if manifest.files_blake3.get(RUNS).is_some_and(|hash| !is_hash_of(hash, &text)) {

@@ -217,3 +217,34 @@ fn an_example_is_written_with_the_table_that_it_reads() {
       = help: did you mean `hub_ceiling`?
     ");
 }
+
+#[test]
+fn runs_keep_their_manifest_when_a_search_writes_beside_them() {
+    let sandbox = Sandbox::with(GOOD);
+    for out in ["before", "out"] {
+        sandbox.ceiling(&["run", "scenario.toml", "--out", out, "--quiet"]).data();
+    }
+    let compared = || sandbox.ceiling(&["compare", "before", "out", "--format", "json"]).stdout;
+    let alone = compared();
+    sandbox
+        .ceiling(&["find", "scenario.toml", "--seed", "7", "--agents-max", "20", "--out", "out", "--quiet"])
+        .data();
+    assert!(alone.contains("seed"), "{alone}");
+    assert_eq!(compared(), alone);
+}
+
+#[test]
+fn a_swarm_beyond_a_cap_on_memory_is_refused() {
+    let sandbox = Sandbox::with(GOOD);
+    let mut capped = sandbox.at_home(Command::new("sh"));
+    capped.args([
+        "-c",
+        "ulimit -v 300000 && exec \"$0\" run scenario.toml --agents 1000000",
+        env!("CARGO_BIN_EXE_ceiling"),
+    ]);
+    let told = sandbox.told(&capped.output().expect("a shell starts"));
+    assert!(
+        told.code == Some(65) && told.stderr.contains("a run of 1000000 agents takes more than"),
+        "{told:?}"
+    );
+}
