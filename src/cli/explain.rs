@@ -1,6 +1,5 @@
 //! `ceiling explain`: breaks down a task's time, and measures how sensitive the ceiling is to each parameter.
 
-use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -98,9 +97,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let sensitivities = if options.no_sensitivity {
         Vec::new()
     } else {
-        // The number of runs of a search is not known beforehand, so lines for every tenth would mean nothing.
-        let is_quiet = options.quiet || !std::io::stderr().is_terminal();
-        let progress = Arc::new(Progress::new(is_quiet, job_count));
+        let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
         interrupt.set_work(&progress, folder.path());
         let execution = Execution { observer: &*progress, ..execution };
         let found = sensitivities(options, &input, &study, &execution, &progress)?;

@@ -113,8 +113,11 @@ impl State {
         };
         progress.finish();
         let (done, total) = progress.counts();
-        // How many runs a search takes is not known: it has done all that it has begun.
-        let done = if done < total { format!("{done} of {total} runs") } else { format!("{done} runs") };
+        let done = if done < total && !progress.is_searching() {
+            format!("{done} of {total} runs")
+        } else {
+            format!("{done} runs")
+        };
         for folder in &self.written {
             tell(format_args!("kept: {} is complete", folder.display()));
         }

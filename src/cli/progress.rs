@@ -17,6 +17,7 @@ use crate::experiment::{Observer, Piece};
 const TEMPLATE: &str = "{spinner} {pos}/{len} runs  {wide_bar}  {msg}";
 
 const NS_PER_S: u64 = 1_000_000_000;
+const LINE_PERIOD_NS: u64 = 15 * NS_PER_S;
 
 /// Shows the progress of runs on stderr.
 pub(super) struct Progress {
@@ -35,15 +36,20 @@ pub(super) struct Progress {
 enum Output {
     Bar(ProgressBar),
     Lines,
+    /// A line in each period of `LINE_PERIOD_NS`, with the number of the last.
+    TimedLines(AtomicU64),
     Silent,
 }
 
 impl Progress {
-    /// Progress of a search: a bar on a terminal. The number of its runs is not known beforehand, so lines for every tenth
-    /// would mean nothing elsewhere.
+    /// Progress of a search: a bar on a terminal. The number of its runs is not known beforehand, so elsewhere there is a line
+    /// with its bracket from time to time.
     pub(super) fn of_search(is_quiet: bool, jobs: Option<NonZeroUsize>) -> Self {
-        let is_silent = is_quiet || !std::io::stderr().is_terminal();
-        Progress::new(is_silent, jobs.map_or_else(default_job_count, NonZeroUsize::get))
+        let mut progress = Progress::new(is_quiet, jobs.map_or_else(default_job_count, NonZeroUsize::get));
+        if matches!(progress.output, Output::Lines) {
+            progress.output = Output::TimedLines(AtomicU64::new(0));
+        }
+        progress
     }
 
     /// Progress of work on `job_count` threads: a bar if stderr is a terminal, otherwise lines.
@@ -85,6 +91,11 @@ impl Progress {
         (self.done.load(Ordering::Relaxed), self.total.load(Ordering::Relaxed))
     }
 
+    /// Whether a search is under way, of whose runs only those that were begun are known.
+    pub(super) fn is_searching(&self) -> bool {
+        self.search.lock().is_ok_and(|search| search.is_some())
+    }
+
     /// The number of runs that came from the run cache.
     pub(super) fn kept_count(&self) -> usize {
         self.kept.load(Ordering::Relaxed)
@@ -97,9 +108,13 @@ impl Progress {
         }
     }
 
+    fn elapsed_ns(&self) -> u64 {
+        wall_ns() - self.started_ns
+    }
+
     /// Events per second and the time left, as text.
     fn pace(&self) -> String {
-        let elapsed_ns = wall_ns() - self.started_ns;
+        let elapsed_ns = self.elapsed_ns();
         let events_hz = self.events.load(Ordering::Relaxed) as f64 / (elapsed_ns as f64 / 1e9).max(1e-9);
         let speed = format!("{:.1} M events/s", events_hz / 1e6);
         if let Some((topic, known)) = self.search.lock().ok().and_then(|search| search.clone()) {
@@ -148,6 +163,12 @@ impl Observer for Progress {
         match &self.output {
             Output::Silent => (),
             Output::Lines => self.report_tenth(done),
+            Output::TimedLines(last) => {
+                let period = self.elapsed_ns() / LINE_PERIOD_NS;
+                if last.fetch_max(period, Ordering::Relaxed) < period {
+                    tell(format_args!("{done} runs done, {}", self.pace()));
+                }
+            }
             Output::Bar(bar) => {
                 bar.set_message(self.pace());
                 bar.inc(1);
