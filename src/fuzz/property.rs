@@ -96,6 +96,12 @@ fn books_close(trial: &Trial<'_>) -> Result<(), String> {
         );
         format!("{} workflows were released: {known}", counts.released)
     })?;
+    let most = match trial.loaded.scenario.workload.arrivals.source(trial.request.agent_count) {
+        Source::Closed { client_count } => f64::from(client_count),
+        Source::Open => counts.released as f64,
+    };
+    let shown = trial.summary.timeline.iter().map(|bin| bin.in_progress_count).fold(0.0, f64::max);
+    hold(shown <= most + ROUNDING, || format!("the timeline has {shown} of {most} workflows in progress"))?;
     let messages = counts.delivered + counts.dropped + counts.in_flight;
     hold(counts.sent == messages, || {
         let known = format!(

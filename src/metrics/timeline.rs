@@ -12,7 +12,7 @@ pub struct TimelineBin {
     pub hub_cpu_ratio: Option<f64>,
     /// Jobs waiting at the coordinators; `None` without one.
     pub hub_queue_count: Option<f64>,
-    /// Tasks released and not completed.
+    /// Tasks released and neither completed nor lost.
     pub in_progress_count: f64,
     /// Deciding minds ÷ agents.
     pub agents_busy_ratio: f64,
@@ -60,6 +60,11 @@ impl Timeline {
     /// Records the release of a workflow.
     pub fn count_released(&mut self, now: SimTime) {
         self.in_progress.change(now, 1);
+    }
+
+    /// Records a workflow that ends without being completed.
+    pub fn count_lost(&mut self, now: SimTime) {
+        self.in_progress.change(now, -1);
     }
 
     /// Records the completion of a workflow.

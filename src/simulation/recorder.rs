@@ -112,10 +112,10 @@ impl StandardRecorder {
         self.whole.completed_in_window + self.losses.ended_count
     }
 
-    /// The records of the groups that a workflow belongs to.
-    fn groups_of(&mut self, task: &Task) -> impl Iterator<Item = &mut LatencyRecord> {
+    /// The records of the groups that a workflow belongs to, with the phase of an instant.
+    fn groups_of(&mut self, task: &Task, at: SimTime) -> impl Iterator<Item = &mut LatencyRecord> {
         let kind = Some(usize::from(task.work.kind)).filter(|kind| *kind < self.kind_count);
-        let phase = self.phases.at(task.released_at).map(|phase| self.kind_count + phase);
+        let phase = self.phases.at(at).map(|phase| self.kind_count + phase);
         let is_own = move |place: usize| Some(place) == kind || Some(place) == phase;
         self.groups.iter_mut().enumerate().filter(move |(place, _)| is_own(*place)).map(|(_, group)| group)
     }
@@ -125,7 +125,7 @@ impl StandardRecorder {
         let (latency, deadline) = (now - task.released_at, self.deadline);
         self.whole.follow(latency, task, deadline);
         if !self.groups.is_empty() {
-            self.groups_of(task).for_each(|group| group.follow(latency, task, deadline));
+            self.groups_of(task, task.released_at).for_each(|group| group.follow(latency, task, deadline));
         }
         if let Some(rounds) = &mut self.rounds {
             rounds.record(task.work.round as usize, task.work.solve.as_s());
@@ -172,7 +172,7 @@ impl Recorder for StandardRecorder {
         let is_in_window = u64::from(self.window.contains(now));
         self.whole.completed_in_window += is_in_window;
         if !self.groups.is_empty() {
-            self.groups_of(task).for_each(|group| group.completed_in_window += is_in_window);
+            self.groups_of(task, now).for_each(|group| group.completed_in_window += is_in_window);
         }
         if let Some(backlog) = &mut self.backlog {
             backlog.note_ended(now, task);
@@ -273,9 +273,8 @@ impl Recorder for StandardRecorder {
 
     fn on_lost(&mut self, now: SimTime, task: &Task, fate: Fate) {
         self.losses.ended_count += u64::from(self.window.contains(now));
-        if let Some(backlog) = &mut self.backlog {
-            backlog.note_ended(now, task);
-        }
+        self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task));
+        self.timeline.iter_mut().for_each(|timeline| timeline.count_lost(now));
         if self.window.contains(task.released_at) {
             self.losses.given_up_count += u64::from(fate == Fate::GivenUp);
             self.losses.lost_count += u64::from(fate == Fate::Lost);
@@ -301,7 +300,7 @@ impl Recorder for StandardRecorder {
         if self.whole.starts.is_some() && self.window.contains(task.released_at) {
             let wait = now - task.released_at;
             self.whole.note_start(wait);
-            self.groups_of(task).for_each(|group| group.note_start(wait));
+            self.groups_of(task, task.released_at).for_each(|group| group.note_start(wait));
         }
     }
 
