@@ -61,7 +61,8 @@ pub const EVENT_COUNT_MIN: u64 = 10_000;
 /// How many times as long as drawn a run is at most, to have as many.
 const TIMES_MAX: f64 = 64.0;
 
-/// A run with so many times the events that are asked for is shortened once, to no less than `TIMES_MIN` of its duration.
+/// A run with so many times the events that are asked for, or that are usual if these are more, is shortened once, to no less
+/// than `TIMES_MIN` of its duration.
 const LONG_FACTOR: u64 = 3;
 const TIMES_MIN: f64 = 0.3;
 

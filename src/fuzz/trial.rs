@@ -11,7 +11,7 @@ use crate::metrics::{RunStatus, RunSummary};
 use crate::scenario::document::Sources;
 use crate::scenario::{Loaded, NoFiles};
 use crate::simulation::{RunRequest, run};
-use crate::swarm::Source;
+use crate::swarm::{FaultLaw, FaultSchedule, Source};
 
 /// The first run of a scenario.
 #[derive(Clone, Copy, Debug)]
@@ -74,12 +74,17 @@ pub(super) fn tried(
         let complaint = Complaint { property: RESULT, message };
         Tried { event_count: *event_counts.start(), complaint: Some(complaint) }
     };
-    let loaded =
+    let mut loaded =
         match caught(|| Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut NoFiles)) {
             Ok(Ok(loaded)) => loaded,
             Ok(Err(_)) => return None,
             Err(panic) => return Some(without_result(panic)),
         };
+    let budget_max = loaded.scenario.budget.events;
+    if *event_counts != ANY_EVENT_COUNT {
+        loaded.scenario.budget.events =
+            budget_max.min(BUDGET_MIN.max(BUDGET_PER_EVENT * event_counts.start()));
+    }
     let scenario = &loaded.scenario;
     let request = RunRequest {
         scenario,
@@ -100,7 +105,9 @@ pub(super) fn tried(
             Err(panic) => return Some(without_result(panic)),
         }
         if *event_counts != ANY_EVENT_COUNT
-            && summaries.last().is_some_and(|last| is_too_long(&RunRequest { replicate, ..request }, last))
+            && summaries
+                .last()
+                .is_some_and(|last| is_too_long(&RunRequest { replicate, ..request }, last, budget_max))
         {
             return None;
         }
@@ -120,11 +127,12 @@ pub(super) fn tried(
 
 /// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: with
 /// a larger one its time goes on, or it is a storm of work that is lost and released again at once, by clients without a pause
-/// that cancel each other's work.
-fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary) -> bool {
-    let goes_on = || {
+/// that cancel each other's work. Or it is a backlog that waits for something that never comes back, or fails again before a
+/// long task is done.
+fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) -> bool {
+    let goes_on = |budget: u64| {
         let mut scenario = request.scenario.clone();
-        scenario.budget.events *= BUDGET_FACTOR;
+        scenario.budget.events = BUDGET_FACTOR * budget;
         let longer = caught(|| run(&RunRequest { scenario: &scenario, ..*request }));
         let Ok(Ok(RunSummary { status, counts, .. })) = longer else { return false };
         let is_open = scenario.workload.arrivals.source(request.agent_count) == Source::Open;
@@ -133,15 +141,26 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary) -> bool {
             || is_open && counts.released > summary.counts.released
     };
     let cancels = request.scenario.workload.records.iter().any(|record| record.cancels_waiting);
-    let is_storm = cancels && summary.counts.lost >= STORM_LOST_COUNT;
-    summary.status == RunStatus::Unstable && (is_storm || goes_on())
+    let is_storm = cancels && summary.counts.lost * STORM_EVENTS_PER_LOSS >= request.scenario.budget.events;
+    let recurs_or_stays =
+        |fault: &FaultLaw| !matches!(fault.schedule, FaultSchedule::Once { lasts: Some(_), .. });
+    let is_crash = |fault: &FaultLaw| fault.effect.is_outage() && recurs_or_stays(fault);
+    let may_be_stuck = request.scenario.lasts_until_done() && request.scenario.faults.iter().any(is_crash);
+    let budgets = [request.scenario.budget.events, budget_max];
+    summary.status == RunStatus::Unstable && (is_storm || may_be_stuck || budgets.into_iter().any(goes_on))
 }
+
+/// The budget of a drawn run: so many times the events that it should have.
+const BUDGET_PER_EVENT: u64 = 300;
+
+/// The smallest budget.
+const BUDGET_MIN: u64 = 100_000;
 
 /// How many times its budget a run gets to show that.
 const BUDGET_FACTOR: u64 = 2;
 
-/// Far more lost workflows than drawn scenarios have in which work takes time.
-const STORM_LOST_COUNT: u64 = 5_000;
+/// In a storm a workflow is lost every so many events at least.
+const STORM_EVENTS_PER_LOSS: u64 = 600;
 
 thread_local! {
     static IS_TRYING: Cell<bool> = const { Cell::new(false) };

@@ -87,8 +87,10 @@ fn caveats_of_largest(
     holds: impl Fn(&CellResult) -> bool,
 ) -> String {
     let largest = cells.iter().rfind(|cell| holds(cell));
-    largest
-        .map_or_else(String::new, |cell| caveats(&study.loaded.scenario, cell.cell.agent_count, &cell.runs))
+    let scenario = &study.loaded.scenario;
+    largest.map_or_else(String::new, |cell| {
+        caveats(scenario, scenario.closes_at(cell.cell.agent_count).as_s(), &cell.runs)
+    })
 }
 
 /// A figure of the first and of the last cell: over the sizes, or the largest size over the values of a sweep. Of several
@@ -206,6 +208,12 @@ fn time_of_backlog(study: &Study<'_>, name: &str, cells: &[&CellResult], metric:
     };
     let told = |cell: &CellResult| {
         let (agents, is_one) = (agents(cell), cell.cell.agent_count == 1);
+        if cell.status() == RunStatus::Unstable {
+            return Some(format!(
+                "{} not done: work is stuck behind a fault, or takes more events than `[budget]` allows",
+                agents_are(cell)
+            ));
+        }
         let after = figure(cell, metric)?;
         Some(match (metric == Metric::CaughtUp, is_settled(cell)) {
             (true, true) => {

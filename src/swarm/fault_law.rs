@@ -55,6 +55,13 @@ pub enum FaultEffect {
     NewForm(Sampler),
 }
 
+impl FaultEffect {
+    /// Whether what it hits does no work for others at all.
+    pub fn is_outage(&self) -> bool {
+        matches!(self, FaultEffect::Crash { .. } | FaultEffect::Cut)
+    }
+}
+
 /// When a fault begins and ends.
 #[derive(Clone, Debug)]
 pub enum FaultSchedule {

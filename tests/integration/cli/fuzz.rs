@@ -11,3 +11,11 @@ fn what_is_told_does_not_depend_on_the_threads() {
     assert!(one.data().starts_with("4 scenarios with "), "{one:?}");
     assert_eq!(one.stdout, other.stdout);
 }
+
+/// Scenario 18 is at first a backlog that waits for an agent that never comes back.
+#[test]
+fn short_runs_are_checked_too() {
+    let told = Sandbox::with("")
+        .ceiling(&["fuzz", "--seed", "1002", "--count", "300", "--events", "100", "--quiet"]);
+    assert!(told.data().ends_with("every property holds\n"), "{told:?}");
+}
