@@ -124,7 +124,7 @@ fn searched(
 /// The exact ceiling of a topology by its closed form. Fails for topologies without one.
 fn truth(scenario: &Scenario, topology: usize) -> Result<f64, Failure> {
     let topology = &scenario.topologies[topology];
-    closed_form_ceiling(scenario, topology, &scenario.ceiling).ok_or_else(|| {
+    closed_form_ceiling(&scenario.as_searched(&scenario.ceiling), topology, &scenario.ceiling).ok_or_else(|| {
         let message = format!("theory has no ceiling of topology `{}`", topology.name);
         let help = "it needs a limit on how busy the hub or the hottest station is, and a plane with a closed form; \
                     choose topologies with `--topology`";

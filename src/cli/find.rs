@@ -149,7 +149,7 @@ fn search(
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());
     let outcome = (0..input.loaded.combination_count()).try_for_each(|combination| {
-        let loaded = steady(input.loaded.variant(combination));
+        let loaded = input.loaded.variant(combination);
         let folder = combination_folder(&input, combination, &folder);
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
         interrupt.set_work(&progress, folder.path());
@@ -194,14 +194,6 @@ fn refuse_tables_of_sweeps(input: &Input, options: &FindOptions) -> Outcome {
     }
     let message = format!("the scenario sweeps {count} combinations, and each has a table of its own");
     Err(Failure::usage(message).help("leave out `--format`: each folder of the results has its ceilings.csv"))
-}
-
-/// The scenario as it is searched.
-fn steady(loaded: Loaded) -> Loaded {
-    match loaded.scenario.of_steady_work() {
-        Some(scenario) => Loaded { scenario, ..loaded },
-        None => loaded,
-    }
 }
 
 /// Refuses to search how many agents a backlog takes if it may take any time: one is enough.
@@ -302,8 +294,7 @@ impl<'a> Search<'a> {
     /// The scenario with another value; `None` if that value is invalid.
     fn read(&self, key: &VariedKey, value: f64) -> Option<Scenario> {
         let changes = key::with(self.changes, key, value);
-        let scenario = self.text.with(&changes).ok()?.loaded.first().scenario.clone();
-        Some(scenario.of_steady_work().unwrap_or(scenario))
+        Some(self.text.with(&changes).ok()?.loaded.first().scenario.clone())
     }
 }
 

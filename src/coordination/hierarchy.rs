@@ -204,6 +204,10 @@ result = { exponential = { mean = "40 ms" } }
         }
     }
 
+    fn has_history(plane: &Self::Plane) -> bool {
+        plane.hubs.has_history()
+    }
+
     fn bottleneck(
         plane: &Hierarchy,
         costs: &Costs,

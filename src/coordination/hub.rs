@@ -61,6 +61,10 @@ result = { exponential = { mean = "40 ms" } }
         Hubs::new(self, "", &Transfer::never(), Alone, samplers)
     }
 
+    fn has_history(plane: &Self::Plane) -> bool {
+        plane.has_history()
+    }
+
     fn bottleneck(hub: &Hub, costs: &Costs, source: Source, agent_count: u32, _: u64) -> Option<Bottleneck> {
         hub.has_closed_form().then(|| hub.bottleneck_of(costs, source, vec![agent_count]))
     }

@@ -54,6 +54,11 @@ pub trait PlaneParameters {
         Self::bottleneck(plane, costs, source, agent_count, seed).into_iter().collect()
     }
 
+    /// Whether its demands or its agents depend on more than the work under way.
+    fn has_history(_: &Self::Plane) -> bool {
+        false
+    }
+
     /// How many random numbers divide the agents among stations; 0 if the division is not random.
     fn draws_of_placement(_: &Self::Plane, _agent_count: u32) -> u64 {
         0
@@ -174,6 +179,18 @@ macro_rules! coordination_planes {
             /// Whether agents that have no work ask for it again and again.
             pub fn is_asked_by_idle_agents(&self) -> bool {
                 matches!(self, CoordinationPlane::WorkQueue(queue) if queue.is_asked_by_idle_agents())
+            }
+
+            /// Whether its demands or its agents depend on more than the work under way: a supervisor's history, or scaling.
+            pub fn has_history(&self) -> bool {
+                match self { $(
+                    CoordinationPlane::$plane(plane) => <$parameters as PlaneParameters>::has_history(plane),
+                )* }
+            }
+
+            /// How many stations coordinate a swarm.
+            pub fn coordinator_count(&self, agent_count: u32) -> usize {
+                match self { $(CoordinationPlane::$plane(plane) => plane.coordinators(agent_count).len(),)* }
             }
 
             /// Hands the plane to `visitor`, as the type that it is.

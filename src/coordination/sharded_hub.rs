@@ -123,6 +123,10 @@ result = { exponential = { mean = "40 ms" } }
         Hubs::new(&self.hub, "hub.", &transfer, shards, samplers)
     }
 
+    fn has_history(plane: &Self::Plane) -> bool {
+        plane.has_history()
+    }
+
     fn bottleneck(
         hubs: &ShardedHub,
         costs: &Costs,

@@ -106,6 +106,10 @@ impl PlaneParameters for WorkQueueParameters {
         }
     }
 
+    fn has_history(plane: &Self::Plane) -> bool {
+        plane.parameters.scaling.is_some()
+    }
+
     /// A task takes three jobs: it is put, fetched and done. How often idle agents ask for nothing depends on how many
     /// are idle, so with polls there is no closed form, nor where jobs are done twice.
     fn bottleneck(

@@ -1,6 +1,6 @@
 //! Sensitivity: how the ceiling of a topology moves when one parameter at a time is varied.
 
-use super::ceiling::Baseline;
+use super::ceiling::find_ceiling_beside;
 use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling};
 use crate::scenario::{CeilingQuestion, Parameter, Scenario, Variation};
 
@@ -42,13 +42,12 @@ pub fn sensitivity(
     let base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
     let event_count_max = base.event_count.saturating_mul(SPENT_AGAIN);
     let question = &CeilingQuestion { event_count_max, ..scenario.ceiling.clone() };
-    let baseline = Baseline::new(scenario, topology, &base, execution)?;
     let mut tried = Vec::new();
     for parameter in parameters.into_iter().filter(|_| base.estimate.is_some()) {
         let mut found = Vec::new();
         for variation in parameter.variations.clone() {
             let beside = match read(&variation) {
-                Some(varied) => Some(baseline.beside(&varied, question, execution)?),
+                Some(varied) => Some(find_ceiling_beside(&varied, topology, question, &base, execution)?),
                 None => None,
             };
             found.push((variation, beside));

@@ -7,9 +7,6 @@ use super::schedule::Schedule;
 use super::spelling::{duration, quoted, rate};
 use crate::analysis::Estimate;
 
-/// How busy `ceiling find` lets a resource be.
-const BUSY_PCT_MAX: f64 = 80.0;
-
 impl Writer<'_> {
     pub(super) fn arrivals(&mut self) {
         match &self.system.arrivals {
@@ -82,16 +79,10 @@ impl Writer<'_> {
             self.line(format!("# {} arrivals{}", phase.count, found.unwrap_or_default()));
             self.line(format!("load = {:.4}", phase.rate_hz() / peak_hz));
         }
-        let busy_pct = (BUSY_PCT_MAX * profile.mean_hz().mean / peak_hz).max(0.1);
-        self.line("\n[ceiling]");
-        self.line(format!(
-            "# Busy shares are those of all phases together: this is {BUSY_PCT_MAX} % at the peak."
-        ));
-        self.line(format!("limits = [\"busiest resource <= {busy_pct:.1} %\"]"));
         self.assume(
-format!("the peak is to be carried: `find` allows {busy_pct:.1} % busy over all phases, which is {BUSY_PCT_MAX} % at the peak"),
-"how long work may wait then, and give that to `find` as a `--limit`",
-);
+            "the peak is to be carried with nothing more than 80 % busy",
+            "how long work may wait then, and give that to `find` as a `--limit`",
+        );
         if profile.period_ns.is_none() {
             self.assume("the load of the record comes again and again", "several whole days, or weeks");
         }

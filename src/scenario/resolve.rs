@@ -73,6 +73,7 @@ pub(super) fn resolve(
         knowledge,
         provider,
         faults,
+        is_steady_load: false,
         ceiling,
         topologies,
     };

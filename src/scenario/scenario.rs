@@ -45,6 +45,9 @@ pub struct Scenario {
     pub provider: Option<ProviderLaw>,
     /// What fails, and when.
     pub faults: Vec<FaultLaw>,
+    /// Whether it is the [steady load](Scenario::as_searched) of one with faults. Then busy shares of resources are those of the
+    /// time in which they are up, and no run is repeated without faults for its availability.
+    pub is_steady_load: bool,
     /// What the largest swarm is held to.
     pub ceiling: CeilingQuestion,
     /// What is compared.
@@ -86,18 +89,6 @@ impl Scenario {
     /// Whether a run lasts until all is done that waited at its beginning. How long that takes, it shows itself.
     pub fn lasts_until_done(&self) -> bool {
         self.horizon.duration.is_none() && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
-    }
-
-    /// The same without the work that waits at its beginning, if that may take any time while more work comes: then the
-    /// question of a search is what can be kept up with.
-    pub fn of_steady_work(&self) -> Option<Scenario> {
-        let is_timed = self.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
-        let has_more = !self.lasts_until_done();
-        (self.workload.backlog.is_some() && has_more && !is_timed).then(|| {
-            let mut steady = self.clone();
-            steady.workload.backlog = None;
-            steady
-        })
     }
 
     /// When the measuring ends, in a swarm of `agent_count`.

@@ -158,8 +158,7 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
         let loaded = self.first();
-        let steady = loaded.scenario.of_steady_work();
-        let scenario = steady.as_ref().unwrap_or(&loaded.scenario);
+        let scenario = &loaded.scenario;
         let ceiling = |topology| {
             let found = find_ceiling_and_law(scenario, topology, &scenario.ceiling, execution)?;
             Ok(CeilingRow { topology, found })
@@ -180,7 +179,11 @@ impl Study {
 
     /// Its scenario at a combination of what is swept, with another assignment; `None` if the result is invalid.
     pub fn varied(&self, loaded: &Loaded, assignment: &str) -> Option<Scenario> {
-        let sources = self.resolved(loaded)?.with_override(assignment);
+        // Statements may name sizes and values that this combination does not have.
+        let mut unstated = loaded.clone();
+        unstated.file.expect.clear();
+        unstated.file.claim.clear();
+        let sources = self.resolved(&unstated)?.with_override(assignment);
         let varied = Loaded::from_sources(sources, &loaded.scenario.name, &mut self.places.clone());
         varied.ok().map(|varied| varied.scenario)
     }

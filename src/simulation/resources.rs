@@ -3,7 +3,7 @@
 use super::counted::GateVisits;
 use super::figures::Findings;
 use crate::metrics::{Figures, Metric, ResourceKind, ResourceLoad};
-use crate::swarm::{Assignment, Gate, Headcount, Role, Source, StationOwner};
+use crate::swarm::{Assignment, FaultTarget, Gate, Headcount, Role, Source, StationOwner};
 
 impl Findings<'_, '_> {
     /// Each resource of the run: of stations of one name the busiest, each role, each gate, and the provider's limits.
@@ -23,7 +23,29 @@ impl Findings<'_, '_> {
             busy_ratio: station.busy_ratio,
             wait_s: None,
         });
-        stations.chain(self.agents()).chain(self.gates()).chain(self.held()).chain(self.rates()).collect()
+        let all = stations.chain(self.agents()).chain(self.gates()).chain(self.held()).chain(self.rates());
+        all.map(|load| if self.request.scenario.is_steady_load { self.while_up(load) } else { load })
+            .collect()
+    }
+
+    /// The busy share of the time in which a resource is up: time that outages take is no room for more work.
+    fn while_up(&self, load: ResourceLoad) -> ResourceLoad {
+        use ResourceKind::{Agents, Coordinator, ProviderCalls, ProviderRequests, ProviderTokens, Store};
+        let scenario = self.request.scenario;
+        let up_ratio = scenario.up_ratio(|target| match (target, load.kind) {
+            (FaultTarget::Agents(share), Agents) => *share,
+            (FaultTarget::Agent(_), Agents) => 1.0 / f64::from(self.request.agent_count),
+            (FaultTarget::Coordinator(name), Coordinator) => {
+                name.as_ref().is_none_or(|name| name.starts_with(load.sort())).into()
+            }
+            (FaultTarget::Gate(place), ResourceKind::Gate) => {
+                (load.name == gate_name(&scenario.workload.gates[*place as usize])).into()
+            }
+            (FaultTarget::Store, Store)
+            | (FaultTarget::Provider, ProviderCalls | ProviderRequests | ProviderTokens) => 1.0,
+            _ => 0.0,
+        });
+        ResourceLoad { busy_ratio: (load.busy_ratio / up_ratio).min(1.0).max(load.busy_ratio), ..load }
     }
 
     /// The agents of each role, where work waits for them: where each client has an agent of its own, it does not.
@@ -67,9 +89,9 @@ impl Findings<'_, '_> {
 
     fn gates(&self) -> impl Iterator<Item = ResourceLoad> {
         let accounts = self.remains.plant.gates.iter().zip(&self.request.scenario.workload.gates);
-        accounts.map(|(account, Gate { name, .. })| ResourceLoad {
+        accounts.map(|(account, gate)| ResourceLoad {
             kind: ResourceKind::Gate,
-            name: format!("gate ({name})"),
+            name: gate_name(gate),
             busy_ratio: account.utilisation(self.window),
             wait_s: None,
         })
@@ -113,4 +135,8 @@ impl Findings<'_, '_> {
         let busiest = figures.get(Metric::BusiestResource).filter(|_| is_open);
         figures.set(Metric::OfferedLoad, busiest.map(|busy| busy * released / ended as f64));
     }
+}
+
+fn gate_name(gate: &Gate) -> String {
+    format!("gate ({})", gate.name)
 }

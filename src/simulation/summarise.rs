@@ -154,7 +154,8 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
         backlog.map(|backlog| BacklogRecord::new(backlog, request.agent_count, window.closes_at()));
     let has_records = !request.scenario.workload.records.is_empty();
     recorder.records = has_records.then(|| RecordUpdates::new(window));
-    recorder.completions = (!request.scenario.faults.is_empty()).then(|| Completions::new(window));
+    let is_compared = !request.scenario.is_steady_load && !request.scenario.faults.is_empty();
+    recorder.completions = is_compared.then(|| Completions::new(window));
     if request.timeline_bin_count > 0 {
         let length = window.closes_at() - SimTime::ZERO;
         recorder.timeline = Some(Timeline::new(length, request.timeline_bin_count));

@@ -53,6 +53,27 @@ impl Phases {
         Some(peak * self.period.as_s() / self.room_s)
     }
 
+    /// The highest mean load over any time of length `span`; `None` without phases.
+    pub fn load_max(&self, span: SimDuration) -> Option<f64> {
+        let span_s = span.as_s().max(1e-9).min(self.period.as_s());
+        let mean = |phases: &mut dyn Iterator<Item = &Phase>| {
+            let (mut left_s, mut total) = (span_s, 0.0);
+            while left_s > 0.0
+                && let Some(phase) = phases.next()
+            {
+                total += phase.load * (phase.lasts.as_s().min(left_s) / span_s);
+                left_s -= phase.lasts.as_s();
+            }
+            total
+        };
+        // That time begins or ends where a phase does.
+        let means = (0..self.list.len()).map(|index| {
+            let around = || self.list[index..].iter().chain(&self.list[..index]);
+            mean(&mut around()).max(mean(&mut around().rev()))
+        });
+        means.reduce(f64::max)
+    }
+
     /// For how long the phase at `index` has lasted in all, up to an instant.
     pub fn time_in(&self, index: usize, until: SimTime) -> SimDuration {
         let begins_ns: u64 = self.list[..index].iter().map(|phase| phase.lasts.as_ns()).sum();
@@ -112,6 +133,15 @@ mod tests {
             Phase { name: seconds.to_string(), lasts, load }
         };
         Phases::of([phase(10, 2.0), phase(5, 0.0), phase(5, 0.5)])
+    }
+
+    #[test]
+    fn a_peak_is_a_mean_over_a_span() {
+        let peaks =
+            [1, 15, 60].map(|seconds| day().load_max(at(seconds) - SimTime::ZERO).expect("there are phases"));
+        for (peak, expected) in peaks.into_iter().zip([2.0, 22.5 / 15.0, 22.5 / 20.0]) {
+            assert!((peak - expected).abs() < 1e-12, "{peaks:?}");
+        }
     }
 
     #[test]

@@ -161,6 +161,17 @@ impl WorkloadPlan {
         self.recorded().map_or_else(|| self.mean_of_tasks(TaskLaw::solve_s_mean), |trace| trace.solve_s_mean)
     }
 
+    /// The mean time of the shortest step of agents, or of a task, in seconds.
+    pub fn step_s_min(&self) -> f64 {
+        self.decided().map(TaskLaw::solve_s_mean).reduce(f64::min).unwrap_or(0.0)
+    }
+
+    /// The mean time of the longest step, or of a task, in seconds.
+    pub fn step_s_max(&self) -> f64 {
+        let of_steps = self.steps.iter().map(TaskLaw::solve_s_mean).reduce(f64::max);
+        of_steps.filter(|_| !self.blueprint.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
+    }
+
     /// The mean of a figure over all tasks, each kind by its share.
     fn mean_of_tasks(&self, of_law: impl Fn(&TaskLaw) -> f64) -> f64 {
         let shares: f64 = self.kinds.0.iter().map(|kind| kind.share).sum();
@@ -198,7 +209,7 @@ impl WorkloadPlan {
     }
 
     /// The distributions of what agents decide: tasks, or the steps of workflows that are not done by people.
-    fn decided(&self) -> impl Iterator<Item = &TaskLaw> {
+    pub fn decided(&self) -> impl Iterator<Item = &TaskLaw> {
         let alone = self.of_tasks().filter(|_| self.blueprint.is_a_task_alone());
         let of_kinds = self.kinds.0.iter().map(|kind| &kind.steps);
         // Without kinds, or for one that has nothing of its own, the steps are those of all work.

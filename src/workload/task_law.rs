@@ -137,6 +137,17 @@ impl TaskLaw {
         self.input_tokens.iter().chain(&self.output_tokens).map(Sampler::mean).sum()
     }
 
+    /// The time to decide that the share `ratio` of tasks does not exceed, in seconds, with prompts of the mean length.
+    pub fn solve_s_at(&self, ratio: f64) -> f64 {
+        match (&self.solve, &self.output_tokens) {
+            (Solve::Drawn(sampler), _) => sampler.quantile(ratio),
+            (Solve::ByTokens(law), Some(written)) => {
+                self.solve_s_mean() + law.per_output_s * (written.quantile(ratio) - written.mean())
+            }
+            (Solve::ByTokens(_), None) => self.solve_s_mean(),
+        }
+    }
+
     /// Mean time to decide at speed 1, in seconds; that of a trace is its own.
     pub fn solve_s_mean(&self) -> f64 {
         match &self.solve {

@@ -170,8 +170,12 @@ impl<L: Layout> Hubs<L> {
 
     /// Whether its demands depend neither on what waits nor on what came before: else there is no closed form.
     pub(in crate::coordination) fn has_closed_form(&self) -> bool {
-        let has_history = self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history());
-        self.parameters.per_waiting.is_zero() && !has_history
+        self.parameters.per_waiting.is_zero() && !self.has_history()
+    }
+
+    /// Whether a supervisor rereads earlier results.
+    pub(in crate::coordination) fn has_history(&self) -> bool {
+        self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history())
     }
 
     /// CPU to process the result of `task`, beyond handling the message.

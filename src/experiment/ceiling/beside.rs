@@ -6,7 +6,6 @@ use super::super::{Cell, Execution, ExperimentError, RunResult};
 use super::evaluations::{Evaluation, runs_of_cell};
 use super::find::{find_ceiling, search, sizes};
 use super::found::{Criterion, FoundCeiling};
-use super::length::{Length, is_part_enough};
 use super::variable::Size;
 use crate::analysis::{Estimate, relative_change};
 use crate::metrics::Metric;
@@ -24,7 +23,8 @@ pub enum FoundBeside {
 /// Replicates that are compared event by event before a search.
 const COMPARED_REPLICATES: u32 = 2;
 
-/// Searches for the ceiling of a topology, beginning at the known one of another scenario.
+/// Searches for the ceiling of a topology, beginning at the known one of another scenario, with runs of the same length
+/// and as many as it takes to know the change.
 ///
 /// # Errors
 /// If a run has no result.
@@ -35,90 +35,43 @@ pub fn find_ceiling_beside(
     known: &FoundCeiling,
     execution: &Execution<'_>,
 ) -> Result<FoundBeside, ExperimentError> {
-    Baseline { topology, known, nearest: nearest(known).cloned(), length: Length::WHOLE }
-        .beside(scenario, question, execution)
+    let Some(nearest) = nearest(known) else {
+        return Ok(FoundBeside::Again(Box::new(find_ceiling(scenario, topology, question, execution)?)));
+    };
+    let scenario = &*scenario.as_searched(question);
+    if is_unmoved(scenario, topology, question, nearest, execution)? {
+        return Ok(FoundBeside::Unmoved);
+    }
+    let (variable, range) = (Size { scenario, length: Some(nearest.length) }, sizes(scenario, question));
+    let references = &known.per_replicate;
+    let mut found = search(&variable, topology, question, range, execution, |search| {
+        search.references.clone_from(references);
+        search.bracket_near(range.nearest(nearest.value), !scenario.grows_with_agents())
+    })?;
+    if matches!(found.broke_first, Some(Criterion::Limit(_))) && found.per_replicate.len() < references.len()
+    {
+        found.estimate = moved(references, &found.per_replicate).or(found.estimate);
+    }
+    Ok(FoundBeside::Again(Box::new(found)))
 }
 
-/// A known ceiling, with which those of varied scenarios are compared.
-pub(in crate::experiment) struct Baseline<'a> {
+/// Whether the runs next to the ceiling are the same in a varied scenario.
+fn is_unmoved(
+    scenario: &Scenario,
     topology: usize,
-    known: &'a FoundCeiling,
-    /// Runs next to the ceiling, of `length`.
-    nearest: Option<Evaluation>,
-    length: Length,
-}
-
-impl<'a> Baseline<'a> {
-    /// The ceiling of `scenario`, with one length for all runs that are compared: else no two would be the same.
-    pub(in crate::experiment) fn new(
-        scenario: &Scenario,
-        topology: usize,
-        known: &'a FoundCeiling,
-        execution: &Execution<'_>,
-    ) -> Result<Self, ExperimentError> {
-        let mut baseline =
-            Baseline { topology, known, nearest: nearest(known).cloned(), length: Length::WHOLE };
-        if let Some(nearest) = baseline.nearest.as_mut().filter(|_| is_part_enough(&scenario.ceiling)) {
-            let cell = Cell { topology, agent_count: nearest.agent_count };
-            let event_count = runs_of_cell(scenario, cell, 0..1, execution)?[0].summary.counts.events;
-            baseline.length = Length::enough(scenario, topology, event_count as f64, &known.evaluations);
-            let scenario = baseline.length.applied(Cow::Borrowed(scenario));
-            nearest.runs = runs_of_cell(&scenario, cell, 0..COMPARED_REPLICATES, execution)?;
+    question: &CeilingQuestion,
+    nearest: &Evaluation,
+    execution: &Execution<'_>,
+) -> Result<bool, ExperimentError> {
+    let scenario = nearest.length.applied(Cow::Borrowed(scenario));
+    let cell = Cell { topology, agent_count: nearest.agent_count };
+    for (replicate, before) in (0..COMPARED_REPLICATES).zip(&nearest.runs) {
+        let runs = runs_of_cell(&scenario, cell, replicate..replicate + 1, execution)?;
+        if !is_same(&runs[0], before, question) {
+            return Ok(false);
         }
-        Ok(baseline)
     }
-
-    /// The ceiling of a varied scenario, as precise as it takes to know the change.
-    pub(in crate::experiment) fn beside(
-        &self,
-        varied: &Scenario,
-        question: &CeilingQuestion,
-        execution: &Execution<'_>,
-    ) -> Result<FoundBeside, ExperimentError> {
-        let Some(estimate) = self.known.estimate else {
-            return Ok(FoundBeside::Again(Box::new(find_ceiling(
-                varied,
-                self.topology,
-                question,
-                execution,
-            )?)));
-        };
-        let scenario = &*self.length.applied(Cow::Borrowed(varied));
-        if self.is_unmoved(scenario, question, execution)? {
-            return Ok(FoundBeside::Unmoved);
-        }
-        let range = sizes(scenario, question);
-        let start = range.nearest(self.nearest.as_ref().map_or(estimate.mean, |nearest| nearest.value));
-        let references = &self.known.per_replicate;
-        let mut found = search(&Size { scenario }, self.topology, question, range, execution, |search| {
-            search.references.clone_from(references);
-            search.bracket_near(start, !scenario.grows_with_agents())
-        })?;
-        if matches!(found.broke_first, Some(Criterion::Limit(_)))
-            && found.per_replicate.len() < references.len()
-        {
-            found.estimate = moved(references, &found.per_replicate).or(found.estimate);
-        }
-        Ok(FoundBeside::Again(Box::new(found)))
-    }
-
-    /// Whether the runs next to the ceiling are the same in a varied scenario.
-    fn is_unmoved(
-        &self,
-        scenario: &Scenario,
-        question: &CeilingQuestion,
-        execution: &Execution<'_>,
-    ) -> Result<bool, ExperimentError> {
-        let Some(nearest) = &self.nearest else { return Ok(false) };
-        let cell = Cell { topology: self.topology, agent_count: nearest.agent_count };
-        for (replicate, before) in (0..COMPARED_REPLICATES).zip(&nearest.runs) {
-            let runs = runs_of_cell(scenario, cell, replicate..replicate + 1, execution)?;
-            if !is_same(&runs[0], before, question) {
-                return Ok(false);
-            }
-        }
-        Ok(true)
-    }
+    Ok(true)
 }
 
 /// The mean of all `references`, moved as the first of them have moved to `crossings`. Its interval has both errors.
@@ -187,11 +140,11 @@ mod tests {
 
     #[test]
     fn shortened_runs_are_compared_with_shortened_ones() {
-        let (short, scenario) = (hubs(&["ceiling.precision=5 %"]), hubs(&["duration=30000 s"]));
-        let known = find_ceiling(&short, 0, &short.ceiling, &PLAINLY).expect("it runs");
-        let baseline = Baseline::new(&scenario, 0, &known, &PLAINLY).expect("it runs");
-        assert_ne!(baseline.length, Length::WHOLE);
-        assert!(matches!(baseline.beside(&scenario, &scenario.ceiling, &PLAINLY), Ok(FoundBeside::Unmoved)));
+        let scenario = hubs(&["duration=30000 s"]);
+        let known = find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY).expect("it runs");
+        assert!(nearest(&known).is_some_and(|one| one.length.share < 0.5));
+        let found = find_ceiling_beside(&scenario, 0, &scenario.ceiling, &known, &PLAINLY);
+        assert!(matches!(found, Ok(FoundBeside::Unmoved)));
     }
 
     #[test]

@@ -236,7 +236,21 @@ pub(super) fn estimate(
         (high > low).then(|| (-low / (high - low)).clamp(0.0, 1.0))
     });
     let share = shares.reduce(f64::min).unwrap_or(0.5);
-    Ok(holds + share * (breaks - holds))
+    let by_load = estimate_by_load((holds, &before), (breaks, &after)).filter(|_| objective.is_even());
+    Ok(by_load.unwrap_or(holds + share * (breaks - holds)))
+}
+
+/// The same by a load that is a power of the value, which fits a wide bracket better. If one end is saturated, the load is taken
+/// to be in proportion to the value or its inverse.
+fn estimate_by_load(
+    (holds, before): (f64, &Measurement),
+    (breaks, after): (f64, &Measurement),
+) -> Option<f64> {
+    let (low, high) = (libm::log(before.load?), libm::log(after.load?));
+    let width = libm::log(breaks / holds);
+    let rise = if after.is_saturated { width.abs() } else { high - low };
+    let share = -low / rise;
+    (low < 0.0 && share > 0.0 && share < 1.0).then(|| holds * libm::exp(share * width))
 }
 
 fn broken_at(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Broken, Halt> {

@@ -45,7 +45,7 @@ pub fn find_crossover(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCrossover, ExperimentError> {
-    let variable = Size { scenario };
+    let variable = Size::of(scenario);
     let evaluations = [one, other]
         .map(|topology| Evaluations::new(&variable, topology, execution, question.event_count_max / 2));
     let mut difference = Difference { evaluations, metric, sign: None };
@@ -63,7 +63,7 @@ pub fn find_crossover(
         is_first_smaller: difference.sign.map(|sign| sign > 0.0),
         holds_at,
         breaks_at,
-        event_count: difference.evaluations.iter().map(|of_one| of_one.event_count).sum(),
+        event_count: difference.evaluations.iter().map(|of_one| of_one.event_count.get()).sum(),
     })
 }
 
@@ -102,6 +102,7 @@ impl Objective for Difference<'_> {
             is_given_up,
             is_censored,
             load: None,
+            is_saturated: false,
             is_full_beside_agents: false,
         })
     }

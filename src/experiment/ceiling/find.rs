@@ -4,7 +4,7 @@ use super::super::{Execution, ExperimentError, fullest_resource};
 use super::bracket::{bracket_at_ends, bracket_from_above};
 use super::evaluations::{Evaluation, Evaluations, Halt};
 use super::found::{Criterion, Ending, FoundCeiling};
-use super::length::is_part_enough;
+use super::length::BIAS_MAX;
 use super::objective::Criteria;
 use super::search::{Crossed, Search};
 use super::variable::{Range, Size, Variable};
@@ -49,7 +49,8 @@ fn find(
     execution: &Execution<'_>,
     IsLawAsked(is_law_asked): IsLawAsked,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let (variable, range) = (Size { scenario }, sizes(scenario, question));
+    let scenario = &*scenario.as_searched(question);
+    let (variable, range) = (Size::of(scenario), sizes(scenario, question));
     let is_need = !scenario.grows_with_agents();
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
     let mut found = search(&variable, topology, question, range, execution, |search| {
@@ -57,7 +58,7 @@ fn find(
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
             None => search.bracket_by_load(scenario.agent_counts[0].into(), is_need),
         };
-        if is_law_asked {
+        if is_law_asked && !is_need {
             search.measure_around();
         }
         ending
@@ -121,8 +122,9 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
+    let scenario = &*scenario.as_searched(question);
     let range = Range { min: min.max(scenario.agent_count_min().into()), max, is_whole: true };
-    search(&Size { scenario }, topology, question, range, execution, |search| {
+    search(&Size::of(scenario), topology, question, range, execution, |search| {
         let bracket = search.bracket(bracket_at_ends)?;
         search.decide(&bracket)
     })
@@ -148,8 +150,8 @@ pub(super) fn search(
     execution: &Execution<'_>,
     begin: impl FnOnce(&mut Search<'_>) -> Result<Ending, Halt>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let evaluations = Evaluations::new(variable, topology, execution, question.event_count_max)
-        .in_parts(is_part_enough(question));
+    let mut evaluations = Evaluations::new(variable, topology, execution, question.event_count_max);
+    evaluations.chooses_lengths = question.is_of_busy_shares();
     let mut criteria = Criteria {
         evaluations,
         last: range.min,
@@ -160,11 +162,11 @@ pub(super) fn search(
     let mut search = Search::new(&mut criteria, range, question.precision);
     let ending = search.ended(begin)?;
     let Search { crossed, holds_at, breaks_at, .. } = search;
-    let event_count = criteria.evaluations.event_count;
+    let event_count = criteria.evaluations.event_count.get();
     let evaluations = criteria.evaluations.into_all();
     let unmeasured = question.limits.iter().filter(|limit| is_unmeasured(limit, &evaluations));
     let unmeasured = unmeasured.cloned().collect();
-    let estimate = crossed.as_ref().and_then(Crossed::estimate);
+    let estimate = crossed.as_ref().and_then(Crossed::estimate).map(|estimate| with_bias(estimate, question));
     let place = estimate.map(|estimate| estimate.mean).or(breaks_at);
     let run_count = crossed.as_ref().map_or(0, |crossed| crossed.per_replicate.len());
     let station = place.and_then(|place| fullest_resource(&nearest(&evaluations, place, run_count)?.runs));
@@ -184,6 +186,12 @@ pub(super) fn search(
         event_count,
         evaluations,
     })
+}
+
+/// An interval for busy shares is no narrower than the start-up error that all replicates may share.
+fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
+    let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
+    Estimate { half_width: estimate.half_width.map(|half| half.max(ratio * estimate.mean)), ..estimate }
 }
 
 fn criterion(crossed: &Crossed, question: &CeilingQuestion) -> Criterion {

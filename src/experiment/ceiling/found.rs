@@ -11,8 +11,14 @@ use crate::scenario::Limit;
 /// Up to this share of the ceiling there is hardly any waiting.
 const LIGHT_SHARE: f64 = 0.6;
 
+/// Below this share of the ceiling, runs have too little work to tell a busy share.
+const EMPTY_SHARE: f64 = 0.1;
+
 /// Up to this distance, relative to the ceiling, the load is that of the ceiling.
 const NEAR_SHARE: f64 = 0.2;
+
+/// From this share of the agents that are needed on, all work is done.
+const ENOUGH_SHARE: f64 = 0.97;
 
 /// What must hold up to the ceiling.
 #[derive(Clone, Debug, PartialEq)]
@@ -163,21 +169,24 @@ impl FoundCeiling {
         if self.is_need {
             // The same work is shared by more agents.
             let (values, loads) =
-                self.totals(|one| one.value >= mean, |value, load, _| value * value * load)?;
+                self.totals(|one| one.value >= ENOUGH_SHARE * mean, |value, load, _| value * value * load)?;
             return Some(loads / values);
         }
         // A small swarm may have a role of one agent that is overloaded.
         let is_growing = |one: &Evaluation| one.runs.iter().any(|run| run.summary.is_growing);
         let is_light = |one: &Evaluation| one.value <= LIGHT_SHARE * mean && !is_growing(one);
-        if self.evaluations.iter().any(|one| one.value != f64::from(one.agent_count)) {
-            // At light load the busy share is in proportion to a load; nothing is known of values that lessen it.
-            let is_load = self.breaks_at >= self.holds_at;
-            let (values, loads) = self.totals(is_light, |_, load, _| load).filter(|_| is_load)?;
-            return (loads > 0.0).then_some(values / loads);
-        }
         let is_near = |one: &Evaluation| {
             (one.value - mean).abs() <= NEAR_SHARE * mean && one.runs.len() >= self.per_replicate.len()
         };
+        if self.evaluations.iter().any(|one| one.value != f64::from(one.agent_count)) {
+            // At light load the busy share is in proportion to a load; nothing is known of values that lessen it.
+            let is_load = self.breaks_at >= self.holds_at;
+            let light =
+                self.totals(|one| is_light(one) && one.value >= EMPTY_SHARE * mean, |_, load, _| load);
+            let (values, loads) =
+                light.or_else(|| self.totals(is_near, |_, load, _| load)).filter(|_| is_load)?;
+            return (loads > 0.0).then_some(values / loads);
+        }
         let (agents, loads) = self.totals(is_near, |_, load, _| load)?;
         let (_, throughputs) = self.totals(is_near, |_, _, throughput| throughput)?;
         // Open arrivals bring as much work however long it waits, and most runs are near the ceiling.

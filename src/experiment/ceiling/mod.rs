@@ -13,6 +13,7 @@ mod crossover;
 mod evaluations;
 mod find;
 mod found;
+mod glance;
 mod length;
 mod objective;
 mod refine;
@@ -23,7 +24,6 @@ mod stability;
 mod variable;
 mod varied;
 
-pub(super) use beside::Baseline;
 pub use beside::{FoundBeside, find_ceiling_beside};
 pub use crossover::{FoundCrossover, find_crossover};
 pub use evaluations::Evaluation;

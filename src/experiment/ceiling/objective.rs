@@ -3,8 +3,8 @@
 use super::super::results::values_above_zero;
 use super::super::{RunResult, fullest_resource};
 use super::evaluations::{Evaluations, Halt};
-use super::length::RunSize;
-use crate::analysis::Excess;
+use super::length::{RunSize, is_saturated};
+use crate::analysis::{Excess, StartUp};
 use crate::metrics::{Metric, ResourceKind, RunStatus};
 use crate::scenario::{Limit, Limited};
 
@@ -16,6 +16,9 @@ const PLAIN_SHARE: f64 = 0.2;
 
 /// The same for a time, as the logarithm of its ratio to the level: half of it, or double.
 const PLAIN_RATIO: f64 = 0.7;
+
+/// A busy share that is this far below its level is not there by chance.
+const CLEAR_SHARE: f64 = 0.05;
 
 /// The approximate busy share at which latencies begin to grow quickly.
 const LEVEL_OF_TIMES: f64 = 0.9;
@@ -35,6 +38,8 @@ pub(super) struct Measurement {
     pub(super) is_censored: bool,
     /// The load of the fullest resource relative to its limit; `None` if it is not known.
     pub(super) load: Option<f64>,
+    /// Whether that resource is busy nearly all the time, so that its busy share does not tell how far away the crossing is.
+    pub(super) is_saturated: bool,
     /// Whether agents have time left, and something is full that more of them do not relieve.
     pub(super) is_full_beside_agents: bool,
 }
@@ -62,6 +67,11 @@ pub(super) trait Objective {
     /// The value, or the largest at which a run is expected to stay within its own budget.
     fn within_run_budget(&self, value: f64) -> f64 {
         value
+    }
+
+    /// Whether the budget is enough for so many further runs at a value that was measured.
+    fn affords(&self, _value: f64, _run_count: f64) -> bool {
+        true
     }
 
     /// Which limits are broken at a value, by the mean of the replicates.
@@ -130,6 +140,10 @@ impl Objective for Criteria<'_> {
 
     fn within_run_budget(&self, value: f64) -> f64 {
         self.evaluations.within_run_budget(value)
+    }
+
+    fn affords(&self, value: f64, run_count: f64) -> bool {
+        self.evaluations.affords(value, run_count)
     }
 
     fn broken(&mut self, measurement: &Measurement) -> Broken {
@@ -206,6 +220,7 @@ impl Criteria<'_> {
         };
         Ok(Measurement {
             load: self.load(runs).filter(|_| !is_given_up),
+            is_saturated: runs.iter().all(|run| is_saturated(&run.summary)),
             scores: scores.chain(overload).collect(),
             is_unstable: runs.iter().map(is_unstable).collect(),
             is_given_up,
@@ -224,7 +239,7 @@ impl Criteria<'_> {
     }
 
     /// The load of the fullest resource relative to its limit. Above its capacity the offered load is used if it is
-    /// known, since the busy share stays at 1.
+    /// known, since the busy share stays at 1. Agents that are below the limit at any size are left out.
     /// While a backlog lasts, all agents are busy however many there are.
     fn load(&self, runs: &[RunResult]) -> Option<f64> {
         if of_runs(runs, Metric::BacklogDoneMax).is_some() {
@@ -233,9 +248,23 @@ impl Criteria<'_> {
         let levels = self.limits.iter().filter_map(busy_level);
         let level = levels.reduce(f64::min).unwrap_or(LEVEL_OF_TIMES);
         let busiest = mean(&of_runs(runs, Metric::BusiestResource)?);
-        let offered = of_runs(runs, Metric::OfferedLoad).map_or(0.0, |offered| mean(&offered));
+        if busiest < level - CLEAR_SHARE && self.evaluations.variable.keeps_agents_as_busy() {
+            let loads = runs[0].summary.figures.resources().iter();
+            let growing = loads.filter(|load| load.is_limit() && load.kind != ResourceKind::Agents);
+            return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
+        }
+        let offered = of_runs(runs, Metric::OfferedLoad)
+            .map_or_else(|| closed_overload(&runs[0]), |offered| mean(&offered));
         Some(busiest.max(offered) / level)
     }
+}
+
+/// How many times as much work closed clients would bring at most if a saturated resource did not hold them up; zero if
+/// there is none. Pauses make it less, but a step too far down is cheap.
+fn closed_overload(run: &RunResult) -> f64 {
+    let start_up = StartUp::of(&run.summary).filter(|_| is_saturated(&run.summary));
+    start_up
+        .map_or(0.0, |start_up| start_up.latency_s / (start_up.latency_s - start_up.wait_s).max(FIGURE_MIN))
 }
 
 /// Whether a limit may concern the busy share of coordinators.

@@ -99,7 +99,7 @@ pub(super) fn locate_by_anchor(
     };
     let found = mean(&first.per_replicate);
     let nearest = nearest(first.design, found);
-    let is_near = (nearest - found).abs() <= ANCHOR_RATIO_MAX / 2.0 * found;
+    let is_near = (nearest - found).abs() <= NEAR_RATIO_MAX * found;
     let anchor = Some(if is_near { nearest } else { range.nearest(found) });
     let crossing = measure(objective, &Crossing { anchor, ..first }, bracket.1 > bracket.0, replicate_count)?;
     Ok(crossing.filter(|one| one.is_within))
@@ -107,6 +107,9 @@ pub(super) fn locate_by_anchor(
 
 /// Up to this distance of a crossing from its anchor, relative to it, an error of the slope does not matter.
 const ANCHOR_RATIO_MAX: f64 = 0.03;
+
+/// One of the three values is the anchor if the first crossing is so near to it.
+const NEAR_RATIO_MAX: f64 = 0.018;
 
 /// One in so many replicates is measured at all three values, and without an anchor at least `FULL_COUNT_MIN`. The others
 /// differ by a shift only, and are measured next to the crossing.

@@ -246,6 +246,9 @@ impl<'g> Search<'g> {
             if let Some(ending) = self.known() {
                 return Ok(ending);
             }
+            if self.is_out_of_reach(&crossing) {
+                return Ok(Ending::BudgetSpent);
+            }
             let replicate_count = crossing.per_replicate.len() as u32 + block;
             let mut measured = measure(self.objective, &crossing, is_rising, replicate_count)?;
             // With more replicates the crossing may lie elsewhere: then the three values move.
@@ -260,7 +263,18 @@ impl<'g> Search<'g> {
         }
     }
 
-    /// The same for the crossing of stability.
+    /// Whether the precision would take far more runs than the budget has, so that the rest of it need not be spent.
+    fn is_out_of_reach(&self, crossing: &Crossing) -> bool {
+        let Some(Estimate { mean, half_width: Some(half_width), .. }) = Estimate::of(&crossing.per_replicate)
+        else {
+            return false;
+        };
+        let (count, excess) = (crossing.per_replicate.len() as f64, half_width / (self.precision * mean));
+        let is_known = count >= f64::from(2 * BLOCK_REPLICATES) && self.references.is_empty();
+        is_known && !self.objective.affords(crossing.design[1], count * (excess * excess / 2.0 - 1.0))
+    }
+
+    /// Adds replicates until the crossing of stability is precise enough.
     fn add_replicates_for_stability(&mut self, bracket: (f64, f64)) -> Result<Ending, Halt> {
         self.crossed = Some(Crossed::without_values(None));
         let mut replicate_count = 0;

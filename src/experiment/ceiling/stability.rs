@@ -96,6 +96,7 @@ mod tests {
                 is_given_up: false,
                 is_censored: false,
                 load: None,
+                is_saturated: false,
                 is_full_beside_agents: false,
             })
         }

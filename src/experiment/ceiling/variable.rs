@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 
+use super::length::{Length, Volume};
 use crate::scenario::Scenario;
+use crate::swarm::Headcount;
 
 /// A scenario that depends on one number.
 pub(super) trait Variable {
@@ -11,6 +13,21 @@ pub(super) trait Variable {
 
     /// The smallest swarm with which that at `value` is compared: the value at which it is run, and its size.
     fn of_smallest(&self, value: f64) -> Option<(f64, u32)>;
+
+    /// The volume of a run, at most, if the value grows by a factor.
+    fn grown(&self, volume: Volume, factor: f64) -> Volume {
+        Volume { event_count: factor * volume.event_count, ..volume }
+    }
+
+    /// Whether agents are about as busy at any value.
+    fn keeps_agents_as_busy(&self) -> bool {
+        false
+    }
+
+    /// The length that all runs must have, if they are compared with those of another search.
+    fn length(&self) -> Option<Length> {
+        None
+    }
 }
 
 /// The range of a variable.
@@ -40,6 +57,13 @@ fn in_six_digits(value: f64) -> f64 {
 /// The size of the swarm itself.
 pub(super) struct Size<'a> {
     pub(super) scenario: &'a Scenario,
+    pub(super) length: Option<Length>,
+}
+
+impl<'a> Size<'a> {
+    pub(super) fn of(scenario: &'a Scenario) -> Self {
+        Size { scenario, length: None }
+    }
 }
 
 impl Variable for Size<'_> {
@@ -51,5 +75,20 @@ impl Variable for Size<'_> {
     fn of_smallest(&self, _: f64) -> Option<(f64, u32)> {
         let smallest = self.scenario.agent_count_min();
         Some((f64::from(smallest), smallest))
+    }
+
+    fn grown(&self, volume: Volume, factor: f64) -> Volume {
+        // Heartbeats and polls grow with the agents even where the work does not.
+        let of_same_work = Volume { event_count: factor.max(1.0) * volume.event_count, ..volume };
+        if self.scenario.grows_with_agents() { volume.scaled(factor) } else { of_same_work }
+    }
+
+    fn keeps_agents_as_busy(&self) -> bool {
+        let all_grow = self.scenario.roles.iter().all(|role| matches!(role.headcount, Headcount::Share(_)));
+        all_grow && self.scenario.grows_with_agents()
+    }
+
+    fn length(&self) -> Option<Length> {
+        self.length
     }
 }

@@ -4,8 +4,10 @@ use std::borrow::Cow;
 
 use super::super::{Execution, ExperimentError};
 use super::bracket::{bracket_at_ends, bracket_both_ways};
+use super::evaluations::Halt;
 use super::find::search;
-use super::found::FoundCeiling;
+use super::found::{Ending, FoundCeiling};
+use super::search::Search;
 use super::variable::{Range, Variable};
 use crate::scenario::{CeilingQuestion, Scenario};
 
@@ -23,6 +25,20 @@ pub struct VariedScenario<'a> {
     pub agent_count: u32,
     /// Index of the topology.
     pub topology: usize,
+}
+
+impl VariedScenario<'_> {
+    /// Searches the scenarios as `question` has them searched.
+    fn search(
+        self,
+        question: &CeilingQuestion,
+        range: Range,
+        execution: &Execution<'_>,
+        begin: impl FnOnce(&mut Search<'_>) -> Result<Ending, Halt>,
+    ) -> Result<FoundCeiling, ExperimentError> {
+        let read = |value| Some((self.read)(value)?.as_searched(question).into_owned());
+        search(&VariedScenario { read: &read, ..self }, self.topology, question, range, execution, begin)
+    }
 }
 
 impl Variable for VariedScenario<'_> {
@@ -48,7 +64,7 @@ pub fn find_load(
 ) -> Result<FoundCeiling, ExperimentError> {
     let min = if varied.is_whole { 1.0 } else { start / FACTOR_MAX };
     let range = Range { min, max: start * FACTOR_MAX, is_whole: varied.is_whole };
-    search(&varied, varied.topology, question, range, execution, |search| {
+    varied.search(question, range, execution, |search| {
         let bracket = search
             .bracket(|objective, range, _| bracket_both_ways(objective, range, range.nearest(start)))?;
         search.refine(&bracket)
@@ -67,7 +83,7 @@ pub fn find_need(
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = Range { min, max, is_whole: varied.is_whole };
-    search(&varied, varied.topology, question, range, execution, |search| {
+    varied.search(question, range, execution, |search| {
         let bracket = search.bracket(bracket_at_ends)?;
         if varied.is_whole { search.decide(&bracket) } else { search.refine(&bracket) }
     })

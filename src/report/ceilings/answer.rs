@@ -4,7 +4,7 @@ use super::super::table::Notation;
 use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents};
 use crate::analysis::Estimate;
 use crate::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict};
-use crate::report::caveats::caveats;
+use crate::report::caveats::{assumptions, caveats};
 
 /// Agents that limit nothing are mentioned if they are busier than this.
 const BUSY_MIN: f64 = 0.8;
@@ -27,16 +27,19 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         Searched::Load(key) => loaded(study, name, &key.key, found),
         Searched::Need(key, _) => enough(study, name, &key.key, found),
     };
-    answer + &caveats_at_ceiling(study, found) + if is_cut_off { CUT_OFF } else { "" }
+    answer
+        + &assumptions(&study.loaded.scenario)
+        + &caveats_at_ceiling(study, found)
+        + if is_cut_off { CUT_OFF } else { "" }
 }
 
 /// The caveats of the value with most runs, which is next to the ceiling, if busy shares are limited.
 fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
-    let scenario = &study.loaded.scenario;
+    let scenario = &*study.scenario();
     let is_of_busy_shares = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
     let most = found.evaluations.iter().max_by_key(|one| one.runs.len());
     let most = most.filter(|one| is_of_busy_shares && found.holds_at.is_some() && one.runs.len() > 1);
-    most.map_or_else(String::new, |one| caveats(scenario, one.agent_count, &one.runs))
+    most.map_or_else(String::new, |one| caveats(scenario, one.closes_s(scenario), &one.runs))
 }
 
 fn carried(name: &str, found: &FoundCeiling) -> String {
@@ -100,11 +103,12 @@ fn needed(name: &str, found: &FoundCeiling) -> String {
     let reason = |unit| reason(found, unit);
     let need = match (found.estimate, found.holds_at, found.breaks_at) {
         (Some(estimate), ..) => {
-            let estimate = number(in_agents(found, estimate));
+            let is_whole = estimate.half_width.is_none();
+            let estimate = if is_whole { exact(estimate.mean) } else { number(in_agents(found, estimate)) };
             let is_other = matches!(
                 &found.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share()
             );
-            let when = if is_other { "with fewer," } else { "then" };
+            let when = if is_other || is_whole { "with fewer," } else { "then" };
             format!("With {name}, this work needs {estimate} agents: {when} {}.", reason(" agents"))
         }
         (None, Some(holds_at), None) => {
@@ -168,6 +172,9 @@ fn enough(study: &CeilingStudy<'_>, name: &str, key: &str, found: &FoundCeiling)
     // Where everything holds throughout, the least is enough.
     let least = found.evaluations.first().filter(|_| found.ending == Ending::HoldsThroughout);
     match value.or_else(|| least.map(|one| one.value).or(found.holds_at).map(exact)) {
+        Some(value) if found.breaks_at > found.holds_at => {
+            format!("For {name}, {key} may be up to {value}{unit}.")
+        }
         Some(value) => format!("For {name}, {key} = {value}{unit} is enough."),
         None if found.ending == Ending::BudgetSpent => match found.breaks_at.map(exact) {
             Some(value) => {
@@ -187,7 +194,8 @@ fn reason(found: &FoundCeiling, unit: &str) -> String {
         Some(Criterion::Limit(limit)) if limit.limited.is_busy_share() => {
             let level = Notation::Percent.level(limit.level);
             // Without a crossing it is told of a value beyond it.
-            let level = if found.estimate.is_some() { level } else { format!("more than {level}") };
+            let is_crossing = found.estimate.is_some_and(|estimate| estimate.half_width.is_some());
+            let level = if is_crossing { level } else { format!("more than {level}") };
             let full = found.capacity().map(|capacity| {
                 let when = if found.is_need { "all the time with" } else { "full at" };
                 format!(", and {when} {}{unit}", exact(capacity))

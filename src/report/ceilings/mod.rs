@@ -7,6 +7,8 @@ mod pictures;
 mod records;
 mod table;
 
+use std::borrow::Cow;
+
 pub use coverage::{Coverage, Trial, coverage_csv, coverage_table};
 #[cfg(feature = "charts")]
 pub use pictures::ceiling_pictures;
@@ -20,7 +22,7 @@ use super::table::Notation;
 use crate::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use crate::experiment::{FoundCeiling, FoundCrossover};
 use crate::metrics::Metric;
-use crate::scenario::{Loaded, VariedKey};
+use crate::scenario::{Loaded, Scenario, VariedKey};
 
 /// The variable of a search.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,6 +69,11 @@ pub struct CrossoverRow {
 }
 
 impl CeilingStudy<'_> {
+    /// The scenario as it was searched.
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        self.loaded.scenario.as_searched(&self.loaded.scenario.ceiling)
+    }
+
     fn name(&self, topology: usize) -> &str {
         &self.loaded.scenario.topologies[topology].name
     }
@@ -91,7 +98,7 @@ impl CeilingStudy<'_> {
 
     /// The closed-form ceiling, for searches over the size.
     fn closed_form(&self, row: &CeilingRow) -> Option<f64> {
-        let scenario = &self.loaded.scenario;
+        let scenario = &*self.scenario();
         let of_topology =
             || closed_form_ceiling(scenario, &scenario.topologies[row.topology], &scenario.ceiling);
         if self.searched == Searched::Agents { of_topology() } else { None }
@@ -99,7 +106,7 @@ impl CeilingStudy<'_> {
 
     /// The knee of the asymptotes by theory, for searches over the size.
     fn knee(&self, row: &CeilingRow) -> Option<f64> {
-        let scenario = &self.loaded.scenario;
+        let scenario = &*self.scenario();
         let of_topology = || saturation(scenario, &scenario.topologies[row.topology]);
         if self.searched == Searched::Agents { of_topology() } else { None }
     }

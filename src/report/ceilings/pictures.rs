@@ -97,6 +97,9 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
 
 /// A value and its half-width, with one digit of the half-width behind the point at most. A whole value stays whole.
 fn brief(value: f64, half: f64) -> String {
+    if half == 0.0 {
+        return super::exact(value);
+    }
     let decimals = [10.0, 1.0, 0.1, 0.01].iter().take_while(|step| half < **step).count();
     let value_decimals = if value == libm::round(value) { 0 } else { decimals };
     format!("{value:.value_decimals$} ± {half:.decimals$}")
@@ -104,7 +107,7 @@ fn brief(value: f64, half: f64) -> String {
 
 /// Throughput against size: measured, and by the scalability law.
 fn laws(study: &CeilingStudy<'_>) -> Option<Chart> {
-    if study.searched != Searched::Agents {
+    if study.searched != Searched::Agents || study.ceilings.iter().all(|row| row.found.is_need) {
         return None;
     }
     // One size shows no course.

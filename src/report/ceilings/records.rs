@@ -144,6 +144,13 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
             one.runs.iter().map(|run| run.summary.counts.events).sum::<u64>()
         })
         .metrics(|(_, one), metric| mean(one, metric))
+        .number("warm_up_s", "s", "When the measuring began.", |(_, one)| {
+            Some(one.runs.first()?.summary.warm_up_s)
+        })
+        .number("duration_s", "s", "When it ended, if the scenario has a duration.", |(_, one)| {
+            let scenario = &study.loaded.scenario;
+            scenario.horizon.duration.is_some().then(|| one.closes_s(scenario))
+        })
         .finish()
 }
 

@@ -262,7 +262,7 @@ fn notes(study: &CeilingStudy<'_>) -> String {
     if study.ceilings.iter().any(|row| row.found.ending == Ending::BudgetSpent) {
         let count = question.event_count_max;
         notes.push(format!(
-            "events spent: {count} for each topology, or {} for a run; `--events-max` and `[budget]` allow more",
+            "events spent: {count} for each topology, or {} for a run, are not enough; `--events-max` and `[budget]` allow more",
             study.loaded.scenario.budget.events
         ));
     }

@@ -82,7 +82,8 @@ fn says_something(number: &str) -> bool {
 
 /// A number with so many significant digits, and never more than four decimals.
 fn plain(value: f64, digits: usize) -> String {
-    let magnitude = value.abs();
+    // 9.99 is 10 in two digits.
+    let magnitude = value.abs() / (1.0 - 0.5 / pow10(digits));
     let before_point = [1.0, 10.0, 100.0].iter().filter(|power| magnitude >= **power).count();
     let decimals = match before_point {
         0 if magnitude == 0.0 => 0,
@@ -123,6 +124,7 @@ mod tests {
         assert_eq!(Notation::Percent.number(0.8123, 3), "81.2 %");
         assert_eq!(plain(0.0558, 2), "0.056");
         assert_eq!(plain(0.0, 3), "0");
+        assert_eq!(plain(9.97, 2), "10");
     }
 
     #[test]

@@ -98,3 +98,15 @@ fn a_folder_that_cannot_be_made_is_found_before_anything_is_run() {
     ");
     assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("it is kept"), "");
 }
+
+#[test]
+fn statements_about_other_sizes_keep_no_parameter_from_being_varied() {
+    let expectation =
+        "\n[[expect]]\nmetric = \"hub CPU\"\ntopology = \"hub\"\nagents = 5\nat_most = \"99 %\"\n";
+    let explained = |text: String| {
+        let arguments =
+            ["explain", "scenario.toml", "--agents", "10", "--set", "ceiling.precision=10 %", "--quiet"];
+        Sandbox::with(text).ceiling(&arguments).data().to_owned()
+    };
+    assert_eq!(explained(format!("{}{expectation}", super::GOOD)), explained(super::GOOD.to_owned()));
+}

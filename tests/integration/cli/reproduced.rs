@@ -102,3 +102,11 @@ fn what_was_made_with_options_or_by_hand_is_left_alone() {
     }
     assert_eq!(fs::read(sandbox.path("results/claims.md")).expect("it is there"), b"My own notes\n");
 }
+
+#[test]
+fn results_are_checked_without_a_list_of_claims() {
+    let sandbox = reproduced();
+    fs::remove_file(sandbox.path("results/claims.md")).expect("it is there");
+    let told = sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]);
+    assert!(told.data().starts_with("compared 4 of 4 rows"), "{told:?}");
+}

@@ -9,12 +9,12 @@ use coordination_ceiling::metrics::Metric;
 use crate::sweep::Sweep;
 
 /// What was found of the only topology.
-struct Answer {
+pub(super) struct Answer {
     /// The first sentence that is printed.
-    sentence: String,
+    pub(super) sentence: String,
     /// Where the limit is met, and how far off that may be.
-    found: f64,
-    half_width: f64,
+    pub(super) found: f64,
+    pub(super) half_width: f64,
     /// What is full there.
     station: String,
     /// Where it would be busy all the time.
@@ -22,7 +22,7 @@ struct Answer {
 }
 
 /// What `ceiling find` says of a scenario, with more arguments.
-fn answer(text: &str, arguments: &[&str]) -> Answer {
+pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let scenario = folder.path().join("scenario.toml");
     std::fs::write(&scenario, text).expect("it can be written");
@@ -53,7 +53,7 @@ fn answer(text: &str, arguments: &[&str]) -> Answer {
 }
 
 /// Holds an answer to what is full first, and to where theory has it 80 % busy.
-fn assert_is_full(answer: &Answer, station: &str, theory: f64) {
+pub(super) fn assert_is_full(answer: &Answer, station: &str, theory: f64) {
     let Answer { sentence, found, half_width, .. } = answer;
     println!("{sentence}: theory {theory}");
     assert_eq!(answer.station, station, "{sentence}");
@@ -262,10 +262,26 @@ const NIGHT_AND_DAY: &str = r#"
 "#;
 
 #[test]
-fn a_quiet_phase_is_no_warm_up() {
+fn the_peak_of_a_day_is_carried() {
     let answer = answer(NIGHT_AND_DAY, &[]);
-    assert_is_full(&answer, "hub", 80.0);
-    assert!(answer.sentence.ends_with("the peak has 1.2 times the load."), "{}", answer.sentence);
+    assert_is_full(&answer, "hub", 80.0 / 1.2);
+    assert!(answer.sentence.ends_with("This holds if the peak of the phases lasts."), "{}", answer.sentence);
+}
+
+#[test]
+fn a_quiet_phase_is_no_warm_up() {
+    for run in Sweep::of_text(NIGHT_AND_DAY, &["replicates=1"]).summaries() {
+        assert_eq!(run.warm_up_s, 0.0);
+    }
+}
+
+/// The hub does one task a second, however many more arrive by day.
+#[test]
+fn the_throughput_of_a_phase_is_what_is_completed_in_it() {
+    for run in Sweep::of_text(NIGHT_AND_DAY, &["agents=[100]", "duration=3 h", "replicates=1"]).summaries() {
+        let found_hz = run.groups[1].get(Metric::Throughput).expect("work is done");
+        assert!((found_hz - 1.0).abs() < 0.03, "{found_hz} /s");
+    }
 }
 
 #[test]
@@ -276,22 +292,4 @@ fn the_throughput_of_a_phase_is_that_of_its_own_time() {
             assert!((found_hz / expected_hz - 1.0).abs() < 0.03, "{found_hz} /s in phase {phase}");
         }
     }
-}
-
-/// 1 /s × 100 s ÷ 80 % are 125 agents. A run of 1,000 s from an empty swarm misses 50 s of their work, which is 5 %.
-#[test]
-fn runs_that_are_short_for_their_tasks_are_told() {
-    let text = r#"
-        agents = [200]
-        duration = "1000 s"
-        warm_up = "0 s"
-        ceiling.agents_max = 400
-        workload.task.solve = "100 s"
-        workload.arrivals.poisson.rate = "1 /s"
-        topology = [{ name = "hub", coordination.hub = { result = "1 ms" } }]
-    "#;
-    let short = answer(text, &[]).sentence;
-    assert!(short.contains("busy shares may be off by 5."), "{short}");
-    let long = answer(text, &["--set", "warm_up=200 s"]);
-    assert!((long.found / 125.0 - 1.0).abs() < 0.02 && !long.sentence.contains("short"), "{}", long.sentence);
 }

@@ -45,6 +45,7 @@ mod rework;
 mod serial;
 mod sharded_hub;
 mod shared_store;
+mod steady_load;
 mod supervisor;
 mod theory;
 mod work;
