@@ -8,13 +8,12 @@ use clap::Args;
 
 use super::arguments::{Changes, job_count, whole};
 use super::cells::{execute_one, plan};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::input::{Input, load_text, overrides_from, read, relative_path};
 use super::interrupt::Interrupt;
 use super::output::tell;
 use super::progress::Progress;
-use super::run::default_job_count;
 use super::run_cache;
 use crate::experiment::{Execution, Keeping};
 use crate::kernel::TieOrder;

@@ -1,7 +1,7 @@
 //! Cells: plans and executes the cells of a scenario: every topology and size at every combination of its axes.
 
 use super::exit::Failure;
-use super::run::{failed, unknown_topology};
+use super::failures::{failed, unknown_topology};
 use crate::analysis::Precision;
 use crate::experiment::{
     CellResult, Execution, Searched, SweepError, SweepPlan, Unobserved, execute_cell, execute_sweep,

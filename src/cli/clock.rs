@@ -1,4 +1,4 @@
-//! Clock: reads wall-clock time and the memory of the process and of the machine; no other module does.
+//! Clock: reads wall-clock time, the memory of the process, and the memory and cores of the machine.
 
 use std::sync::OnceLock;
 use std::time::Instant;
@@ -36,4 +36,9 @@ fn kib_behind(text: &str, name: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     let kib: u64 = line.trim().trim_end_matches("kB").trim().parse().ok()?;
     Some(kib * 1024)
+}
+
+/// One thread for each core.
+pub(super) fn default_job_count() -> usize {
+    std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get)
 }

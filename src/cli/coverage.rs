@@ -8,12 +8,12 @@ use clap::Args;
 
 use super::arguments::{Changes, job_count, one_or_more};
 use super::exit::{Failure, Outcome};
+use super::failures::{failed, unwritable};
 use super::find::{QuestionOptions, execution, topologies};
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
 use super::output::{print, tell};
 use super::progress::Progress;
-use super::run::{failed, unwritable};
 use super::run_cache;
 use crate::analysis::closed_form_ceiling;
 use crate::experiment::{Execution, Keeping, find_ceiling};

@@ -8,14 +8,14 @@ use clap::{Arg, Args};
 use serde_json::json;
 
 use super::arguments::{Changes, Format, job_count};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
+use super::failures::{failed, unknown_topology, unwritable};
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
 use super::notes::tell_of_traces;
 use super::output::{print, tell};
 use super::progress::Progress;
-use super::run::{default_job_count, failed, unknown_topology, unwritable};
 use super::run_cache;
 use crate::experiment::{Execution, Keeping, Plan, Sensitivity, execute, sensitivity};
 use crate::kernel::TieOrder;

@@ -14,14 +14,14 @@ use clap::Args;
 
 use self::files::write_results;
 use super::arguments::{Changes, Format, job_count, whole};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
+use super::failures::{failed, unknown_topology, unwritable};
 use super::input::{Input, load_text, overrides, read};
 use super::interrupt::Interrupt;
 use super::notes::{tell_of_no_effect, tell_of_traces};
 use super::output::tell;
 use super::progress::Progress;
-use super::run::{default_job_count, failed, unknown_topology, unwritable};
 use super::run_cache;
 use crate::experiment::{
     Execution, FoundCeiling, Keeping, Plan, VariedScenario, find_ceiling_and_law, find_crossover,

@@ -6,11 +6,10 @@ use std::panic;
 use clap::Args;
 
 use super::arguments::{job_count, one_or_more, whole};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::output::print;
 use super::progress::Progress;
-use super::run::default_job_count;
 use crate::fuzz::{self, Finding, Fuzzing, Property};
 
 /// Options of `fuzz`.

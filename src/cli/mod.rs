@@ -16,6 +16,7 @@ mod examples;
 mod exit;
 mod expectations;
 mod explain;
+mod failures;
 mod find;
 mod fuzz;
 mod github;

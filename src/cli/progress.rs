@@ -8,9 +8,8 @@ use std::time::Duration;
 
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::output::tell;
-use super::run::default_job_count;
 use super::time_left::TimeLeft;
 use crate::experiment::{Observer, Piece};
 

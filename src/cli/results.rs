@@ -6,12 +6,12 @@ use super::arguments::Format;
 use super::clock::memory_bytes_max;
 use super::exit::{Failure, Outcome};
 use super::expectations::Expectations;
+use super::failures::unwritable;
 use super::input::Input;
 use super::interrupt::Interrupt;
 use super::missing_glyphs::tell_missing_glyphs;
 use super::notes::tell_of_empty_cells;
 use super::output::{print, tell};
-use super::run::unwritable;
 use crate::analysis::Precision;
 use crate::experiment::{CellResult, Searched};
 #[cfg(feature = "charts")]

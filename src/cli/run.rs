@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use super::arguments::{Format, RunOptions};
 use super::cells::{execute, plan, search};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::cluster::{self, Cluster, Remote};
 use super::dry_run::dry_run;
 use super::exit::{Failure, Outcome};
 use super::expectations::Expectations;
+use super::failures::unwritable;
 use super::input::{Input, load_all};
 use super::interrupt::Interrupt;
 use super::memory::check_memory;
@@ -19,11 +20,9 @@ use super::progress::Progress;
 use super::results::{Finished, Target, write_results};
 use super::run_cache;
 use super::suggested;
-use crate::experiment::{Execution, ExperimentError, Keeping, MemoryCache, PlanError, RunCache};
+use crate::experiment::{Execution, Keeping, MemoryCache, RunCache};
 use crate::kernel::TieOrder;
-use crate::quantities::did_you_mean;
-use crate::report::{CellList, OutputError, OutputFolder, RunStore};
-use crate::simulation::RunError;
+use crate::report::{CellList, OutputFolder, RunStore};
 
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
@@ -171,35 +170,4 @@ fn same_place(one: &Path, other: &Path, folder: &Path) -> Failure {
     let (one, other, folder) = (one.display(), other.display(), folder.display());
     let message = format!("the results of {one} and {other} would both go to {folder}");
     Failure::usage(message).help("give one of them another `name`")
-}
-
-pub(super) fn default_job_count() -> usize {
-    std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get)
-}
-
-pub(super) fn unknown_topology(error: &PlanError) -> Failure {
-    let PlanError::UnknownTopology { name, known } = error;
-    let known: Vec<&str> = known.iter().map(String::as_str).collect();
-    Failure::usage(error).help(did_you_mean(name, &known))
-}
-
-/// The failure for an error of a run.
-pub(super) fn failed_run(error: &RunError, message: String) -> Failure {
-    match error {
-        RunError::Workload(_) => Failure::invalid(message),
-        RunError::Books(_) => Failure::internal(message),
-    }
-}
-
-/// The failure for an error of an experiment. `place` says where it happened and precedes the message.
-pub(super) fn failed(error: &ExperimentError, place: &str) -> Failure {
-    let message = format!("{place}{error}");
-    match error {
-        ExperimentError::Run { error, .. } => failed_run(error, message),
-        ExperimentError::Threads(_) => Failure::input_output(message).help("use fewer with `--jobs`"),
-    }
-}
-
-pub(super) fn unwritable(error: &OutputError) -> Failure {
-    Failure::input_output(error).help(error.help())
 }

@@ -6,11 +6,11 @@ use clap::{Arg, Args};
 use serde_json::json;
 
 use super::arguments::{Changes, Format};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
+use super::failures::{failed, failed_run, unknown_topology};
 use super::input::load;
 use super::output::{print, tell, write_to};
-use super::run::{default_job_count, failed, failed_run, unknown_topology};
 use crate::experiment::{Cell, Execution, Plan, Unobserved, measuring_starts};
 use crate::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use crate::quantities::Quantity;

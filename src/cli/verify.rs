@@ -2,12 +2,11 @@
 
 use super::arguments::VerifyOptions;
 use super::cells::{execute, plan};
-use super::clock::wall_ns;
+use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::input::load;
 use super::output::print;
 use super::progress::Progress;
-use super::run::default_job_count;
 use crate::experiment::{CellResult, Execution};
 use crate::kernel::{QueueKind, SimTime, TieOrder};
 use crate::report::SweepStudy;

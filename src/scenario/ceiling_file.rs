@@ -9,8 +9,10 @@ use serde::{Deserialize, Serialize};
 use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
 use super::limit::Limit;
-use super::resolve::AGENT_COUNT_MAX;
 use crate::quantities::Share;
+
+/// Agents that a scenario may have, for a calendar that can hold a few events of each.
+pub(super) const AGENT_COUNT_MAX: u32 = 4_000_000;
 
 /// What the largest swarm that a topology carries is held to, and how it is looked for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -38,6 +38,7 @@ mod resolve_provider;
 mod resolve_reading;
 mod resolve_records;
 mod resolve_rework;
+mod resolve_samplers;
 mod resolve_statements;
 mod resolve_step_laws;
 mod resolve_workflow;

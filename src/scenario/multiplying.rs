@@ -10,7 +10,7 @@ use std::num::NonZeroU32;
 
 use super::document::{Findings, Mistake};
 use super::files::ScenarioFiles;
-use super::resolve::with_samplers;
+use super::resolve_samplers::with_samplers;
 use super::resolve_workflow::STEP;
 use super::unrolling::Unrolling;
 use super::workflow_file::{MeetsFile, StepFile, WorkflowFile};

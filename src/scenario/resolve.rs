@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::ceiling_file::question;
+use super::ceiling_file::{AGENT_COUNT_MAX, question};
 use super::document::{Findings, Mistake};
 use super::file::{ScenarioFile, TopologyFile, TransportFile};
 use super::files::ScenarioFiles;
 use super::resolve_faults::faults;
 use super::resolve_knowledge::{check_learning, knowledge};
 use super::resolve_provider::provider;
+use super::resolve_samplers::with_samplers;
 use super::resolve_workflow::roles;
 use super::resolve_workload::workload;
 use super::scenario::{Horizon, Scenario, Topology};
@@ -17,12 +18,8 @@ use super::workload_file::ArrivalsFile;
 use crate::coordination::CoordinationChoice;
 use crate::kernel::SimTime;
 use crate::quantities::listed;
-use crate::random::Samplers;
 use crate::swarm::{AgentClass, Assignment, Budget, ContextFlow, Costs, Retry, Transport};
 use crate::workload::ArrivalPlan;
-
-/// Agents that a scenario may have, for a calendar that can hold a few events of each.
-pub(super) const AGENT_COUNT_MAX: u32 = 4_000_000;
 
 /// Bytes that a folder's name may have on every common file system.
 const NAME_BYTES_MAX: usize = 255;
@@ -296,26 +293,6 @@ fn transport(
             jitter: file.retry.jitter.get(),
         },
     }
-}
-
-/// Does something with the distributions of the table at `path`, and reports what is wrong with them.
-pub(super) fn with_samplers<T>(
-    path: impl Into<String>,
-    findings: &mut Findings,
-    files: &mut dyn ScenarioFiles,
-    prepare: impl FnOnce(&mut Samplers<'_>) -> T,
-) -> T {
-    let mut read = |file: &str, column: &str| files.cells(file, column);
-    let mut samplers = Samplers::of_table(path, &mut read);
-    let prepared = prepare(&mut samplers);
-    for (path, error) in samplers.into_errors() {
-        let mistake = Mistake::new(error.message()).at(path);
-        findings.report(match error.help() {
-            Some(help) => mistake.help(help),
-            None => mistake,
-        });
-    }
-    prepared
 }
 
 /// Every client has a task of its own all the time.

@@ -7,7 +7,7 @@ use super::backlog_file::PhaseFile;
 use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
 use super::files::{ScenarioFiles, TraceOpener};
-use super::resolve::with_samplers;
+use super::resolve_samplers::with_samplers;
 use super::resolve_workload::token_law;
 use super::workload_file::{
     ArrivalsFile, BurstsFile, ClosedFile, GammaFile, PoissonFile, TraceFile, WorkloadFile,

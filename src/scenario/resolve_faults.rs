@@ -5,7 +5,7 @@ use super::document::{Findings, Mistake};
 use super::fault_file::FaultFile;
 use super::file::ScenarioFile;
 use super::files::ScenarioFiles;
-use super::resolve::with_samplers;
+use super::resolve_samplers::with_samplers;
 use super::scenario::Topology;
 use crate::coordination::CoordinationVisitor;
 use crate::kernel::SimDuration;

@@ -4,7 +4,7 @@ use super::document::suggest::remedy;
 use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
 use super::files::ScenarioFiles;
-use super::resolve::with_samplers;
+use super::resolve_samplers::with_samplers;
 use super::resolve_workflow::STEP;
 use super::workflow_file::{GateFile, StepFile, WorkflowFile};
 use crate::swarm::Gate;

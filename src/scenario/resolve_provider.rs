@@ -6,7 +6,7 @@ use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
 use super::files::ScenarioFiles;
 use super::provider_file::ProviderFile;
-use super::resolve::with_samplers;
+use super::resolve_samplers::with_samplers;
 use super::workload_file::ArrivalsFile;
 use crate::kernel::SimDuration;
 use crate::random::Distribution;

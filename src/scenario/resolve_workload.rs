@@ -3,12 +3,12 @@
 use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
 use super::files::ScenarioFiles;
-use super::resolve::with_samplers;
 use super::resolve_arrivals::{arrivals, backlog, phases};
 use super::resolve_held::resources;
 use super::resolve_kinds::kinds;
 use super::resolve_knowledge::catalogue;
 use super::resolve_records::records;
+use super::resolve_samplers::with_samplers;
 use super::resolve_workflow::{Workflows, workflows};
 use super::workload_file::{ArrivalsFile, TokensFile, WorkloadFile};
 use crate::kernel::SimDuration;

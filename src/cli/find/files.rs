@@ -3,11 +3,11 @@
 use super::FindOptions;
 use crate::cli::arguments::Format;
 use crate::cli::exit::{Failure, Outcome};
+use crate::cli::failures::unwritable;
 use crate::cli::input::Input;
 use crate::cli::interrupt::Interrupt;
 use crate::cli::missing_glyphs::tell_missing_glyphs;
 use crate::cli::output::{print, tell};
-use crate::cli::run::unwritable;
 use crate::report::{
     CeilingStudy, OutputFolder, ceiling_table, ceilings_csv, ceilings_json, with_combination,
 };

@@ -9,9 +9,9 @@ use super::table::{Row, Table};
 use crate::cli::cells::{execute, plan};
 use crate::cli::coverage::searches;
 use crate::cli::exit::Failure;
+use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
-use crate::cli::run::failed;
 use crate::experiment::{Execution, SweepPlan};
 use crate::report::{SweepStudy, ceilings_csv, coverage_csv};
 

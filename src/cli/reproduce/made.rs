@@ -5,9 +5,9 @@ use crate::cli::cells::{execute, plan, search};
 use crate::cli::clock::memory_bytes_max;
 use crate::cli::coverage::{coverage_files, searches};
 use crate::cli::exit::Failure;
+use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
-use crate::cli::run::failed;
 use crate::experiment::Execution;
 use crate::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
 

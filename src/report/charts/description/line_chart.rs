@@ -1,7 +1,6 @@
 //! Line chart: lines over a shared x axis, in one panel or in several small ones.
 
-use super::series::Reading;
-use crate::report::charts::description::{Axis, Colour, Key, Series};
+use crate::report::charts::description::{Axis, Colour, Key, Reading, Series};
 
 /// Lines over a shared x axis.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,0 +1,34 @@
+//! Failures: the errors of the library, each with its exit code and its help.
+
+use super::exit::Failure;
+use crate::experiment::{ExperimentError, PlanError};
+use crate::quantities::did_you_mean;
+use crate::report::OutputError;
+use crate::simulation::RunError;
+
+pub(super) fn unknown_topology(error: &PlanError) -> Failure {
+    let PlanError::UnknownTopology { name, known } = error;
+    let known: Vec<&str> = known.iter().map(String::as_str).collect();
+    Failure::usage(error).help(did_you_mean(name, &known))
+}
+
+/// The failure for an error of a run.
+pub(super) fn failed_run(error: &RunError, message: String) -> Failure {
+    match error {
+        RunError::Workload(_) => Failure::invalid(message),
+        RunError::Books(_) => Failure::internal(message),
+    }
+}
+
+/// The failure for an error of an experiment. `place` says where it happened and precedes the message.
+pub(super) fn failed(error: &ExperimentError, place: &str) -> Failure {
+    let message = format!("{place}{error}");
+    match error {
+        ExperimentError::Run { error, .. } => failed_run(error, message),
+        ExperimentError::Threads(_) => Failure::input_output(message).help("use fewer with `--jobs`"),
+    }
+}
+
+pub(super) fn unwritable(error: &OutputError) -> Failure {
+    Failure::input_output(error).help(error.help())
+}
