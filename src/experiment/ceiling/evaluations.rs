@@ -4,7 +4,9 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
-use super::length::{Length, LengthChoice, RunSize, Volume, has_common_shocks, is_followed, start_up};
+use super::length::{
+    Length, LengthChoice, RunSize, Volume, has_common_shocks, is_followed, is_held_up, start_up,
+};
 use super::variable::Variable;
 use crate::analysis::Excess;
 use crate::kernel::SimDuration;
@@ -237,16 +239,22 @@ impl<'a> Evaluations<'a> {
         for _ in 0..=RETRY_COUNT_MAX {
             let mut new = Evaluation { value, agent_count, runs: Vec::new(), length };
             new.runs = self.further_runs(scenario, &new, replicate_count)?;
+            // The budget of a run is meant for the scenario's own length.
             let is_too_long = length.share > 1.0 && new.first().status == RunStatus::Unstable;
-            if is_too_long {
-                // The budget of a run is meant for the scenario's own length.
+            let misleads = length.share < 1.0 && is_held_up(new.first());
+            self.chooses_lengths &= !misleads;
+            if is_too_long || misleads {
                 new = Evaluation { length: Length::whole(new.volume()), runs: Vec::new(), ..new };
                 new.runs = self.further_runs(scenario, &new, replicate_count)?;
             }
             self.done.truncate(place);
             self.done.push(new);
             let better = self.chosen_length(scenario, value, agent_count);
-            if !is_chosen || is_too_long || !length.is_refuted(scenario, self.done[place].first(), better) {
+            if !is_chosen
+                || is_too_long
+                || misleads
+                || !length.is_refuted(scenario, self.done[place].first(), better)
+            {
                 break;
             }
             length = better;

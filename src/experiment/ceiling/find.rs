@@ -277,6 +277,9 @@ mod tests {
         let found = find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY);
         let found = found.unwrap_or_else(|error| panic!("{error}"));
         assert!(found.estimate.is_some_and(|one| (one.mean - 27.8).abs() < 2.0), "{:?}", found.estimate);
+        // With a limit on a latency, the search leaves the warm-up to pilot runs.
+        scenario.ceiling.limits =
+            hubs(&["ceiling.limits=['hub CPU <= 80 %', 'mean task latency < 1 h']"]).ceiling.limits;
         let bracket_at_ends = (1.0, 1000.0);
         let enough = find_enough_agents(&scenario, 0, bracket_at_ends, &scenario.ceiling, &PLAINLY);
         let enough = enough.unwrap_or_else(|error| panic!("{error}"));

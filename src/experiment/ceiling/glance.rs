@@ -2,7 +2,7 @@
 
 use super::super::RunResult;
 use super::evaluations::{Evaluation, Evaluations, Halt};
-use super::length::{LONG_EVENT_COUNT, Length, has_constant_work, is_followed};
+use super::length::{LONG_EVENT_COUNT, Length, has_constant_work, is_followed, is_held_up};
 use crate::metrics::{Metric, ResourceLoad};
 use crate::scenario::Scenario;
 
@@ -27,6 +27,10 @@ impl Evaluations<'_> {
             let mut glance = Evaluation { value, agent_count, runs: Vec::new(), length };
             glance.runs = self.further_runs(&scenario, &glance, 1)?;
             let summary = &mut glance.runs[0].summary;
+            if is_held_up(summary) {
+                self.are_glances_valid = Some(false);
+                return Ok(None);
+            }
             let is_open = scenario.workload.arrivals.rate_hz(agent_count).is_some();
             summary.is_growing &=
                 !is_open || summary.figures.get(Metric::BacklogGrowth) > Some(GROWTH_RATIO_MAX);

@@ -10,7 +10,7 @@ use std::borrow::Cow;
 use crate::analysis::{StartUp, work_bias};
 use crate::kernel::SimDuration;
 use crate::learning::LearningPlane;
-use crate::metrics::{ResourceKind, ResourceLoad, RunSummary};
+use crate::metrics::{Metric, ResourceKind, ResourceLoad, RunSummary};
 use crate::scenario::{Horizon, Scenario, Topology};
 use crate::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use crate::workload::{ArrivalPlan, WorkloadPlan};
@@ -69,6 +69,9 @@ const SATURATED_RATIO: f64 = 0.93;
 
 /// From this busy share on, the busiest inbox may be near the limit.
 const BUSY_INBOX_RATIO: f64 = 0.3;
+
+/// From so many refusals per task on, work counts as [held up](is_held_up).
+const HELD_UP_REFUSAL_COUNT: f64 = 0.1;
 
 /// Latencies count as known if no more than one task in so many was left unfinished.
 const CENSORED_ONE_IN: u64 = 50;
@@ -197,7 +200,12 @@ impl LengthChoice<'_> {
         let scenario = self.scenario;
         let whole_s = scenario.horizon.duration.filter(|_| self.has_steady_state())?.as_s();
         let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-        let start_ups: Vec<StartUp> = self.references.iter().filter_map(|run| start_up(run)).collect();
+        // Work that waits for what never comes back takes as long as any run.
+        let is_endless = |fault: &FaultLaw| {
+            fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { .. })
+        };
+        let references = if scenario.faults.iter().any(is_endless) { &[] } else { &self.references[..] };
+        let start_ups: Vec<StartUp> = references.iter().filter_map(|run| start_up(run)).collect();
         let bias = |opens_s: f64, window_s: f64| {
             let closes_s = opens_s + window_s;
             start_ups
@@ -304,6 +312,12 @@ pub(super) fn is_saturated(run: &RunSummary) -> bool {
     run.figures.resources().iter().any(|load| load.is_limit() && load.busy_ratio >= SATURATED_RATIO)
 }
 
+/// Whether work is kept out although nothing is saturated. Callers that were refused together come back together, and take
+/// far longer to get in than any latency of a short run shows.
+pub(super) fn is_held_up(run: &RunSummary) -> bool {
+    !is_saturated(run) && run.figures.get(Metric::ProviderRefusals) > Some(HELD_UP_REFUSAL_COUNT)
+}
+
 /// Whether a run followed nearly all tasks to their end.
 pub(super) fn is_followed(run: &RunSummary) -> bool {
     run.counts.censored <= run.counts.completed / CENSORED_ONE_IN
@@ -319,7 +333,7 @@ pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
 /// Whether epochs or faults move all workflows of a run together, so that many workflows do not make it precise.
 pub(super) fn has_common_shocks(scenario: &Scenario) -> bool {
     let is_even = |fault: &FaultLaw| match &fault.schedule {
-        FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none() && !fault.effect.is_outage(),
+        FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
         // With exponential times, agents fail at the same rate from the start.
         FaultSchedule::Repeated { between, .. } => {
             matches!(fault.target, FaultTarget::Agents(_)) && between.cv() == 1.0

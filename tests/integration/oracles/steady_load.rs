@@ -89,3 +89,13 @@ fn agents_that_have_failed_are_no_capacity() {
         "workload.arrivals.poisson.rate = '4 /s'\nfault = [{ of = 'agents', share = '50 %', at = '30 min' }]";
     assert_is_full(&answer(&format!("{HUB}{work}"), &["--agents-max", "300"]), "agents", 100.0);
 }
+
+/// 12 /s × 80 % × 30 s are 288 agents, and some more whose calls are refused. All begin at once, and twelve get in at a time.
+#[test]
+fn callers_that_are_refused_in_waves_do_not_hide_the_provider() {
+    let provider = "provider = { requests_per_minute = 720, burst_requests = 12, \
+        retry = { wait = '30 s', factor = 1, jitter = 0, heeds_retry_after = false } }";
+    let text =
+        format!("warm_up = '20 min'\n{}{provider}", HUB.replace("10 s", "30 s").replace("100 ms", "1 ms"));
+    assert_is_full(&answer(&text, &[]), "provider (requests)", 288.0);
+}
