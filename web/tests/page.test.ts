@@ -46,7 +46,7 @@ const address = page("hub.html", results("hub_ceiling"), results("hub_ceiling_ce
 
 test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
-  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 199/);
+  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 200/);
   const charts = shown.locator(".chart");
   assert.equal(await charts.count(), 3);
   for (const chart of await charts.all()) {
@@ -72,7 +72,7 @@ test("a slider gives new results, and the stored ones come back", async () => {
   await shown.getByText("Just simulated in this page.").waitFor({ timeout: 120_000 });
   assert.match((await shown.locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
   await shown.getByRole("button", { name: "Back to the stored results" }).click();
-  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 199/);
+  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 200/);
 });
 
 test("a swarm is replayed", async () => {

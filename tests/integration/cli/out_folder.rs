@@ -224,7 +224,7 @@ fn runs_keep_their_manifest_when_a_search_writes_beside_them() {
     for out in ["before", "out"] {
         sandbox.ceiling(&["run", "scenario.toml", "--out", out, "--quiet"]).data();
     }
-    let compared = || sandbox.ceiling(&["compare", "before", "out", "--format", "json"]).stdout;
+    let compared = || sandbox.ceiling(&["compare", "before", "out", "--json"]).stdout;
     let alone = compared();
     sandbox
         .ceiling(&["find", "scenario.toml", "--seed", "7", "--agents-max", "20", "--out", "out", "--quiet"])
