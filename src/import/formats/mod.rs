@@ -138,7 +138,7 @@ fn read_documents(
 ) -> Result<(), ImportError> {
     let mut documents = Documents::new(lines);
     let (mut transcripts, mut requests) = (Transcripts::of_file(name), Requests::default());
-    let mut format = reading.format;
+    let (mut format, mut has_document) = (reading.format, false);
     let clock = &reading.clock;
     loop {
         let document = match documents.advance().map_err(|error| ImportError::of_line(name, error))? {
@@ -150,6 +150,7 @@ fn read_documents(
             }
             Next::Document(document) => document,
         };
+        has_document = true;
         format = format.or_else(|| Format::of_document(&document));
         match format {
             Some(Format::Otel | Format::Mlflow | Format::Langfuse | Format::Langsmith | Format::Phoenix) => {
@@ -178,7 +179,11 @@ fn read_documents(
     transcripts.finish(record);
     requests.finish(record);
     let Some(format) = format else {
-        let message = "the file is JSON, but of no format that is known".to_owned();
+        let message = match has_document {
+            true => "the file is JSON, but of no format that is known".to_owned(),
+            false => "the file begins like JSON, but has no whole record: it is empty, cut off or damaged"
+                .to_owned(),
+        };
         return Err(ImportError::File { file: name.to_owned(), message, help: known_formats() });
     };
     note_format(format, record);
