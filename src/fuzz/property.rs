@@ -1,9 +1,10 @@
 //! Property: what must hold of every run, whatever its scenario.
 
 use super::Trial;
+use super::scenario::DrawnScenario;
 use super::search::EVENT_COUNT_MIN;
 use crate::experiment::{CellResult, Execution, Plan, Unobserved, execute};
-use crate::kernel::{SimTime, TieOrder};
+use crate::kernel::{SimDuration, SimTime, TieOrder};
 use crate::metrics::{Metric, ResourceKind, RunStatus, RunSummary};
 use crate::report::{Study, runs_csv};
 use crate::simulation::{RunRequest, TraceRequest, run, trace};
@@ -36,6 +37,9 @@ impl Property {
 
 /// For how many times the duration of a run its first completed workflow is waited for.
 const LONG_DRAIN_FACTOR: f64 = 50.0;
+
+/// For how long at least, however short the run is.
+const LONG_DRAIN_MIN: SimDuration = SimDuration::from_ms(1_000_000);
 
 /// What rounding may add to a ratio or a mean.
 const ROUNDING: f64 = 1e-9;
@@ -76,7 +80,8 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     }
     // Under overload each step waits behind more work than the one before it, so the arrivals end after the first ones.
     let mut scenario = trial.loaded.scenario.clone();
-    let drain = scenario.horizon.duration.unwrap_or_default().scaled(LONG_DRAIN_FACTOR);
+    let drain = scenario.horizon.duration.unwrap_or_default().scaled(LONG_DRAIN_FACTOR).max(LONG_DRAIN_MIN);
+    scenario.budget.events = DrawnScenario::EVENT_COUNT_MAX.into();
     scenario.horizon.drain = Some(drain);
     if scenario.workload.arrivals.source(trial.request.agent_count) == Source::Open {
         scenario.workload.arrivals = ArrivalPlan::Bursts { count: trial.request.agent_count, every: drain };

@@ -122,7 +122,7 @@ impl DrawnScenario {
     }
 
     /// The most events that a run may have. Runs are far shorter, unless something goes on without end.
-    const EVENT_COUNT_MAX: u32 = 3_000_000;
+    pub(super) const EVENT_COUNT_MAX: u32 = 3_000_000;
 }
 
 prop_compose! {
