@@ -160,6 +160,10 @@ fn a_sweep_that_is_killed_again_and_again_ends_with_the_same_bytes() {
         kept_bytes = bytes;
     }
     assert!(run("out").wait().expect("it ends").success());
+    // A kill while results are written leaves a hidden folder, which stays for a day.
+    for hidden in sandbox.names("out").iter().filter(|name| name.starts_with(".ceiling-")) {
+        fs::remove_dir_all(sandbox.path("out").join(hidden)).expect("it is a folder");
+    }
     assert!(results(&sandbox, "out") == results(&sandbox, "whole"));
     assert!(sandbox.names("out.cells").len() as u64 <= step + 1, "one for each process at most");
 }
