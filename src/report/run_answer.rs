@@ -43,13 +43,15 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
             "With {name}, nothing was done in the time of a run: give it a longer `duration`."
         ));
     }
+    if let Some(metric) = backlog.filter(|_| !swept.is_swept()) {
+        return time_of_backlog(study, name, &cells, metric);
+    }
     let asked = HeadlineMetric::of(study.loaded, is_measured)?;
     let headline = match asked.metric {
         Metric::BusiestResource if is_measured(Metric::LateStarts) => Metric::LateStarts,
         metric => metric,
     };
     let metric = match backlog {
-        Some(metric) if !swept.is_swept() => return time_of_backlog(study, name, &cells, metric),
         Some(metric) if headline == Metric::BusiestResource => metric,
         _ => headline,
     };
@@ -210,7 +212,7 @@ fn time_of_backlog(study: &Study<'_>, name: &str, cells: &[&CellResult], metric:
         let (agents, is_one) = (agents(cell), cell.cell.agent_count == 1);
         if cell.status() == RunStatus::Unstable {
             return Some(format!(
-                "{} not done: work is stuck behind a fault, or takes more events than `[budget]` allows",
+                "{} not done: work is stuck, or takes more events than `[budget]` allows",
                 agents_are(cell)
             ));
         }

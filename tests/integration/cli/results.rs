@@ -179,3 +179,11 @@ fn charts_of_many_topologies_find_room() {
     assert_eq!(told.code, Some(0), "{}", told.stderr);
     assert!(sandbox.names("out").contains(&"time_parts.svg".to_owned()));
 }
+
+#[test]
+fn a_backlog_that_is_never_done_is_told() {
+    let text = "agents = [1]\nworkload.backlog.jobs = 4\nfault = [{ of = 'hub', at = '0 s' }]\nbudget.events = 10000\n\
+                topology = [{ name = 'hub', coordination.hub = {} }]";
+    let told = Sandbox::with(text).ceiling(&["run", "scenario.toml", "--quiet"]);
+    assert!(told.data().starts_with("With hub, 1 agent is not done: work is stuck"), "{told:?}");
+}
