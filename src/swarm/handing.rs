@@ -5,7 +5,7 @@
 use super::blueprint::{Blueprint, StepSet};
 use super::fabric::Fabric;
 use super::workflow::{HandOff, WorkflowId};
-use super::{AgentId, Assignment, Part, Ports, Recorder, StationId, TaskId, Team, Workload};
+use super::{AgentId, Assignment, Part, Ports, Recorder, StationId, Task, TaskId, Team, Workload};
 use crate::kernel::SimDuration;
 use crate::random::mixed;
 
@@ -137,7 +137,9 @@ impl<P: Ports> Fabric<P> {
     /// A second account of the step that `task` is, from here on: what its agent does while the workflow goes on
     /// with the first. [`Fabric::retire`] ends it.
     pub fn split(&mut self, task: TaskId) -> TaskId {
-        let state = *self.tasks.get(task);
+        let mut state = *self.tasks.get(task);
+        // Open questions, offered outcomes and the one that is tried stay with the first account.
+        (state.branch_count, state.offers, state.trial) = (0, Task::NOTHING, Task::NOTHING);
         if state.workflow.is_some() {
             self.workflows.add_task(state.workflow);
         }
