@@ -1,21 +1,41 @@
 //! File: a scenario as it is written. It interprets nothing, not even paths; every default is here.
 
+pub(super) mod axis;
+pub(super) mod backlog;
+pub(super) mod ceiling;
+pub(super) mod elections;
+pub(super) mod fault;
+pub(super) mod kind;
+pub(super) mod knowledge;
+pub(super) mod level;
+pub(super) mod provider;
+pub(super) mod range;
+pub(super) mod record;
+pub(super) mod resource;
+pub(super) mod stated_sizes;
+pub(super) mod statement;
+pub(super) mod sweep;
+pub(super) mod sweep_map;
+pub(super) mod warm_up;
+pub(super) mod workflow;
+pub(super) mod workload;
+
 use std::num::NonZeroU32;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::ceiling_file::CeilingFile;
-use super::fault_file::FaultFile;
-use super::knowledge_file::KnowledgeFile;
-use super::provider_file::ProviderFile;
-use super::record_file::RecordFile;
-use super::resource_file::ResourceFile;
-use super::statement_file::StatementFile;
-use super::sweep_file::SweepFile;
-use super::warm_up::WarmUp;
-use super::workflow_file::RoleFile;
-use super::workload_file::WorkloadFile;
+use self::ceiling::CeilingFile;
+use self::fault::FaultFile;
+use self::knowledge::KnowledgeFile;
+use self::provider::ProviderFile;
+use self::record::RecordFile;
+use self::resource::ResourceFile;
+use self::statement::StatementFile;
+use self::sweep::SweepFile;
+use self::warm_up::WarmUp;
+use self::workflow::RoleFile;
+use self::workload::WorkloadFile;
 use crate::coordination::CoordinationChoice;
 use crate::kernel::SimDuration;
 use crate::learning::LearningChoice;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::document::Mistake;
-use super::level::{LevelFile, unknown_metric};
+use super::file::level::{LevelFile, unknown_metric};
 use crate::metrics::Metric;
 
 /// What a limit is put on.

@@ -2,13 +2,13 @@
 
 use super::document::{Draft, Mistakes, Sources};
 use super::file::ScenarioFile;
+use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
-use super::load_sweep::{Checked, check};
 use super::resolve::resolve;
-use super::resolve_statements::statements;
+use super::resolve::statements::statements;
 use super::scenario::Scenario;
 use super::statement::Statement;
-use super::workload_file::ArrivalsFile;
+use super::sweep::load::{Checked, check};
 use crate::quantities::Share;
 
 /// A scenario that has passed every check, and what it was written as.

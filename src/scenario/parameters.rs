@@ -200,9 +200,9 @@ fn rounded(number: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::document::Sources;
-    use super::super::{Loaded, NoFiles};
     use super::*;
+    use crate::scenario::document::Sources;
+    use crate::scenario::{Loaded, NoFiles};
 
     fn parameters(text: &str, topology: usize) -> Vec<Parameter> {
         let text = format!("agents = [10]\nduration = \"100 s\"\nwarm_up = \"20 s\"\n{text}");

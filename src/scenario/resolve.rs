@@ -1,20 +1,42 @@
 //! Resolve: from a scenario as written to one that is valid, with every mistake at its place.
 
+mod arrivals;
+mod elections;
+mod faults;
+mod gates;
+mod held;
+mod joins;
+mod kinds;
+mod knowledge;
+mod multiplying;
+mod provider;
+mod reading;
+mod records;
+mod rework;
+mod samplers;
+mod stated_parts;
+mod statement_words;
+pub(super) mod statements;
+mod step_laws;
+mod unrolling;
+mod workflow;
+mod workload;
+
 use std::collections::BTreeMap;
 
-use super::ceiling_file::{AGENT_COUNT_MAX, question};
+use self::faults::faults;
+use self::knowledge::{check_learning, knowledge};
+use self::provider::provider;
+use self::samplers::with_samplers;
+use self::workflow::roles;
+use self::workload::workload;
 use super::document::{Findings, Mistake};
+use super::file::ceiling::{AGENT_COUNT_MAX, question};
+use super::file::warm_up::WarmUp;
+use super::file::workload::ArrivalsFile;
 use super::file::{ScenarioFile, TopologyFile, TransportFile};
 use super::files::ScenarioFiles;
-use super::resolve_faults::faults;
-use super::resolve_knowledge::{check_learning, knowledge};
-use super::resolve_provider::provider;
-use super::resolve_samplers::with_samplers;
-use super::resolve_workflow::roles;
-use super::resolve_workload::workload;
 use super::scenario::{Horizon, Scenario, Topology};
-use super::warm_up::WarmUp;
-use super::workload_file::ArrivalsFile;
 use crate::coordination::CoordinationChoice;
 use crate::kernel::SimTime;
 use crate::quantities::listed;

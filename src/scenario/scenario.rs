@@ -1,6 +1,6 @@
 //! Scenario: what is to be simulated, valid by construction.
 
-use super::ceiling_file::{AGENT_COUNT_MAX, CeilingQuestion};
+use super::file::ceiling::{AGENT_COUNT_MAX, CeilingQuestion};
 use crate::coordination::CoordinationPlane;
 use crate::kernel::{SimDuration, SimTime};
 use crate::learning::LearningPlane;

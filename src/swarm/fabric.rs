@@ -4,25 +4,52 @@
 //! send, serve, decide, complete. Everything that a task waits for is charged here, so that the
 //! parts of its latency are exact whatever planes it passes through.
 
+pub(super) mod assembly;
+pub(super) mod batching;
+mod bookkeeping;
+mod calls;
+pub(super) mod changes;
+pub(super) mod closing;
+mod consulting;
+pub(super) mod context;
+mod deciding;
+mod digest;
+mod drawing;
+pub(super) mod fate;
+pub(super) mod faults;
+mod features;
+mod handing;
+mod holding;
+mod interrupted_needs;
+mod mechanics;
+pub(super) mod polling;
+mod prefetching;
+pub(super) mod records;
+mod serial;
+mod stopping;
+pub(super) mod trace_log;
+mod urgency;
+mod withdrawing;
+
 use std::collections::VecDeque;
 
-use super::branch::Branches;
-use super::changes::Changes;
-use super::faults::Faults;
-use super::holding::Holdings;
-use super::job::Stage;
-use super::knowledge::Knowledge;
-use super::plant::Plant;
-use super::polling::Polls;
-use super::provider::Provider;
-use super::records::Records;
-use super::serial::SerialWork;
+use self::changes::Changes;
+use self::faults::Faults;
+use self::holding::Holdings;
+use self::polling::Polls;
+use self::records::Records;
+use self::serial::SerialWork;
+use self::trace_log::TraceLog;
+use self::urgency::Urgency;
+use super::state::branch::Branches;
+use super::state::job::Stage;
+use super::state::knowledge::Knowledge;
+use super::state::plant::Plant;
+use super::state::provider::Provider;
+use super::state::traffic::Traffic;
+use super::state::workflow::Workflows;
 use super::task::Tasks;
-use super::trace_log::TraceLog;
-use super::traffic::Traffic;
 use super::transport::Wire;
-use super::urgency::Urgency;
-use super::workflow::Workflows;
 use super::{
     ActivityLog, AgentId, Assignment, BooksError, ContextFlow, Costs, Event, Fate, Message, Part, Party,
     Ports, Recorder, RunSettings, Source, StationId, Tag, Task, TaskId, Team, Timer, Work, Workload,
@@ -34,70 +61,70 @@ use crate::random::below;
 
 /// The parts of a run, and a plane's verbs on them.
 pub struct Fabric<P: Ports> {
-    pub(super) calendar: Calendar<Event>,
-    pub(super) workload: P::Workload,
-    pub(super) recorder: P::Recorder,
-    pub(super) plant: Plant,
-    pub(super) tasks: Tasks,
-    pub(super) workflows: Workflows,
-    pub(super) teams: Vec<Team>,
-    pub(super) assignment: Assignment,
-    pub(super) context_flow: Option<ContextFlow>,
-    pub(super) branches: Branches,
-    pub(super) polls: Polls,
+    calendar: Calendar<Event>,
+    workload: P::Workload,
+    recorder: P::Recorder,
+    plant: Plant,
+    tasks: Tasks,
+    workflows: Workflows,
+    teams: Vec<Team>,
+    assignment: Assignment,
+    context_flow: Option<ContextFlow>,
+    branches: Branches,
+    polls: Polls,
     /// What agents know, if tasks have problems.
-    pub(super) knowledge: Option<Knowledge>,
+    knowledge: Option<Knowledge>,
     /// The model service, if minds call one.
-    pub(super) provider: Option<Provider>,
+    provider: Option<Provider>,
     /// What work holds beside its agent, if anything.
-    pub(super) holdings: Option<Holdings>,
-    pub(super) records: Option<Box<Records>>,
+    holdings: Option<Holdings>,
+    records: Option<Box<Records>>,
     /// What only one core of a station can do at a time, if anything.
-    pub(super) serial: Option<Box<SerialWork>>,
-    pub(super) changes: Option<Box<Changes>>,
+    serial: Option<Box<SerialWork>>,
+    changes: Option<Box<Changes>>,
     /// Which work comes first, if some is more urgent.
-    pub(super) urgency: Option<Box<Urgency>>,
+    urgency: Option<Box<Urgency>>,
     /// What fails, if anything does.
-    pub(super) faults: Option<Box<Faults>>,
+    faults: Option<Box<Faults>>,
     /// Stations with a core that is free again after a fault.
-    pub(super) freed: Vec<StationId>,
-    pub(super) agent_count: u32,
+    freed: Vec<StationId>,
+    agent_count: u32,
     /// Each agent's speed; nothing where all are at speed 1.
-    pub(super) speeds: Vec<f64>,
+    speeds: Vec<f64>,
     /// One per agent, if the coordination plane keeps a list of waiting tasks.
-    pub(super) activities: Vec<ActivityLog>,
-    pub(super) wire: Wire,
-    pub(super) costs: Costs,
-    pub(super) traffic: Traffic,
-    pub(super) state_bytes: TimeWeightedLevel,
-    pub(super) counts: RunCounts,
+    activities: Vec<ActivityLog>,
+    wire: Wire,
+    costs: Costs,
+    traffic: Traffic,
+    state_bytes: TimeWeightedLevel,
+    counts: RunCounts,
     /// Tasks of clients that do not think, to be released as soon as the plane has had its say: no
     /// time passes, so no event is spent on it.
-    pub(super) releasing: VecDeque<TaskId>,
+    releasing: VecDeque<TaskId>,
     /// Tasks whose agents begin to decide as soon as the plane has had its say.
-    pub(super) consulting: VecDeque<TaskId>,
+    consulting: VecDeque<TaskId>,
     /// Tasks whose agents have looked back.
-    pub(super) informed: VecDeque<TaskId>,
+    informed: VecDeque<TaskId>,
     /// Messages that were lost for good, until their plane is told.
-    pub(super) lost: VecDeque<Message>,
+    lost: VecDeque<Message>,
     /// When the job came to its station whose service ended last.
-    pub(super) served_came_at: SimTime,
+    served_came_at: SimTime,
     /// When the service began that ended last.
-    pub(super) served_from: SimTime,
+    served_from: SimTime,
     /// What arrives next from the open process.
-    pub(super) next_work: Option<Work>,
+    next_work: Option<Work>,
     /// Workflows released in the window that are not completed.
-    pub(super) measured_in_progress: u64,
+    measured_in_progress: u64,
     /// Workflows under way as the window opened and closed.
-    pub(super) backlogs: [u64; 2],
-    pub(super) settings: RunSettings,
+    backlogs: [u64; 2],
+    settings: RunSettings,
     /// The first thing that went wrong with the books.
-    pub(super) fault: Option<BooksError>,
-    pub(super) workload_error: Option<WorkloadError>,
+    fault: Option<BooksError>,
+    workload_error: Option<WorkloadError>,
     /// What is logged, if the run is traced.
-    pub(super) trace: Option<Box<TraceLog>>,
+    trace: Option<Box<TraceLog>>,
     /// Whether more is noted of a charge than the task's account.
-    pub(super) notes_charges: bool,
+    notes_charges: bool,
 }
 
 impl<P: Ports> Fabric<P> {
@@ -344,7 +371,7 @@ impl<P: Ports> Fabric<P> {
 
     /// What was kept for a workflow is not kept any more.
     #[inline]
-    pub(super) fn discard_kept(&mut self, bytes: u64) {
+    fn discard_kept(&mut self, bytes: u64) {
         self.state_bytes.lower(self.calendar.now(), bytes, self.settings.window);
     }
 

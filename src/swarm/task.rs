@@ -1,6 +1,6 @@
 //! Task: one decision cycle, with the exact parts of its latency.
 
-use super::workflow::WorkflowId;
+use super::state::workflow::WorkflowId;
 use super::{AgentId, Decision, Fate, Problem, TaskId, View};
 use crate::kernel::{SimDuration, SimTime, prefetch_whole};
 use crate::outcome::Signature;

@@ -1,0 +1,25 @@
+//! Resolve samplers: from distributions as they are written to those that draw.
+
+use crate::random::Samplers;
+use crate::scenario::document::{Findings, Mistake};
+use crate::scenario::files::ScenarioFiles;
+
+/// Does something with the distributions of the table at `path`, and reports what is wrong with them.
+pub(super) fn with_samplers<T>(
+    path: impl Into<String>,
+    findings: &mut Findings,
+    files: &mut dyn ScenarioFiles,
+    prepare: impl FnOnce(&mut Samplers<'_>) -> T,
+) -> T {
+    let mut read = |file: &str, column: &str| files.cells(file, column);
+    let mut samplers = Samplers::of_table(path, &mut read);
+    let prepared = prepare(&mut samplers);
+    for (path, error) in samplers.into_errors() {
+        let mistake = Mistake::new(error.message()).at(path);
+        findings.report(match error.help() {
+            Some(help) => mistake.help(help),
+            None => mistake,
+        });
+    }
+    prepared
+}
