@@ -52,7 +52,7 @@ use self::granting::Request;
 use self::tree::Tree;
 use super::hubs::{HubParameters, Hubs, Transfer};
 use super::{Bottleneck, PlaneParameters};
-use crate::kernel::SimDuration;
+use crate::kernel::{Pool, SimDuration};
 use crate::quantities::Bytes;
 use crate::random::{Distribution, Sampler, Samplers};
 use crate::swarm::{Assignment, ContextFlow, Costs, Kind, Message, Source, TaskId};
@@ -105,8 +105,7 @@ pub struct Hierarchy {
     is_pooled: bool,
     /// Whether sending requests and grants costs nothing.
     is_sending_free: bool,
-    requests: Vec<Request>,
-    free_requests: Vec<u32>,
+    requests: Pool<Request>,
     /// Requests that are sent at the end of a visit to their leaf, each with the visit's message.
     piggybacked: Vec<((TaskId, Kind), u32)>,
     /// Requests that wait at the root for tasks, first come first served.
@@ -196,8 +195,7 @@ result = { exponential = { mean = "40 ms" } }
             parameters: self.clone(),
             is_pooled: false,
             is_sending_free: false,
-            requests: Vec::new(),
-            free_requests: Vec::new(),
+            requests: Pool::default(),
             piggybacked: Vec::new(),
             unanswered: VecDeque::new(),
             summary_counts: Vec::new(),

@@ -10,6 +10,7 @@ pub mod entry_heap;
 pub mod heap;
 pub mod key;
 pub mod number_table;
+mod pool;
 pub mod prefetch;
 pub mod queue;
 #[cfg(test)]
@@ -26,6 +27,7 @@ pub use digest::Digest;
 pub use heap::Heap;
 pub use key::{Key, TieOrder};
 pub use number_table::NumberTable;
+pub(crate) use pool::Pool;
 pub use prefetch::{prefetch_read, prefetch_whole};
 pub use queue::QueueKind;
 pub use time::{NS_PER_S, SimDuration, SimTime};

@@ -1,28 +1,27 @@
 //! Slab: the payloads of pending events, each in a slot that does not move.
 //!
-//! The queues move only keys of 16 bytes. A freed slot is reused first, while it is still in the cache.
+//! The queues move only keys of 16 bytes.
 
+use super::Pool;
 use super::key::PENDING_COUNT_MAX;
 use super::prefetch::prefetch_read;
 
-/// Payloads by slot, and the list of free slots.
+/// Payloads by slot.
 #[derive(Debug)]
 pub struct Slab<E> {
-    payloads: Vec<E>,
-    free: Vec<u32>,
+    payloads: Pool<E>,
 }
 
 impl<E> Default for Slab<E> {
     fn default() -> Self {
-        Slab { payloads: Vec::new(), free: Vec::new() }
+        Slab { payloads: Pool::default() }
     }
 }
 
 impl<E: Copy> Slab<E> {
     /// Reserves memory for `pending_count` payloads in all.
     pub fn reserve(&mut self, pending_count: usize) {
-        self.payloads.reserve(pending_count.saturating_sub(self.payloads.len()));
-        self.free.reserve(pending_count.saturating_sub(self.free.len()));
+        self.payloads.reserve(pending_count);
     }
 
     /// Stores `payload` and returns its slot.
@@ -31,20 +30,15 @@ impl<E: Copy> Slab<E> {
     /// If [`PENDING_COUNT_MAX`] payloads are stored already.
     #[inline(always)]
     pub fn insert(&mut self, payload: E) -> u32 {
-        if let Some(slot) = self.free.pop() {
-            self.payloads[slot as usize] = payload;
-            return slot;
-        }
-        let slot = self.payloads.len();
-        assert!(slot < PENDING_COUNT_MAX, "more than 16,777,215 events are pending at once");
-        self.payloads.push(payload);
-        slot as u32
+        let slot = self.payloads.insert(payload);
+        assert!((slot as usize) < PENDING_COUNT_MAX, "more than 16,777,215 events are pending at once");
+        slot
     }
 
     /// Frees `slot` and returns its payload.
     #[inline]
     pub fn remove(&mut self, slot: u32) -> E {
-        self.free.push(slot);
+        self.payloads.release(slot);
         self.payloads[slot as usize]
     }
 
@@ -62,9 +56,7 @@ impl<E: Copy> Slab<E> {
 
     /// All stored payloads, by slot. It is slow and allocates, since it must find the free slots.
     pub fn iter(&self) -> impl Iterator<Item = &E> {
-        let mut is_free = vec![false; self.payloads.len()];
-        self.free.iter().for_each(|&slot| is_free[slot as usize] = true);
-        self.payloads.iter().zip(is_free).filter(|(_, is_free)| !is_free).map(|(payload, _)| payload)
+        self.payloads.in_use()
     }
 }
 

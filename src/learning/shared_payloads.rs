@@ -3,14 +3,14 @@
 //! A message refers to its payload by an index in its tag. A slot is used again once no message refers to it, with the
 //! memory that it has allocated.
 
+use crate::kernel::Pool;
 use crate::outcome::Ranking;
 use crate::swarm::Packet;
 
-/// The payloads of all messages under way, with the free slots in a stack.
+/// The payloads of all messages under way.
 #[derive(Clone, Debug)]
 pub(super) struct SharedPayloads<T> {
-    table: Vec<Payload<T>>,
-    free: Vec<u32>,
+    table: Pool<Payload<T>>,
 }
 
 #[derive(Clone, Debug)]
@@ -20,26 +20,22 @@ struct Payload<T> {
     reference_count: u32,
 }
 
-/// The answers under way, with the free slots in a stack.
+/// The answers under way.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers {
-    table: Vec<Ranking<Packet>>,
-    free: Vec<u32>,
+    table: Pool<Ranking<Packet>>,
 }
 
 impl<T> Default for SharedPayloads<T> {
     fn default() -> Self {
-        SharedPayloads { table: Vec::new(), free: Vec::new() }
+        SharedPayloads { table: Pool::default() }
     }
 }
 
 impl<T> SharedPayloads<T> {
     /// A slot with one reference, to be filled in. A used one still has its old content, a new one what `make` returns.
     pub(super) fn allocate(&mut self, make: impl FnOnce() -> T) -> (u32, &mut T) {
-        let index = self.free.pop().unwrap_or_else(|| {
-            self.table.push(Payload { content: make(), reference_count: 0 });
-            self.table.len() as u32 - 1
-        });
+        let index = self.table.reuse_or(|| Payload { content: make(), reference_count: 0 });
         let payload = &mut self.table[index as usize];
         payload.reference_count = 1;
         (index, &mut payload.content)
@@ -60,7 +56,7 @@ impl<T> SharedPayloads<T> {
         assert!(*reference_count > 0, "a payload is released once by each message that refers to it");
         *reference_count -= 1;
         if *reference_count == 0 {
-            self.free.push(payload);
+            self.table.release(payload);
         }
     }
 }
@@ -77,10 +73,7 @@ impl<T: Copy> SharedPayloads<T> {
 impl Answers {
     /// An empty answer to be filled in.
     pub(super) fn insert(&mut self, top_k: usize) -> (u32, &mut Ranking<Packet>) {
-        let index = self.free.pop().unwrap_or_else(|| {
-            self.table.push(Ranking::with_room(top_k));
-            self.table.len() as u32 - 1
-        });
+        let index = self.table.reuse_or(|| Ranking::with_room(top_k));
         (index, &mut self.table[index as usize])
     }
 
@@ -95,6 +88,6 @@ impl Answers {
 
     pub(super) fn remove(&mut self, answer: u32) {
         self.table[answer as usize].clear();
-        self.free.push(answer);
+        self.table.release(answer);
     }
 }

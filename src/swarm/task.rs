@@ -2,7 +2,7 @@
 
 use super::state::workflow::WorkflowId;
 use super::{AgentId, Decision, Fate, Problem, TaskId, View};
-use crate::kernel::{SimDuration, SimTime, prefetch_whole};
+use crate::kernel::{Pool, SimDuration, SimTime, prefetch_whole};
 use crate::outcome::Signature;
 
 /// What the time between a task's release and its completion is spent on.
@@ -276,46 +276,39 @@ impl Task {
 
 const _: () = assert!(size_of::<Task>() <= 184, "a million agents have a task each");
 
-/// The table of tasks, with its free places in a stack.
+/// The table of tasks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tasks {
-    table: Vec<Task>,
+    table: Pool<Task>,
     is_present: Vec<bool>,
-    free: Vec<u32>,
 }
 
 impl Tasks {
     pub(super) fn with_room(task_count: usize) -> Self {
-        Tasks {
-            table: Vec::with_capacity(task_count),
-            is_present: Vec::with_capacity(task_count),
-            free: Vec::with_capacity(task_count),
-        }
+        Tasks { table: Pool::with_room(task_count), is_present: Vec::with_capacity(task_count) }
     }
 
     #[inline(always)]
     pub(super) fn insert(&mut self, task: Task) -> TaskId {
-        if let Some(index) = self.free.pop() {
-            self.table[index as usize] = task;
-            self.is_present[index as usize] = true;
-            return TaskId(index);
+        let index = self.table.insert(task);
+        match self.is_present.get_mut(index as usize) {
+            Some(is_present) => *is_present = true,
+            None => self.is_present.push(true),
         }
-        self.table.push(task);
-        self.is_present.push(true);
-        TaskId(self.table.len() as u32 - 1)
+        TaskId(index)
     }
 
     /// Ends a task. It can be looked at until its place is used again.
     pub(super) fn end(&mut self, task: TaskId) -> &Task {
         assert!(self.is_present[task.index()], "a task ends once");
         self.is_present[task.index()] = false;
-        self.free.push(task.0);
+        self.table.release(task.0);
         &self.table[task.index()]
     }
 
     /// Tasks in the table now.
     pub(super) fn count(&self) -> usize {
-        self.table.len() - self.free.len()
+        self.table.count()
     }
 
     /// Hints that a task is needed soon.

@@ -46,10 +46,7 @@ impl Hierarchy {
 
     /// Opens a request of a leaf, which is sent at the end of the visit `with`, or in a job of its own.
     pub(super) fn open_request(&mut self, leaf: usize, with: Option<(TaskId, Kind)>, now: SimTime) -> u32 {
-        let number = self.free_requests.pop().unwrap_or_else(|| {
-            self.requests.push(Request::default());
-            self.requests.len() as u32 - 1
-        });
+        let number = self.requests.reuse_or(Request::default);
         let state = &mut self.hubs.layout.leaf_states[leaf];
         state.open_request_count += 1;
         state.request_count += 1;
@@ -311,7 +308,7 @@ impl Hierarchy {
         }
         request.trace.clear();
         self.requests[number] = request;
-        self.free_requests.push(number as u32);
+        self.requests.release(number as u32);
         if self.is_pooled {
             self.hubs.match_waiting(leaf, fabric);
         }

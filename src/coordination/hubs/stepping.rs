@@ -14,14 +14,13 @@
 
 use super::{FINAL, Hubs, Layout, RESULT, TRANSFER};
 use crate::coordination::dispatcher::partner;
-use crate::kernel::SimDuration;
+use crate::kernel::{Pool, SimDuration};
 use crate::swarm::{AgentId, Assignment, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
 /// All visits that have begun and not ended.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Visits {
-    table: Vec<Visit>,
-    free: Vec<u32>,
+    table: Pool<Visit>,
     /// Buffer for the tasks of the steps that follow the one whose result is handled.
     followers: Vec<TaskId>,
 }
@@ -64,10 +63,7 @@ enum Binding {
 
 impl Visits {
     fn take(&mut self) -> u32 {
-        self.free.pop().unwrap_or_else(|| {
-            self.table.push(Visit::default());
-            self.table.len() as u32 - 1
-        })
+        self.table.reuse_or(Visit::default)
     }
 }
 
@@ -174,7 +170,7 @@ impl<L: Layout> Hubs<L> {
             self.finish(hub, message.task, visit.notifies_client, fabric);
         }
         self.visits.table[number as usize] = visit;
-        self.visits.free.push(number);
+        self.visits.table.release(number);
     }
 
     /// `task` has been handled: it is retired if others carry on its workflow, else the client is notified.

@@ -3,7 +3,7 @@
 //! Timers and polls refer to a slot of the table. It is used again once the step has begun, its timer has fired for the
 //! last time, and all of its polls are answered or lost.
 
-use crate::kernel::SimTime;
+use crate::kernel::{Pool, SimTime};
 use crate::swarm::{AgentId, Fabric, Ports, StepSet, TaskId};
 
 use super::super::dispatcher::Partners;
@@ -25,11 +25,10 @@ pub(super) struct Waiter {
     has_timer: bool,
 }
 
-/// All waiting steps, with the free slots of the table in a stack.
+/// All waiting steps.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waiting {
-    table: Vec<Waiter>,
-    free: Vec<u32>,
+    table: Pool<Waiter>,
     /// By index among all steps in progress: the slot of a step that polls, else `SENDS_NO_POLLS`.
     slots: Vec<u32>,
     /// By index among all steps in progress: when the step was done.
@@ -70,11 +69,7 @@ impl Waiting {
             has_begun: false,
             has_timer: true,
         };
-        let slot = self.free.pop().unwrap_or(self.table.len() as u32);
-        match self.table.get_mut(slot as usize) {
-            Some(place) => *place = waiter,
-            None => self.table.push(waiter),
-        }
+        let slot = self.table.insert(waiter);
         self.slots[first_place + usize::from(step)] = slot;
         slot
     }
@@ -135,7 +130,7 @@ impl Waiting {
     fn release_if_over(&mut self, slot: u32) {
         let waiter = &self.table[slot as usize];
         if waiter.has_begun && !waiter.has_timer && waiter.outstanding == 0 {
-            self.free.push(slot);
+            self.table.release(slot);
         }
     }
 }

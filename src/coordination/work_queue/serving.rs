@@ -5,14 +5,13 @@
 
 use super::claims::Finish;
 use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
-use crate::kernel::SimDuration;
+use crate::kernel::{Pool, SimDuration};
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
 /// All visits that have begun and not ended.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Visits {
-    table: Vec<Visit>,
-    free: Vec<u32>,
+    table: Pool<Visit>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -27,10 +26,7 @@ struct Visit {
 
 impl Visits {
     fn begin(&mut self) -> u32 {
-        self.free.pop().unwrap_or_else(|| {
-            self.table.push(Visit::default());
-            self.table.len() as u32 - 1
-        })
+        self.table.reuse_or(Visit::default)
     }
 }
 
@@ -133,7 +129,7 @@ impl WorkQueue {
             fabric.complete(message.task);
         }
         self.visits.table[number as usize] = visit;
-        self.visits.free.push(number);
+        self.visits.table.release(number);
     }
 
     /// The workflow of `task` goes on with others, or its client is told.

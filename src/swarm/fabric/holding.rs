@@ -13,7 +13,7 @@
 //! messages by which a unit is taken and given back.
 
 use super::Fabric;
-use crate::kernel::{SimDuration, SimTime};
+use crate::kernel::{Pool, SimDuration, SimTime};
 use crate::random::mixed;
 use crate::stations::{Admission, JobId, VisitTable};
 use crate::swarm::state::job::Stage;
@@ -34,9 +34,8 @@ pub(super) const CALL: u32 = 1 << 31;
 /// Who holds what in a run.
 pub(super) struct Holdings {
     resources: HeldResources,
-    /// Work that needs anything, with free places in a stack.
-    pub(super) table: Vec<Holding>,
-    free: Vec<u32>,
+    /// Work that needs anything.
+    pub(super) table: Pool<Holding>,
 }
 
 /// What one piece of work holds.
@@ -58,7 +57,7 @@ pub(super) struct Holding {
 
 impl Holdings {
     pub(super) fn new(resources: HeldResources) -> Option<Self> {
-        (!resources.laws.is_empty()).then(|| Holdings { resources, table: Vec::new(), free: Vec::new() })
+        (!resources.laws.is_empty()).then(|| Holdings { resources, table: Pool::default() })
     }
 
     fn needs(&self, step: Option<u16>) -> &Needs {
@@ -66,10 +65,7 @@ impl Holdings {
     }
 
     fn open(&mut self, decision: Option<JobId>) -> Tag {
-        let place = self.free.pop().unwrap_or_else(|| {
-            self.table.push(Holding::default());
-            self.table.len() as u32 - 1
-        });
+        let place = self.table.reuse_or(Holding::default);
         let holding = &mut self.table[place as usize];
         (holding.decision, holding.met_count, holding.present, holding.call) = (decision, 0, None, None);
         Tag(place)
@@ -331,7 +327,7 @@ impl<P: Ports> Fabric<P> {
             return;
         };
         let mut kept = std::mem::take(&mut holdings.get_mut(tag).kept);
-        holdings.free.push(tag.0);
+        holdings.table.release(tag.0);
         for (station, job) in kept.drain(..) {
             self.depart(station, job);
             self.plant.jobs.remove(job);

@@ -7,7 +7,7 @@
 //! was done. Without polls there are no spans, and nobody pays for them.
 
 use super::Fabric;
-use crate::kernel::{SimDuration, SimTime};
+use crate::kernel::{Pool, SimDuration, SimTime};
 use crate::random::{mixed, uniform};
 use crate::swarm::{AgentId, Kind, Message, Part, Party, Ports, Tag, TaskId};
 
@@ -49,11 +49,10 @@ struct Unseen {
     context_bytes: u32,
 }
 
-/// All polls on their way, with the free places of the table in a stack, and what they may tell of.
+/// All polls on their way, and what they may tell of.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Polls {
-    spans: Vec<PollSpan>,
-    free: Vec<u32>,
+    spans: Pool<PollSpan>,
     /// By the agent that will be told.
     unseen: Vec<Vec<Unseen>>,
     sent_count: u64,
@@ -103,11 +102,7 @@ impl TaskId {
 impl Polls {
     fn open(&mut self, span: PollSpan) -> TaskId {
         self.sent_count += 1;
-        let index = self.free.pop().unwrap_or(self.spans.len() as u32);
-        match self.spans.get_mut(index as usize) {
-            Some(place) => *place = span,
-            None => self.spans.push(span),
-        }
+        let index = self.spans.insert(span);
         TaskId(index | TaskId::BRANCH | TaskId::POLL)
     }
 
@@ -116,13 +111,13 @@ impl Polls {
         let closed = self.spans[index].clone();
         assert!(closed.is_open, "a poll ends once");
         self.spans[index].is_open = false;
-        self.free.push(index as u32);
+        self.spans.release(index as u32);
         closed
     }
 
     /// The window opens or, at index 1, closes.
     pub(super) fn mark(&mut self, index: usize) {
-        self.marks[index] = (self.sent_count, (self.spans.len() - self.free.len()) as u64);
+        self.marks[index] = (self.sent_count, self.spans.count() as u64);
     }
 
     /// Growth of the polls on their way over the window, and how many were sent in it.

@@ -3,7 +3,7 @@
 //! The task waits for all of them. Each branch keeps an account of its own time; that of the branch
 //! that ends last is the task's, since it lies on the critical path.
 
-use crate::kernel::SimTime;
+use crate::kernel::{Pool, SimTime};
 use crate::swarm::{Part, TaskId};
 
 /// One of several questions that a task waits for.
@@ -16,12 +16,11 @@ pub(in crate::swarm) struct Branch {
     parts_ns: [u64; Branch::PARTS.len()],
 }
 
-/// The table of branches, with its free places in a stack. Their ids are those of tasks with the
+/// The table of branches. Their ids are those of tasks with the
 /// highest bit set.
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm) struct Branches {
-    table: Vec<Branch>,
-    free: Vec<u32>,
+    table: Pool<Branch>,
 }
 
 impl Branch {
@@ -70,11 +69,7 @@ impl TaskId {
 impl Branches {
     pub(in crate::swarm) fn insert(&mut self, parent: TaskId, now: SimTime) -> TaskId {
         let branch = Branch { parent, accounted_until: now, parts_ns: [0; Branch::PARTS.len()] };
-        let index = self.free.pop().unwrap_or(self.table.len() as u32);
-        match self.table.get_mut(index as usize) {
-            Some(place) => *place = branch,
-            None => self.table.push(branch),
-        }
+        let index = self.table.insert(branch);
         TaskId(index | TaskId::BRANCH)
     }
 
@@ -83,7 +78,7 @@ impl Branches {
         let ended = self.table[index];
         assert!(ended.parent.is_some(), "a branch ends once");
         self.table[index].parent = TaskId::NONE;
-        self.free.push(index as u32);
+        self.table.release(index as u32);
         ended
     }
 

@@ -1,6 +1,6 @@
 //! Job: a message or a decision on its way through stations, in one table for the whole run.
 
-use crate::kernel::{SimDuration, SimTime, prefetch_read};
+use crate::kernel::{Pool, SimDuration, SimTime, prefetch_read};
 use crate::stations::{JobId, Visit, VisitTable};
 use crate::swarm::{Kind, Message, Party, StationId, Tag, TaskId};
 
@@ -80,11 +80,10 @@ impl Job {
     }
 }
 
-/// The table of jobs, with its free places in a stack.
+/// The table of jobs.
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm) struct Jobs {
-    table: Vec<Job>,
-    free: Vec<u32>,
+    table: Pool<Job>,
     /// Places of jobs that were withdrawn.
     void_count: u32,
 }
@@ -92,12 +91,12 @@ pub(in crate::swarm) struct Jobs {
 impl Jobs {
     /// An empty table with room for `job_count` jobs.
     pub(in crate::swarm) fn with_room(job_count: usize) -> Self {
-        Jobs { table: Vec::with_capacity(job_count), free: Vec::with_capacity(job_count), void_count: 0 }
+        Jobs { table: Pool::with_room(job_count), void_count: 0 }
     }
 
     /// Jobs in the table now.
     pub(in crate::swarm) fn count(&self) -> usize {
-        self.table.len() - self.free.len()
+        self.table.count()
     }
 
     #[inline(always)]
@@ -108,12 +107,7 @@ impl Jobs {
 
     #[inline(always)]
     fn place(&mut self, job: Job) -> JobId {
-        if let Some(index) = self.free.pop() {
-            self.table[index as usize] = job;
-            return JobId::from_index(index);
-        }
-        self.table.push(job);
-        JobId::from_index(self.table.len() as u32 - 1)
+        JobId::from_index(self.table.insert(job))
     }
 
     #[inline]
@@ -121,8 +115,9 @@ impl Jobs {
         let entry = &mut self.table[job.index()];
         assert!(entry.stage != Stage::Free, "a job is taken out once");
         entry.stage = Stage::Free;
-        self.free.push(job.index() as u32);
-        entry.message
+        let message = entry.message;
+self.table.release(job.index() as u32);
+message
     }
 
     /// Moves a job to another place, since an event or a queue still names the present one.
@@ -145,7 +140,7 @@ impl Jobs {
         if is_void {
             self.table[job.index()].stage = Stage::Free;
             self.void_count -= 1;
-            self.free.push(job.index() as u32);
+            self.table.release(job.index() as u32);
         }
         is_void
     }

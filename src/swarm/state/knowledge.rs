@@ -7,7 +7,7 @@
 
 use super::memory::Memories;
 use super::views::Views;
-use crate::kernel::{SimDuration, SimTime};
+use crate::kernel::{Pool, SimDuration, SimTime};
 use crate::outcome::{ContextHash, Outcome, PacketParts, Ranking};
 use crate::swarm::{AgentId, Answer, Archive, Emission, KnowledgeLaw, Packet, Problem, Task};
 
@@ -53,17 +53,11 @@ pub(in crate::swarm) struct Knowledge {
     /// The answers of the outcomes that an agent takes into account.
     said: Vec<Answer>,
     /// What has been offered for tasks that are about to be decided.
-    offers: Slots<Ranking<Packet>>,
+    offers: Pool<Ranking<Packet>>,
     /// What is tried for tasks that are being decided.
-    trials: Slots<Trial>,
+    trials: Pool<Trial>,
     /// The name, the summary and the encoding of the packet that was emitted last.
     scratch: Scratch,
-}
-
-/// A table whose free places are in a stack. What was in a place stays there until it is used again.
-struct Slots<T> {
-    table: Vec<T>,
-    free: Vec<u32>,
 }
 
 /// An outcome that is tried.
@@ -92,8 +86,8 @@ impl Knowledge {
             misleaders: misleading.map_or_else(Vec::new, |law| law.misleaders(agent_count, seed)),
             views: Views::of(&law, agent_count, seed).map(Box::new),
             said: Vec::with_capacity(law.policy.top_k.min(64)),
-            offers: Slots::default(),
-            trials: Slots::default(),
+            offers: Pool::default(),
+            trials: Pool::default(),
             scratch: Scratch { summary, ..Scratch::default() },
             law,
         }
@@ -112,14 +106,15 @@ impl Knowledge {
     pub(in crate::swarm) fn offers_mut(&mut self, task: &mut Task) -> &mut Ranking<Packet> {
         if task.offers == Task::NOTHING {
             let top_k = self.law.policy.top_k;
-            task.offers = self.offers.take(|| Ranking::with_room(top_k));
+            self.offers.reserve_sparingly();
+            task.offers = self.offers.reuse_or(|| Ranking::with_room(top_k));
         }
-        &mut self.offers.table[task.offers as usize]
+        &mut self.offers[task.offers as usize]
     }
 
     /// Packets that have been offered for `task`.
     pub(in crate::swarm) fn offered(&self, task: &Task) -> impl Iterator<Item = Packet> {
-        let offers = self.offers.table.get(task.offers as usize);
+        let offers = self.offers.get(task.offers as usize);
         offers.into_iter().flat_map(|ranking| ranking.iter().map(|(_, packet)| *packet))
     }
 
@@ -141,7 +136,7 @@ impl Knowledge {
     pub(in crate::swarm) fn begin(&mut self, task: &mut Task, now: SimTime) -> (SimDuration, SimDuration) {
         if task.trial != Task::NOTHING {
             // It was begun before, and is made anew.
-            self.trials.free.push(std::mem::replace(&mut task.trial, Task::NOTHING));
+            self.trials.release(std::mem::replace(&mut task.trial, Task::NOTHING));
         }
         let best = if task.work.problem.is_some() { self.choose(task, now) } else { None };
         let toll = self.views.as_mut().map_or(SimDuration::ZERO, |views| views.begin(task, now));
@@ -152,6 +147,7 @@ impl Knowledge {
             None => self.law.verification,
         };
         let (works, time) = self.law.trial(&packet, task, (likeness, verification));
+        self.trials.reserve_sparingly();
         task.trial = self.trials.insert(Trial { packet, confidence: confidence as f32, works });
         (toll + time, if works { SimDuration::ZERO } else { task.work.solve })
     }
@@ -168,7 +164,7 @@ impl Knowledge {
         let deceives = self.deceives(agent);
         let (law, memory) = (&self.law, self.memories.of(agent));
         let success_ratio_min = law.success_ratio_min_of(task);
-        let ranking = &mut self.offers.table[task.offers as usize];
+        let ranking = &mut self.offers[task.offers as usize];
         // What was offered may have waited with its task.
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
         ranking.retain(|packet| law.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
@@ -186,22 +182,22 @@ impl Knowledge {
         let best = best.filter(|(score, _)| *score > success_ratio_min);
         let best = best.map(|(_, packet)| (*packet, ranking.confidence_mean().unwrap_or_default()));
         ranking.clear();
-        self.offers.free.push(std::mem::replace(&mut task.offers, Task::NOTHING));
+        self.offers.release(std::mem::replace(&mut task.offers, Task::NOTHING));
         best
     }
 
     /// Tokens that the decision of `task` reads and writes, now that it has begun.
     pub(in crate::swarm) fn tokens(&self, task: &Task) -> (u32, u32) {
-        let trial = self.trials.table.get(task.trial as usize);
+        let trial = self.trials.get(task.trial as usize);
         let is_solved = trial.is_none_or(|trial| !trial.works);
         task.work.tokens(trial.is_some(), is_solved, self.law.reuse_output_tokens)
     }
 
     /// `task` has been decided: how?
     pub(in crate::swarm) fn decided(&mut self, task: &mut Task) -> Decision {
-        let trial = self.trials.table.get(task.trial as usize).copied();
+        let trial = self.trials.get(task.trial as usize).copied();
         if trial.is_some() {
-            self.trials.free.push(std::mem::replace(&mut task.trial, Task::NOTHING));
+            self.trials.release(std::mem::replace(&mut task.trial, Task::NOTHING));
         }
         let misleads = task.agent().is_some_and(|agent| self.misleads(agent));
         let has_failed = trial.is_some_and(|trial| !trial.works);
@@ -228,11 +224,11 @@ impl Knowledge {
     pub(in crate::swarm) fn forget(&mut self, task: &mut Task) {
         if task.offers != Task::NOTHING {
             let place = std::mem::replace(&mut task.offers, Task::NOTHING);
-            self.offers.table[place as usize].clear();
-            self.offers.free.push(place);
+            self.offers[place as usize].clear();
+            self.offers.release(place);
         }
         if task.trial != Task::NOTHING {
-            self.trials.free.push(std::mem::replace(&mut task.trial, Task::NOTHING));
+            self.trials.release(std::mem::replace(&mut task.trial, Task::NOTHING));
         }
     }
 
@@ -273,34 +269,5 @@ impl Knowledge {
         let mut record = packet.record();
         record.note(has_worked);
         packet.recording(record)
-    }
-}
-
-impl<T> Default for Slots<T> {
-    fn default() -> Self {
-        Slots { table: Vec::new(), free: Vec::new() }
-    }
-}
-
-impl<T> Slots<T> {
-    /// A free place; if there is none, a new one with what `make` makes.
-    fn take(&mut self, make: impl FnOnce() -> T) -> u32 {
-        self.free.pop().unwrap_or_else(|| {
-            if self.table.len() == self.table.capacity() {
-                // A quarter more: of a million agents many may be at it at once.
-                self.table.reserve_exact((self.table.len() / 4).max(16));
-            }
-            self.table.push(make());
-            self.table.len() as u32 - 1
-        })
-    }
-}
-
-impl<T: Copy> Slots<T> {
-    /// Puts `value` into a free place.
-    fn insert(&mut self, value: T) -> u32 {
-        let place = self.take(|| value);
-        self.table[place as usize] = value;
-        place
     }
 }

@@ -6,7 +6,7 @@
 //! refused if it finds too few; one that asks for more than the bucket can ever hold takes a full one. A call that is
 //! refused for want of tokens or requests takes neither. What becomes of refused calls is in `calls.rs`.
 
-use crate::kernel::{SimDuration, SimTime};
+use crate::kernel::{Pool, SimDuration, SimTime};
 use crate::random::Sampler;
 use crate::stations::{JobId, TokenBucket};
 use crate::swarm::fabric::batching::Batch;
@@ -80,9 +80,8 @@ pub(in crate::swarm) struct Provider {
     pub(in crate::swarm) batch: Option<Batch>,
     tokens: Option<TokenBucket>,
     requests: Option<TokenBucket>,
-    /// Calls under way, with free places in a stack; a call's job names its place.
-    calls: Vec<Call>,
-    free: Vec<u32>,
+    /// Calls under way; a call's job names its place.
+    calls: Pool<Call>,
     try_count: u32,
     /// Share of the calls that fail beside the usual ones, as long as something is wrong with the provider.
     pub(in crate::swarm) outage_failure_ratio: f64,
@@ -146,8 +145,7 @@ impl Provider {
             station,
             tokens,
             requests,
-            calls: Vec::new(),
-            free: Vec::new(),
+            calls: Pool::default(),
             try_count: 0,
             outage_failure_ratio: 0.0,
             outage_hang_ratio: 0.0,
@@ -177,17 +175,12 @@ impl Provider {
     }
 
     pub(in crate::swarm) fn insert(&mut self, call: Call) -> Tag {
-        let Some(place) = self.free.pop() else {
-            self.calls.push(call);
-            return Tag(self.calls.len() as u32 - 1);
-        };
-        self.calls[place as usize] = call;
-        Tag(place)
+        Tag(self.calls.insert(call))
     }
 
     /// Takes out a call that has ended: its timeout is void.
     pub(in crate::swarm) fn remove(&mut self, tag: Tag) -> Call {
-        self.free.push(tag.0);
+        self.calls.release(tag.0);
         let call = &mut self.calls[tag.0 as usize];
         std::mem::replace(call, Call { try_number: 0, ..*call })
     }

@@ -5,6 +5,7 @@
 //! carries the account on: it lies on the critical path. So the parts of the final task add up to the
 //! latency of its workflow.
 
+use crate::kernel::Pool;
 use crate::swarm::blueprint::{Blueprint, StepSet};
 use crate::swarm::{AgentId, Fate, Tag};
 
@@ -53,14 +54,13 @@ pub(in crate::swarm) struct Workflow {
     held: Tag,
 }
 
-/// The table of workflows, with its free places in a stack.
+/// The table of workflows.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Workflows {
     blueprint: Blueprint,
     /// Of each step, all that come before it.
     ancestors: Vec<StepSet>,
-    table: Vec<Workflow>,
-    free: Vec<u32>,
+    table: Pool<Workflow>,
     /// What has come together before each step, by workflow and step.
     gathered: Vec<Gathered>,
     /// Who has been given each step, by workflow and step.
@@ -112,8 +112,7 @@ impl Workflows {
         Workflows {
             ancestors: blueprint.ancestors(),
             blueprint,
-            table: Vec::new(),
-            free: Vec::new(),
+            table: Pool::default(),
             gathered: Vec::new(),
             agents: Vec::new(),
         }
@@ -147,20 +146,12 @@ impl Workflows {
         let ends = workflow.taken.iter().filter(|step| self.followers_of(&workflow, *step).is_empty());
         workflow.open_ends = ends.fold(StepSet::EMPTY, StepSet::with);
         let step_count = self.blueprint.steps.len();
-        let index = self.free.pop().unwrap_or(self.table.len() as u32);
+        let index = self.table.insert(workflow);
+        self.gathered.resize(self.table.len() * step_count, Gathered::default());
+        self.agents.resize(self.table.len() * step_count, NOBODY);
         let places = index as usize * step_count..(index as usize + 1) * step_count;
-        match self.table.get_mut(index as usize) {
-            Some(place) => {
-                *place = workflow;
-                self.gathered[places.clone()].fill(Gathered::default());
-                self.agents[places].fill(NOBODY);
-            }
-            None => {
-                self.table.push(workflow);
-                self.gathered.resize(places.end, Gathered::default());
-                self.agents.resize(places.end, NOBODY);
-            }
-        }
+        self.gathered[places.clone()].fill(Gathered::default());
+        self.agents[places].fill(NOBODY);
         WorkflowId(index)
     }
 
@@ -234,7 +225,7 @@ impl Workflows {
         if state.task_count == 0 {
             assert!(state.is_completed, "a workflow without a task cannot go on");
             let kept_bytes = state.kept_bytes;
-            self.free.push(workflow.0);
+            self.table.release(workflow.0);
             return kept_bytes;
         }
         0
