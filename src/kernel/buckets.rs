@@ -19,6 +19,10 @@ use super::width::{Shape, Watch};
 pub const FORESIGHT: usize = 24;
 /// A key that is due within this many pops is inserted into `sorted`, which is cheaper than a heap.
 const NEAR: usize = 16;
+/// From so many keys on, `late` is merged into `sorted`,
+const MERGED_MIN: usize = 32;
+/// if that has at most so many times as many: a merge moves them all.
+const MOVES_PER_KEY_MAX: usize = 4;
 const BUILT_FOR_MIN: usize = 1_024;
 
 /// A priority queue, the least key first: of keys alone, or of entries with a payload each.
@@ -34,6 +38,8 @@ pub struct BucketQueue<T: Entry = Key> {
     /// Number of inserted keys by which `sorted_head` has moved back.
     stepped_back_count: usize,
     late: EntryHeap<T>,
+    /// Buffer for the entries of `late` during a merge.
+    merged: Vec<T>,
     rung: Rung<T>,
     far: EntryHeap<T>,
     splitter: Splitter<T>,
@@ -51,6 +57,7 @@ impl<T: Entry> Default for BucketQueue<T> {
             has_advanced: false,
             stepped_back_count: 0,
             late: EntryHeap::default(),
+            merged: Vec::new(),
             rung: Rung::default(),
             far: EntryHeap::default(),
             splitter: Splitter::default(),
@@ -127,7 +134,7 @@ impl<T: Entry> BucketQueue<T> {
             self.sorted_head += 1;
             Some(self.sorted[self.sorted_head - 1])
         } else {
-            self.late.pop()
+            self.pop_late()
         };
         if self.sorted.len() - self.sorted_head < FORESIGHT && self.has_more() {
             self.refill();
@@ -178,6 +185,38 @@ impl<T: Entry> BucketQueue<T> {
         }
         self.watch.on_late();
         self.late.push(key, payload);
+    }
+
+    /// Pops from `late`. A burst of keys there, as from a broadcast, is merged into `sorted`, where they are known in advance.
+    #[inline(never)]
+    fn pop_late(&mut self) -> Option<T> {
+        let popped = self.late.pop();
+        if self.late.len() >= MERGED_MIN.max((self.sorted.len() - self.sorted_head) / MOVES_PER_KEY_MAX) {
+            self.merge_late();
+            // As long as merges keep `sorted` filled, no refill would notice that the buckets are too wide.
+            if self.watch.is_shape_doubtful(self.len, self.sorted.len(), self.far.len()) {
+                self.rebuild();
+            }
+        }
+        popped
+    }
+
+    fn merge_late(&mut self) {
+        self.late.drain_into(&mut self.merged);
+        if !self.merged.is_sorted_by_key(T::key) {
+            self.splitter.sort(&mut self.merged);
+        }
+        self.sorted.drain(..self.sorted_head);
+        (self.sorted_head, self.stepped_back_count) = (0, 0);
+        let mut unmoved_count = self.sorted.len();
+        self.sorted.extend_from_slice(&self.merged);
+        while let Some(entry) = self.merged.pop() {
+            while unmoved_count > 0 && self.sorted[unmoved_count - 1].key() > entry.key() {
+                self.sorted[unmoved_count + self.merged.len()] = self.sorted[unmoved_count - 1];
+                unmoved_count -= 1;
+            }
+            self.sorted[unmoved_count + self.merged.len()] = entry;
+        }
     }
 
     #[inline(never)]

@@ -66,9 +66,7 @@ impl<T: Entry> EntryHeap<T> {
 
     /// Moves all entries to the end of `entries`, in no particular order.
     pub fn drain_into(&mut self, entries: &mut Vec<T>) {
-        let mut keys = Vec::with_capacity(self.len());
-        self.keys.drain_into(&mut keys);
-        entries.extend(keys.into_iter().map(|key| T::take_up(key, &mut self.payloads)));
+        self.keys.drain(|key| entries.push(T::take_up(key, &mut self.payloads)));
     }
 
     /// The payloads of all entries, in no particular order.

@@ -88,8 +88,13 @@ impl Heap {
 
     /// Moves all keys to the end of `keys`, in no particular order.
     pub fn drain_into(&mut self, keys: &mut Vec<Key>) {
+        self.drain(|key| keys.push(key));
+    }
+
+    /// Removes all keys and passes them to `take`, in no particular order.
+    pub(super) fn drain(&mut self, take: impl FnMut(Key)) {
         let all = self.families.iter().flat_map(|family| family.0);
-        keys.extend(all.filter(|&key| key != Key::LAST));
+        all.filter(|&key| key != Key::LAST).for_each(take);
         self.families.truncate(1);
         self.families[0] = Family([Key::LAST; 4]);
         self.len = 0;

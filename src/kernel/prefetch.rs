@@ -6,11 +6,11 @@ const LINE_BYTES: usize = 64;
 
 /// Prefetches all cache lines of `target`.
 #[inline(always)]
-pub fn prefetch_whole<T>(target: &T) {
+pub fn prefetch_whole<T: ?Sized>(target: &T) {
     let first = std::ptr::from_ref(target).cast::<u8>();
-    (0..size_of::<T>()).step_by(LINE_BYTES).for_each(|offset| prefetch(first.wrapping_add(offset)));
+    (0..size_of_val(target)).step_by(LINE_BYTES).for_each(|offset| prefetch(first.wrapping_add(offset)));
     // The last byte may be on a further cache line.
-    prefetch(first.wrapping_add(size_of::<T>().saturating_sub(1)));
+    prefetch(first.wrapping_add(size_of_val(target).saturating_sub(1)));
 }
 
 /// Prefetches the first cache line of `target`.

@@ -20,6 +20,7 @@ use super::delivery::Delivery;
 use super::registry::LearningParameters;
 use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
+use crate::kernel::SimDuration;
 use crate::random::Samplers;
 use crate::swarm::{AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Tag, TaskId};
 
@@ -89,6 +90,11 @@ impl Learning for Broadcast {
         } else {
             fabric.serve(job, demand);
         }
+    }
+
+    fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        fabric.prefetch_memory(agent_at(message));
+        fabric.inbox_handling(message.bytes)
     }
 
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {

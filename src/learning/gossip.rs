@@ -295,6 +295,11 @@ impl Learning for Gossip {
         }
     }
 
+    fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        fabric.prefetch_memory(agent_at(message));
+        fabric.inbox_handling(message.bytes)
+    }
+
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let agent = agent_at(&message);
         for place in 0..self.batches.get(message.tag.0).packets.len() {

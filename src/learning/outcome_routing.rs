@@ -47,14 +47,15 @@ mod publishing;
 mod pulling;
 mod replication;
 mod ring;
+mod subscriptions;
 mod upkeep;
 
-use self::bucket::Receiver;
 use self::directory::Directory;
 use self::node_ids::NodeIds;
 use self::overlay::Overlay;
 pub use self::parameters::{Bands, Dht, Mode, OutcomeRoutingParameters, Route};
 use self::payload::{Payload, payload_and_band};
+use self::subscriptions::Receivers;
 use self::upkeep::Upkeep;
 use super::agent_at;
 use super::registry::{Contradiction, LearningParameters};
@@ -77,7 +78,7 @@ pub struct OutcomeRouting {
     answers: Answers,
     upkeep: Upkeep,
     /// The receivers of the packet that is being pushed.
-    receivers: Vec<Receiver>,
+    receivers: Receivers,
 }
 
 const PUBLISH: Kind = Kind(Kind::LEARNING);
@@ -124,7 +125,7 @@ bands = "8x8"
             payloads: SharedPayloads::default(),
             answers: Answers::default(),
             upkeep: Upkeep::default(),
-            receivers: Vec::new(),
+            receivers: Receivers::default(),
         }
     }
 }
@@ -265,6 +266,9 @@ impl Learning for OutcomeRouting {
     }
 
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        if matches!(message.kind, PUSH | ANSWER) {
+            fabric.prefetch_memory(agent_at(message));
+        }
         let handling = fabric.inbox_handling(message.bytes);
         let sending = match message.kind {
             PUBLISH => self.publish_demand(message, fabric),

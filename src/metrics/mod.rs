@@ -11,6 +11,7 @@ mod level;
 mod mastery;
 mod observations;
 mod observed;
+mod pair_matrix;
 mod pairs;
 mod percentiles;
 mod propagation;

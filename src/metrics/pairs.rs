@@ -4,9 +4,10 @@
 //! here, and an ordered set is slower. Only the count is ever read, so the order of the slots cannot affect results.
 //!
 //! A slot takes 8 bytes, and at most three quarters are filled: four million pairs need 44 MB, and up to 10 MB more
-//! while the set grows. A million parties begin with 16 bytes each.
+//! while the set grows. A million parties begin with 16 bytes each. A matrix of bits replaces the set once it is smaller.
 
 use super::hyper_log_log::HyperLogLog;
+use super::pair_matrix::PairMatrix;
 use crate::kernel::prefetch_read;
 
 /// The largest number of distinct pairs that is counted exactly.
@@ -25,11 +26,15 @@ pub struct PairCounter {
 #[derive(Clone, Debug)]
 enum Pairs {
     Exact(PairSet),
+    Dense(PairMatrix),
     Estimated(HyperLogLog),
 }
 
 /// The largest number, which is no party.
 const NO_PARTY: u32 = u32::MAX;
+
+/// What a pair takes in a hash set that is half filled.
+const BYTES_PER_PAIR: u64 = 16;
 
 impl PairCounter {
     /// No pairs yet, with capacity for one pair per party. Parties are numbers below `party_count`.
@@ -53,19 +58,28 @@ impl PairCounter {
         let last_partner = &mut self.last_partner[lower as usize];
         if *last_partner != upper {
             *last_partner = upper;
-            self.insert_pair((u64::from(lower) << 32) | u64::from(upper));
+            self.insert_pair(lower, upper);
         }
     }
 
-    fn insert_pair(&mut self, pair: u64) {
+    fn insert_pair(&mut self, lower: u32, upper: u32) {
+        let party_count = self.last_partner.len() as u32;
         match &mut self.pairs {
             Pairs::Exact(set) => {
-                set.insert(pair);
+                set.insert(packed((lower, upper)));
                 if set.count > EXACT_PAIRS_MAX {
-                    self.pairs = Pairs::Estimated(set.sketch());
+                    self.pairs = Pairs::Estimated(sketch(set.iter()));
+                } else if set.count as u64 * BYTES_PER_PAIR > PairMatrix::bytes(party_count) {
+                    self.pairs = Pairs::Dense(set.matrix(party_count));
                 }
             }
-            Pairs::Estimated(sketch) => sketch.insert(pair),
+            Pairs::Dense(matrix) => {
+                matrix.insert(lower, upper);
+                if matrix.count > EXACT_PAIRS_MAX {
+                    self.pairs = Pairs::Estimated(sketch(matrix.iter().map(packed)));
+                }
+            }
+            Pairs::Estimated(sketch) => sketch.insert(packed((lower, upper))),
         }
     }
 
@@ -73,6 +87,7 @@ impl PairCounter {
     pub fn count(&self) -> u64 {
         match &self.pairs {
             Pairs::Exact(set) => set.count as u64,
+            Pairs::Dense(matrix) => matrix.count as u64,
             Pairs::Estimated(sketch) => sketch.count(),
         }
     }
@@ -86,6 +101,17 @@ impl PairCounter {
     pub fn error_ratio(&self) -> f64 {
         if self.is_estimate() { HyperLogLog::ERROR_RATIO } else { 0.0 }
     }
+}
+
+fn packed((lower, upper): (u32, u32)) -> u64 {
+    (u64::from(lower) << 32) | u64::from(upper)
+}
+
+#[cold]
+fn sketch(pairs: impl Iterator<Item = u64>) -> HyperLogLog {
+    let mut sketch = HyperLogLog::default();
+    pairs.for_each(|pair| sketch.insert(pair));
+    sketch
 }
 
 /// A set of up to [`EXACT_PAIRS_MAX`] + 1 pairs, without removal.
@@ -140,12 +166,15 @@ impl PairSet {
         self.count += usize::from(segment.insert(pair));
     }
 
+    fn iter(&self) -> impl Iterator<Item = u64> {
+        self.segments.iter().flat_map(|segment| &segment.slots).copied().filter(|pair| *pair != EMPTY)
+    }
+
     #[cold]
-    fn sketch(&self) -> HyperLogLog {
-        let mut sketch = HyperLogLog::default();
-        let slots = self.segments.iter().flat_map(|segment| &segment.slots);
-        slots.filter(|pair| **pair != EMPTY).for_each(|pair| sketch.insert(*pair));
-        sketch
+    fn matrix(&self, party_count: u32) -> PairMatrix {
+        let mut matrix = PairMatrix::new(party_count);
+        self.iter().for_each(|pair| matrix.insert((pair >> 32) as u32, pair as u32));
+        matrix
     }
 }
 
@@ -257,6 +286,14 @@ mod tests {
         assert_near(&pair_counter, 5_000_000);
         pairs.take(15_000_000).for_each(|(one, other)| pair_counter.insert(one, other));
         assert_near(&pair_counter, 20_000_000);
+    }
+
+    #[test]
+    fn a_set_and_a_matrix_lead_to_the_same_estimate() {
+        let pairs = || all_pairs(PARTY_COUNT).take(EXACT_PAIRS_MAX + 1);
+        let mut sparse = PairCounter::with_room(1_000_000);
+        pairs().for_each(|(one, other)| sparse.insert(one, other));
+        assert_eq!(sparse.count(), counter_of(pairs()).count());
     }
 
     #[track_caller]

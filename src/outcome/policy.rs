@@ -102,7 +102,7 @@ impl Policy {
     }
 
     /// In how many bits a signature may differ and still be similar enough; nothing if it may not at all.
-    pub(super) fn distance_max(&self) -> Option<u32> {
+    pub(crate) fn distance_max(&self) -> Option<u32> {
         let is_similar = |distance: &u32| Signature::similarity_at(*distance) >= self.similarity_min;
         (0..=Signature::BITS).rev().find(is_similar)
     }

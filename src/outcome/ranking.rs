@@ -3,7 +3,8 @@
 //! Which outcomes it holds does not depend on the order in which they were offered, so routers, buckets and
 //! peers may be asked in any order. It is cleared and used again: once warm, it allocates nothing.
 
-use super::policy::Outcome;
+use super::policy::{Outcome, Policy};
+use super::signature::Signature;
 
 /// The best few outcomes for one problem: by score, from the highest; of equal ones, the smaller number
 /// first. No number is there twice.
@@ -58,6 +59,16 @@ impl<P: Outcome + Clone> Ranking<P> {
         self.entries.truncate(k - 1);
         self.entries.insert(index, Ranked { score, outcome: outcome.clone() });
         true
+    }
+
+    /// Offers the outcome if it applies to a problem with this signature.
+    #[inline(always)]
+    pub(crate) fn consider(&mut self, outcome: &P, signature: Signature, now_ns: u64, policy: &Policy) {
+        if let Some(score) = policy.score(outcome, signature, now_ns)
+            && self.admits(score, outcome.number(), policy.top_k)
+        {
+            self.offer(score, outcome, policy.top_k);
+        }
     }
 
     /// Drops what does not satisfy `is_kept`.

@@ -92,9 +92,7 @@ impl<P: Outcome + Clone> OutcomeRouter<P> {
     /// stays in the contest, so several routers can be ranked into one.
     pub fn rank(&self, signature: Signature, now_ns: u64, policy: &Policy, ranking: &mut Ranking<P>) {
         for packet in &self.packets {
-            if let Some(score) = policy.score(packet, signature, now_ns) {
-                ranking.offer(score, packet, policy.top_k);
-            }
+            ranking.consider(packet, signature, now_ns, policy);
         }
     }
 

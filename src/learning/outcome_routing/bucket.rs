@@ -3,9 +3,9 @@
 //! Only the owner has the subscriptions; every holder has outcomes, in a router of its own.
 
 use super::holders::Holders;
-use crate::kernel::SimTime;
-use crate::outcome::{Outcome, OutcomeRouter, Policy, Ranking, Signature};
-use crate::random::mixed;
+use super::subscriptions::Subscriptions;
+use crate::kernel::{SimTime, prefetch_read};
+use crate::outcome::{OutcomeRouter, Policy, Ranking, Signature};
 use crate::swarm::{AgentId, Packet};
 
 /// The outcomes and the subscribers of one bucket.
@@ -31,26 +31,7 @@ pub(super) struct Bucket {
     packets: OutcomeRouter<Packet>,
     /// The outcomes at each of the other holders.
     copies: Vec<OutcomeRouter<Packet>>,
-    /// The subscribers in no particular order, each once for each of its interests. They are a vector of their own,
-    /// since a search reads only them.
-    subscribers: Vec<AgentId>,
-    /// The interest of the subscriber at the same index.
-    interests: Vec<Interest>,
-}
-
-/// What a subscriber is interested in.
-#[derive(Clone, Copy, Debug)]
-struct Interest {
-    signature: Signature,
-    expires_at: SimTime,
-}
-
-/// An agent to which a packet is pushed. They are ordered by distance, and randomly where that is equal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Receiver {
-    distance: u32,
-    tie: u64,
-    pub(super) agent: AgentId,
+    pub(super) subscriptions: Subscriptions,
 }
 
 impl Bucket {
@@ -68,8 +49,7 @@ impl Bucket {
             packets: OutcomeRouter::default(),
             copies: vec![OutcomeRouter::default(); holders.others.len()],
             holders,
-            subscribers: Vec::new(),
-            interests: Vec::new(),
+            subscriptions: Subscriptions::default(),
         }
     }
 
@@ -104,69 +84,17 @@ impl Bucket {
         self.packets = kept(agents[0]);
         self.copies.extend(agents[1..].iter().map(|agent| kept(*agent)));
         if agents[0] != self.holders.owner {
-            self.subscribers.clear();
-            self.interests.clear();
+            self.subscriptions.clear();
         }
         self.holders.owner = agents[0];
         self.holders.others.extend(&agents[1..]);
         left.iter().map(|(_, packets)| bytes_of(packets)).sum()
     }
 
-    /// Subscribes `agent` to problems like `signature` until `expires_at`. If there are too many subscriptions, the one
-    /// renewed longest ago is dropped.
-    pub(super) fn subscribe(
-        &mut self,
-        agent: AgentId,
-        signature: Signature,
-        expires_at: SimTime,
-        count_max: usize,
-    ) {
-        let interest = Interest { signature, expires_at };
-        let mut all = self.subscribers.iter().zip(&self.interests);
-        let known = all.position(|(known, of)| *known == agent && of.signature == signature);
-        if let Some(place) = known {
-            self.interests[place] = interest;
-        } else if self.subscribers.len() < count_max {
-            self.subscribers.push(agent);
-            self.interests.push(interest);
-        } else if let Some(place) = self.renewed_longest_ago() {
-            self.subscribers[place] = agent;
-            self.interests[place] = interest;
-        }
-    }
-
-    fn renewed_longest_ago(&self) -> Option<usize> {
-        let all = self.interests.iter().enumerate();
-        all.min_by_key(|(_, known)| known.expires_at).map(|(place, _)| place)
-    }
-
-    /// The at most `fanout` subscribers most similar to a packet, its originator left out.
-    pub(super) fn receivers(&self, packet: &Packet, now: SimTime, fanout: usize, chosen: &mut Vec<Receiver>) {
-        chosen.clear();
-        let all = self.subscribers.iter().zip(&self.interests);
-        for (agent, Interest { signature, .. }) in all.filter(|(_, known)| known.expires_at > now) {
-            if *agent == packet.originator() {
-                continue;
-            }
-            let distance = signature.distance(packet.signature());
-            // The draw differs between buckets, so that they do not all choose the same few.
-            let tie = mixed(packet.number() ^ self.key, agent.0.into());
-            let candidate = Receiver { distance, tie, agent: *agent };
-            if chosen.len() >= fanout && chosen.last().is_some_and(|last| candidate >= *last) {
-                continue;
-            }
-            // An agent with several interests here gets the packet once, for the nearest of them.
-            if let Some(place) = chosen.iter().position(|receiver| receiver.agent == *agent) {
-                if candidate >= chosen[place] {
-                    continue;
-                }
-                chosen.remove(place);
-            } else if chosen.len() >= fanout {
-                chosen.pop();
-            }
-            let place = chosen.partition_point(|receiver| *receiver < candidate);
-            chosen.insert(place, candidate);
-        }
+    /// Hints that the outcomes at a holder and the subscriptions will be searched soon.
+    pub(super) fn prefetch(&self, holder: AgentId) {
+        self.packets_of(holder).into_iter().flat_map(OutcomeRouter::packets).for_each(prefetch_read);
+        self.subscriptions.prefetch();
     }
 
     /// Ranks the packets of a holder that apply to a problem.
@@ -189,8 +117,7 @@ impl Bucket {
             bytes += bytes_of(packets);
             *packets = OutcomeRouter::default();
         }
-        self.subscribers.clear();
-        self.interests.clear();
+        self.subscriptions.clear();
         bytes
     }
 }

@@ -1,6 +1,6 @@
 //! Publishing: how outcomes and subscriptions reach rendezvous agents, and outcomes their subscribers.
 
-use super::bucket::Receiver;
+use super::bucket::Bucket;
 use super::payload::{Payload, is_among_holders, payload_and_band, tag};
 use super::{OutcomeRouting, PUBLISH, PUSH, SUBSCRIBE, agent_at};
 use crate::kernel::SimDuration;
@@ -80,8 +80,8 @@ impl OutcomeRouting {
         let Some(packet) = self.store_at(bucket, agent, message, fabric) else { return };
         self.send_copies(bucket, agent, message, fabric);
         self.choose_receivers(bucket, &packet, fabric);
-        self.payloads.add_references(payload, self.receivers.len() as u32);
-        for Receiver { agent: receiver, .. } in &self.receivers {
+        self.payloads.add_references(payload, self.receivers.agents.len() as u32);
+        for receiver in &self.receivers.agents {
             let push = self.message(agent, *receiver, packet.bytes(), PUSH);
             let is_expendable = self.is_at_most_once();
             fabric.send(Message { tag: message.tag, is_expendable, ..push }, SimDuration::ZERO);
@@ -104,8 +104,25 @@ impl OutcomeRouting {
             return Self::sending(message.bytes, 1, fabric);
         }
         let packet = self.payloads.get(payload_and_band(message.tag).0).packet;
-        self.choose_receivers(bucket, &packet.expect("an outcome is published"), fabric);
-        Self::sending(message.bytes, self.receivers.len() + self.copy_count(bucket), fabric)
+        self.directory.buckets[bucket].prefetch(agent_at(message));
+        let push_count = self.push_count(bucket, &packet.expect("an outcome is published"), fabric);
+        Self::sending(message.bytes, push_count + self.copy_count(bucket), fabric)
+    }
+
+    /// How many messages the owner of a bucket sends to push a packet.
+    fn push_count<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> usize {
+        let Bucket { subscriptions, holders, .. } = &self.directory.buckets[bucket];
+        // It matters who is chosen only if the owner may be.
+        if !subscriptions.has(holders.owner) {
+            return subscriptions.count(
+                packet,
+                fabric.now(),
+                self.parameters.fanout as usize,
+                &mut self.receivers.agents,
+            );
+        }
+        self.choose_receivers(bucket, packet, fabric);
+        self.receivers.agents.len()
     }
 
     pub(super) fn on_publish_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
@@ -123,8 +140,8 @@ impl OutcomeRouting {
             if self.choose_receivers(bucket, &packet, fabric) {
                 fabric.learn(agent_at(&message), &packet);
             }
-            self.payloads.add_references(payload, self.receivers.len() as u32);
-            for Receiver { agent: receiver, .. } in &self.receivers {
+            self.payloads.add_references(payload, self.receivers.agents.len() as u32);
+            for receiver in &self.receivers.agents {
                 let push = self.message(agent_at(&message), *receiver, message.bytes, PUSH);
                 self.reply_expendable(Message { tag: message.tag, ..push }, fabric);
             }
@@ -200,22 +217,22 @@ impl OutcomeRouting {
         if self.pushes() {
             let expires_at = fabric.now() + self.parameters.lease;
             let count_max = self.parameters.bucket_subscribers as usize;
-            self.directory.buckets[bucket].subscribe(agent, signature, expires_at, count_max);
+            self.directory.buckets[bucket].subscriptions.add(agent, signature, expires_at, count_max);
         }
     }
 
     /// Chooses the subscribers to which a bucket's owner pushes a packet. Returns whether the owner is one of them: it
     /// needs no message.
     fn choose_receivers<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> bool {
-        self.receivers.clear();
+        self.receivers.agents.clear();
         if !self.pushes() {
             return false;
         }
         let fanout = self.parameters.fanout as usize;
         let bucket = &self.directory.buckets[bucket];
-        bucket.receivers(packet, fabric.now(), fanout, &mut self.receivers);
-        let chosen_count = self.receivers.len();
-        self.receivers.retain(|receiver| receiver.agent != bucket.holders.owner);
-        self.receivers.len() < chosen_count
+        bucket.subscriptions.choose(packet, bucket.key, fabric.now(), fanout, &mut self.receivers);
+        let chosen_count = self.receivers.agents.len();
+        self.receivers.agents.retain(|receiver| *receiver != bucket.holders.owner);
+        self.receivers.agents.len() < chosen_count
     }
 }

@@ -75,6 +75,7 @@ impl OutcomeRouting {
         if next.is_some() {
             return Self::sending(message.bytes, 1, fabric);
         }
+        self.directory.buckets[bucket].prefetch(agent_at(message));
         let draw =
             mixed(fabric.task(fabric.asker(message.task)).work.key, LOOK_UP + u64::from(message.tag.0));
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {

@@ -8,7 +8,7 @@ use crate::swarm::state::branch::Branch;
 use crate::swarm::state::busiest::BusyStation;
 use crate::swarm::state::crew::CrewsOfAgents;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::state::plant::PlantAccount;
+use crate::swarm::state::plant_account::PlantAccount;
 use crate::swarm::state::provider::Provider;
 use crate::swarm::state::traffic::Traffic;
 use crate::swarm::state::workflow::Workflows;

@@ -17,7 +17,6 @@ use crate::kernel::{Pool, SimDuration, SimTime};
 use crate::random::mixed;
 use crate::stations::{Admission, JobId, VisitTable};
 use crate::swarm::state::job::Stage;
-use crate::swarm::state::plant::Plant;
 use crate::swarm::{
     Event, Fate, HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceLaw, StationId,
     Tag, TaskId,
@@ -368,18 +367,5 @@ impl<P: Ports> Fabric<P> {
             }
             None => self.releasing.push_back(task),
         }
-    }
-}
-
-impl Plant {
-    /// The station of the resource at `index`.
-    pub(super) fn resource(&self, index: usize) -> StationId {
-        StationId((self.station_count() - self.resource_count() + index) as u32)
-    }
-
-    /// Which resource's units a station has, if it has any.
-    pub(in crate::swarm) fn resource_index(&self, station: StationId) -> Option<usize> {
-        let index = station.index().checked_sub(self.station_count() - self.resource_count())?;
-        (index < self.resource_count()).then_some(index)
     }
 }

@@ -7,7 +7,7 @@
 //! was done. Without polls there are no spans, and nobody pays for them.
 
 use super::Fabric;
-use crate::kernel::{Pool, SimDuration, SimTime};
+use crate::kernel::{Pool, SimDuration, SimTime, prefetch_whole};
 use crate::random::{mixed, uniform};
 use crate::swarm::{AgentId, Kind, Message, Part, Party, Ports, Tag, TaskId};
 
@@ -22,20 +22,25 @@ pub struct PollEnd {
     pub seen_at: SimTime,
 }
 
-/// A poll on its way, or its reply.
+/// A poll on its way, or its reply. A charge reads only the first of its two cache lines.
 #[derive(Clone, Debug)]
+#[repr(C, align(64))]
 struct PollSpan {
     end: PollEnd,
+    sent_at: SimTime,
+    accounted_until: SimTime,
+    /// The stops beyond `STOPS_MAX`, of a poll that faults have interrupted.
+    further_stops: Box<[(SimTime, Part)]>,
     /// What it was sent for, as its plane numbers it: a reply tells of nothing else.
     topic: Tag,
-    sent_at: SimTime,
-    /// Up to when it was in each part.
-    stops: [(SimTime, Part); PollSpan::STOPS_MAX],
     stop_count: u8,
-    /// The stops after these, of a poll that faults have interrupted.
-    further_stops: Vec<(SimTime, Part)>,
     is_open: bool,
+    /// The parts in which it was, and up to when.
+    parts: [Part; PollSpan::STOPS_MAX],
+    ends_at: [SimTime; PollSpan::STOPS_MAX],
 }
+
+const _: () = assert!(size_of::<PollSpan>() == 128, "a span fills two cache lines");
 
 /// A completed step whose successor has not been notified.
 #[derive(Clone, Copy, Debug)]
@@ -68,21 +73,28 @@ impl PollSpan {
     /// its reply, whose sending is part of that handling.
     const STOPS_MAX: usize = 8;
 
+    #[inline]
     fn charge(&mut self, until: SimTime, part: Part) {
-        if until <= self.stops().next_back().map_or(self.sent_at, |(until, _)| until) {
+        if until <= self.accounted_until {
             return;
         }
-        match self.stops.get_mut(usize::from(self.stop_count)) {
-            Some(stop) => {
-                *stop = (until, part);
-                self.stop_count += 1;
-            }
-            None => self.further_stops.push((until, part)),
+        self.accounted_until = until;
+        let stop = usize::from(self.stop_count);
+        if stop >= Self::STOPS_MAX {
+            return self.add_further_stop(until, part);
         }
+        (self.ends_at[stop], self.parts[stop]) = (until, part);
+        self.stop_count += 1;
     }
 
-    fn stops(&self) -> impl DoubleEndedIterator<Item = (SimTime, Part)> {
-        self.stops[..usize::from(self.stop_count)].iter().chain(&self.further_stops).copied()
+    #[cold]
+    fn add_further_stop(&mut self, until: SimTime, part: Part) {
+        self.further_stops = self.further_stops.iter().copied().chain([(until, part)]).collect();
+    }
+
+    fn stops(&self) -> impl Iterator<Item = (SimTime, Part)> {
+        let first = self.ends_at.into_iter().zip(self.parts).take(self.stop_count.into());
+        first.chain(self.further_stops.iter().copied())
     }
 }
 
@@ -100,19 +112,28 @@ impl TaskId {
 }
 
 impl Polls {
+    #[inline(always)]
     fn open(&mut self, span: PollSpan) -> TaskId {
         self.sent_count += 1;
         let index = self.spans.insert(span);
         TaskId(index | TaskId::BRANCH | TaskId::POLL)
     }
 
-    fn close(&mut self, span: TaskId) -> PollSpan {
+    #[inline]
+    fn close(&mut self, span: TaskId) -> PollEnd {
         let index = span.poll_index();
-        let closed = self.spans[index].clone();
-        assert!(closed.is_open, "a poll ends once");
+        assert!(self.spans[index].is_open, "a poll ends once");
         self.spans[index].is_open = false;
         self.spans.release(index as u32);
-        closed
+        self.spans[index].end
+    }
+
+    /// Hints that a span is needed soon, if this names one.
+    #[inline]
+    pub(super) fn prefetch(&self, span: TaskId) {
+        if span.is_poll() {
+            self.spans.get(span.poll_index()).into_iter().for_each(prefetch_whole);
+        }
     }
 
     /// The window opens or, at index 1, closes.
@@ -127,6 +148,7 @@ impl Polls {
     }
 
     /// Charges the time of a poll since the last charge to `part`.
+    #[inline]
     pub(super) fn charge(&mut self, span: TaskId, until: SimTime, part: Part) {
         self.spans[span.poll_index()].charge(until, part);
     }
@@ -148,9 +170,11 @@ impl<P: Ports> Fabric<P> {
             end: PollEnd { asker, asked, seen_at: SimTime::MAX },
             topic,
             sent_at,
-            stops: [(SimTime::ZERO, Part::Wire); PollSpan::STOPS_MAX],
+            accounted_until: sent_at,
+            parts: [Part::Wire; PollSpan::STOPS_MAX],
+            ends_at: [SimTime::ZERO; PollSpan::STOPS_MAX],
             stop_count: 0,
-            further_stops: Vec::new(),
+            further_stops: Box::default(),
             is_open: true,
         });
         let message = Message::new(Party::Station(asker.inbox()), asked.inbox(), task, bytes, kind);
@@ -190,7 +214,11 @@ impl<P: Ports> Fabric<P> {
     /// A reply has been handled: what it tells of goes to the end of `told`, in the order in which it was left,
     /// each with its account up to now.
     pub fn hear(&mut self, reply: &Message, told: &mut Vec<TaskId>) -> PollEnd {
-        let span = self.polls.close(reply.task);
+        let end = self.polls.close(reply.task);
+        if self.polls.unseen_by(end.asker).iter().all(|left| left.asked != end.asked) {
+            return end;
+        }
+        let span = self.polls.spans[reply.task.poll_index()].clone();
         let mut unseen = std::mem::take(self.polls.unseen_by(span.end.asker));
         unseen.retain(|left| {
             let is_told = self.tells(&span, left);
@@ -206,7 +234,7 @@ impl<P: Ports> Fabric<P> {
 
     /// A poll or its reply was lost.
     pub fn lose(&mut self, message: &Message) -> PollEnd {
-        self.polls.close(message.task).end
+        self.polls.close(message.task)
     }
 
     /// The step that `task` is has begun without all that comes before it: nobody has to tell `asker` of the rest.

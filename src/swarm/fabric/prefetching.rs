@@ -4,9 +4,14 @@
 
 use super::Fabric;
 use crate::kernel::{SimTime, prefetch_read};
-use crate::swarm::{Event, Ports, StationId};
+use crate::swarm::{AgentId, Event, Ports, StationId};
 
 impl<P: Ports> Fabric<P> {
+    /// Hints that a packet will reach `agent` soon.
+    pub(crate) fn prefetch_memory(&self, agent: AgentId) {
+        self.knowledge.iter().for_each(|knowledge| knowledge.memories.prefetch(agent));
+    }
+
     /// Takes the next event, and has what the coming ones will touch fetched.
     #[inline(always)]
     pub(crate) fn next_event(&mut self) -> Option<(SimTime, Event)> {
@@ -28,12 +33,23 @@ impl<P: Ports> Fabric<P> {
             _ => (),
         };
         // A job says which task it is about, and where it goes.
+        let account_of = |job| {
+            let task = jobs.get(job).message.task;
+            tasks.prefetch(task);
+            if !P::IS_PLAIN {
+                self.polls.prefetch(task);
+            }
+        };
         let last_hint = |coming: &Event| match coming {
-            Event::Served { job, .. } => tasks.prefetch(jobs.get(*job).message.task),
+            Event::Served { station, job } => {
+                account_of(*job);
+                if !P::IS_PLAIN {
+                    plant.first_waiting_at_member(*station).into_iter().for_each(account_of);
+                }
+            }
             Event::Arrived { job } => {
-                let message = &jobs.get(*job).message;
-                tasks.prefetch(message.task);
-                plant.prefetch(message.to);
+                account_of(*job);
+                plant.prefetch(jobs.get(*job).message.to);
             }
             _ => (),
         };

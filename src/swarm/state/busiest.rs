@@ -1,6 +1,7 @@
 //! Busiest: which of the stations of each name was the busiest.
 
-use super::plant::{Plant, PlantAccount};
+use super::plant::Plant;
+use super::plant_account::PlantAccount;
 use crate::swarm::{AgentId, StationId};
 
 /// A station that does not decide, and its share of busy time.

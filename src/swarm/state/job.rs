@@ -116,8 +116,8 @@ impl Jobs {
         assert!(entry.stage != Stage::Free, "a job is taken out once");
         entry.stage = Stage::Free;
         let message = entry.message;
-self.table.release(job.index() as u32);
-message
+        self.table.release(job.index() as u32);
+        message
     }
 
     /// Moves a job to another place, since an event or a queue still names the present one.

@@ -123,12 +123,15 @@ impl Knowledge {
     pub(in crate::swarm) fn is_known(&self, agent: AgentId, problem: Problem, now: SimTime) -> bool {
         let KnowledgeLaw { policy, quorum, success_ratio_min, .. } = &self.law;
         let is_of_use = |packet: &Packet| packet.record().is_empty() || packet.merit() > *success_ratio_min;
-        let is_known = |packet: &&Packet| {
+        let is_known = |packet: &Packet| {
             packet.problem().id == problem.id
-                && policy.score(*packet, problem.signature, now.as_ns()).is_some()
+                && policy.score(packet, problem.signature, now.as_ns()).is_some()
                 && is_of_use(packet)
         };
-        self.memories.of(agent).packets().filter(is_known).nth(quorum - 1).is_some()
+        let mut count = 0;
+        self.memories
+            .for_each_near(agent, problem.signature, |packet| count += usize::from(is_known(packet)));
+        count >= *quorum
     }
 
     /// The agent of `task` begins to decide it. Returns the nominal time before it is solved from scratch,
@@ -162,13 +165,15 @@ impl Knowledge {
         }
         self.offers_mut(task);
         let deceives = self.deceives(agent);
-        let (law, memory) = (&self.law, self.memories.of(agent));
+        let (law, signature) = (&self.law, task.work.problem.signature);
         let success_ratio_min = law.success_ratio_min_of(task);
         let ranking = &mut self.offers[task.offers as usize];
         // What was offered may have waited with its task.
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
         ranking.retain(|packet| law.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
-        memory.rank(task.work.problem.signature, now.as_ns(), &law.policy, ranking);
+        self.memories.for_each_near(agent, signature, |packet| {
+            ranking.consider(packet, signature, now.as_ns(), &law.policy)
+        });
         self.said.clear();
         self.said.extend(ranking.iter().map(|(_, packet)| packet.answer()));
         let worth = |place: usize| {
@@ -264,7 +269,7 @@ impl Knowledge {
 
     /// What `agent` has learned by trying an outcome: the packet with what became of it.
     pub(in crate::swarm) fn experience(&self, agent: AgentId, tried: &Packet, has_worked: bool) -> Packet {
-        let known = self.memories.of(agent).packets().find(|packet| packet.number() == tried.number());
+        let known = self.memories.find(agent, tried.number());
         let packet = *known.unwrap_or(tried);
         let mut record = packet.record();
         record.note(has_worked);

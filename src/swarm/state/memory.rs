@@ -1,37 +1,25 @@
-//! Memory: what each agent remembers, and how a copy of it is known at once.
-//!
-//! Most packets that reach an agent are copies of one that it has. To look for them a large memory keeps
-//! a byte for each packet, in its order: a few cache lines instead of the packets themselves.
+//! Memory: what each agent remembers. Large memories are searched by their fingerprints.
 
-use memchr::memchr_iter;
-
-use crate::outcome::{Absorbed, Aggregation, Outcome, OutcomeRouter, Policy, Record, Reputations};
+use super::fingerprints::Fingerprints;
+use crate::kernel::prefetch_whole;
+use crate::outcome::{Absorbed, Aggregation, Outcome, OutcomeRouter, Policy, Record, Reputations, Signature};
 use crate::swarm::{AgentId, Packet};
 
 /// The memories of all agents.
 pub(in crate::swarm) struct Memories {
     routers: Vec<OutcomeRouter<Packet>>,
     fingerprints: Option<Fingerprints>,
+    /// In how many bits the signature of a packet may differ from that of a problem to which it applies.
+    distance_max: u32,
     /// By agent, what it knows of others; empty if nobody goes by that.
     reputations: Vec<Reputations<u32>>,
-}
-
-/// A byte of each packet in each memory.
-struct Fingerprints {
-    /// By agent and slot; zero where nothing is. The slots of an agent are filled in turn, as its memory is:
-    /// first in, first out.
-    slots: Vec<u8>,
-    /// How many packets each agent has absorbed.
-    absorbed_counts: Vec<u32>,
-    /// Packets that a memory holds.
-    capacity: usize,
 }
 
 /// Authors whose reputation an agent remembers, in 8 bytes each.
 const AUTHOR_COUNT_MAX: usize = 32;
 /// Smaller memories are looked through as they are.
 const CAPACITY_MIN: usize = 32;
-/// Bytes of all memories together: beyond, they are looked through as they are, too.
+/// Packets of all memories together: beyond, they are looked through as they are, too.
 const SLOT_COUNT_MAX: usize = 1 << 25;
 
 impl Memories {
@@ -43,6 +31,7 @@ impl Memories {
         let go_by_reputation = aggregation == Aggregation::Reputation;
         Memories {
             routers,
+            distance_max: policy.distance_max().unwrap_or(0),
             fingerprints: is_large.then(|| Fingerprints::new(agent_count, policy.capacity)),
             reputations: vec![
                 Reputations::new(AUTHOR_COUNT_MAX);
@@ -54,6 +43,29 @@ impl Memories {
     /// What `agent` remembers.
     pub(in crate::swarm) fn of(&self, agent: AgentId) -> &OutcomeRouter<Packet> {
         &self.routers[agent.index()]
+    }
+
+    /// The packet with this number, if `agent` remembers it.
+    pub(super) fn find(&self, agent: AgentId, number: u64) -> Option<&Packet> {
+        let (router, is_it) = (self.of(agent), |packet: &&Packet| packet.number() == number);
+        let Some(fingerprints) = &self.fingerprints else { return router.packets().find(is_it) };
+        fingerprints.places_of(agent, router.len(), number).filter_map(|place| router.get(place)).find(is_it)
+    }
+
+    /// Visits all packets of `agent` that are similar enough to apply to a problem, and perhaps others, in any order.
+    pub(super) fn for_each_near(&self, agent: AgentId, signature: Signature, visit: impl FnMut(&Packet)) {
+        let router = self.of(agent);
+        let Some(fingerprints) = &self.fingerprints else { return router.packets().for_each(visit) };
+        let places = fingerprints.places_near(agent, router.len(), signature, self.distance_max);
+        places.filter_map(|place| router.get(place)).for_each(visit);
+    }
+
+    /// Hints that a packet will reach `agent` soon.
+    pub(in crate::swarm) fn prefetch(&self, agent: AgentId) {
+        let router = self.of(agent);
+        let (oldest, newest) = (router.get(0), router.get(router.len().wrapping_sub(1)));
+        oldest.into_iter().chain(newest).for_each(prefetch_whole);
+        self.fingerprints.iter().for_each(|fingerprints| fingerprints.prefetch(agent));
     }
 
     /// `agent` has seen what became of reuses of a packet: that says something of its author, too.
@@ -71,6 +83,9 @@ impl Memories {
 
     /// `agent` takes over what a copy says of a packet's reuses. Returns whether any of it is new.
     pub(in crate::swarm) fn update(&mut self, agent: AgentId, packet: &Packet) -> bool {
+        if self.find(agent, packet.number()).is_none_or(|known| known.record() == packet.record()) {
+            return false;
+        }
         let news = self.routers[agent.index()].update(packet.number(), packet.record());
         self.note_reputation(agent, packet, news);
         !news.is_empty()
@@ -91,49 +106,11 @@ impl Memories {
     }
 
     fn keep(&mut self, agent: AgentId, packet: Packet, policy: &Policy) -> Absorbed<Packet> {
-        let router = &mut self.routers[agent.index()];
-        let Some(fingerprints) = &mut self.fingerprints else { return router.absorb(packet, policy) };
-        if fingerprints.is_known(agent, router, &packet) {
+        if self.find(agent, packet.number()).is_some() {
             return Absorbed::Copy;
         }
-        fingerprints.note(agent, &packet);
-        router.absorb_new(packet, policy)
-    }
-}
-
-impl Fingerprints {
-    fn new(agent_count: usize, capacity: usize) -> Self {
-        Fingerprints {
-            slots: vec![0; agent_count * capacity],
-            absorbed_counts: vec![0; agent_count],
-            capacity,
-        }
-    }
-
-    fn is_known(&self, agent: AgentId, router: &OutcomeRouter<Packet>, packet: &Packet) -> bool {
-        let start = agent.index() * self.capacity;
-        let slots = &self.slots[start..start + self.capacity];
-        // Where the oldest packet is, once all slots are filled; until then it is in the first.
-        let oldest = match self.absorbed_counts[agent.index()] as usize {
-            count if count > self.capacity => count % self.capacity,
-            _ => 0,
-        };
-        memchr_iter(Self::of(packet), slots).any(|slot| {
-            let place = (slot + self.capacity - oldest) % self.capacity;
-            router.get(place).is_some_and(|known| known.number() == packet.number())
-        })
-    }
-
-    fn note(&mut self, agent: AgentId, packet: &Packet) {
-        let count = &mut self.absorbed_counts[agent.index()];
-        self.slots[agent.index() * self.capacity + *count as usize % self.capacity] = Self::of(packet);
-        // Beyond the first round only the place within a round is of interest.
-        *count = if *count as usize + 1 == 3 * self.capacity { self.capacity as u32 * 2 } else { *count + 1 };
-    }
-
-    /// Never zero.
-    fn of(packet: &Packet) -> u8 {
-        (packet.number() >> 56) as u8 | 1
+        self.fingerprints.iter_mut().for_each(|fingerprints| fingerprints.note(agent, &packet));
+        self.routers[agent.index()].absorb_new(packet, policy)
     }
 }
 
@@ -141,22 +118,29 @@ impl Fingerprints {
 mod tests {
     use super::*;
     use crate::kernel::SimTime;
-    use crate::outcome::Signature;
+
     use crate::random::mixed;
     use crate::swarm::Problem;
 
     #[test]
-    fn a_large_memory_knows_copies_as_a_small_one_does() {
+    fn a_large_memory_finds_copies_and_similar_problems_as_a_small_one_does() {
         let policy = Policy { capacity: 40, ..Policy::default() };
         let mut memories = Memories::new(3, &policy, Aggregation::Confidence);
         let mut twin = OutcomeRouter::default();
         for round in 0..5_000 {
             let word = mixed(7, round);
-            let problem = Problem { id: 1, signature: Signature::from_bits(0) };
+            let problem =
+                Problem { id: 1, signature: Signature::from_bits(word & mixed(8, round) & mixed(9, round)) };
             let emitted_at = SimTime::from_ns(round.saturating_sub(word % 70));
             let packet = Packet::new(AgentId(0), problem, emitted_at, 0.5, true, 100);
             let absorbed = memories.absorb(AgentId(1), packet, &policy);
             assert_eq!(absorbed, twin.absorb(packet, &policy), "round {round}");
+            let applies = |known: &&Packet| policy.score(*known, problem.signature, 0).is_some();
+            let mut near_count = 0;
+            memories.for_each_near(AgentId(1), problem.signature, |known| {
+                near_count += usize::from(applies(&known))
+            });
+            assert_eq!(near_count, twin.packets().filter(applies).count(), "round {round}");
         }
         assert!(memories.of(AgentId(0)).is_empty() && memories.of(AgentId(2)).is_empty());
     }

@@ -1,10 +1,9 @@
 //! Plant: all stations of a run and the jobs in them.
 
-use super::crew::{Crew, CrewsOfAgents};
 use super::job::Jobs;
 use crate::kernel::{SimDuration, SimTime, prefetch_read};
-use crate::stations::{Admission, JobId, ProcessorSharing, Station, StationAccount, StationError, Window};
-use crate::swarm::{BooksError, Discipline, Event, FabricParts, Ports, ResourceLaw, StationId, StationShape};
+use crate::stations::{Admission, JobId, ProcessorSharing, Station, Window};
+use crate::swarm::{Discipline, Event, FabricParts, Ports, ResourceLaw, StationId, StationShape};
 
 /// Two kinds of station behind one face.
 #[derive(Clone, Debug)]
@@ -31,7 +30,7 @@ pub(in crate::swarm) enum LineMut<'a> {
 pub(in crate::swarm) struct Plant {
     /// The inbox of member a at 2a, its mind at 2a + 1: first the agents, then the gates.
     members: Vec<Station>,
-    agent_count: u32,
+    pub(super) agent_count: u32,
     /// The coordinators, behind them the stores, the provider, and what work holds.
     pub(super) of_planes: Vec<PlaneStation>,
     pub(super) coordinator_count: usize,
@@ -40,22 +39,6 @@ pub(in crate::swarm) struct Plant {
     resource_names: Vec<String>,
     pub(in crate::swarm) jobs: Jobs,
     pub(in crate::swarm) window: Window,
-}
-
-/// What all stations did during the window. Of a million agents only what is asked for is kept.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct PlantAccount {
-    /// Nanoseconds of service of each agent's inbox.
-    pub(crate) inbox_busy_ns: Vec<u64>,
-    /// Nanoseconds of service of all minds together.
-    pub(crate) minds_busy_ns: u128,
-    /// The same by role and speed.
-    pub(crate) crews: Vec<Crew>,
-    pub(crate) gates: Vec<StationAccount>,
-    pub(crate) coordinators: Vec<StationAccount>,
-    pub(crate) stores: Vec<StationAccount>,
-    pub(crate) provider: Option<StationAccount>,
-    pub(crate) resources: Vec<StationAccount>,
 }
 
 /// A station's load, for those who watch it.
@@ -144,6 +127,17 @@ impl Plant {
         self.store(self.store_count)
     }
 
+    /// The station of the resource at `index`.
+    pub(in crate::swarm) fn resource(&self, index: usize) -> StationId {
+        StationId((self.station_count() - self.resource_count() + index) as u32)
+    }
+
+    /// Which resource's units a station has, if it has any.
+    pub(in crate::swarm) fn resource_index(&self, station: StationId) -> Option<usize> {
+        let index = station.index().checked_sub(self.station_count() - self.resource_count())?;
+        (index < self.resource_count()).then_some(index)
+    }
+
     /// Which coordinator a station is, if it is one.
     pub(in crate::swarm) fn coordinator_index(&self, station: StationId) -> Option<usize> {
         self.plane_index(station).filter(|index| *index < self.coordinator_count)
@@ -208,6 +202,12 @@ impl Plant {
         }
     }
 
+    /// The job that is next at a member's station.
+    #[inline]
+    pub(in crate::swarm) fn first_waiting_at_member(&self, station: StationId) -> Option<JobId> {
+        self.members.get(station.index())?.first_waiting()
+    }
+
     /// Begins a job's service. Returns the event that ends it, if it is not superseded before.
     #[inline(always)]
     pub(in crate::swarm) fn begin(
@@ -254,7 +254,9 @@ impl Plant {
             self.unlink_left(station);
         }
         match self.line(station) {
-            (LineMut::Fifo(line), jobs) => line.take_turn(jobs),
+            (LineMut::Fifo(line), jobs) => line
+                .take_turn(jobs)
+                .inspect(|_| line.first_waiting().into_iter().for_each(|next| jobs.prefetch(next))),
             (LineMut::Shared(_), _) => None,
         }
     }
@@ -291,48 +293,6 @@ impl Plant {
         }
     }
 
-    /// What all stations did until the end of the run; the minds by the crews that their agents belong to.
-    pub(in crate::swarm) fn close(
-        &mut self,
-        now: SimTime,
-        crews: CrewsOfAgents<'_>,
-    ) -> Result<PlantAccount, BooksError> {
-        let window = self.window;
-        // One by one: a list of a million of them would be a peak of memory.
-        for place in 0..self.jobs.place_count() {
-            let Some((job, state)) = self.jobs.at(place).filter(|(_, job)| job.stage.is_at_station()) else {
-                continue;
-            };
-            match self.line(state.station()) {
-                (LineMut::Fifo(line), jobs) => line.cut_off(now, job, jobs, window),
-                (LineMut::Shared(line), jobs) => line.cut_off(now, job, jobs, window),
-            }
-        }
-        let mut account = PlantAccount::default();
-        account.inbox_busy_ns.reserve_exact(self.agent_count as usize);
-        for station in (0..self.station_count() as u32).map(StationId) {
-            let closed = self
-                .close_one(now, station)
-                .map_err(|error| BooksError::Station { station: self.name(station), error })?;
-            match self.plane_index(station) {
-                Some(index) if index < self.coordinator_count => account.coordinators.push(closed),
-                Some(index) if index < self.coordinator_count + self.store_count => {
-                    account.stores.push(closed);
-                }
-                Some(_) if self.resource_index(station).is_some() => account.resources.push(closed),
-                Some(_) => account.provider = Some(closed),
-                None if self.is_at_gate(station) && self.is_inbox(station) => (),
-                None if self.is_at_gate(station) => account.gates.push(closed),
-                None if self.is_inbox(station) => account.inbox_busy_ns.push(closed.busy_ns),
-                None => {
-                    account.minds_busy_ns += u128::from(closed.busy_ns);
-                    crews.book(station.0 / 2, closed.busy_ns, &mut account.crews);
-                }
-            }
-        }
-        Ok(account)
-    }
-
     /// What a station is called in tables.
     pub(in crate::swarm) fn name(&self, station: StationId) -> String {
         if let Some(index) = self.resource_index(station) {
@@ -362,16 +322,8 @@ impl Plant {
     }
 
     /// Whether the station of a member is its inbox, and not its mind.
-    fn is_inbox(&self, station: StationId) -> bool {
+    pub(super) fn is_inbox(&self, station: StationId) -> bool {
         station.0.is_multiple_of(2)
-    }
-
-    fn close_one(&mut self, now: SimTime, station: StationId) -> Result<StationAccount, StationError> {
-        let window = self.window;
-        match self.line(station).0 {
-            LineMut::Fifo(line) => line.close(now, window),
-            LineMut::Shared(line) => line.close(now, window),
-        }
     }
 
     fn announcement(line: &ProcessorSharing, station: StationId) -> Option<(SimTime, Event)> {

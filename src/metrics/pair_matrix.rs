@@ -1,0 +1,47 @@
+//! Pair matrix: a set of unordered pairs of few parties, with a bit for each possible pair.
+//!
+//! Where most parties meet, it is a hundredth of the size of a hash set and stays in the cache.
+
+/// The lower triangle of an adjacency matrix, row by row.
+#[derive(Clone, Debug)]
+pub(super) struct PairMatrix {
+    words: Vec<u64>,
+    party_count: u32,
+    pub(super) count: usize,
+}
+
+impl PairMatrix {
+    /// The bytes that it takes for so many parties.
+    pub(super) fn bytes(party_count: u32) -> u64 {
+        Self::bit(0, party_count).div_ceil(8)
+    }
+
+    /// No pairs yet.
+    pub(super) fn new(party_count: u32) -> Self {
+        PairMatrix { words: vec![0; Self::bytes(party_count).div_ceil(8) as usize], party_count, count: 0 }
+    }
+
+    #[inline]
+    pub(super) fn insert(&mut self, lower: u32, upper: u32) {
+        self.count += usize::from(!self.contains(lower, upper));
+        let bit = Self::bit(lower, upper);
+        self.words[(bit / 64) as usize] |= 1 << (bit % 64);
+    }
+
+    /// All pairs, each with the lower party first.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (u32, u32)> {
+        let possible = (0..self.party_count).flat_map(|upper| (0..=upper).map(move |lower| (lower, upper)));
+        possible.filter(|(lower, upper)| self.contains(*lower, *upper))
+    }
+
+    #[inline]
+    fn contains(&self, lower: u32, upper: u32) -> bool {
+        let bit = Self::bit(lower, upper);
+        self.words[(bit / 64) as usize] >> (bit % 64) & 1 == 1
+    }
+
+    #[inline]
+    fn bit(lower: u32, upper: u32) -> u64 {
+        u64::from(upper) * (u64::from(upper) + 1) / 2 + u64::from(lower)
+    }
+}
