@@ -1,12 +1,40 @@
-/** The answer: how many agents each topology carries, in a sentence each. */
+/** The answer: a sentence for each topology. */
 
+import type { Metric } from "./data";
 import { count, told } from "./notation";
-import type { Cell, Study } from "./study";
+import { caveat, type Cell, type Study } from "./study";
 
 /** From here on a resource is too busy to be relied on: the usual limit of `ceiling find`. */
 const BUSY_MAX = 0.8;
 
 const BUSY = { name: "busiest_resource_ratio", unit: "1" };
+
+const LOADS = ["busiest_resource_ratio", "hottest_station_ratio", "hub_cpu_ratio", "gate_busy_ratio"];
+
+/** Whether the usual limit decides: a swarm that is not too busy may still miss a deadline or a limit of the scenario. */
+function asksForLoad(study: Study): boolean {
+  const scenario = study.results.manifest.resolved_scenario ?? "";
+  if (study.axis !== "agents" || /^\[workload\.backlog\]$/m.test(scenario)) return false;
+  if (/^limits = /m.test(scenario)) return /^limits = \["(busiest resource|hottest station) <= 80 %"\]$/m.test(scenario);
+  const { subject } = study;
+  const fillsUp = (cells: Cell[]) => cells.findIndex((cell) => busy(cell) > BUSY_MAX) > 0;
+  return subject === undefined || LOADS.includes(subject) || study.series.some((series) => fillsUp(study.of(series)));
+}
+
+/** A metric at both ends of what charts run over. */
+function course(study: Study, series: string, metric: Metric): string {
+  const figures = study.of(series).flatMap((cell) => {
+    const figure = cell.figures.get(metric.name);
+    const place = study.axis === "agents" ? `with ${agents(cell)}` : `at ${study.axis} = ${cell.place}`;
+    return figure ? [`${told(figure.mean, null, metric)} ${place}${caveat(cell)}`] : [];
+  });
+  const ends = new Set([figures[0], figures.at(-1)]);
+  return figures.length === 0 ? "" : `${series}: ${metric.words} ${[...ends].join("; ")}.`;
+}
+
+function agents(cell: Cell): string {
+  return cell.agents === 1 ? "1 agent" : `${count(cell.agents)} agents`;
+}
 
 function busy(cell: Cell): number {
   const figure = cell.figures.get("busiest_resource_ratio") ?? cell.figures.get("hottest_station_ratio");
@@ -19,7 +47,6 @@ function carried(name: string, cells: Cell[]): string {
     Number.isFinite(busy(cell)) ? `what is fullest is then ${told(busy(cell), null, BUSY)} busy` : "no such run has figures";
   const [first, last] = [cells[0], cells[cells.length - 1]];
   if (!first || !last) return "";
-  const agents = (cell: Cell) => (cell.agents === 1 ? "1 agent" : `${count(cell.agents)} agents`);
   if (holds.every(Boolean)) {
     const most = Math.max(...cells.map(busy));
     const reason = most === 0 ? "nothing is full" : `what is fullest is ${told(most, null, BUSY)} busy`;
@@ -38,7 +65,7 @@ function carried(name: string, cells: Cell[]): string {
 }
 
 /** Of searches their own sentences, else what the runs tell. */
-export function answers(study: Study): string[] {
+export function answers(study: Study, metrics: Metric[]): string[] {
   if (study.ceilings.length > 0) {
     return study.ceilings.map((row) => {
       if (row["answer"]) return row["answer"];
@@ -48,6 +75,8 @@ export function answers(study: Study): string[] {
         : `${name}: nothing breaks up to ${row["holds_at"]}.`;
     });
   }
-  if (study.axis !== "agents") return [];
-  return study.series.map((series) => carried(series, study.of(series))).filter((sentence) => sentence !== "");
+  const subject = study.subject ?? "task_latency_s_mean";
+  const metric = asksForLoad(study) ? undefined : metrics.find(({ name }) => name === subject);
+  const answer = (series: string) => (metric ? course(study, series, metric) : carried(series, study.of(series)));
+  return study.series.map(answer).filter((sentence) => sentence !== "");
 }

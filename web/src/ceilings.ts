@@ -1,15 +1,21 @@
 /** Ceilings: how many agents each topology carries, as bars with their intervals. */
 
-import { axis, axisText, Chart, colour, intervals } from "./chart";
+import { axis, axisText, Chart, colour, intervals, namesAxis } from "./chart";
 import { section } from "./dom";
-import { count } from "./notation";
+import { count, told } from "./notation";
 import type { Row, Study } from "./study";
 
 const value = (row: Row) => Number(row["ceiling"] || row["holds_at"] || 0);
+const isNeeded = (row: Row) => row["is_needed"] === "true";
+
+/** Whether the search was for a setting that is enough (`--knob`): it ends without a ceiling. */
+export function isOfKnob(rows: Row[]): boolean {
+  return rows.some((row) => row["searched"] !== "agents" && !row["ceiling"] && row["ending"] === "precise");
+}
 
 export function ceilings(study: Study): HTMLElement | undefined {
   const rows = study.ceilings;
-  if (rows.length === 0) return undefined;
+  if (rows.length === 0 || isOfKnob(rows)) return undefined;
   const searched = rows[0]?.["searched"] ?? "agents";
   const unit = rows[0]?.["unit"] ?? "";
   const csv = () => study.results.tables["ceilings.csv"] ?? "";
@@ -17,8 +23,10 @@ export function ceilings(study: Study): HTMLElement | undefined {
   const values = rows.map(value).filter((one) => one > 0);
   const isWide = Math.max(...values) / Math.min(...values) > 20;
   const text = (row: Row) => {
-    const half = Number(row["half_width"]);
-    if (row["ceiling"]) return `${count(value(row))}${half ? ` ± ${count(half)}` : ""}`;
+    // As in the answer: where no decimals are shown, agents are rounded to the safe side.
+    const round = isNeeded(row) ? Math.ceil : Math.floor;
+    const shown = searched === "agents" && value(row) >= 100 ? round(value(row)) : value(row);
+    if (row["ceiling"]) return told(shown, Number(row["half_width"]), { name: "", unit: "" });
     return row["holds_at"] ? `≥ ${count(value(row))}` : "none";
   };
   const widths = rows.flatMap((row, place) => {
@@ -27,7 +35,7 @@ export function ceilings(study: Study): HTMLElement | undefined {
   });
   chart.draw(
     {
-      grid: { left: 12, right: 110, top: 8, bottom: 36, outerBoundsMode: "same", outerBoundsContain: "axisLabel" },
+      grid: { left: 12, right: 90, top: 8, bottom: 36, outerBoundsMode: "same", outerBoundsContain: "axisLabel" },
       xAxis: axis({
         type: isWide ? "log" : "value",
         min: isWide ? 1 : 0,
@@ -35,7 +43,7 @@ export function ceilings(study: Study): HTMLElement | undefined {
         nameLocation: "middle",
         nameGap: 24,
       }),
-      yAxis: axis({ type: "category", inverse: true, data: rows.map((row) => row["topology"]), axisTick: { show: false } }),
+      yAxis: namesAxis(rows.map((row) => row["topology"] ?? "")),
       series: [
         {
           type: "bar",
@@ -51,5 +59,5 @@ export function ceilings(study: Study): HTMLElement | undefined {
     },
     rows.map((row) => `${row["topology"]}: ${text(row)} ${searched}`).join("; "),
   );
-  return section("Ceilings", chart.element);
+  return section(rows.every(isNeeded) ? "Agents needed" : "Ceilings", chart.element);
 }

@@ -38,6 +38,12 @@ export function axis(options: object): object {
   return { axisLabel: { ...text, hideOverlap: true }, nameTextStyle: text, axisLine: line, splitLine: line, ...options };
 }
 
+/** The names beside flat bars: long ones are wrapped, so that a narrow screen has room for the bars. */
+export function namesAxis(data: string[]): object {
+  const axisLabel = { color: axisText(), fontSize: 12, interval: 0, width: Math.min(280, innerWidth * 0.3), overflow: "break" };
+  return axis({ type: "category", inverse: true, data, axisTick: { show: false }, axisLabel });
+}
+
 /** An error bar from low to high at each point: data are [x, low, high]. */
 export function intervals(name: string, of: string, data: number[][], isFlat: boolean): object {
   return {

@@ -4,7 +4,7 @@ import { axis, axisText, Chart, colour, hasOwnColour, intervals } from "./chart"
 import type { Metric } from "./data";
 import { checkbox, choice, h, section, table } from "./dom";
 import { count, isShare, told } from "./notation";
-import { csvOf, type Study } from "./study";
+import { caveat, csvOf, type Study } from "./study";
 
 /** What is shown first, if there is a figure of it. */
 const FIRST = ["task_latency_s_mean", "throughput_hz"];
@@ -18,7 +18,7 @@ export interface View {
 
 export function explore(study: Study, metrics: Metric[], view: View): HTMLElement {
   const known = metrics.filter((metric) => study.metrics.has(metric.name));
-  const names = [view.metric, ...FIRST];
+  const names = [view.metric, study.subject, ...FIRST];
   const first = names.map((name) => known.find((metric) => metric.name === name)).find(Boolean) ?? known[0];
   if (!first) return section("Results", h("p", {}, "No run has figures."));
 
@@ -31,6 +31,10 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
   const chart = new Chart(`${study.results.name}_figures`, 420, () => csv());
   const shown = () => study.series.filter((series) => !view.hidden.has(series));
   const figureOf = (series: string, place: string) => study.at(series, place)?.figures.get(state.metric.name);
+  const toldAt = (series: string, place: string) => {
+    const [cell, figure] = [study.at(series, place), figureOf(series, place)];
+    return (figure ? told(figure.mean, figure.halfWidth, state.metric) : "–") + (cell ? caveat(cell) : "");
+  };
   const placeName = (place: string) => (along === "agents" ? count(Number(place)) : place);
 
   const csv = () =>
@@ -55,7 +59,7 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
       const cells = study.of(name).flatMap((cell) => {
         const figure = cell.figures.get(metric.name);
         const isDrawn = figure && (!hasLogValues || figure.mean > 0);
-        return figure && isDrawn ? [{ at: position(cell.place), ...figure }] : [];
+        return figure && isDrawn ? [{ at: position(cell.place), isComplete: cell.status === "complete", ...figure }] : [];
       });
       const widths = cells.filter((cell) => cell.halfWidth).map((cell) => {
         const half = cell.halfWidth ?? 0;
@@ -68,7 +72,7 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
         color: colour(place),
         lineStyle: { type: hasOwnColour(place) ? "solid" : "dashed" },
         symbolSize: 7,
-        data: cells.map((cell) => [cell.at, cell.mean * factor]),
+        data: cells.map((cell) => ({ value: [cell.at, cell.mean * factor], symbol: cell.isComplete ? "circle" : "emptyCircle" })),
       };
       return [line, intervals(name, colour(place), widths, false)];
     });
@@ -81,9 +85,8 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
         {},
         h("strong", {}, `${along}: ${placeName(place)}`),
         ...lines.map((point) => {
-          const figure = figureOf(point.seriesName, place);
           const mark = h("span", { class: "mark", style: `background:${point.color}` });
-          return h("div", {}, mark, `${point.seriesName}: ${figure ? told(figure.mean, figure.halfWidth, metric) : "–"}`);
+          return h("div", {}, mark, `${point.seriesName}: ${toldAt(point.seriesName, place)}`);
         }),
       );
     };
@@ -110,13 +113,8 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
     );
     const hasFigures = shown().some((series) => places.some((place) => figureOf(series, place)));
     meaning.textContent = metric.meaning + (hasFigures ? "" : " None of these topologies has a figure.");
-    const rows = places.map((place) => [
-      placeName(place),
-      ...shown().map((series) => {
-        const figure = figureOf(series, place);
-        return figure ? told(figure.mean, figure.halfWidth, metric) : "–";
-      }),
-    ]);
+    if (study.cells.some(caveat)) meaning.append(" Hollow points: work was left unfinished or piled up, so times are lower bounds.");
+    const rows = places.map((place) => [placeName(place), ...shown().map((series) => toldAt(series, place))]);
     numbers.replaceChildren(h("summary", {}, "The same in numbers"), table(metric.words, [along, ...shown()], rows));
   };
 

@@ -2,7 +2,7 @@
 
 import { packedText, type Results } from "./data";
 import { button, h, saveAs, section } from "./dom";
-import { count } from "./notation";
+import { count, quoted } from "./notation";
 import { type Simulator, STOPPED } from "./simulator";
 
 interface Parameter {
@@ -177,8 +177,8 @@ export class Live {
     }
     this.status.textContent = answer.mistakes ? "" : `done in ${count(seconds)} s`;
     if (this.tell(answer.mistakes)) return;
-    const quoted = set.map((change) => ` --set '${change.replaceAll("'", "'\\''")}'`).join("");
-    this.show(answer["results"] as Results, `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${quoted}`);
+    const options = set.map((change) => ` --set ${quoted(change)}`).join("");
+    this.show(answer["results"] as Results, `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${options}`);
   }
 
   private tell(mistakes: string | undefined): boolean {

@@ -14,6 +14,7 @@ function scaled(value: number, unit: string, isShare: boolean): [number, string]
   if (isShare) return [100, " %"];
   if (unit === "s" && size !== 0 && size < 1e-3) return [1e6, " µs"];
   if (unit === "s" && size !== 0 && size < 1) return [1e3, " ms"];
+  if (unit === "1/s") return [1, " /s"];
   if (unit === "B" && size >= 1e6) return [1e-6, " MB"];
   if (unit === "B" && size >= 1e3) return [1e-3, " kB"];
   return [1, unit === "" || unit === "1" ? "" : ` ${unit}`];
@@ -34,4 +35,9 @@ export function told(value: number, halfWidth: number | null, metric: { name: st
 
 export function count(value: number): string {
   return plain(value, 3);
+}
+
+/** A text as one word of a shell. */
+export function quoted(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,14 +1,16 @@
 /** The page: the answer first, then what it rests on, and the simulator to go on with. */
 
 import { answers } from "./answer";
-import { ceilings } from "./ceilings";
+import { ceilings, isOfKnob } from "./ceilings";
 import { type PageData, type Results, unpacked, unpackedText } from "./data";
 import { button, choice, h, saveAs, section } from "./dom";
 import { explore, type View } from "./explore";
 import { Live } from "./live";
+import { quoted } from "./notation";
 import { replay } from "./replay";
 import { Simulator } from "./simulator";
 import { Study } from "./study";
+import type { Slice } from "./sweep";
 import { timeParts } from "./time";
 import { verdicts } from "./verdicts";
 
@@ -21,6 +23,7 @@ class Page {
   private readonly shown = h("div");
   private readonly live = new Live(this.simulator, (results, command) => this.show(results, command, true));
   private readonly view: View = { hidden: new Set(), hasLogValues: false };
+  private slice: Slice = { held: new Map() };
   private scenario = "";
   /** The stored results that were shown last. */
   private stored = 0;
@@ -56,14 +59,18 @@ class Page {
 
   private title(question: string, sentences: string[], ...further: HTMLElement[]): void {
     document.title = question;
-    this.head.replaceChildren(h("h1", {}, question), ...sentences.map((sentence) => h("p", { class: "answer" }, sentence)), ...further);
+    const selects = () => [...this.head.querySelectorAll("select")];
+    const focused = selects().findIndex((select) => select === document.activeElement);
+    this.head.replaceChildren(h("h1", {}, question), ...further, ...sentences.map((sentence) => h("p", { class: "answer" }, sentence)));
+    selects()[focused]?.focus();
   }
 
   /** Shows results: of the file, of a run in the page, or of the server that watches a scenario. */
   private show(results: Results, command: string, isLive: boolean): void {
-    const study = new Study(results);
+    const study = new Study(results, this.slice);
     const { metrics, parts } = this.data;
-    this.title(results.question || results.name, answers(study), ...this.choices(results, isLive));
+    const sweep = study.sweep.controls(() => this.show(results, command, isLive));
+    this.title(results.question || results.name, answers(study, metrics), ...this.choices(results, isLive), ...sweep);
     const hasRuns = study.cells.length > 0;
     const found = [
       ceilings(study),
@@ -71,7 +78,7 @@ class Page {
       hasRuns ? timeParts(study, parts) : undefined,
       verdicts(study, metrics),
       this.replayed(results),
-      this.origin(results, command),
+      this.origin(study, command),
     ];
     this.shown.replaceChildren(...found.filter((part) => part !== undefined));
   }
@@ -82,6 +89,7 @@ class Page {
     const open = (place: number) => {
       const chosen = stored[place];
       if (!chosen) return;
+      if (place !== this.stored) this.slice = { held: new Map() };
       this.stored = place;
       this.show(chosen, "", false);
       void this.load(chosen.manifest.resolved_scenario ?? "");
@@ -102,7 +110,7 @@ class Page {
 
   private replayed(results: Results): HTMLElement | undefined {
     const text = results.manifest.resolved_scenario;
-    if (!text || results.manifest.trace) return undefined;
+    if (!text || results.manifest.trace || /^file = /m.test(text)) return undefined;
     const names = [...text.matchAll(/^\[\[topology\]\]\nname = (".*")$/gm)].map((match) => {
       try {
         return JSON.parse(match[1] ?? '""') as string;
@@ -114,17 +122,20 @@ class Page {
   }
 
   /** What the results were made of, and the command that makes them again. */
-  private origin(results: Results, command: string): HTMLElement {
+  private origin({ results, ceilings: found }: Study, command: string): HTMLElement {
     const { resolved_scenario: scenario = "", ...manifest } = results.manifest;
-    const searched = new Study(results).ceilings[0]?.["searched"] ?? "agents";
-    const find = searched === "agents" ? "" : ` --over ${searched}`;
-    const commands = { "summary.csv": `run ${results.name}.toml`, "ceilings.csv": `find ${results.name}.toml${find}` };
+    const searched = found[0]?.["searched"] ?? "agents";
+    const over = searched === "agents" ? "" : ` --over ${searched}`;
+    const find = isOfKnob(found) ? ` --knob ${searched}=FROM..TO` : over;
+    const file = `${results.name}.toml`;
+    const word = /^[\w.-]+$/.test(file) ? file : quoted(file);
+    const commands = { "summary.csv": `run ${word}`, "ceilings.csv": `find ${word}${find}` };
     const known = Object.entries(commands).filter(([table]) => table in results.tables);
     const again = command ? [command] : known.map(([, words]) => `ceiling ${words}`);
     return section(
       "How to repeat it",
       h("p", {}, "Save the scenario, and then: ", ...again.flatMap((line) => [h("code", {}, line), " "])),
-      button("Save the scenario", () => saveAs(`${results.name}.toml`, scenario, "text/plain")),
+      button("Save the scenario", () => saveAs(file, scenario, "text/plain")),
       h("details", {}, h("summary", {}, "Scenario, with all defaults"), h("pre", { tabindex: "0" }, scenario)),
       h("details", {}, h("summary", {}, "Manifest"), h("pre", { tabindex: "0" }, JSON.stringify(manifest, null, 2))),
     );
@@ -133,7 +144,7 @@ class Page {
   /** Asks the server for newer results as long as it answers. */
   private async watch(): Promise<void> {
     let version = -1;
-    const note = h("p", { class: "note", role: "status" });
+    const note = h("p", { class: "note printed", role: "status" });
     this.head.before(note);
     for (;;) {
       const answer = await fetch(`results?after=${version}`).catch(() => undefined);

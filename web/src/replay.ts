@@ -126,7 +126,7 @@ class Film {
 export function replay(simulator: Simulator, text: () => string, topologies: string[]): HTMLElement {
   const canvas = h("canvas", { class: "film", hidden: true, role: "img", "aria-label": "The swarm as it works" });
   const status = h("p", { class: "quiet" }, "The first tasks of a small swarm.");
-  const place = h("input", { type: "range", min: 0, max: 1000, value: 0, "aria-label": "Moment of the run", input: () => seek() });
+  const place = h("input", { type: "range", min: 0, max: 1000, step: "any", value: 0, "aria-label": "Moment of the run", input: () => seek() });
   let [topology, film, length]: [number, Film | undefined, number] = [0, undefined, 0];
   let [isPlaying, last] = [false, 0];
   const seek = () => {

@@ -2,6 +2,7 @@
 
 import { csvFormatRows, csvParseRows } from "d3-dsv";
 import type { Results } from "./data";
+import { seriesOf, type Slice, Sweep } from "./sweep";
 
 export interface Figure {
   mean: number;
@@ -17,6 +18,11 @@ export interface Cell {
   place: string;
   status: string;
   figures: Map<string, Figure>;
+}
+
+/** What stands behind a figure of runs that were not complete. */
+export function caveat({ status }: Cell): string {
+  return status === "complete" ? "" : ` (${status.replaceAll("_", " ")})`;
 }
 
 export type Row = Record<string, string>;
@@ -43,37 +49,23 @@ export class Study {
   readonly cells: Cell[];
   readonly ceilings: Row[];
   readonly verdicts: Row[];
-  /** What charts run over: agents, or what is swept if all swarms have one size. */
+  readonly sweep: Sweep;
+  /** What charts run over: agents, or a key that is swept. */
   readonly axis: string;
 
-  constructor(readonly results: Results) {
+  constructor(readonly results: Results, slice: Slice) {
     this.ceilings = rowsOf(results.tables["ceilings.csv"]);
     this.verdicts = rowsOf(results.tables["verdicts.csv"]);
-    const [header = [], ...rows] = csvParseRows(results.tables["summary.csv"] ?? "");
-    const [topology = 0, agents = 0, status = 0, metric = 0, mean = 0, halfWidth = 0] = [
-      "topology", "agents", "status", "metric", "mean", "half_width",
-    ].map((name) => header.indexOf(name));
-    const distinct = (column: number) => new Set(rows.map((row) => row[column])).size;
-    const swept = header.slice(0, Math.max(0, topology)).map((_, column) => column);
-    const widest = [...swept].sort((one, other) => distinct(other) - distinct(one))[0];
-    const along = widest !== undefined && distinct(agents) === 1 ? widest : agents;
-    this.axis = along === agents ? "agents" : (header[along] ?? "");
+    this.sweep = new Sweep(rowsOf(results.tables["summary.csv"]), slice);
+    this.axis = this.sweep.along;
     const cells = new Map<string, Cell>();
-    for (const row of rows) {
-      const text = (column: number) => unescaped(row[column] ?? "");
-      const others = swept.filter((column) => column !== along).map((column) => `${header[column]} = ${text(column)}`);
-      const series = [text(topology), ...others].join(", ");
-      const key = JSON.stringify([series, text(along)]);
-      let cell = cells.get(key);
-      if (!cell) {
-        const [place, size] = [text(along), Number(text(agents))];
-        cell = { topology: text(topology), series, agents: size, place, status: text(status), figures: new Map() };
-        cells.set(key, cell);
-      }
-      if (text(mean) !== "") {
-        const half = text(halfWidth);
-        cell.figures.set(text(metric), { mean: Number(text(mean)), halfWidth: half === "" ? null : Number(half) });
-      }
+    for (const row of this.sweep.rows) {
+      const { topology = "", agents, status = "", metric = "", mean, half_width: half } = row;
+      const [series, place] = [seriesOf(row, this.sweep.spread), row[this.axis] ?? ""];
+      const key = JSON.stringify([series, place]);
+      const cell: Cell = cells.get(key) ?? { topology, series, agents: Number(agents), place, status, figures: new Map() };
+      cells.set(key, cell);
+      if (mean) cell.figures.set(metric, { mean: Number(mean), halfWidth: half ? Number(half) : null });
     }
     this.cells = [...cells.values()];
   }
@@ -94,6 +86,14 @@ export class Study {
   /** The metrics that any cell has a figure of. */
   get metrics(): Set<string> {
     return new Set(this.cells.flatMap((cell) => [...cell.figures.keys()]));
+  }
+
+  /** The metric that most expectations and claims are about, or else that of a backlog. */
+  get subject(): string | undefined {
+    const known = this.metrics;
+    const named = [...this.verdicts.map((row) => row["metric"] ?? ""), "backlog_done_s_max"].filter((name) => known.has(name));
+    const mentions = (name: string) => named.filter((other) => other === name).length;
+    return [...named].sort((one, other) => mentions(other) - mentions(one))[0];
   }
 
   of(series: string): Cell[] {

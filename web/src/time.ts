@@ -1,6 +1,6 @@
 /** Time: where a task's time goes under each topology, at one size. */
 
-import { axis, Chart } from "./chart";
+import { axis, Chart, namesAxis } from "./chart";
 import { choice, h, section } from "./dom";
 import { count, told } from "./notation";
 import { csvOf, type Study } from "./study";
@@ -52,7 +52,7 @@ export function timeParts(study: Study, parts: [string, string][]): HTMLElement 
             )) as never,
         },
         xAxis: axis({ type: "value", name: "seconds per task", nameLocation: "middle", nameGap: 24 }),
-        yAxis: axis({ type: "category", inverse: true, data: cells.map((cell) => cell.series), axisTick: { show: false } }),
+        yAxis: namesAxis(cells.map((cell) => cell.series)),
         series: shown.map(([name, label], part) => ({
           type: "bar",
           stack: "time",

@@ -23,9 +23,9 @@ function verdict(row: Row, metrics: Metric[], topologies: Set<string>): HTMLElem
     .replaceAll("<=", "≤")
     .replaceAll(">=", "≥")
     .replace(/-?\d[\d.e+-]*/g, (number) => told(Number(number), null, metric));
-  const size = row["agents"] ? `at N = ${row["agents"]}` : "";
+  const size = row["agents"] ? `N = ${row["agents"]}` : "";
   const measured = row["value"] ? told(Number(row["value"]), Number(row["half_width"]) || null, metric) : "no figure";
-  const detail = [topology, size, row["combination"]].filter(Boolean).join(" ");
+  const detail = [topology, size, row["combination"]].filter(Boolean).join(", ");
   return h(
     "li",
     { class: `verdict ${row["verdict"] ?? ""}` },

@@ -75,6 +75,22 @@ test("a slider gives new results, and the stored ones come back", async () => {
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 200/);
 });
 
+test("a sweep is drawn against any of its dimensions", async () => {
+  const shown = await opened(page("sweep.html", results("poisoned_outcomes")));
+  const drawn = async () => (await shown.locator(".chart").first().getAttribute("aria-label")) ?? "";
+  assert.match(await drawn(), /against knowledge.misleading.share/);
+  await shown.getByLabel("knowledge.aggregate", { exact: true }).selectOption("reputation");
+  assert.equal(await shown.locator(".topologies input").count(), 2);
+  await shown.getByLabel("Against", { exact: true }).selectOption("agents");
+  assert.match(await drawn(), /against agents/);
+});
+
+test("a backlog is not judged by how busy agents are", async () => {
+  ceiling("run", join(ROOT, "scenarios/questions/03_gone_by_nine.toml"), "--out", "backlog");
+  const shown = await opened(page("backlog.html", "backlog"));
+  assert.match((await shown.locator(".answer").textContent()) ?? "", /^workers: .* with 33 agents \(censored\); .* with 90 agents/);
+});
+
 test("a swarm is replayed", async () => {
   const shown = await opened(address);
   await shown.getByRole("button", { name: "Play" }).click();
