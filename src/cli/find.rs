@@ -23,15 +23,13 @@ use super::notes::{tell_of_no_effect, tell_of_traces};
 use super::output::tell;
 use super::progress::Progress;
 use super::run_cache;
-use crate::experiment::{
-    Execution, FoundCeiling, Keeping, Plan, VariedScenario, find_ceiling_and_law, find_crossover,
-    find_enough_agents, find_load, find_need,
-};
+use crate::experiment::{Execution, Keeping, Plan};
 use crate::kernel::TieOrder;
 use crate::metrics::Metric;
-use crate::report::{CeilingRow, CeilingStudy, CrossoverRow, OutputFolder, Searched};
+use crate::report::{CeilingStudy, OutputFolder, Searched};
 use crate::scenario::document::Sources;
 use crate::scenario::{Loaded, Scenario, VariedKey};
+use crate::session::crossovers;
 
 /// Options of `find`.
 #[derive(Args, Clone, Debug)]
@@ -155,8 +153,7 @@ fn search(
         interrupt.set_work(&progress, folder.path());
         let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
         let execution = Execution { keeping, ..execution(options.jobs, &progress) };
-        let search =
-            Search { text: &text, loaded: &loaded, changes: &changes, searched: &searched, execution };
+        let search = Search { input: &input, loaded: &loaded, searched: &searched, execution };
         let study = search.study(options, &metrics, &progress)?;
         progress.finish();
         let words = input.loaded.words(combination);
@@ -221,9 +218,8 @@ impl ScenarioText<'_> {
 
 /// The inputs of a search that all topologies share.
 struct Search<'a> {
-    text: &'a ScenarioText<'a>,
+    input: &'a Input,
     loaded: &'a Loaded,
-    changes: &'a Changes,
     searched: &'a Searched,
     execution: Execution<'a>,
 }
@@ -250,51 +246,14 @@ impl<'a> Search<'a> {
             if !options.quiet && !std::io::stderr().is_terminal() {
                 tell(format_args!("{name}: searching, topology {} of {}", place + 1, topologies.len()));
             }
-            study.ceilings.push(CeilingRow { topology: *topology, found: self.find_ceiling_of(*topology)? });
+            let row = self.input.search(self.loaded, *topology, self.searched, &self.execution);
+            study.ceilings.push(row.map_err(|error| failed(&error, ""))?);
         }
         for metric in metrics {
-            for (place, one) in topologies.iter().enumerate() {
-                for other in &topologies[place + 1..] {
-                    let (question, pair) = (&scenario.ceiling, (*one, *other));
-                    let sizes = 1..=question.agent_count_max;
-                    let found = find_crossover(scenario, pair, *metric, sizes, question, &self.execution);
-                    let found = found.map_err(|error| failed(&error, ""))?;
-                    study.crossovers.push(CrossoverRow { topologies: pair, metric: *metric, found });
-                }
-            }
+            let rows = crossovers(scenario, &topologies, *metric, &self.execution);
+            study.crossovers.extend(rows.map_err(|error| failed(&error, ""))?);
         }
         Ok(study)
-    }
-
-    fn find_ceiling_of(&self, topology: usize) -> Result<FoundCeiling, Failure> {
-        let scenario = &self.loaded.scenario;
-        let question = &scenario.ceiling;
-        let read = |key: &VariedKey, value: f64| self.read(key, value);
-        let varied = |read, key: &VariedKey| VariedScenario {
-            read,
-            is_whole: key.is_whole,
-            agent_count: scenario.agent_counts[0],
-            topology,
-        };
-        let found = match self.searched {
-            Searched::Agents => find_ceiling_and_law(scenario, topology, question, &self.execution),
-            Searched::Load(key) => {
-                find_load(varied(&|value| read(key, value), key), key.value, question, &self.execution)
-            }
-            Searched::Need(key, ends) if key::is_size(&key.key) => {
-                find_enough_agents(scenario, topology, *ends, question, &self.execution)
-            }
-            Searched::Need(key, ends) => {
-                find_need(varied(&|value| read(key, value), key), *ends, question, &self.execution)
-            }
-        };
-        found.map_err(|error| failed(&error, ""))
-    }
-
-    /// The scenario with another value; `None` if that value is invalid.
-    fn read(&self, key: &VariedKey, value: f64) -> Option<Scenario> {
-        let changes = key::with(self.changes, key, value);
-        Some(self.text.with(&changes).ok()?.loaded.first().scenario.clone())
     }
 }
 
@@ -308,7 +267,7 @@ fn searched(
     let sizes = &input.loaded.first().scenario.agent_counts;
     let searched = match (&options.over, options.knob.first()) {
         (None, None) => return Ok(Searched::Agents),
-        (None, Some(knob)) if key::is_size(knob.split('=').next().unwrap_or_default()) => {
+        (None, Some(knob)) if VariedKey::is_size(knob.split('=').next().unwrap_or_default()) => {
             let (key, ends) = key::between(&input.loaded.first().file, knob)?;
             return Ok(Searched::Need(VariedKey { is_whole: true, ..key }, ends));
         }

@@ -18,6 +18,11 @@ pub struct VariedKey {
 }
 
 impl VariedKey {
+    /// Whether a key is the number of agents, such as `agents` or `agents[0]`.
+    pub fn is_size(key: &str) -> bool {
+        key == "agents" || (key.starts_with("agents[") && key.ends_with(']'))
+    }
+
     /// The number above zero at `key`; where lists of tables lie on the way, the first that has it. The key
     /// `workload.arrivals.rate` is that of whatever process brings the work. `None` if there is no such number.
     pub fn of(file: &ScenarioFile, key: &str) -> Option<VariedKey> {

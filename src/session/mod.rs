@@ -13,6 +13,7 @@ mod files;
 #[cfg(feature = "cli")]
 mod program;
 mod results;
+mod search;
 mod study;
 
 #[cfg(feature = "cli")]
@@ -20,6 +21,7 @@ pub use files::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 #[cfg(feature = "cli")]
 pub use program::this_program;
 pub use results::Results;
+pub use search::crossovers;
 pub use study::{Study, StudyError, execution};
 
 /// A commented scenario to start from, which runs in two seconds: `ceiling init` writes it.

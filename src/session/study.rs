@@ -9,7 +9,6 @@ use thiserror::Error;
 use super::Results;
 use crate::experiment::{
     Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved, execute_sweep,
-    find_ceiling_and_law,
 };
 use crate::kernel::TieOrder;
 use crate::report::{CeilingRow, CeilingStudy, Searched, TraceRecord};
@@ -158,11 +157,7 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
         let loaded = self.first();
-        let scenario = &loaded.scenario;
-        let ceiling = |topology| {
-            let found = find_ceiling_and_law(scenario, topology, &scenario.ceiling, execution)?;
-            Ok(CeilingRow { topology, found })
-        };
+        let ceiling = |topology| self.search(loaded, topology, &Searched::Agents, execution);
         let ceilings: Result<Vec<CeilingRow>, ExperimentError> =
             topologies.into_iter().map(ceiling).collect();
         Ok(CeilingStudy { loaded, searched: Searched::Agents, ceilings: ceilings?, crossovers: Vec::new() })

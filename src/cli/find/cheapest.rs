@@ -86,12 +86,12 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
 
 fn need(loaded: &Loaded, found: &FoundCeiling, knob: &Knob, topology: String) -> Result<Need, Failure> {
     let key = knob.text.split('=').next().unwrap_or_default().to_owned();
-    if key::is_size(&key) && loaded.scenario.grows_with_agents() {
+    if VariedKey::is_size(&key) && loaded.scenario.grows_with_agents() {
         let message = "the work grows with the agents here: more of them carry no more";
         return Err(Failure::usage(message).help(format!("leave out `--knob {}`", knob.text)));
     }
     let (_, ends) = key::between(&loaded.file, &knob.text)?;
-    let now = match key::is_size(&key) {
+    let now = match VariedKey::is_size(&key) {
         true => loaded.scenario.agent_counts[0].into(),
         false => VariedKey::of(&loaded.file, &key).map_or(0.0, |varied| varied.value),
     };

@@ -4,11 +4,6 @@ use super::super::arguments::Changes;
 use super::super::exit::Failure;
 use crate::scenario::{ArrivalsFile, ScenarioFile, VariedKey, number_and_unit};
 
-/// Whether a key is the number of agents, such as `agents` or `agents[0]`.
-pub(super) fn is_size(key: &str) -> bool {
-    key == "agents" || (key.starts_with("agents[") && key.ends_with(']'))
-}
-
 /// The number that `--over` names.
 pub(super) fn of(file: &ScenarioFile, key: &str) -> Result<VariedKey, Failure> {
     VariedKey::of(file, key).ok_or_else(|| {

@@ -1,0 +1,72 @@
+//! Search: the ceilings of a study's topologies over the size, a load or any other number, and their crossovers.
+
+use super::Study;
+use crate::experiment::{
+    Execution, ExperimentError, VariedScenario, find_ceiling_and_law, find_crossover, find_enough_agents,
+    find_load, find_need,
+};
+use crate::metrics::Metric;
+use crate::report::{CeilingRow, CrossoverRow, Searched};
+use crate::scenario::{Loaded, Scenario, VariedKey};
+
+impl Study {
+    /// Searches one topology of `loaded`, which is a combination of this study, for the value at which its limits break.
+    /// Other numbers than the size are searched at the first combination.
+    ///
+    /// # Errors
+    /// If a run fails.
+    pub fn search(
+        &self,
+        loaded: &Loaded,
+        topology: usize,
+        searched: &Searched,
+        execution: &Execution<'_>,
+    ) -> Result<CeilingRow, ExperimentError> {
+        let (scenario, question) = (&loaded.scenario, &loaded.scenario.ceiling);
+        let read = |key: &VariedKey, value: f64| {
+            let study =
+                self.with_sources(self.sources().clone().with_override(&key.assignment(value))).ok()?;
+            Some(study.first().scenario.clone())
+        };
+        let varied = |read, key: &VariedKey| VariedScenario {
+            read,
+            is_whole: key.is_whole,
+            agent_count: scenario.agent_counts[0],
+            topology,
+        };
+        let found = match searched {
+            Searched::Agents => find_ceiling_and_law(scenario, topology, question, execution),
+            Searched::Load(key) => {
+                find_load(varied(&|value| read(key, value), key), key.value, question, execution)
+            }
+            Searched::Need(key, ends) if VariedKey::is_size(&key.key) => {
+                find_enough_agents(scenario, topology, *ends, question, execution)
+            }
+            Searched::Need(key, ends) => {
+                find_need(varied(&|value| read(key, value), key), *ends, question, execution)
+            }
+        };
+        Ok(CeilingRow { topology, found: found? })
+    }
+}
+
+/// Searches for the size at which each two of `topologies` change places in a metric.
+///
+/// # Errors
+/// If a run fails.
+pub fn crossovers(
+    scenario: &Scenario,
+    topologies: &[usize],
+    metric: Metric,
+    execution: &Execution<'_>,
+) -> Result<Vec<CrossoverRow>, ExperimentError> {
+    let (question, mut rows) = (&scenario.ceiling, Vec::new());
+    for (place, one) in topologies.iter().enumerate() {
+        for other in &topologies[place + 1..] {
+            let (pair, sizes) = ((*one, *other), 1..=question.agent_count_max);
+            let found = find_crossover(scenario, pair, metric, sizes, question, execution)?;
+            rows.push(CrossoverRow { topologies: pair, metric, found });
+        }
+    }
+    Ok(rows)
+}
