@@ -18,7 +18,9 @@ mod uniform;
 
 pub use address::{Address, Block, Purpose};
 pub use choice::{below, choose};
-pub use distribution::{ColumnReader, Distribution, DistributionError, Measure, NoTables, Sampler};
+pub use distribution::{
+    ColumnReader, Distribution, DistributionError, Measure, NoTables, PreparedTables, Sampler,
+};
 pub use flips::flips;
 pub use mix::mixed;
 pub use rand_chacha::ChaCha8Rng;

@@ -20,8 +20,7 @@ impl<'a> Samplers<'a> {
     /// Prepares the distribution under `key`. If that fails, the error is collected and a constant of zero is
     /// returned: a scenario with errors is never run, but the rest of it is still checked.
     pub fn make<Q: Measure>(&mut self, key: &str, distribution: &Distribution<Q>) -> Sampler {
-        let mut read = |file: &str, column: &str| self.reader.cells(file, column);
-        distribution.sampler(&mut read).unwrap_or_else(|error| {
+        distribution.sampler(self.reader).unwrap_or_else(|error| {
             self.errors.push((format!("{}.{key}", self.path), error));
             Distribution::Constant(SimDuration::ZERO)
                 .sampler(&mut NoTables)

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::random::ColumnReader;
+use crate::random::{ColumnReader, PreparedTables};
 #[cfg(feature = "search")]
 use crate::tables::reopen;
 use crate::workload::trace::{TraceError, TraceFormat, TraceReader, TraceSummary};
@@ -36,6 +36,7 @@ pub trait ScenarioFiles: ColumnReader {
 pub(super) struct FileMemory {
     /// By file and column.
     columns: BTreeMap<(String, String), Vec<Option<f64>>>,
+    prepared: PreparedTables,
     /// By file and the name of the format.
     traces: BTreeMap<(String, String), TraceSummary>,
 }
@@ -55,6 +56,10 @@ impl ColumnReader for FilesOnce<'_> {
         let cells = self.files.cells(file, column)?;
         self.memory.columns.insert(key, cells.clone());
         Ok(cells)
+    }
+
+    fn prepared(&mut self) -> Option<&mut PreparedTables> {
+        Some(&mut self.memory.prepared)
     }
 }
 

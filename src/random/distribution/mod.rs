@@ -24,7 +24,7 @@ pub use error::DistributionError;
 pub use family::{Family, Form};
 pub use measure::Measure;
 pub use sampler::Sampler;
-pub use table::{ColumnReader, EmptyCells, NoTables, Table, TableForm};
+pub use table::{ColumnReader, EmptyCells, NoTables, PreparedTables, Table, TableForm};
 pub use zipf::{ITEMS_MAX, ZipfTable};
 
 use crate::quantities::{Count, Number, Positive, Share};

@@ -8,9 +8,9 @@ use super::family::Family;
 use super::hyperexponential::{Mixture, balanced};
 use super::measure::Measure;
 use super::sampler::Sampler;
-use super::table::ColumnReader;
+use super::table::{ColumnReader, Table};
 use super::zipf::{ITEMS_MAX, ZipfTable};
-use crate::quantities::{Number, Positive, Share};
+use crate::quantities::{Kind, Number, Positive, Share};
 
 /// How far from one a sum of probabilities may be.
 const SUM_TOLERANCE: f64 = 1e-9;
@@ -42,7 +42,7 @@ impl<Q: Measure> Distribution<Q> {
     }
 
     /// What draws. Tables are read through `reader`; pass [`super::NoTables`] where there are none.
-    pub fn sampler(&self, reader: &mut impl ColumnReader) -> Result<Sampler, DistributionError> {
+    pub fn sampler(&self, reader: &mut (impl ColumnReader + ?Sized)) -> Result<Sampler, DistributionError> {
         self.check()?;
         Ok(match self {
             Self::Constant(value) => Sampler::constant(*value),
@@ -73,12 +73,29 @@ impl<Q: Measure> Distribution<Q> {
                 values.sort_by(f64::total_cmp);
                 Sampler::values(values)
             }
-            Self::Table(table) => match table.probabilities()? {
-                None => Sampler::values(table.values(Q::KIND, reader)?),
-                Some(column) => Sampler::quantiles(table.quantiles(Q::KIND, column, reader)?),
-            },
+            Self::Table(table) => of_table(table, Q::KIND, reader)?,
         })
     }
+}
+
+fn of_table(
+    table: &Table,
+    kind: Kind,
+    reader: &mut (impl ColumnReader + ?Sized),
+) -> Result<Sampler, DistributionError> {
+    let known =
+        reader.prepared().and_then(|all| all.0.iter().find(|known| (&known.0, known.1) == (table, kind)));
+    if let Some((.., sampler)) = known {
+        return Ok(sampler.clone());
+    }
+    let sampler = match table.probabilities()? {
+        None => Sampler::values(table.values(kind, reader)?),
+        Some(column) => Sampler::quantiles(table.quantiles(kind, column, reader)?),
+    };
+    if let Some(all) = reader.prepared() {
+        all.0.push((table.clone(), kind, sampler.clone()));
+    }
+    Ok(sampler)
 }
 
 /// σ² = ln(1 + cv²), median = mean / √(1 + cv²).

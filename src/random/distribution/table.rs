@@ -1,8 +1,9 @@
 //! Table: a distribution that lies in a column of a file, and how its cells become rows.
 //!
-//! The file itself is read elsewhere: this room asks a [`ColumnReader`] for the cells.
+//! The file itself is read elsewhere: a [`ColumnReader`] gives the cells.
 
 use super::error::DistributionError;
+use super::sampler::Sampler;
 use crate::quantities::{Kind, unit_scale};
 
 /// Where the observations are and how to take them.
@@ -70,7 +71,16 @@ impl EmptyCells {
 pub trait ColumnReader {
     /// The cells of `column` in `file`, both as the scenario writes them.
     fn cells(&mut self, file: &str, column: &str) -> Result<Vec<Option<f64>>, String>;
+
+    /// The samplers that were made of its tables, if it keeps them: a sweep then sorts and holds each column once.
+    fn prepared(&mut self) -> Option<&mut PreparedTables> {
+        None
+    }
 }
+
+/// Samplers by the table that each was made of, and the kind of its values.
+#[derive(Debug, Default)]
+pub struct PreparedTables(pub(super) Vec<(Table, Kind, Sampler)>);
 
 impl<F: FnMut(&str, &str) -> Result<Vec<Option<f64>>, String>> ColumnReader for F {
     fn cells(&mut self, file: &str, column: &str) -> Result<Vec<Option<f64>>, String> {
@@ -121,7 +131,7 @@ impl Table {
     pub(super) fn values(
         &self,
         kind: Kind,
-        reader: &mut impl ColumnReader,
+        reader: &mut (impl ColumnReader + ?Sized),
     ) -> Result<Vec<f64>, DistributionError> {
         let scale = self.scale(kind)?;
         let mut values = Vec::new();
@@ -142,7 +152,7 @@ impl Table {
         &self,
         kind: Kind,
         probability_column: &str,
-        reader: &mut impl ColumnReader,
+        reader: &mut (impl ColumnReader + ?Sized),
     ) -> Result<Vec<QuantileRow>, DistributionError> {
         let scale = self.scale(kind)?;
         let probabilities = self.cells(probability_column, reader)?;
@@ -168,7 +178,7 @@ impl Table {
     fn cells(
         &self,
         column: &str,
-        reader: &mut impl ColumnReader,
+        reader: &mut (impl ColumnReader + ?Sized),
     ) -> Result<Vec<Option<f64>>, DistributionError> {
         reader.cells(&self.file, column).map_err(DistributionError::Unreadable)
     }

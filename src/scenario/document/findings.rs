@@ -80,7 +80,8 @@ impl Findings {
     }
 
     /// The mistakes in reading order, if there are any.
-    pub fn into_mistakes(self) -> Option<Mistakes> {
+    pub fn into_mistakes(mut self) -> Option<Mistakes> {
+        super::decode::limit(&mut self.faults.mistakes);
         Mistakes::sorted(self.sources, self.faults.mistakes)
     }
 

@@ -11,8 +11,7 @@ pub(super) fn with_samplers<T>(
     files: &mut dyn ScenarioFiles,
     prepare: impl FnOnce(&mut Samplers<'_>) -> T,
 ) -> T {
-    let mut read = |file: &str, column: &str| files.cells(file, column);
-    let mut samplers = Samplers::of_table(path, &mut read);
+    let mut samplers = Samplers::of_table(path, files);
     let prepared = prepare(&mut samplers);
     for (path, error) in samplers.into_errors() {
         let mistake = Mistake::new(error.message()).at(path);
