@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::exit::{Failure, Outcome};
-use super::output::print;
+use super::output::{print, tell};
 use super::suggested;
 use crate::analysis::{Comparison, ComparisonVerdict, Pair, RecordedStudy};
 use crate::report::{ResultsError, comparison_json, comparison_lacking, comparison_table, recorded_studies};
@@ -22,6 +22,12 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
         Err(ResultsError::Missing { .. }) => Vec::new(),
         read => read.map_err(|error| unreadable(&error, &options.base))?,
     };
+    for metric in options.metric.iter().filter(|metric| metric.better().is_none()) {
+        tell(format_args!(
+            "note: `{}` is shown and fails nothing: neither more nor less of it is worse",
+            metric.name()
+        ));
+    }
     let comparison = Comparison::of(&pairs(base, new), options.gate());
     print(&if options.json { comparison_json(&comparison) } else { comparison_table(&comparison) })?;
     delivery::deliver(&comparison, options, &scenarios)?;

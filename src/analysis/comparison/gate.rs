@@ -31,6 +31,16 @@ impl Gate {
         Metric::Cost,
     ];
 
+    /// Those that are compared as well where a scenario has them: work that starts late, waits as a backlog, or fails.
+    pub const OF_SERVICE: [Metric; 6] = [
+        Metric::LateStarts,
+        Metric::BacklogDoneMax,
+        Metric::CaughtUp,
+        Metric::GivenUp,
+        Metric::Lost,
+        Metric::Availability,
+    ];
+
     /// The verdict if the new results lack a cell of the baseline: at best a change.
     pub(super) fn verdict_of_missing(&self) -> ComparisonVerdict {
         if self.allows_missing { ComparisonVerdict::Within } else { ComparisonVerdict::Incomplete }

@@ -25,7 +25,7 @@ pub(in crate::cli) struct CompareOptions {
     pub(super) min_delta: Vec<Deltas>,
     /// A metric to compare, by its column or in words such as "p99 task latency". Without any: throughput, task
     /// and coordination latency (mean and p99), CPU of the hub, of the hottest station and of coordination,
-    /// redundant solves and cost.
+    /// redundant solves, cost, late starts, the time for a backlog, work that is lost or given up, and availability.
     #[arg(long, value_name = "METRIC", value_parser = metric)]
     pub(super) metric: Vec<Metric>,
     /// Let the new results lack cells of the baseline: they are listed, and the rest decides.
@@ -52,7 +52,8 @@ pub(super) struct Deltas(Vec<(Metric, f64)>);
 impl CompareOptions {
     /// The gate that the options describe.
     pub(super) fn gate(&self) -> Gate {
-        let asked = if self.metric.is_empty() { &Gate::HEADLINE[..] } else { &self.metric };
+        let usual = [&Gate::HEADLINE[..], &Gate::OF_SERVICE].concat();
+        let asked = if self.metric.is_empty() { &usual } else { &self.metric };
         let mut metrics = Vec::new();
         for metric in asked {
             if !metrics.contains(metric) {
