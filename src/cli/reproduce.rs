@@ -59,7 +59,7 @@ const CLAIMS: &str = "claims.md";
 
 /// Makes or checks one folder after the other, then the list of claims.
 pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
-    let all = standing(&options.results, &options.scenarios)?;
+    let all = standing(&options.results, &options.scenarios, true)?;
     // Mistakes in a scenario are told before anything is run.
     let loaded: Vec<Option<Input>> = all.iter().map(|one| read(one, options, 0)).collect::<Result<_, _>>()?;
     let interrupt = Interrupt::listen()?;
@@ -136,9 +136,9 @@ fn read(one: &Standing, options: &ReproduceOptions, replicates: u64) -> Result<O
 /// Writes the list of claims beside the results, of all that stand there, or returns the first file that is out of date.
 fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf>, Failure> {
     let places: BTreeSet<PathBuf> = all.iter().map(|one| beside(&one.folder)).collect();
-    for place in places {
+    'places: for place in places {
         let mut tested = Vec::new();
-        let there = standing(std::slice::from_ref(&place), &options.scenarios)?;
+        let there = standing(std::slice::from_ref(&place), &options.scenarios, false)?;
         let there = there.iter().filter(|one| one.kind == Kind::Runs && beside(&one.folder) == place);
         let there =
             there.map(|one| Ok((one, read(one, options, 0)?))).collect::<Result<Vec<_>, Failure>>()?;
@@ -149,7 +149,17 @@ fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf
             let path = one.folder.join(VERDICTS);
             let verdicts = std::fs::read(&path).map_err(|error| unreadable(&path, &error))?;
             let judged = Judged::recorded(&input.first().statements, &verdicts);
-            let Some(judged) = judged.filter(|_| one.stale(input).is_none()) else { return Ok(Some(path)) };
+            let Some(judged) = judged.filter(|_| one.stale(input).is_none()) else {
+                if all.iter().any(|asked| {
+                    beside(&asked.folder) == place && asked.folder.file_name() == one.folder.file_name()
+                }) {
+                    return Ok(Some(path));
+                }
+                if !options.quiet {
+                    tell(format_args!("note: {CLAIMS} is left out: {} is out of date", one.folder.display()));
+                }
+                continue 'places;
+            };
             // As people type it from the folder above, on any system.
             let parts: Vec<_> =
                 one.scenario.iter().filter(|part| *part != ".").map(|part| part.to_string_lossy()).collect();

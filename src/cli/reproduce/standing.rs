@@ -85,8 +85,8 @@ impl Kind {
 }
 
 /// All results in `places`, each with its scenario in the folder `scenarios`. Those that the plain command does not make
-/// are told and left out.
-pub(super) fn standing(places: &[PathBuf], scenarios: &Path) -> Result<Vec<Standing>, Failure> {
+/// are left out, with a note if it `tells`.
+pub(super) fn standing(places: &[PathBuf], scenarios: &Path, tells: bool) -> Result<Vec<Standing>, Failure> {
     for (place, command) in places.iter().map(|place| (&**place, "run")).chain([(scenarios, "init")]) {
         if !place.is_dir() {
             let help = match command {
@@ -109,6 +109,7 @@ pub(super) fn standing(places: &[PathBuf], scenarios: &Path) -> Result<Vec<Stand
         for path in manifests {
             match one(&path, &known)? {
                 Ok(one) => all.push(one),
+                Err(_) if !tells => (),
                 Err(reason) => {
                     let folder = path.parent().unwrap_or(Path::new("")).display();
                     tell(format_args!("note: {folder} stays as it is: {reason}"));

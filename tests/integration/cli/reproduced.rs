@@ -110,3 +110,13 @@ fn results_are_checked_without_a_list_of_claims() {
     let told = sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]);
     assert!(told.data().starts_with("compared 4 of 4 rows"), "{told:?}");
 }
+
+#[test]
+fn results_that_were_not_asked_about_fail_nothing() {
+    let sandbox = reproduced();
+    fs::copy(sandbox.path("scenarios/small.toml"), sandbox.path("scenarios/mine.toml")).expect("it is there");
+    sandbox.ceiling(&["run", "scenarios/mine.toml", "--quiet", "--seed", "9"]).data();
+    let told = sandbox.ceiling(&["reproduce", "results/small", "--check"]);
+    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    assert!(told.stderr.contains("results/mine is out of date"), "{}", told.stderr);
+}
