@@ -12,6 +12,7 @@ use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::input::{Input, load_text, overrides_from, read, relative_path};
 use super::interrupt::Interrupt;
+use super::memory::check_swarm;
 use super::output::tell;
 use super::progress::Progress;
 use super::run_cache;
@@ -58,6 +59,10 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
     let text = sources.text().to_owned();
     let input = load_text(sources, &changes, &options.plan)?;
     let plan = plan(&input.loaded, &options.topology)?;
+    let index = usize::try_from(options.index).unwrap_or(usize::MAX);
+    if index < plan.cell_count() {
+        check_swarm(plan.cell(index).cell.agent_count)?;
+    }
     let interrupt = Interrupt::listen()?;
     let opened = RunStore::open(&options.out, run_cache::this_program()?, Opening::Cell(options.index));
     let opened = opened.map_err(|error| run_cache::failure(&error))?;
@@ -75,7 +80,6 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
         observer: &*progress,
         keeping: Some(Keeping { keeper: &*store, files: &input.files }),
     };
-    let index = usize::try_from(options.index).unwrap_or(usize::MAX);
     let cell = execute_one(&input.loaded, &plan, index, &execution);
     progress.finish();
     let cell = cell.inspect_err(|_| store.clear_away())?;

@@ -13,6 +13,7 @@ use super::exit::{Failure, Outcome};
 use super::failures::{failed, unknown_topology, unwritable};
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
+use super::memory::check_swarm;
 use super::notes::tell_of_traces;
 use super::output::{print, tell};
 use super::progress::Progress;
@@ -69,6 +70,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     }
     let input = load(&options.scenario, &options.changes)?;
     let loaded = input.loaded.variant(0);
+    check_swarm(loaded.scenario.agent_counts[0])?;
     let folder = folder(&input, options);
     if !options.quiet {
         tell_of_traces(&input);

@@ -25,8 +25,13 @@ pub(super) fn print(text: &str) -> Outcome {
 pub(super) fn write_to(path: &Path, text: &str, flag: &str) -> Outcome {
     write_file(path, text.as_bytes()).map_err(|error| {
         let message = format!("cannot write {}: {}", path.display(), reason(&error));
-        Failure::input_output(message)
-            .help(format!("choose a place that you may write to with `{flag} FILE`"))
+        let is_full = matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded);
+        let remedy = if is_full {
+            "make room, or choose another disk"
+        } else {
+            "choose a place that you may write to"
+        };
+        Failure::input_output(message).help(format!("{remedy} with `{flag} FILE`"))
     })
 }
 

@@ -10,6 +10,7 @@ use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, failed_run, unknown_topology};
 use super::input::load;
+use super::memory::check_swarm;
 use super::output::{print, tell, write_to};
 use crate::experiment::{Cell, Execution, Plan, Unobserved, measuring_starts};
 use crate::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
@@ -94,6 +95,7 @@ pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
     let loaded = input.loaded.variant(0);
     let scenario = &loaded.scenario;
     let run = request(scenario, options)?;
+    check_swarm(run.agent_count)?;
     let source = scenario.workload.arrivals.source(run.agent_count);
     if let (Some(TaskAddress { client: None, .. }), Source::Closed { client_count }) = (options.task, source)
     {

@@ -24,16 +24,10 @@ pub struct SolvedProblems {
     indices: NumberTable,
     /// When each problem was first solved.
     solved_at: Vec<SimTime>,
-    /// The last chunk in the list of problems that each agent has solved.
-    last_chunks: Vec<u32>,
-    chunks: Vec<Chunk>,
-}
-
-/// A chunk of an agent's list, filled from the front, with a link to the previous one.
-#[derive(Clone, Copy, Debug)]
-struct Chunk {
-    problems: [u32; 7],
-    previous: u32,
+    /// The first few problems that each agent has solved, filled from the front: in a large swarm, these are nearly all.
+    first_problems: Vec<[u32; 8]>,
+    /// All further pairs of an agent and a problem.
+    further: NumberTable,
 }
 
 const NONE: u32 = u32::MAX;
@@ -44,8 +38,8 @@ impl SolvedProblems {
         SolvedProblems {
             indices: NumberTable::with_room(16),
             solved_at: Vec::new(),
-            last_chunks: vec![NONE; agent_count as usize],
-            chunks: Vec::new(),
+            first_problems: vec![[NONE; 8]; agent_count as usize],
+            further: NumberTable::default(),
         }
     }
 
@@ -69,38 +63,19 @@ impl SolvedProblems {
             solved_at.push(now);
             solved_at.len() as u32 - 1
         });
-        if !self.has_solved(agent, index) {
-            self.append(agent, index);
+        match self.first_problems[agent as usize].iter_mut().find(|known| [index, NONE].contains(known)) {
+            Some(slot) => *slot = index,
+            None => self.further.insert(pair(agent, index), 0),
         }
     }
 
     fn has_solved(&self, agent: u32, index: u32) -> bool {
-        let mut chunk = self.last_chunks[agent as usize];
-        while chunk != NONE {
-            let Chunk { problems, previous } = &self.chunks[chunk as usize];
-            if problems.contains(&index) {
-                return true;
-            }
-            chunk = *previous;
-        }
-        false
+        self.first_problems[agent as usize].contains(&index) || self.further.get(pair(agent, index)).is_some()
     }
+}
 
-    fn append(&mut self, agent: u32, index: u32) {
-        let last = &mut self.last_chunks[agent as usize];
-        let free = self.chunks.get_mut(*last as usize).and_then(|chunk| {
-            let mut indices = chunk.problems.iter_mut();
-            indices.find(|index| **index == NONE)
-        });
-        if let Some(free) = free {
-            *free = index;
-            return;
-        }
-        let mut chunk = Chunk { problems: [NONE; 7], previous: *last };
-        chunk.problems[0] = index;
-        *last = self.chunks.len() as u32;
-        self.chunks.push(chunk);
-    }
+fn pair(agent: u32, index: u32) -> u64 {
+    u64::from(agent) << 32 | u64::from(index)
 }
 
 #[cfg(test)]

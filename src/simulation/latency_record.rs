@@ -7,6 +7,7 @@ use crate::stations::Window;
 use crate::swarm::{Part, Task};
 
 /// The latencies of all workflows, or of those of one group.
+#[derive(Clone)]
 pub(super) struct LatencyRecord {
     latency: Percentiles,
     coordination: Percentiles,
@@ -19,7 +20,19 @@ pub(super) struct LatencyRecord {
     pub(super) starts: Option<StartRecord>,
 }
 
+/// With more kinds and phases than this, no memory is reserved for them: it would be a MiB each.
+const RESERVED_COUNT_MAX: usize = 16;
+
 impl LatencyRecord {
+    /// One for each of `count` kinds and phases.
+    pub(super) fn of_groups(count: usize, start_within: Option<SimDuration>) -> Vec<Self> {
+        if count <= RESERVED_COUNT_MAX {
+            return (0..count).map(|_| Self::new(start_within)).collect();
+        }
+        // A clone has only the memory that it needs.
+        vec![Self::new(start_within); count]
+    }
+
     /// A record that also says how much of the work begins in time, if there is one.
     pub(super) fn new(start_within: Option<SimDuration>) -> Self {
         LatencyRecord {

@@ -4,6 +4,7 @@ use crate::kernel::SimDuration;
 use crate::metrics::{Figures, Metric, Percentiles};
 
 /// The waits of all first steps, or tasks, that were released in the window.
+#[derive(Clone)]
 pub(super) struct StartRecord {
     waits: Percentiles,
     /// In what time work is to begin.

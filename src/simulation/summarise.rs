@@ -147,7 +147,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let workload = &request.scenario.workload;
     let start_within = workload.start_within;
     recorder.whole = LatencyRecord::new(start_within);
-    recorder.groups = workload.groups().iter().map(|_| LatencyRecord::new(start_within)).collect();
+    recorder.groups = LatencyRecord::of_groups(workload.groups().len(), start_within);
     (recorder.kind_count, recorder.phases) = (workload.kinds.0.len(), workload.phases.clone());
     let backlog = workload.backlog;
     recorder.backlog =

@@ -2,6 +2,7 @@
 //! each station, arrows for messages, and counters for queues.
 
 use std::collections::BTreeMap;
+use std::fmt::Write;
 
 use serde_json::{Value, json};
 
@@ -19,14 +20,15 @@ pub fn perfetto_json(trace: &Trace) -> String {
     let mut jobs: Vec<&ServedJob> = trace.jobs.iter().collect();
     jobs.sort_by_key(|job| (job.began_at, job.ended_at, job.station));
     let cores = cores(&jobs);
-    let mut events = vec![named("process_name", TASK, 0, &address(trace.task.task))];
-    events.extend(task(trace));
-    events.extend(stations(trace, &jobs));
-    events.extend(jobs.iter().zip(&cores).map(|(job, core)| slice(trace, job, *core)));
-    events.extend(arrows(trace, &jobs, &cores));
-    events.extend(queues(&jobs));
-    let whole = json!({ "displayTimeUnit": "ms", "traceEvents": events });
-    whole.to_string() + "\n"
+    let slices = jobs.iter().zip(&cores).map(|(job, core)| slice(trace, job, *core));
+    let events = task(trace).into_iter().chain(stations(trace, &jobs)).chain(slices);
+    // Event by event: as one JSON value they would take thirty times the memory of their text.
+    let first = named("process_name", TASK, 0, &address(trace.task.task));
+    let mut text = format!(r#"{{"displayTimeUnit":"ms","traceEvents":[{first}"#);
+    for event in events.chain(arrows(trace, &jobs, &cores)).chain(queues(&jobs)) {
+        let _ = write!(text, ",{event}");
+    }
+    text + "]}\n"
 }
 
 /// A time in microseconds, the unit of the format.
@@ -55,10 +57,10 @@ fn task(trace: &Trace) -> Vec<Value> {
 }
 
 /// The names of all stations, and their order: coordinators first, then agents.
-fn stations(trace: &Trace, jobs: &[&ServedJob]) -> Vec<Value> {
+fn stations(trace: &Trace, jobs: &[&ServedJob]) -> impl Iterator<Item = Value> {
     let stations: BTreeMap<u32, StationId> = jobs.iter().map(|job| (job.station.0, job.station)).collect();
     let of_agents = |name: &str| name.starts_with("inbox ") || name.starts_with("mind ");
-    let events = stations.into_values().flat_map(|station| {
+    stations.into_values().flat_map(move |station| {
         let name = trace.station(station);
         let place = if of_agents(name) { 2 } else { 1 };
         let order = json!({
@@ -66,8 +68,7 @@ fn stations(trace: &Trace, jobs: &[&ServedJob]) -> Vec<Value> {
             "args": { "sort_index": place },
         });
         [named("process_name", process(station), 0, name), order]
-    });
-    events.collect()
+    })
 }
 
 /// Assigns each job to a core, so that the slices of one track do not overlap.
@@ -99,15 +100,13 @@ fn slice(trace: &Trace, job: &ServedJob, core: u32) -> Value {
 }
 
 /// An arrow for each message, from the job that sent it to the job that handled it, if both are in the trace.
-fn arrows(trace: &Trace, jobs: &[&ServedJob], cores: &[u32]) -> Vec<Value> {
+fn arrows(trace: &Trace, jobs: &[&ServedJob], cores: &[u32]) -> impl Iterator<Item = Value> {
     // An arrow begins and ends within a job.
     let senders = jobs.iter().zip(cores).filter(|(job, _)| job.began_at < job.ended_at);
     let senders = senders.map(|(job, core)| ((job.station.0, job.ended_at), (*job, *core)));
     let senders: BTreeMap<(u32, SimTime), (&ServedJob, u32)> = senders.collect();
-    let mut events = Vec::new();
-    for (number, (job, core)) in jobs.iter().zip(cores).enumerate() {
-        let sender = job.sent.and_then(|(station, at)| senders.get(&(station.0, at)));
-        let Some((sender, sender_core)) = sender else { continue };
+    let arrows = jobs.iter().zip(cores).enumerate().filter_map(move |(number, (job, core))| {
+        let (sender, sender_core) = job.sent.and_then(|(station, at)| senders.get(&(station.0, at)))?;
         let name = trace.occupation(job.occupation);
         let end = |phase: &str, station, core: u32, at: f64| {
             json!({
@@ -115,21 +114,23 @@ fn arrows(trace: &Trace, jobs: &[&ServedJob], cores: &[u32]) -> Vec<Value> {
                 "pid": process(station), "tid": core, "ts": at,
             })
         };
-        events.push(end("s", sender.station, *sender_core, microseconds(sender.ended_at) - 0.001));
-        events.push(end("f", job.station, *core, microseconds(job.began_at)));
-    }
-    events
+        Some([
+            end("s", sender.station, *sender_core, microseconds(sender.ended_at) - 0.001),
+            end("f", job.station, *core, microseconds(job.began_at)),
+        ])
+    });
+    arrows.flatten()
 }
 
 /// A counter of waiting jobs for each station with a queue.
-fn queues(jobs: &[&ServedJob]) -> Vec<Value> {
+fn queues(jobs: &[&ServedJob]) -> impl Iterator<Item = Value> {
     let mut changes: BTreeMap<(u32, SimTime), i64> = BTreeMap::new();
     for job in jobs.iter().filter(|job| job.began_at > job.arrived_at) {
         *changes.entry((job.station.0, job.arrived_at)).or_default() += 1;
         *changes.entry((job.station.0, job.began_at)).or_default() -= 1;
     }
     let mut waiting: BTreeMap<u32, i64> = BTreeMap::new();
-    let counter = |((station, at), change): ((u32, SimTime), i64)| {
+    let counter = move |((station, at), change): ((u32, SimTime), i64)| {
         let waiting = waiting.entry(station).or_default();
         *waiting += change;
         json!({
@@ -137,5 +138,5 @@ fn queues(jobs: &[&ServedJob]) -> Vec<Value> {
             "args": { "jobs": *waiting },
         })
     };
-    changes.into_iter().map(counter).collect()
+    changes.into_iter().map(counter)
 }
