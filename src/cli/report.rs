@@ -62,7 +62,7 @@ fn show(path: &Path) -> Outcome {
 }
 
 fn unreadable(error: &ResultsError) -> Failure {
-    let help = "run `ceiling run` or `ceiling find` first, and name its folder";
+    let help = "run `ceiling run` or `ceiling find` first, and name its folder: pages show no other results";
     match error {
         ResultsError::Missing { path } if !path.exists() => {
             Failure::input_output(format!("there is no folder {}", path.display())).help(help)

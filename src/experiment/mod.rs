@@ -7,6 +7,7 @@ mod encoding;
 mod evidence;
 mod execute;
 mod execute_sweep;
+mod failed_work;
 mod memory_cache;
 mod plan;
 mod pool;
@@ -34,6 +35,7 @@ pub use execute::{
     Clock, Execution, ExperimentError, Observer, Unobserved, execute, execute_replicates, measuring_starts,
 };
 pub use execute_sweep::{SweepError, TIMELINE_COMBINATIONS_MAX, execute_cell, execute_sweep};
+pub(crate) use failed_work::FailedWork;
 pub use memory_cache::MemoryCache;
 pub use plan::{Cell, Piece, Plan, PlanError};
 pub use portion::{Portion, execute_portion, missing_portions};

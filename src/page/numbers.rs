@@ -4,8 +4,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::{Cell, Plan, execute};
 use crate::metrics::Metric;
-use crate::scenario::document::Sources;
-use crate::scenario::{FilesIn, Loaded, Parameter, Scenario};
+use crate::scenario::{Parameter, Scenario};
 use crate::session::{Study, execution};
 
 /// How many are offered.
@@ -27,14 +26,18 @@ pub(super) fn numbers(study: &Study) -> Vec<Value> {
     let mut found: Vec<(f64, Parameter, &str)> = Vec::new();
     for (topology, of) in loaded.scenario.topologies.iter().enumerate() {
         let Some(base) = figures(&loaded.scenario, topology, &mut event_count) else { continue };
-        for parameter in loaded.file.parameters(topology) {
+        // The work comes first, since long runs leave time for a few parameters only.
+        let mut parameters = loaded.file.parameters(topology);
+        parameters.sort_by_key(|parameter| !parameter.path.starts_with("workload"));
+        for parameter in parameters {
             let is_enough = event_count > EVENT_COUNT_MAX || tried.len() >= TRIED_COUNT_MAX;
             if is_enough || tried.contains(&parameter.path) {
                 continue;
             }
             tried.push(parameter.path.clone());
             let effect = parameter.variations.last().and_then(|variation| {
-                let figures = figures(&varied(loaded, &variation.assignment)?, topology, &mut event_count)?;
+                let figures =
+                    figures(&study.varied(loaded, &variation.assignment)?, topology, &mut event_count)?;
                 let changes = figures.iter().zip(base).map(|(new, old)| change(*new, old));
                 Some(changes.sum::<f64>() / variation.change)
             });
@@ -48,11 +51,6 @@ pub(super) fn numbers(study: &Study) -> Vec<Value> {
     found.truncate(COUNT);
     let told = |(_, parameter, topology): &(f64, Parameter, &str)| json!({ "path": parameter.path, "label": parameter.label, "text": parameter.text, "topology": topology });
     found.iter().map(told).collect()
-}
-
-fn varied(loaded: &Loaded, assignment: &str) -> Option<Scenario> {
-    let sources = Sources::from_text("scenario", loaded.as_toml()).with_override(assignment);
-    Loaded::from_sources(sources, "scenario", &mut FilesIn::new("")).ok().map(|varied| varied.scenario)
 }
 
 /// Latency, throughput and load of one run.

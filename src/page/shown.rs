@@ -63,7 +63,9 @@ impl Shown {
     pub fn of_runs(results: &Results<'_>) -> Shown {
         let summary = ("summary.csv", results.summary().to_csv());
         let verdicts = results.verdicts().map(|verdicts| ("verdicts.csv", verdicts.to_csv()));
-        Shown::of_study(&results.first(), [summary].into_iter().chain(verdicts))
+        let mut shown = Shown::of_study(&results.first(), [summary].into_iter().chain(verdicts));
+        shown.manifest["answer"] = results.answer().trim_end().into();
+        shown
     }
 
     /// The results of searches.

@@ -1,8 +1,9 @@
-//! Caveats: what an answer about busy shares must add if the load was not the same throughout the runs.
+//! Caveats: what an answer must add if the load was not the same throughout the runs, or if work has failed.
 
 use super::table::Notation;
 use crate::analysis::{start_up_bias, work_bias};
-use crate::experiment::{RunResult, fullest_resource};
+use crate::experiment::{FailedWork, RunResult, fullest_resource};
+use crate::metrics::Metric;
 use crate::scenario::{Persistence, Scenario};
 use crate::swarm::FaultSchedule;
 use crate::workload::ArrivalPlan;
@@ -72,4 +73,31 @@ pub(super) fn assumptions(scenario: &Scenario) -> String {
         text += " Brief faults are left out: to size for one, limit a latency.";
     }
     text
+}
+
+/// How much work has failed, and how: `12 % of the work is given up`.
+pub(super) fn failure_words(FailedWork { lost_ratio, given_up_ratio }: FailedWork) -> String {
+    let how = match (lost_ratio > 0.0, given_up_ratio > 0.0) {
+        (true, true) => "lost or given up",
+        (true, false) => "lost",
+        (false, _) => "given up",
+    };
+    format!("{} of the work is {how}", Notation::Percent.number(lost_ratio + given_up_ratio, 2))
+}
+
+/// A sentence after a blank on work that has failed although all limits hold; empty if the scenario limits that, too.
+pub(super) fn failure_caveat(scenario: &Scenario, failed: Option<FailedWork>) -> String {
+    let Some(failed) = failed else { return String::new() };
+    let (metric, words) = if failed.lost_ratio > failed.given_up_ratio {
+        (Metric::Lost, "lost")
+    } else {
+        (Metric::GivenUp, "given up")
+    };
+    if scenario.ceiling.limits.iter().any(|limit| limit.figure() == Some(metric)) {
+        return String::new();
+    }
+    format!(
+        " But there {}: to size for work that is completed, add the limit \"{words} <= 1 %\".",
+        failure_words(failed)
+    )
 }

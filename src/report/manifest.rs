@@ -101,12 +101,17 @@ pub fn with_manifest(
 }
 
 /// Adds to the manifest among `files` at which values of a sweep they are, if at any.
-pub fn with_combination(mut files: Vec<OutputFile>, words: &str) -> Vec<OutputFile> {
-    let manifest = files.iter_mut().find(|file| file.name == MANIFEST && !words.is_empty());
+pub fn with_combination(files: Vec<OutputFile>, words: &str) -> Vec<OutputFile> {
+    with_text(files, "combination", words)
+}
+
+/// Adds a text to the manifest among `files`, unless it is empty.
+pub fn with_text(mut files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFile> {
+    let manifest = files.iter_mut().find(|file| file.name == MANIFEST && !text.is_empty());
     if let Some(file) = manifest
         && let Ok(mut whole) = serde_json::from_slice::<Value>(&file.bytes)
     {
-        whole["combination"] = json!(words);
+        whole[key] = json!(text);
         file.bytes = bytes(&whole);
     }
     files

@@ -76,7 +76,7 @@ pub use file::{append_to_file, byte_count, write_file};
 pub use folder::{OutputError, OutputFile, OutputFolder, new_file_in, reason};
 pub use groups::groups;
 pub use latency_parts::latency_part_names;
-pub use manifest::{TraceRecord, manifest, with_combination, with_manifest};
+pub use manifest::{TraceRecord, manifest, with_combination, with_manifest, with_text};
 #[cfg(feature = "charts")]
 pub(crate) use pictures::rendered;
 #[cfg(feature = "charts")]

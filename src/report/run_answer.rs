@@ -2,11 +2,11 @@
 
 use std::fmt::Write;
 
-use super::caveats::caveats;
+use super::caveats::{caveats, failure_caveat, failure_words};
 use super::headline_metric::HeadlineMetric;
 use super::table::{Notation, count};
 use super::{Study, SweepStudy};
-use crate::experiment::{CellResult, fullest_resource};
+use crate::experiment::{CellResult, FailedWork, fullest_resource};
 use crate::metrics::{Metric, ResourceKind, ResourceLoad, RunStatus};
 use crate::scenario::{Limit, Limited, Loaded};
 
@@ -39,11 +39,17 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         cell.status() != RunStatus::Unstable && done.is_none_or(|done| done.mean == 0.0)
     };
     if backlog.is_none() && cells.iter().all(is_idle) {
+        if let Some(failed) = FailedWork::of(&cells.last()?.runs) {
+            return Some(format!("With {name}, nothing is completed: {}.", failure_words(failed)));
+        }
         return Some(format!(
             "With {name}, nothing was done in the time of a run: give it a longer `duration`."
         ));
     }
-    if let Some(metric) = backlog.filter(|_| !swept.is_swept()) {
+    let is_other = |limit: &Limit| !limit.limited.is_busy_share() && limit.figure() != backlog;
+    let has_other_limit = study.loaded.scenario.ceiling.limits.first().is_some_and(is_other)
+        && study.loaded.file.ceiling.is_some();
+    if let Some(metric) = backlog.filter(|_| !swept.is_swept() && !has_other_limit) {
         return time_of_backlog(study, name, &cells, metric);
     }
     let asked = HeadlineMetric::of(study.loaded, is_measured)?;
@@ -58,17 +64,20 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
     let limit = written_limit(study.loaded, metric).filter(|_| !swept.is_swept());
     if let Some(limit) = limit {
         let answer = held(name, &cells, limit, study.loaded.scenario.grows_with_agents())?;
-        let holds = |cell: &CellResult| {
-            limit.limited.is_busy_share() && cell.estimate(metric).is_some_and(|one| limit.holds(one.mean))
-        };
-        return Some(answer + &caveats_of_largest(study, &cells, holds));
+        let holds = |cell: &CellResult| cell.estimate(metric).is_some_and(|one| limit.holds(one.mean));
+        let caveats = caveats_of_largest(study, &cells, |cell| limit.limited.is_busy_share() && holds(cell));
+        return Some(answer + &failures_of_named(study, &cells, holds) + &caveats);
     }
-    if !swept.is_swept() && metric == Metric::BusiestResource {
+    if !swept.is_swept() && matches!(metric, Metric::BusiestResource | Metric::GateBusy) {
         let answer = match study.loaded.scenario.grows_with_agents() {
             true => carried(name, &cells),
             false => enough(name, &cells),
         };
-        return Some(answer? + &caveats_of_largest(study, &cells, is_carried));
+        return Some(
+            answer?
+                + &failures_of_named(study, &cells, is_carried)
+                + &caveats_of_largest(study, &cells, is_carried),
+        );
     }
     let (from, to) = ends(swept, study, topology, &HeadlineMetric { metric, ..asked.clone() })?;
     let what = format!("{}{}", super::metric_words::phrase(metric), asked.whose(study.loaded));
@@ -80,6 +89,17 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         true => format!("{name}: {what} {from}."),
         false => format!("{name}: {what} {from}; {to}."),
     })
+}
+
+/// The failed work of the swarm that an answer names: the largest that is carried, or the smallest that is enough.
+fn failures_of_named(
+    study: &Study<'_>,
+    cells: &[&CellResult],
+    holds: impl Fn(&CellResult) -> bool,
+) -> String {
+    let (scenario, mut holding) = (&study.loaded.scenario, cells.iter().filter(|cell| holds(cell)));
+    let named = if scenario.grows_with_agents() { holding.next_back() } else { holding.next() };
+    failure_caveat(scenario, named.and_then(|cell| FailedWork::of(&cell.runs)))
 }
 
 /// The caveats of the largest swarm of which an answer says that it is within its limit.
@@ -206,7 +226,9 @@ fn time_of_backlog(study: &Study<'_>, name: &str, cells: &[&CellResult], metric:
     };
     let is_in_time = |cell: &CellResult| {
         let mean_s = cell.estimate(metric).map(|estimate| estimate.mean);
-        is_settled(cell) && deadline.zip(mean_s).is_some_and(|(deadline, mean_s)| mean_s <= deadline.as_s())
+        is_settled(cell)
+            && FailedWork::of(&cell.runs).is_none()
+            && deadline.zip(mean_s).is_some_and(|(deadline, mean_s)| mean_s <= deadline.as_s())
     };
     let told = |cell: &CellResult| {
         let (agents, is_one) = (agents(cell), cell.cell.agent_count == 1);
@@ -217,6 +239,9 @@ fn time_of_backlog(study: &Study<'_>, name: &str, cells: &[&CellResult], metric:
             ));
         }
         let after = figure(cell, metric)?;
+        if let Some(failed) = FailedWork::of(&cell.runs).filter(|_| is_settled(cell)) {
+            return Some(format!("nothing waits for {agents} after {after}, but {}", failure_words(failed)));
+        }
         Some(match (metric == Metric::CaughtUp, is_settled(cell)) {
             (true, true) => {
                 format!("{agents} {} caught up after {after}", if is_one { "has" } else { "have" })
@@ -242,7 +267,7 @@ fn time_of_backlog(study: &Study<'_>, name: &str, cells: &[&CellResult], metric:
             let fewer = enough.checked_sub(1).and_then(|fewer| told(cells[fewer]));
             let fewer = fewer.map_or_else(String::new, |fewer| format!("; {fewer}"));
             format!(
-                "With {name}, {} enough for {deadline}: {}{fewer}",
+                "With {name}, {} enough for a deadline of {deadline}: {}{fewer}",
                 agents_are(cells[enough]),
                 told(cells[enough])?
             )
@@ -258,7 +283,7 @@ fn full_beside_agents(cell: &CellResult) -> String {
     let is_other =
         |load: &ResourceLoad| !matches!(load.kind, ResourceKind::Agents | ResourceKind::AgentsBroughtAlong);
     full.filter(is_other).map_or_else(String::new, |load| {
-        let busy = Notation::Percent.number(load.busy_ratio, 3);
+        let busy = Notation::Percent.number(load.busy_ratio.min(1.0), 3);
         format!(" With {}, {} is full: {busy} busy.", agents(cell), load.name)
     })
 }
@@ -279,14 +304,20 @@ fn enough(name: &str, cells: &[&CellResult]) -> Option<String> {
 }
 
 fn is_carried(cell: &CellResult) -> bool {
-    cell.estimate(Metric::BusiestResource).is_some_and(|busy| busy.mean <= BUSY_MAX)
+    cell.estimate(Metric::BusiestResource).is_some_and(|busy| busy.mean <= BUSY_MAX) && !is_growing(cell)
+}
+
+/// Whether the backlog grows in most runs.
+fn is_growing(cell: &CellResult) -> bool {
+    2 * cell.runs.iter().filter(|run| run.summary.is_growing).count() > cell.runs.len()
 }
 
 /// The fullest resource of a cell, with its busy share.
 fn fullest(cell: &CellResult) -> String {
     match fullest_resource(&cell.runs) {
+        Some(load) if load.busy_ratio <= BUSY_MAX && is_growing(cell) => "the backlog grows".to_owned(),
         Some(load) if load.busy_ratio > 0.0 => {
-            format!("{} {} busy", load.name, Notation::Percent.number(load.busy_ratio, 3))
+            format!("{} {} busy", load.name, Notation::Percent.number(load.busy_ratio.min(1.0), 3))
         }
         _ if cell.estimate(Metric::BusiestResource).is_some() => "nothing is full".to_owned(),
         _ => "no run has figures".to_owned(),

@@ -44,8 +44,8 @@ pub struct Scenario {
     pub provider: Option<ProviderLaw>,
     /// What fails, and when.
     pub faults: Vec<FaultLaw>,
-    /// Whether it is the [steady load](Scenario::as_searched) of one with faults. Then busy shares of resources are those of the
-    /// time in which they are up, and no run is repeated without faults for its availability.
+    /// Whether it is the [steady load](Scenario::as_searched) of one with faults. Then single outages, too, take from the
+    /// capacity of resources, and no run is repeated without faults for its availability.
     pub is_steady_load: bool,
     /// What the largest swarm is held to.
     pub ceiling: CeilingQuestion,

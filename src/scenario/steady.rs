@@ -85,10 +85,12 @@ impl Scenario {
     }
 
     /// The share of its capacity that outages leave a resource, in the long run. `share_of` says how much of it a fault hits.
+    /// Outages that come once count only in the steady load.
     pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
         let duration_s = self.horizon.duration.map_or(f64::INFINITY, SimDuration::as_s);
         let down_ratio = |fault: &FaultLaw| match &fault.schedule {
             FaultSchedule::Repeated { between, lasts } => 1.0 / (1.0 + between.mean() / lasts.mean()),
+            FaultSchedule::Once { .. } if !self.is_steady_load => 0.0,
             FaultSchedule::Once { at, lasts } => {
                 let left_ratio = (1.0 - at.as_s() / duration_s).max(0.0);
                 lasts.as_ref().map_or(left_ratio, |lasts| left_ratio.min(lasts.mean() / duration_s))

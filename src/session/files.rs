@@ -3,10 +3,12 @@
 use super::{Study, StudyError};
 use crate::analysis::Precision;
 use crate::experiment::Sensitivity;
+#[cfg(feature = "charts")]
+use crate::report::charts::ChartError;
 use crate::report::{
     CeilingStudy, Dataset, OutputFile, Study as Cells, SweepStudy, ceilings, crossings, crossovers,
-    decisions, evaluations, explanation, groups, propagation, runs, sensitivity, summary, synthesis_paths,
-    timeline, timing, verdicts, with_manifest,
+    decisions, evaluations, explanation, groups, propagation, run_answers, runs, sensitivity, summary,
+    synthesis_paths, timeline, timing, verdicts, with_manifest, with_text,
 };
 #[cfg(feature = "charts")]
 use crate::report::{ceiling_pictures, pictures, sensitivity_pictures, sweep_pictures, time_parts_pictures};
@@ -29,7 +31,8 @@ impl Study {
         let mut files = written(run_tables(runs, memory_bytes));
         let (charts, note) = run_charts(runs)?;
         files.extend(charts);
-        Ok((with_manifest(&runs.first(), &self.traces, precision, files), note))
+        let files = with_manifest(&runs.first(), &self.traces, precision, files);
+        Ok((with_text(files, "answer", run_answers(runs).trim_end()), note))
     }
 
     /// The files of `ceiling find`.
@@ -113,12 +116,24 @@ fn run_charts(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>
     } else {
         pictures(&study.first()).map(|files| (files, None))
     };
-    charts.map_err(|error| StudyError::Chart(error.to_string()))
+    let note = || {
+        Some("no charts: they have no room for so much; choose fewer topologies with `--topology`".to_owned())
+    };
+    Ok(if_they_fit(charts)?.unwrap_or_else(|| (Vec::new(), note())))
+}
+
+/// `None` for charts that have too much in them: that must not cost the tables.
+#[cfg(feature = "charts")]
+fn if_they_fit<T>(charts: Result<T, ChartError>) -> Result<Option<T>, StudyError> {
+    match charts {
+        Err(ChartError::NoRoom { .. }) => Ok(None),
+        charts => charts.map(Some).map_err(|error| StudyError::Chart(error.to_string())),
+    }
 }
 
 #[cfg(feature = "charts")]
 fn ceiling_charts(found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
-    ceiling_pictures(found).map_err(|error| StudyError::Chart(error.to_string()))
+    Ok(if_they_fit(ceiling_pictures(found))?.unwrap_or_default())
 }
 
 #[cfg(feature = "charts")]
@@ -130,7 +145,7 @@ fn explanation_charts(
         files.extend(sensitivity_pictures(cells, sensitivities)?);
         Ok(files)
     });
-    charts.map_err(|error| StudyError::Chart(error.to_string()))
+    Ok(if_they_fit(charts)?.unwrap_or_default())
 }
 
 /// No charts: the feature `charts` is off.

@@ -1,7 +1,7 @@
 //! Results: what a study has found, as typed tables.
 
 use crate::experiment::CellResult;
-use crate::report::{Dataset, Study, SweepStudy, runs, summary, verdicts};
+use crate::report::{Dataset, Study, SweepStudy, run_answers, runs, summary, verdicts};
 use crate::scenario::LoadedSweep;
 
 /// The finished cells of a study.
@@ -34,6 +34,11 @@ impl<'a> Results<'a> {
     /// The first combination of what is swept, with its cells.
     pub fn first(&self) -> Study<'_> {
         self.study().first()
+    }
+
+    /// What the runs say about the question: a line for each topology, as `ceiling run` prints it.
+    pub fn answer(&self) -> String {
+        run_answers(&self.study())
     }
 
     /// A row for each run.

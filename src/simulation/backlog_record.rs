@@ -2,7 +2,7 @@
 
 use crate::kernel::{SimDuration, SimTime};
 use crate::metrics::{Figures, Metric, Percentiles};
-use crate::swarm::Task;
+use crate::swarm::{Fate, Task};
 use crate::workload::Backlog;
 
 /// What became of the work that waited.
@@ -41,8 +41,10 @@ impl BacklogRecord {
         self.look(now);
     }
 
-    /// A workflow was completed, or given up.
-    pub(super) fn note_ended(&mut self, now: SimTime, task: &Task) {
+    /// A workflow was completed, or has met another fate. What is lost or given up misses any deadline.
+    pub(super) fn note_ended(&mut self, now: SimTime, task: &Task, fate: Fate) {
+        let has_failed = matches!(fate, Fate::Lost | Fate::GivenUp) && task.number() < self.law.job_count;
+        self.late_count += u64::from(has_failed && !self.is_late(now));
         self.ended_count += 1;
         self.note_done(now, task);
         self.look(now);
@@ -53,8 +55,12 @@ impl BacklogRecord {
         if task.number() < self.law.job_count {
             let after = now - SimTime::ZERO;
             self.done.record(after.as_ns());
-            self.late_count += u64::from(self.law.deadline.is_some_and(|deadline| after > deadline));
+            self.late_count += u64::from(self.is_late(now));
         }
+    }
+
+    fn is_late(&self, now: SimTime) -> bool {
+        self.law.deadline.is_some_and(|deadline| now - SimTime::ZERO > deadline)
     }
 
     /// Work has come to people at a gate, or has left them.

@@ -184,7 +184,7 @@ impl Findings<'_, '_> {
     }
 
     /// How many come back in the window.
-    fn come_back(&self, per_minute: u32) -> f64 {
+    pub(super) fn come_back(&self, per_minute: u32) -> f64 {
         f64::from(per_minute) / 60.0 * self.window.length().as_s()
     }
 

@@ -175,7 +175,7 @@ impl Recorder for StandardRecorder {
             self.groups_of(task, now).for_each(|group| group.completed_in_window += is_in_window);
         }
         if let Some(backlog) = &mut self.backlog {
-            backlog.note_ended(now, task);
+            backlog.note_ended(now, task, Fate::Open);
         }
         if let Some(completions) = &mut self.completions {
             completions.count(now);
@@ -273,7 +273,7 @@ impl Recorder for StandardRecorder {
 
     fn on_lost(&mut self, now: SimTime, task: &Task, fate: Fate) {
         self.losses.ended_count += u64::from(self.window.contains(now));
-        self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task));
+        self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task, fate));
         self.timeline.iter_mut().for_each(|timeline| timeline.count_lost(now));
         if self.window.contains(task.released_at) {
             self.losses.given_up_count += u64::from(fate == Fate::GivenUp);

@@ -3,7 +3,9 @@
 use super::counted::GateVisits;
 use super::figures::Findings;
 use crate::metrics::{Figures, Metric, ResourceKind, ResourceLoad};
-use crate::swarm::{Assignment, FaultTarget, Gate, Headcount, Role, Source, StationOwner};
+use crate::swarm::{Assignment, FaultTarget, Gate, Headcount, RateLimit, Role, Source, StationOwner};
+
+const CALLS: &str = "provider (calls)";
 
 impl Findings<'_, '_> {
     /// Each resource of the run: of stations of one name the busiest, each role, each gate, and the provider's limits.
@@ -14,18 +16,23 @@ impl Findings<'_, '_> {
             StationOwner::Provider => ResourceKind::ProviderCalls,
             StationOwner::Agent => ResourceKind::Inbox,
         };
-        let stations = self.remains.busiest.iter().map(|station| ResourceLoad {
+        let has_model_server = self.remains.model_server_ratio.is_some();
+        let stations = self
+            .remains
+            .busiest
+            .iter()
+            .filter(|station| !has_model_server || station.owner != StationOwner::Provider);
+        let stations = stations.map(|station| ResourceLoad {
             kind: kind(station.owner),
             name: match station.owner {
-                StationOwner::Provider => "provider (calls)".to_owned(),
+                StationOwner::Provider => CALLS.to_owned(),
                 _ => station.name.clone(),
             },
             busy_ratio: station.busy_ratio,
             wait_s: None,
         });
-        let all = stations.chain(self.agents()).chain(self.gates()).chain(self.held()).chain(self.rates());
-        all.map(|load| if self.request.scenario.is_steady_load { self.while_up(load) } else { load })
-            .collect()
+        let all = stations.chain(self.agents()).chain(self.gates()).chain(self.held());
+        all.chain(self.contested_records()).chain(self.rates()).map(|load| self.while_up(load)).collect()
     }
 
     /// The busy share of the time in which a resource is up: time that outages take is no room for more work.
@@ -109,11 +116,42 @@ impl Findings<'_, '_> {
         })
     }
 
-    /// What the provider admits in a minute.
+    /// Records that notice conflicts: only one update of each can succeed at a time, as under a lock.
+    fn contested_records(&self) -> impl Iterator<Item = ResourceLoad> {
+        let kinds = self.request.scenario.workload.records.iter().zip(&self.remains.updating_ns);
+        kinds.filter(|(law, _)| law.notices_conflicts).map(|(law, updating_ns)| ResourceLoad {
+            kind: ResourceKind::Held,
+            name: format!("record ({})", law.name),
+            busy_ratio: *updating_ns as f64 / f64::from(law.count) / self.window.length().as_ns() as f64,
+            wait_s: None,
+        })
+    }
+
+    /// What the provider can do in a minute. A backlog alone has its burst, too, since it ends.
     fn rates(&self) -> impl Iterator<Item = ResourceLoad> {
+        let scenario = self.request.scenario;
+        let is_backlog_alone = scenario.workload.backlog.is_some()
+            && scenario.workload.arrivals.rate_hz(1).is_none_or(|hz| hz == 0.0);
+        let with_burst = |ratio: Option<f64>, limit: Option<RateLimit>| {
+            let RateLimit { per_minute, burst } = limit?;
+            let burst_ratio =
+                if is_backlog_alone { f64::from(burst) / self.come_back(per_minute) } else { 0.0 };
+            Some(ratio? / (1.0 + burst_ratio))
+        };
+        let (tokens, requests) =
+            scenario.provider.as_ref().map_or((None, None), |law| (law.tokens, law.requests));
         let limits = [
-            (ResourceKind::ProviderTokens, "provider (tokens)", self.provider_tokens_ratio()),
-            (ResourceKind::ProviderRequests, "provider (requests)", self.provider_requests_ratio()),
+            (ResourceKind::ProviderCalls, CALLS, self.remains.model_server_ratio),
+            (
+                ResourceKind::ProviderTokens,
+                "provider (tokens)",
+                with_burst(self.provider_tokens_ratio(), tokens),
+            ),
+            (
+                ResourceKind::ProviderRequests,
+                "provider (requests)",
+                with_burst(self.provider_requests_ratio(), requests),
+            ),
         ];
         let load = |(kind, name, busy_ratio): (ResourceKind, &str, Option<f64>)| {
             Some(ResourceLoad { kind, name: name.to_owned(), busy_ratio: busy_ratio?, wait_s: None })

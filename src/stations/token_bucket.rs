@@ -5,7 +5,7 @@
 use crate::kernel::{SimDuration, SimTime};
 
 /// Units of a token: as many as a minute has nanoseconds. So each nanosecond refills `per_minute` units.
-const UNITS: u128 = 60_000_000_000;
+const UNITS: i128 = 60_000_000_000;
 
 /// A bucket of tokens.
 #[derive(Clone, Debug)]
@@ -13,7 +13,8 @@ pub struct TokenBucket {
     /// Units that are refilled in a nanosecond, which are the tokens refilled in a minute.
     per_minute: u32,
     capacity: u32,
-    level_units: u128,
+    /// Below zero after more than the capacity was taken at once.
+    level_units: i128,
     filled_until: SimTime,
 }
 
@@ -24,11 +25,11 @@ impl TokenBucket {
     /// If `per_minute` is zero.
     pub fn full(per_minute: u32, capacity: u32) -> Self {
         assert!(per_minute > 0, "what is taken from the bucket comes back");
-        let level_units = u128::from(capacity) * UNITS;
+        let level_units = i128::from(capacity) * UNITS;
         TokenBucket { per_minute, capacity, level_units, filled_until: SimTime::ZERO }
     }
 
-    /// Takes `tokens`, or the whole capacity if that is less. Returns how many were taken.
+    /// Takes `tokens`. More than the capacity are taken from a full bucket, and the rest is owed. Returns how many were taken.
     ///
     /// # Errors
     /// If there are too few: returns how long it takes until there are enough. Nothing is taken.
@@ -37,8 +38,8 @@ impl TokenBucket {
         if !wait.is_zero() {
             return Err(wait);
         }
-        let taken = tokens.min(self.capacity.into()) as u32;
-        self.level_units -= u128::from(taken) * UNITS;
+        let taken = u32::try_from(tokens).unwrap_or(u32::MAX);
+        self.level_units -= i128::from(taken) * UNITS;
         Ok(taken)
     }
 
@@ -46,11 +47,11 @@ impl TokenBucket {
     pub fn wait(&mut self, now: SimTime, tokens: u64) -> SimDuration {
         let elapsed_ns = (now - self.filled_until).as_ns();
         self.filled_until = now;
-        let capacity_units = u128::from(self.capacity) * UNITS;
-        let come_back = u128::from(elapsed_ns) * u128::from(self.per_minute);
+        let capacity_units = i128::from(self.capacity) * UNITS;
+        let come_back = i128::from(elapsed_ns) * i128::from(self.per_minute);
         self.level_units = (self.level_units + come_back).min(capacity_units);
-        let asked_units = u128::from(tokens.min(self.capacity.into())) * UNITS;
-        let wait_ns = asked_units.saturating_sub(self.level_units).div_ceil(self.per_minute.into());
+        let asked_units = i128::from(tokens.min(self.capacity.into())) * UNITS;
+        let wait_ns = (asked_units - self.level_units).max(0).unsigned_abs().div_ceil(self.per_minute.into());
         SimDuration::from_ns(u64::try_from(wait_ns).unwrap_or(u64::MAX))
     }
 }
@@ -84,9 +85,9 @@ mod tests {
     }
 
     #[test]
-    fn who_asks_for_more_than_fits_takes_all_that_does() {
+    fn who_asks_for_more_than_fits_owes_the_rest() {
         let mut bucket = TokenBucket::full(60, 10);
-        assert_eq!(bucket.take(SimTime::ZERO, 10_000_000_000), Ok(10));
-        assert_eq!(bucket.take(SimTime::ZERO, 11), Err(SimDuration::from_ns(10_000_000_000)));
+        assert_eq!(bucket.take(SimTime::ZERO, 25), Ok(25));
+        assert_eq!(bucket.take(SimTime::ZERO, 11), Err(SimDuration::from_ns(25_000_000_000)));
     }
 }

@@ -64,7 +64,7 @@ function carried(name: string, cells: Cell[]): string {
   return `${name} cannot carry ${agents(last)}: ${why(last)}.`;
 }
 
-/** Of searches their own sentences, else what the runs tell. */
+/** The sentences of the command; of sweeps and older results, what the cells tell that are shown. */
 export function answers(study: Study, metrics: Metric[]): string[] {
   if (study.ceilings.length > 0) {
     return study.ceilings.map((row) => {
@@ -75,6 +75,8 @@ export function answers(study: Study, metrics: Metric[]): string[] {
         : `${name}: nothing breaks up to ${row["holds_at"]}.`;
     });
   }
+  const { answer: printed, resolved_scenario: scenario = "" } = study.results.manifest;
+  if (printed && !/^\[+sweep\b/m.test(scenario)) return printed.split("\n");
   const subject = study.subject ?? "task_latency_s_mean";
   const metric = asksForLoad(study) ? undefined : metrics.find(({ name }) => name === subject);
   const answer = (series: string) => (metric ? course(study, series, metric) : carried(series, study.of(series)));

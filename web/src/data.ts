@@ -13,6 +13,8 @@ export interface Manifest {
   seed?: number;
   trace?: unknown;
   resolved_scenario?: string;
+  /** What `ceiling run` has printed first: a line for each topology. Older results have none. */
+  answer?: string;
   [key: string]: unknown;
 }
 

@@ -5,6 +5,7 @@ use std::fmt;
 use super::super::RunResult;
 use super::evaluations::Evaluation;
 use crate::analysis::{Estimate, ScalabilityLaw};
+use crate::experiment::FailedWork;
 use crate::metrics::{Metric, RunStatus};
 use crate::scenario::Limit;
 
@@ -158,11 +159,19 @@ impl FoundCeiling {
     /// The value at which the resource that breaks first would be busy all the time, if agents did as much work as in a
     /// small swarm, where hardly anything waits.
     ///
-    /// `None` where that does not hold, so that it would be full before its ceiling: calls that slow each other down, or
-    /// work that ends.
+    /// `None` where that does not hold, so that it would be full before its ceiling, and where work is lost or given up.
     pub fn capacity(&self) -> Option<f64> {
-        let mean = self.estimate?.mean;
+        let mean = self.estimate.filter(|_| self.failed_work().is_none())?.mean;
         self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need)
+    }
+
+    /// What is lost or given up at the ceiling, or else at the last value that holds.
+    pub(crate) fn failed_work(&self) -> Option<FailedWork> {
+        let value = self.estimate.map(|estimate| estimate.mean).or(self.holds_at)?;
+        let distance = |one: &&Evaluation| (one.value - value).abs();
+        FailedWork::of(
+            &self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))?.runs,
+        )
     }
 
     fn capacity_at_light_load(&self, mean: f64) -> Option<f64> {

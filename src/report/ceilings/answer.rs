@@ -4,10 +4,13 @@ use super::super::table::Notation;
 use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents};
 use crate::analysis::Estimate;
 use crate::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict};
-use crate::report::caveats::{assumptions, caveats};
+use crate::report::caveats::{assumptions, caveats, failure_caveat};
 
 /// Agents that limit nothing are mentioned if they are busier than this.
 const BUSY_MIN: f64 = 0.8;
+
+/// Up to this many agents an estimate has decimals.
+const ROUNDED_MAX: u64 = 100;
 
 /// What is said of a search that has not come to its end.
 const CUT_OFF: &str = " More is not known: it takes more events than `--events-max` or `[budget]` allow.";
@@ -21,13 +24,16 @@ pub(super) fn answers(study: &CeilingStudy<'_>) -> String {
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let (name, found) = (study.name(row.topology), &row.found);
     let is_cut_off = found.ending == Ending::BudgetSpent && found.estimate.is_none();
+    let failures = failure_caveat(&study.loaded.scenario, found.failed_work());
+    let own_size = if failures.is_empty() { own_size(study, found) } else { String::new() };
     let answer = match &study.searched {
-        Searched::Agents if found.is_need => needed(name, found) + &own_size(study, found),
-        Searched::Agents => carried(name, found) + &own_size(study, found) + &brought_along(found),
+        Searched::Agents if found.is_need => needed(name, found) + &own_size,
+        Searched::Agents => carried(study, name, found) + &own_size + &brought_along(found),
         Searched::Load(key) => loaded(study, name, &key.key, found),
         Searched::Need(key, _) => enough(study, name, &key.key, found),
     };
     answer
+        + &failures
         + &assumptions(&study.loaded.scenario)
         + &caveats_at_ceiling(study, found)
         + if is_cut_off { CUT_OFF } else { "" }
@@ -42,7 +48,17 @@ fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String 
     most.map_or_else(String::new, |one| caveats(scenario, one.closes_s(scenario), &one.runs))
 }
 
-fn carried(name: &str, found: &FoundCeiling) -> String {
+/// What is known where no limit is passed.
+fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
+    let limits = &study.loaded.scenario.ceiling.limits;
+    if limits.iter().any(|limit| limit.limited.is_busy_share()) {
+        "nothing is full"
+    } else {
+        "all limits hold"
+    }
+}
+
+fn carried(study: &CeilingStudy<'_>, name: &str, found: &FoundCeiling) -> String {
     let reason = || reason(found, " agents");
     match (found.estimate, found.holds_at, found.breaks_at) {
         (Some(estimate), ..) => {
@@ -52,7 +68,7 @@ fn carried(name: &str, found: &FoundCeiling) -> String {
             format!("{name} can carry {}.", agents(holds_at))
         }
         (None, Some(holds_at), None) => {
-            format!("{name} can carry {}: nothing is full.", agents(holds_at))
+            format!("{name} can carry {}: {}.", agents(holds_at), all_holds(study))
         }
         (None, Some(holds_at), Some(breaks_at)) => {
             format!("{name} can carry {}, and not {breaks_at}: {}.", agents(holds_at), reason())
@@ -104,12 +120,14 @@ fn needed(name: &str, found: &FoundCeiling) -> String {
     let need = match (found.estimate, found.holds_at, found.breaks_at) {
         (Some(estimate), ..) => {
             let is_whole = estimate.half_width.is_none();
+            let whole = found.whole().filter(|whole| !is_whole && *whole <= ROUNDED_MAX);
+            let whole = whole.map_or_else(String::new, |whole| format!(" (rounded up, {whole})"));
             let estimate = if is_whole { exact(estimate.mean) } else { number(in_agents(found, estimate)) };
             let is_other = matches!(
                 &found.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share()
             );
             let when = if is_other || is_whole { "with fewer," } else { "then" };
-            format!("With {name}, this work needs {estimate} agents: {when} {}.", reason(" agents"))
+            format!("With {name}, this work needs {estimate} agents{whole}: {when} {}.", reason(" agents"))
         }
         (None, Some(holds_at), None) => {
             let verb = if holds_at == 1.0 { "is" } else { "are" };
@@ -130,9 +148,9 @@ fn needed(name: &str, found: &FoundCeiling) -> String {
             let estimate = number(in_agents(too_many, estimate));
             format!(" More than {estimate} are too many: {}.", self::reason(too_many, " agents"))
         }
-        (None, Ending::HoldsThroughout) => {
+        (None, Ending::HoldsThroughout) if too_many.failed_work().is_none() => {
             let tried = too_many.holds_at.unwrap_or_default();
-            format!(" More do no harm, up to {tried}.")
+            format!(" More do no harm: up to {tried} were tried.")
         }
         _ => String::new(),
     });
@@ -150,7 +168,7 @@ fn loaded(study: &CeilingStudy<'_>, name: &str, key: &str, found: &FoundCeiling)
             let value = |value: f64| format!("{key} = {}{unit}", exact(value));
             match (found.holds_at.map(value), found.breaks_at.map(value)) {
                 (Some(holds_at), None) => {
-                    format!("{name} can carry {holds_at} with {agents}: nothing is full.")
+                    format!("{name} can carry {holds_at} with {agents}: {}.", all_holds(study))
                 }
                 (Some(holds_at), Some(breaks_at)) => {
                     let reason = reason(found, &unit);
@@ -175,6 +193,9 @@ fn enough(study: &CeilingStudy<'_>, name: &str, key: &str, found: &FoundCeiling)
         Some(value) if found.breaks_at > found.holds_at => {
             format!("For {name}, {key} may be up to {value}{unit}.")
         }
+        Some(value) if least.is_some() => {
+            format!("For {name}, {key} = {value}{unit} is enough. All limits hold over the whole range.")
+        }
         Some(value) => format!("For {name}, {key} = {value}{unit} is enough."),
         None if found.ending == Ending::BudgetSpent => match found.breaks_at.map(exact) {
             Some(value) => {
@@ -197,13 +218,13 @@ fn reason(found: &FoundCeiling, unit: &str) -> String {
             let is_crossing = found.estimate.is_some_and(|estimate| estimate.half_width.is_some());
             let level = if is_crossing { level } else { format!("more than {level}") };
             let full = found.capacity().map(|capacity| {
-                let when = if found.is_need { "all the time with" } else { "full at" };
+                let when = if found.is_need { "100 % with" } else { "full at" };
                 format!(", and {when} {}{unit}", exact(capacity))
             });
             format!("{who} {level} busy{}", full.unwrap_or_default())
         }
         Some(Criterion::Limit(limit)) => match station {
-            Some(station) => format!("{} does not hold, and the fullest is {station}", limit.text),
+            Some(station) => format!("{} does not hold, and {} busiest", limit.text, subject(station)),
             None => format!("{} does not hold", limit.text),
         },
         // What has no figures has no fullest resource.

@@ -59,6 +59,10 @@ pub fn time_parts_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartEr
 /// # Errors
 /// If it cannot be drawn.
 pub(crate) fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartError> {
+    let Size { width_px, height_px } = chart.size;
+    if width_px.max(height_px) > 2 * SIDE_PX_MAX {
+        return Err(ChartError::NoRoom { width_px, height_px });
+    }
     let svg = loop {
         match render_svg(&chart) {
             Err(ChartError::NoRoom { width_px, height_px }) if width_px.max(height_px) < SIDE_PX_MAX => {

@@ -53,6 +53,9 @@ const BACKLOG: [Column; 5] = [
     Column::new("caught up", caught_up).noted("caught up: nothing waits for an agent any more"),
 ];
 
+const LATE_STARTS: Column =
+    Column::new("late starts", |_, cell| short(cell, Metric::LateStarts, Notation::Percent));
+
 const TASKS: Column = Column::new("tasks/s", |_, cell| short(cell, Metric::Throughput, Notation::Plain));
 const LATENCY: Column =
     Column::new("latency", |_, cell| short(cell, Metric::TaskLatencyMean, Notation::Seconds));
@@ -84,16 +87,22 @@ const BINDING: Column = Column::new("due to binding", binding).noted(
 pub(super) fn columns_of_backlog(study: &Study<'_>) -> Vec<Column> {
     let has_data = |column: &Column| study.cells.iter().any(|cell| (column.field)(study, cell).is_some());
     let of_coordination = COLUMNS.into_iter().filter(|column| !column.heading.starts_with('p'));
-    BACKLOG.into_iter().filter(has_data).chain(of_coordination).collect()
+    BACKLOG.into_iter().chain([LATE_STARTS]).filter(has_data).chain(of_coordination).collect()
 }
 
 /// The columns if tasks have no problems: the cost of coordination and, for workflows with steps, the effect of
 /// binding.
 pub(super) fn columns_of_coordination(study: &Study<'_>) -> Vec<Column> {
     let is_compared = study.cells.iter().any(|cell| study.wait_due_to_binding(cell).is_some());
-    // Where binding is told, there is no room for the median.
-    let has_room = |column: &Column| !is_compared || column.heading != "p50";
-    COLUMNS.into_iter().filter(has_room).chain(is_compared.then_some(BINDING)).collect()
+    let has_starts = study.cells.iter().any(|cell| mean(cell, Metric::LateStarts).is_some());
+    // Beside these there is no room for the median.
+    let has_room = |column: &Column| !(is_compared || has_starts) || column.heading != "p50";
+    COLUMNS
+        .into_iter()
+        .filter(has_room)
+        .chain(has_starts.then_some(LATE_STARTS))
+        .chain(is_compared.then_some(BINDING))
+        .collect()
 }
 
 /// The same columns, with work told per hour if less than 36 tasks an hour are done in every cell.

@@ -54,8 +54,11 @@ impl Notation {
         format!("{sign}{}", self.number(value.abs(), HALF_WIDTH_DIGITS))
     }
 
-    /// A mean and its half-width, each in the unit that fits it.
+    /// A mean and its half-width, each in the unit that fits it; both in hours if the mean is.
     pub(super) fn estimate(self, estimate: Estimate) -> String {
+        if self == Notation::Seconds && estimate.mean >= HOURS_FROM_S {
+            return self.short_estimate(estimate);
+        }
         let mean = self.number(estimate.mean, MEAN_DIGITS);
         let half_width = estimate.half_width.map(|half_width| self.number(half_width, HALF_WIDTH_DIGITS));
         match half_width.filter(|text| says_something(text)) {

@@ -5,7 +5,7 @@
 
 use super::Fabric;
 use crate::kernel::{SimDuration, SimTime};
-use crate::stations::{JobId, Pace, Together};
+use crate::stations::{JobId, Pace, Together, Window};
 use crate::swarm::state::provider::ProviderLaw;
 use crate::swarm::{Event, Ports, StationId};
 
@@ -16,12 +16,20 @@ const PARTS: f64 = 65_536.0;
 pub(in crate::swarm) struct Batch {
     calls: Together,
     slowdown: f64,
+    /// The service in the window, in nanoseconds of a call alone, and up to when it is counted.
+    served_ns: f64,
+    counted_until: SimTime,
 }
 
 impl Batch {
     /// `None` of a provider whose calls do not slow each other.
     pub(in crate::swarm) fn of(law: &ProviderLaw) -> Option<Batch> {
-        (law.slowdown > 0.0).then(|| Batch { calls: Together::default(), slowdown: law.slowdown })
+        (law.slowdown > 0.0).then(|| Batch {
+            calls: Together::default(),
+            slowdown: law.slowdown,
+            served_ns: 0.0,
+            counted_until: SimTime::ZERO,
+        })
     }
 
     fn pace(&self) -> Pace {
@@ -30,8 +38,11 @@ impl Batch {
     }
 
     /// Serves all calls up to `now`.
-    fn advance(&mut self, now: SimTime) {
+    fn advance(&mut self, now: SimTime, window: Window) {
         let pace = self.pace();
+        let speed = f64::from(self.calls.len()) * pace.served as f64 / pace.per as f64;
+        self.served_ns += speed * window.overlap_ns(self.counted_until, now) as f64;
+        self.counted_until = now;
         self.calls.advance(now, Some(pace));
     }
 }
@@ -72,11 +83,22 @@ impl<P: Ports> Fabric<P> {
         ended
     }
 
+    /// What a model server has done in the window ÷ what full batches would have done. Its slots say little of that: a batch
+    /// that is a fifth full may bring nine tenths. `None` unless larger batches are slower and bring more.
+    pub(super) fn close_batch(&mut self) -> Option<f64> {
+        let (now, window) = (self.now(), self.settings.window);
+        let provider = self.provider.as_mut()?;
+        let batch = provider.batch.as_mut().filter(|batch| batch.slowdown <= 1.0)?;
+        batch.advance(now, window);
+        let speed_max = provider.law.concurrency_at_full_speed().unwrap_or(1.0 / batch.slowdown);
+        Some((batch.served_ns / speed_max / window.length().as_ns() as f64).min(1.0))
+    }
+
     fn change_batch(&mut self, change: impl FnOnce(&mut Together)) {
         let now = self.now();
         let provider = self.provider.as_mut().expect("it serves the calls");
         let batch = provider.batch.as_mut().expect("its calls slow each other");
-        batch.advance(now);
+        batch.advance(now, self.settings.window);
         change(&mut batch.calls);
         if let Some((at, epoch)) = batch.calls.next_end(batch.pace()) {
             self.calendar.schedule(at, Event::ShareServed { station: provider.station, epoch });

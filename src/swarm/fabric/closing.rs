@@ -33,6 +33,10 @@ pub(crate) struct Remains<R> {
     pub(crate) poll_growth: (f64, f64),
     /// The busiest station of each name, minds and gates left out.
     pub(crate) busiest: Vec<BusyStation>,
+    /// The share of its highest throughput that a model server had.
+    pub(crate) model_server_ratio: Option<f64>,
+    /// By kind of record: the time of the updates that were written.
+    pub(crate) updating_ns: Vec<u128>,
 }
 
 impl<P: Ports> Fabric<P> {
@@ -61,6 +65,8 @@ impl<P: Ports> Fabric<P> {
         self.state_bytes.set(now, level, self.settings.window);
         let plant = self.plant.close(now, CrewsOfAgents { teams: &self.teams, speeds: &self.speeds })?;
         Ok(Remains {
+            model_server_ratio: self.close_batch(),
+            updating_ns: self.records.map_or_else(Vec::new, |records| records.updating_ns),
             busiest: self.plant.busiest(&plant, self.provider.as_ref().is_some_and(Provider::limits_calls)),
             plant,
             recorder: self.recorder,

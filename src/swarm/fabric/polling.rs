@@ -307,9 +307,11 @@ mod tests {
             end,
             topic: Tag::NONE,
             sent_at: at(10),
-            stops: [(SimTime::ZERO, Part::Wire); PollSpan::STOPS_MAX],
+            accounted_until: SimTime::ZERO,
+            parts: [Part::Wire; PollSpan::STOPS_MAX],
+            ends_at: [SimTime::ZERO; PollSpan::STOPS_MAX],
             stop_count: 0,
-            further_stops: Vec::new(),
+            further_stops: Box::default(),
             is_open: true,
         };
         for (until, part) in [(10, Part::StationWait), (13, Part::StationService), (20, Part::Wire)] {

@@ -17,6 +17,7 @@
 //! is held.
 
 use super::Fabric;
+use crate::kernel::SimTime;
 use crate::random::{below, mixed};
 use crate::stations::JobId;
 use crate::swarm::state::workflow::WorkflowId;
@@ -51,8 +52,10 @@ pub(super) struct Records {
     offsets: Vec<usize>,
     /// How often each record has been written.
     versions: Vec<u32>,
-    /// The version that a task has read, by the task's place.
-    read: Vec<u32>,
+    /// The version that a task has read, and when, by the task's place.
+    read: Vec<(u32, SimTime)>,
+    /// By kind: the time in the window from reading to writing, of the updates that were written.
+    pub(super) updating_ns: Vec<u128>,
     /// By record: the newest workflow for it, as long as it waits. Empty where none cancels any.
     waiting: Vec<Option<Waiting>>,
 }
@@ -81,6 +84,7 @@ impl Records {
             offsets,
             versions: vec![0; record_count],
             read: Vec::new(),
+            updating_ns: vec![0; laws.len()],
             waiting: vec![None; waiting_count],
             laws,
         })
@@ -141,9 +145,9 @@ impl<P: Ports> Fabric<P> {
         let Some(kind) = records.kind(self.tasks.get(task).step()) else { return };
         let version = records.versions[records.place(kind, word)];
         if records.read.len() <= task.index() {
-            records.read.resize(task.index() + 1, 0);
+            records.read.resize(task.index() + 1, (0, SimTime::ZERO));
         }
-        records.read[task.index()] = version;
+        records.read[task.index()] = (version, self.calendar.now());
     }
 
     /// A decision is done, and writes what it updates. Returns whether it is made again, since somebody else has
@@ -159,7 +163,8 @@ impl<P: Ports> Fabric<P> {
         let state = self.tasks.get(task);
         let Some(kind) = records.kind(state.step()) else { return false };
         let place = records.place(kind, word);
-        let is_newer = records.versions[place] != records.read[task.index()];
+        let (version, read_at) = records.read[task.index()];
+        let is_newer = records.versions[place] != version;
         if is_newer && records.laws[usize::from(kind)].notices_conflicts {
             let part = if self.is_at_gate(station) { Part::Human } else { Part::Decide };
             self.charge(task, now, part);
@@ -167,6 +172,7 @@ impl<P: Ports> Fabric<P> {
             return true;
         }
         records.versions[place] = records.versions[place].wrapping_add(1);
+        records.updating_ns[usize::from(kind)] += u128::from(self.settings.window.overlap_ns(read_at, now));
         self.recorder.on_record_written(now, place, state.released_at, is_newer);
         false
     }

@@ -172,7 +172,7 @@ impl Knowledge {
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
         ranking.retain(|packet| law.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
         self.memories.for_each_near(agent, signature, |packet| {
-            ranking.consider(packet, signature, now.as_ns(), &law.policy)
+            ranking.consider(packet, signature, now.as_ns(), &law.policy);
         });
         self.said.clear();
         self.said.extend(ranking.iter().map(|(_, packet)| packet.answer()));

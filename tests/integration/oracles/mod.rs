@@ -14,6 +14,7 @@ mod band_recall;
 mod binding;
 mod broadcast;
 mod calls;
+mod capacities;
 mod ceiling;
 mod chord;
 mod closed_forms;
