@@ -134,9 +134,10 @@ pub(super) fn in_parallel<T: Send>(
     if execution.is_reversed {
         order.reverse();
     }
-    let done = order.par_iter().with_max_len(1).map(|place| execute(pieces[*place].0, pieces[*place].1));
-    let mut done: Vec<_> = order.iter().zip(done.collect::<Vec<_>>()).collect();
-    done.sort_by_key(|(place, _)| **place);
+    // Threads take one piece after the other. Had each a part of the list, one would come to the largest runs last.
+    let done = order.into_iter().par_bridge().map(|place| (place, execute(pieces[place].0, pieces[place].1)));
+    let mut done: Vec<_> = done.collect();
+    done.sort_by_key(|(place, _)| *place);
     let outcomes = done.into_iter().zip(pieces);
     outcomes
         .map(|((_, outcome), (index, replicate))| {

@@ -30,7 +30,7 @@ use super::delivery::Delivery;
 use super::registry::{Contradiction, LearningParameters};
 use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
-use crate::kernel::SimDuration;
+use crate::kernel::{SimDuration, prefetch_whole};
 use crate::outcome::Outcome;
 use crate::quantities::Bytes;
 use crate::random::{Address, Purpose, Samplers, choose};
@@ -238,6 +238,8 @@ impl Gossip {
         self.batches.add_references(job.tag.0, self.peers.len() as u32);
         let is_expendable = self.parameters.delivery.is_at_most_once();
         for peer in &self.peers {
+            fabric.prefetch_memory(AgentId(*peer));
+            prefetch_whole(&self.outboxes[*peer as usize]);
             fabric.reply(Message { to: AgentId(*peer).inbox(), is_expendable, ..job });
         }
         self.batches.release(job.tag.0);
@@ -296,7 +298,9 @@ impl Learning for Gossip {
     }
 
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
-        fabric.prefetch_memory(agent_at(message));
+        let agent = agent_at(message);
+        prefetch_whole(self.outboxes[agent.index()].news.as_slice());
+        fabric.prefetch_copies(agent, &self.batches.get(message.tag.0).packets);
         fabric.inbox_handling(message.bytes)
     }
 

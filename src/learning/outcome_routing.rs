@@ -266,7 +266,7 @@ impl Learning for OutcomeRouting {
     }
 
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
-        if matches!(message.kind, PUSH | ANSWER) {
+        if message.kind == PUSH {
             fabric.prefetch_memory(agent_at(message));
         }
         let handling = fabric.inbox_handling(message.bytes);

@@ -2,6 +2,8 @@
 //!
 //! Where most parties meet, it is a hundredth of the size of a hash set and stays in the cache.
 
+use crate::kernel::prefetch_read;
+
 /// The lower triangle of an adjacency matrix, row by row.
 #[derive(Clone, Debug)]
 pub(super) struct PairMatrix {
@@ -26,6 +28,13 @@ impl PairMatrix {
         self.count += usize::from(!self.contains(lower, upper));
         let bit = Self::bit(lower, upper);
         self.words[(bit / 64) as usize] |= 1 << (bit % 64);
+    }
+
+    #[inline]
+    pub(super) fn prefetch(&self, lower: u32, upper: u32) {
+        if let Some(word) = self.words.get((Self::bit(lower, upper) / 64) as usize) {
+            prefetch_read(word);
+        }
     }
 
     /// All pairs, each with the lower party first.

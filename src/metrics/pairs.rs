@@ -51,6 +51,21 @@ impl PairCounter {
         self.last_partner.get(party as usize).into_iter().for_each(prefetch_read);
     }
 
+    /// Prefetches where a pair belongs that will be inserted soon.
+    #[inline]
+    pub(crate) fn prefetch_pair(&self, one: u32, other: u32) {
+        let (lower, upper) = (one.min(other), one.max(other));
+        match &self.pairs {
+            Pairs::Exact(set) => {
+                let pair = packed((lower, upper));
+                let segment = &set.segments[PairSet::segment_of(pair)];
+                prefetch_read(&segment.slots[segment.home_of(pair)]);
+            }
+            Pairs::Dense(matrix) => matrix.prefetch(lower, upper),
+            Pairs::Estimated(_) => (),
+        }
+    }
+
     /// Adds the pair of `one` and `other`.
     #[inline]
     pub fn insert(&mut self, one: u32, other: u32) {
@@ -161,9 +176,12 @@ impl PairSet {
 
     #[inline]
     fn insert(&mut self, pair: u64) {
-        let product = pair.wrapping_mul(FACTOR);
-        let segment = &mut self.segments[(product >> (u64::BITS - SEGMENT_BITS)) as usize];
-        self.count += usize::from(segment.insert(pair));
+        self.count += usize::from(self.segments[Self::segment_of(pair)].insert(pair));
+    }
+
+    #[inline]
+    fn segment_of(pair: u64) -> usize {
+        (pair.wrapping_mul(FACTOR) >> (u64::BITS - SEGMENT_BITS)) as usize
     }
 
     fn iter(&self) -> impl Iterator<Item = u64> {
@@ -198,9 +216,7 @@ impl Segment {
     #[inline]
     fn slot_of(&self, pair: u64) -> usize {
         let slot_count = self.slots.len();
-        // Scales the rest of the hash to the number of slots, which need not be a power of two.
-        let product = pair.wrapping_mul(FACTOR) << SEGMENT_BITS;
-        let mut slot = ((u128::from(product) * slot_count as u128) >> 64) as usize;
+        let mut slot = self.home_of(pair);
         while self.slots[slot] != EMPTY && self.slots[slot] != pair {
             slot += 1;
             if slot == slot_count {
@@ -208,6 +224,12 @@ impl Segment {
             }
         }
         slot
+    }
+
+    /// The first slot that is tried: the rest of the hash, scaled to the number of slots, which need not be a power of two.
+    #[inline]
+    fn home_of(&self, pair: u64) -> usize {
+        ((u128::from(pair.wrapping_mul(FACTOR) << SEGMENT_BITS) * self.slots.len() as u128) >> 64) as usize
     }
 
     #[cold]

@@ -17,7 +17,7 @@ pub struct Propagation {
     /// Number of observed interested agents, summed over all packets.
     interested_count: u64,
     reached_count: u64,
-    /// A hash of each pair of a packet and an agent that it has reached.
+    /// By a hash of a packet and a group of 32 agents: a bit for each of them that it has reached.
     reached: NumberTable,
 }
 
@@ -51,11 +51,16 @@ impl Propagation {
     /// Records that an interested `agent` can use a packet after `delay_ns`. Only the first time counts, and only if
     /// the agent is observed.
     pub fn record(&mut self, packet: u64, agent: u32, delay_ns: u64) {
-        let pair = mixed(packet, agent.into()).min(u64::MAX - 1);
-        if agent >= Self::OBSERVED_COUNT || self.reached.get(pair).is_some() {
+        if agent >= Self::OBSERVED_COUNT {
             return;
         }
-        self.reached.insert(pair, agent);
+        let (group, bit) =
+            (mixed(packet, (agent / u32::BITS).into()).min(u64::MAX - 1), 1 << (agent % u32::BITS));
+        let reached = self.reached.get(group).unwrap_or(0);
+        if reached & bit != 0 {
+            return;
+        }
+        self.reached.insert(group, reached | bit);
         self.delays.record(delay_ns);
         self.reached_count += 1;
         let delay_s = delay_ns as f64 / 1e9;

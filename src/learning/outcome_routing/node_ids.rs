@@ -16,6 +16,8 @@ pub(super) struct NodeIds {
     agents: Vec<AgentId>,
     /// By agent: the index of its ID.
     ranks: Vec<u32>,
+    /// For each of as many equal ranges of keys as there are IDs: the rank of the first ID that is not before it.
+    starts: Vec<u32>,
 }
 
 impl NodeIds {
@@ -29,7 +31,18 @@ impl NodeIds {
             ranks[agent.index()] = rank;
         }
         let (ids, agents) = sorted.into_iter().unzip();
-        NodeIds { ids, agents, ranks }
+        let mut node_ids = NodeIds { ids, agents, ranks, starts: Vec::with_capacity(agent_count as usize) };
+        node_ids.find_starts();
+        node_ids
+    }
+
+    fn find_starts(&mut self) {
+        let count = self.ids.len();
+
+        for (rank, id) in (0..).zip(&self.ids) {
+            self.starts.resize(below(*id, count as u64) as usize + 1, rank);
+        }
+        self.starts.resize(count, count as u32);
     }
 
     /// How many there are.
@@ -65,7 +78,7 @@ impl NodeIds {
     /// `agent` leaves and rejoins with another ID, for the `incarnation`-th time.
     pub(super) fn rejoin(&mut self, seed: u64, agent: AgentId, incarnation: u64) {
         let from = self.rank(agent);
-        self.ids.remove(from);
+        let old = self.ids.remove(from);
         self.agents.remove(from);
         let new = draw(seed, agent, incarnation);
         let to = self.ids.partition_point(|id| *id < new);
@@ -74,27 +87,17 @@ impl NodeIds {
         for rank in from.min(to)..=from.max(to) {
             self.ranks[self.agents[rank].index()] = rank as u32;
         }
+        let [left, joined] = [old, new].map(|id| below(id, self.ids.len() as u64) as usize + 1);
+        let change = if left < joined { -1 } else { 1 };
+        for start in &mut self.starts[left.min(joined)..left.max(joined)] {
+            *start = start.wrapping_add_signed(change);
+        }
     }
 
-    /// The rank of the first ID that is not below a key; the number of IDs if all are below it. IDs are spread evenly,
-    /// so the search begins where the key would be if they were exactly so.
+    /// The rank of the first ID that is not below a key; the number of IDs if all are below it.
     pub(super) fn first_at(&self, key: u64) -> usize {
-        let count = self.ids.len();
-        let guess = below(key, count as u64) as usize;
-        let (mut lower, mut upper, mut stride) = (guess, guess, 1);
-        // Everything before `lower` is before the key, and `upper` is not.
-        while lower > 0 && self.ids[lower - 1] >= key {
-            upper = lower;
-            lower = lower.saturating_sub(stride);
-            stride *= 2;
-        }
-        stride = 1;
-        while upper < count && self.ids[upper] < key {
-            lower = upper + 1;
-            upper = (upper + stride).min(count);
-            stride *= 2;
-        }
-        lower + self.ids[lower..upper].partition_point(|id| *id < key)
+        let start = self.starts[below(key, self.ids.len() as u64) as usize] as usize;
+        start + self.ids[start..].iter().take_while(|id| **id < key).count()
     }
 }
 

@@ -277,6 +277,11 @@ impl<P: Ports> Fabric<P> {
             log.note_sent(job, now);
         }
         self.traffic.count_sent(&message, is_measured);
+        if self.has_knowledge() {
+            // Agents that learn have many partners, whose entries are rarely in the cache.
+            self.traffic.prefetch_link(&message);
+            self.plant.prefetch(message.to);
+        }
         if self.has_faults() && self.is_cut_off(&message) {
             return self.drop_for_now(job);
         }

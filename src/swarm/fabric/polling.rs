@@ -7,7 +7,7 @@
 //! was done. Without polls there are no spans, and nobody pays for them.
 
 use super::Fabric;
-use crate::kernel::{Pool, SimDuration, SimTime, prefetch_whole};
+use crate::kernel::{Pool, SimDuration, SimTime, prefetch_read};
 use crate::random::{mixed, uniform};
 use crate::swarm::{AgentId, Kind, Message, Part, Party, Ports, Tag, TaskId};
 
@@ -131,8 +131,11 @@ impl Polls {
     /// Hints that a span is needed soon, if this names one.
     #[inline]
     pub(super) fn prefetch(&self, span: TaskId) {
-        if span.is_poll() {
-            self.spans.get(span.poll_index()).into_iter().for_each(prefetch_whole);
+        if span.is_poll()
+            && let Some(span) = self.spans.get(span.poll_index())
+        {
+            prefetch_read(span);
+            prefetch_read(&span.ends_at);
         }
     }
 

@@ -4,12 +4,17 @@
 
 use super::Fabric;
 use crate::kernel::{SimTime, prefetch_read};
-use crate::swarm::{AgentId, Event, Ports, StationId};
+use crate::swarm::{AgentId, Event, Packet, Ports, StationId};
 
 impl<P: Ports> Fabric<P> {
     /// Hints that a packet will reach `agent` soon.
     pub(crate) fn prefetch_memory(&self, agent: AgentId) {
         self.knowledge.iter().for_each(|knowledge| knowledge.memories.prefetch(agent));
+    }
+
+    /// Hints that these packets will reach `agent` soon.
+    pub(crate) fn prefetch_copies(&self, agent: AgentId, packets: &[Packet]) {
+        self.knowledge.iter().for_each(|knowledge| knowledge.memories.prefetch_copies(agent, packets));
     }
 
     /// Takes the next event, and has what the coming ones will touch fetched.

@@ -63,9 +63,23 @@ impl Memories {
     /// Hints that a packet will reach `agent` soon.
     pub(in crate::swarm) fn prefetch(&self, agent: AgentId) {
         let router = self.of(agent);
-        let (oldest, newest) = (router.get(0), router.get(router.len().wrapping_sub(1)));
-        oldest.into_iter().chain(newest).for_each(prefetch_whole);
+        if let Some(oldest) = router.get(0) {
+            prefetch_whole(oldest);
+        }
         self.fingerprints.iter().for_each(|fingerprints| fingerprints.prefetch(agent));
+    }
+
+    /// Hints that `agent` is about to absorb these packets: the copies that it has and those that make room are fetched at once.
+    pub(in crate::swarm) fn prefetch_copies(&self, agent: AgentId, packets: &[Packet]) {
+        let (router, Some(fingerprints)) = (self.of(agent), &self.fingerprints) else { return };
+        let mut displaced = 1..;
+        for packet in packets {
+            let place = fingerprints
+                .places_of(agent, router.len(), packet.number())
+                .next()
+                .or_else(|| displaced.next());
+            place.and_then(|place| router.get(place)).into_iter().for_each(prefetch_whole);
+        }
     }
 
     /// `agent` has seen what became of reuses of a packet: that says something of its author, too.
@@ -138,7 +152,7 @@ mod tests {
             let applies = |known: &&Packet| policy.score(*known, problem.signature, 0).is_some();
             let mut near_count = 0;
             memories.for_each_near(AgentId(1), problem.signature, |known| {
-                near_count += usize::from(applies(&known))
+                near_count += usize::from(applies(&known));
             });
             assert_eq!(near_count, twin.packets().filter(applies).count(), "round {round}");
         }

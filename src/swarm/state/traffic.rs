@@ -59,6 +59,14 @@ impl Traffic {
         self.links.prefetch(station.0);
     }
 
+    /// Hints that a message will be delivered soon.
+    #[inline]
+    pub(in crate::swarm) fn prefetch_link(&self, message: &Message) {
+        if let Party::Station(sender) = message.from {
+            self.links.prefetch_pair(sender.0, message.to.0);
+        }
+    }
+
     /// Distinct pairs of stations of which one has handled a message of the other.
     pub(in crate::swarm) fn links(&self) -> &PairCounter {
         &self.links
