@@ -1,7 +1,7 @@
 //! Clock skew: puts right what machines disagree about. A span lies within the one that caused it, so where those of
 //! another program begin too early or end too late, its clock is off by something in between.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::privacy::public_name;
 use super::record::{Name, Record, Span};
@@ -20,15 +20,15 @@ struct Bounds {
 
 /// Sets the clocks of all programs by those that called them, and notes what was changed.
 pub(super) fn agree(record: &mut Record) {
-    let offsets = offsets(&record.spans);
-    let told: Vec<(Name, i64)> =
-        offsets.into_iter().filter(|(_, offset_ns)| offset_ns.abs() > TOLERANCE_NS).collect();
-    for (service, offset_ns) in &told {
-        for span in record.spans.iter_mut().filter(|span| span.service == *service) {
-            span.start_ns += offset_ns;
-            span.end_ns += offset_ns;
-            span.queued_ns = span.queued_ns.map(|queued_ns| queued_ns + offset_ns);
-        }
+    let mut offsets = offsets(&record.spans);
+    offsets.retain(|_, offset_ns| offset_ns.abs() > TOLERANCE_NS);
+    for span in &mut record.spans {
+        let Some(offset_ns) = offsets.get(&span.service) else { continue };
+        span.start_ns += offset_ns;
+        span.end_ns += offset_ns;
+        span.queued_ns = span.queued_ns.map(|queued_ns| queued_ns + offset_ns);
+    }
+    for (service, offset_ns) in &offsets {
         let service = public_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
         let service = service.as_deref().unwrap_or("a program");
         let offset_s = *offset_ns as f64 / 1e9;
@@ -59,13 +59,16 @@ fn offsets(spans: &[Span]) -> BTreeMap<Name, i64> {
     // Programs are set one after the other, each by one that is set already; those that nobody calls are right.
     let roots = spans.iter().filter(|span| span.parent == 0);
     let mut offsets: BTreeMap<Name, i64> = roots.map(|span| (span.service, 0)).collect();
-    for _ in 0..pairs.len() {
-        for ((parent, child), bounds) in &mut pairs {
-            let Some(of_parent_ns) = offsets.get(parent).copied() else { continue };
+    // Callers take turns in the order of their names, round after round.
+    let mut due: BTreeSet<(u32, Name)> = offsets.keys().map(|service| (0, *service)).collect();
+    while let Some((round, parent)) = due.pop_first() {
+        let of_parent_ns = offsets[&parent];
+        for ((_, child), bounds) in pairs.range_mut((parent, Name::NONE)..=(parent, Name(u32::MAX))) {
             if !offsets.contains_key(child)
                 && let Some(own_ns) = bounds.offset_ns()
             {
                 offsets.insert(*child, own_ns + of_parent_ns);
+                due.insert((round + u32::from(*child < parent), *child));
             }
         }
     }

@@ -17,6 +17,7 @@ mod clock_skew;
 mod coordinator;
 mod cores;
 mod correlation;
+mod enclosing;
 mod error;
 mod file_groups;
 mod fitting;

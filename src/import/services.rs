@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use super::enclosing::enclosing;
 use super::record::{Name, Span, SpanKind};
 use super::work::{DEPTH_MAX, Piece, own_call, parent_of, piece_of, tokens_below};
 
@@ -128,17 +129,7 @@ pub(super) fn adopt(spans: &mut [Span]) {
             continue;
         }
         let lost = |span: &&Span| span.parent != 0 && parent_of(trace, span).is_none();
-        let around = |span: &Span| {
-            let holds = |other: &&Span| {
-                other.service != span.service
-                    && other.start_ns <= span.start_ns
-                    && span.end_ns <= other.end_ns
-            };
-            let shortest =
-                trace.iter().filter(holds).min_by_key(|other| (other.end_ns - other.start_ns, other.id));
-            shortest.map(|other| (span.id, other.id))
-        };
-        let found: BTreeMap<u64, u64> = trace.iter().filter(lost).filter_map(around).collect();
+        let found = enclosing(trace, trace.iter().filter(lost).collect());
         for span in trace.iter_mut() {
             span.parent = found.get(&span.id).copied().unwrap_or(span.parent);
         }

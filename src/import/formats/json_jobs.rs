@@ -1,35 +1,43 @@
 //! JSON jobs: jobs as objects, as the APIs of build servers and queues list them.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use serde_json::Value;
 
 use super::fields::{field, plain_text, text};
 use super::job_columns::{JobColumn, NamedColumn, column_of, duration_ns};
-use super::job_names::{JOB_IDS, PIPELINE};
+use super::job_names::{JOB_IDS, PIPELINE, USUAL_NAMES};
 use super::jobs::{Job, add_job, link};
 use crate::import::clock::{Clock, Instant};
 use crate::import::record::{Record, id_of};
 
 /// Whether a document has the times of a job.
 pub(super) fn is_job(document: &Value) -> bool {
-    let has = |column: JobColumn| told(document, column, &[]).is_some();
+    let fields = JobKeys::default().fields(document, &[]);
+    let has = |column: JobColumn| told(&fields, column).is_some();
     (has(JobColumn::Started) || has(JobColumn::Queued)) && (has(JobColumn::Ended) || has(JobColumn::Duration))
 }
 
 /// Takes in a job, or the jobs of a run of GitHub Actions.
-pub(super) fn add_jobs(document: &Value, (named, clock): (&[NamedColumn], &Clock), record: &mut Record) {
+pub(super) fn add_jobs(
+    document: &Value,
+    (named, clock): (&[NamedColumn], &Clock),
+    keys: &mut JobKeys,
+    record: &mut Record,
+) {
     let jobs = field(document, &["jobs"]).and_then(Value::as_array);
     let alone = std::slice::from_ref(document);
     for job in jobs.map_or(alone, Vec::as_slice) {
-        let at = |column: JobColumn| clock.read(&told(job, column, named)?.1);
+        let fields = keys.fields(job, named);
+        let at = |column: JobColumn| clock.read(&told(&fields, column)?.1);
         let lasted = |column: JobColumn| {
-            let (name, text) = told(job, column, named)?;
-            duration_ns(&name, &text)
+            let (name, text) = told(&fields, column)?;
+            duration_ns(name, &text)
         };
-        let text_of = |column: JobColumn| told(job, column, named).map(|(_, text)| text).unwrap_or_default();
+        let text_of = |column: JobColumn| told(&fields, column).map(|(_, text)| text).unwrap_or_default();
         // GitHub's status says that a job is done, and its conclusion how.
-        let outcome = text(job, &["conclusion"]).map_or_else(|| text_of(JobColumn::Outcome), Cow::into_owned);
+        let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
         let is_under_way = text(job, &["status"]).as_deref() == Some("in_progress");
         let (queued, started) = (at(JobColumn::Queued), at(JobColumn::Started));
         let later = |from: Option<Instant>, column| Some(from?.later(lasted(column)?));
@@ -56,19 +64,53 @@ pub(super) fn add_jobs(document: &Value, (named, clock): (&[NamedColumn], &Clock
     }
 }
 
-/// The key that tells a column, and its text.
-fn told(job: &Value, column: JobColumn, named: &[NamedColumn]) -> Option<(String, String)> {
-    if let Some((_, name)) = named.iter().find(|(known, _)| *known == column) {
-        return Some((name.clone(), text(job, &[name])?.into_owned()));
+/// A value of a job that may tell a column.
+struct Field<'j> {
+    column: JobColumn,
+    /// The more usual its key is for that column, the lower.
+    rank: usize,
+    key: &'j str,
+    value: &'j Value,
+}
+
+/// The columns that each key may tell, with its rank. The jobs of a file have the same keys, which are looked up once.
+#[derive(Default)]
+pub(super) struct JobKeys(BTreeMap<String, Vec<(JobColumn, usize)>>);
+
+/// Keys that are remembered: more are no names, but values.
+const KEYS_MAX: usize = 10_000;
+
+impl JobKeys {
+    fn fields<'j>(&mut self, job: &'j Value, named: &'j [NamedColumn]) -> Vec<Field<'j>> {
+        let given = named.iter().filter_map(|(column, key)| {
+            Some(Field { column: *column, rank: 0, key, value: field(job, &[key])? })
+        });
+        let mut fields: Vec<Field> = given.collect();
+        for (key, value) in job.as_object().into_iter().flatten() {
+            let usual =
+                self.columns(key).iter().filter(|(column, _)| named.iter().all(|(known, _)| known != column));
+            fields.extend(usual.map(|&(column, rank)| Field { column, rank, key, value }));
+        }
+        fields
     }
-    let fields = job.as_object()?.iter().filter_map(|(key, value)| {
-        let rank = column_of(&snake(key), column)?;
-        Some((rank, key.clone(), plain_text(value)?.into_owned()))
-    });
-    fields
-        .filter(|(.., text)| !text.is_empty())
-        .min_by_key(|(rank, ..)| *rank)
-        .map(|(_, key, text)| (key, text))
+
+    fn columns(&mut self, key: &str) -> &[(JobColumn, usize)] {
+        if self.0.len() > KEYS_MAX {
+            self.0.clear();
+        }
+        self.0.entry(key.to_owned()).or_insert_with(|| {
+            let name = snake(key);
+            USUAL_NAMES.iter().filter_map(|(column, _)| Some((*column, column_of(&name, *column)?))).collect()
+        })
+    }
+}
+
+/// The key that tells a column, and its text.
+fn told<'j>(fields: &[Field<'j>], column: JobColumn) -> Option<(&'j str, Cow<'j, str>)> {
+    let own = fields.iter().filter(|field| field.column == column);
+    let texts =
+        own.filter_map(|field| Some((field, plain_text(field.value).filter(|text| !text.is_empty())?)));
+    texts.min_by_key(|(field, _)| field.rank).map(|(field, text)| (field.key, text))
 }
 
 /// `startedAt` as `started_at`.

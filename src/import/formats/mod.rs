@@ -26,7 +26,7 @@ pub(crate) use self::job_columns::{NamedColumn, job_column, job_column_names};
 pub(crate) use self::job_numbers::DecimalMarks;
 use self::job_numbers::decimal_marks;
 use self::jobs::{Dates, advance, is_job_log, read_jobs};
-use self::json_jobs::add_jobs;
+use self::json_jobs::{JobKeys, add_jobs};
 use self::load_tests::{Requests, add_k6, add_vllm, read_k6, read_locust};
 use self::spans::add_spans;
 use self::transcripts::Transcripts;
@@ -139,7 +139,7 @@ fn read_documents(
     let mut documents = Documents::new(lines);
     let (mut transcripts, mut requests) = (Transcripts::of_file(name), Requests::default());
     let (mut format, mut has_document) = (reading.format, false);
-    let clock = &reading.clock;
+    let (clock, mut keys) = (&reading.clock, JobKeys::default());
     loop {
         let document = match documents.advance().map_err(|error| ImportError::of_line(name, error))? {
             Next::End => break,
@@ -167,7 +167,9 @@ fn read_documents(
                 transcripts.codex(&document, clock, record);
             }
             Some(Format::Atif) => transcripts.atif(&document, clock, record),
-            Some(Format::Github | Format::Jobs) => add_jobs(&document, (&reading.columns, clock), record),
+            Some(Format::Github | Format::Jobs) => {
+                add_jobs(&document, (&reading.columns, clock), &mut keys, record);
+            }
             Some(Format::K6) => add_k6(&document, clock, &mut requests, record),
             Some(Format::Vllm) => add_vllm(&document, record),
             Some(Format::Locust) | None => {
