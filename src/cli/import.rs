@@ -1,5 +1,6 @@
 //! `ceiling import`: makes a scenario of what a system recorded, and says how well it forecasts the rest of the record.
 
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -9,7 +10,7 @@ use super::output::{print, tell};
 use super::suggested;
 use crate::import::{Format, HOLDOUT_MAX, Import, ImportError, Imported, System, told, told_to_programs};
 use crate::quantities::{HELP_SEPARATOR, Share};
-use crate::report::{reason, write_file};
+use crate::report::{OutputFile, reason};
 use crate::tables::files_below;
 
 /// Options of `import`.
@@ -120,6 +121,7 @@ fn settings(options: &ImportOptions) -> Result<Import, Failure> {
 fn failure(error: &ImportError) -> Failure {
     let failure = match error {
         ImportError::Scenario(_) => Failure::internal(error),
+        ImportError::TemporaryFile(_) => Failure::input_output(error),
         ImportError::File { message, .. } if message.starts_with("there is no such file") => {
             Failure::input_output(error)
         }
@@ -133,28 +135,31 @@ fn failure(error: &ImportError) -> Failure {
 
 /// Writes the scenario, its times, what was found as JSON, and the chart.
 fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome {
-    let mut files = vec![
-        (options.out.clone(), imported.scenario.text.clone().into_bytes()),
-        (beside(&options.out, "import.json"), format!("{:#}\n", told_to_programs(imported)).into_bytes()),
-    ];
+    let mut files = vec![(
+        beside(&options.out, "import.json"),
+        format!("{:#}\n", told_to_programs(imported)).into_bytes(),
+    )];
     if !imported.scenario.table.is_empty() {
         files.push((table.to_owned(), imported.scenario.table.clone().into_bytes()));
     }
-    // The chart of an earlier import would tell of another record.
-    if options.force && imported.backtest.as_ref().is_none_or(|backtest| backtest.comparisons.is_empty()) {
-        for name in ["backtest.svg", "backtest.png"] {
-            let _ = std::fs::remove_file(beside(&options.out, name));
-        }
-    }
     let charts = chart(options, imported)?.into_iter();
     files.extend(charts.map(|(name, bytes)| (beside(&options.out, &name), bytes)));
-    for (path, bytes) in files {
-        write_file(&path, &bytes).map_err(|error| {
-            Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error)))
-                .help("choose a place that you may write to with `--out FILE`")
-        })?;
-    }
-    Ok(())
+    // The chart of an earlier import would tell of another record.
+    let mut stale = vec![beside(&options.out, "backtest.svg"), beside(&options.out, "backtest.png")];
+    stale.retain(|old| options.force && files.iter().all(|(path, _)| path != old));
+    let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let files: Vec<OutputFile> =
+        files.into_iter().map(|(path, bytes)| OutputFile { name: name(&path), bytes }).collect();
+    let scenario = (options.out.as_path(), imported.scenario.text.as_bytes());
+    OutputFile::write_beside(&files, scenario, &stale).map_err(|(path, error)| {
+        let help = match error.kind() {
+            ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
+                "make room, or choose a place on another disk with `--out FILE`"
+            }
+            _ => "choose a place that you may write to with `--out FILE`",
+        };
+        Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error))).help(help)
+    })
 }
 
 /// A file that belongs to a scenario, and is named after it unless it is called as usual: several may share a folder.

@@ -13,7 +13,7 @@ use super::system::{System, WorkKind};
 use crate::analysis::Estimate;
 use crate::experiment::CellResult;
 use crate::metrics::{Metric, Observations};
-use crate::report::write_file;
+use crate::report::{reason, write_file};
 use crate::scenario::document::Sources;
 use crate::session::{Study, StudyError};
 
@@ -148,9 +148,9 @@ fn forecast(
     measured: &Measured,
     table_name: &str,
 ) -> Result<Backtest, ImportError> {
-    let folder = tempfile::tempdir().map_err(|error| ImportError::Scenario(error.to_string()))?;
-    write_file(&folder.path().join(table_name), scenario.table.as_bytes())
-        .map_err(|error| ImportError::Scenario(error.to_string()))?;
+    let unwritten = |error: std::io::Error| ImportError::TemporaryFile(reason(&error));
+    let folder = tempfile::tempdir().map_err(unwritten)?;
+    write_file(&folder.path().join(table_name), scenario.table.as_bytes()).map_err(unwritten)?;
     let warm_up_s = (measured.latency_s.max(system.round_s().unwrap_or(0.0)) * 10.0).max(1.0);
     let mut changes = vec![
         format!("agents=[{}]", measured.agent_count),

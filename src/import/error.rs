@@ -35,6 +35,9 @@ pub enum ImportError {
     /// The scenario that was made of it cannot be run.
     #[error("the scenario that was made of it cannot be run: {0}")]
     Scenario(String),
+    /// The times that the forecast draws from cannot be written.
+    #[error("cannot write a temporary file for the forecast: {0}")]
+    TemporaryFile(String),
 }
 
 impl ImportError {
@@ -47,6 +50,7 @@ impl ImportError {
                 Some("correct what most of it lacks, or name other columns, such as `--column ended=DONE`")
             }
             ImportError::Scenario(_) => None,
+            ImportError::TemporaryFile(_) => Some("make room, or name another folder for it in `TMPDIR`"),
         }
     }
 
