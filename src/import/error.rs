@@ -2,9 +2,9 @@
 
 use thiserror::Error;
 
-use super::formats::{NamedColumn, job_column_names};
+use super::formats::{DOCUMENT_BYTES_MAX, NamedColumn, job_column_names};
 use crate::quantities::did_you_mean;
-use crate::tables::{LineError, TableDefect, excerpt};
+use crate::tables::{LINE_BYTES_MAX, LineError, TableDefect, excerpt};
 
 /// Why a record cannot be imported.
 #[derive(Debug, Error)]
@@ -58,8 +58,9 @@ impl ImportError {
         let (message, help) = match error {
             LineError::Source(error) => (error.to_string(), error.help()),
             LineError::TooLong => (
-                "a line, or a JSON document, is longer than fits".to_owned(),
-                "write one span or job on each line, as collectors do".to_owned(),
+format!("a line is longer than {} MiB, or a JSON document longer than {} MiB", LINE_BYTES_MAX >> 20, DOCUMENT_BYTES_MAX >> 20),
+"spread JSON over lines with `python3 -m json.tool FILE > lines.json`; export a larger document \
+                 as several files".to_owned(),
             ),
         };
         ImportError::File { file: file.to_owned(), message, help }

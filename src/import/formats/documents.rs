@@ -1,12 +1,16 @@
 //! Documents: the JSON values of a file one by one, whether each stands on a line, spans several, or is part of an array
 //! that is the whole file.
 
+use serde::de::IgnoredAny;
 use serde_json::Value;
 
+use super::portions::{Portion, joined, portions};
 use crate::tables::{LineError, Lines};
 
-/// Largest document, in bytes: it is in memory as a whole.
-const DOCUMENT_BYTES_MAX: usize = 512 << 20;
+/// Largest document, in bytes: its text is in memory as a whole.
+pub(crate) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
+/// A larger one is parsed in portions.
+const PORTION_BYTES_MAX: usize = 1 << 20;
 
 /// The documents of a file.
 pub(super) struct Documents<'l, 'bytes> {
@@ -14,6 +18,9 @@ pub(super) struct Documents<'l, 'bytes> {
     /// The present line, and how much of it was read.
     line: Vec<u8>,
     at: usize,
+    /// The text of a large document, and its portions that are still to come.
+    large: Vec<u8>,
+    portions: std::vec::IntoIter<Portion>,
 }
 
 /// What comes next.
@@ -29,11 +36,15 @@ pub(super) enum Next {
 
 impl<'l, 'bytes> Documents<'l, 'bytes> {
     pub(super) fn new(lines: &'l mut Lines<'bytes>) -> Self {
-        Documents { lines, line: Vec::new(), at: 0 }
+        Documents { lines, line: Vec::new(), at: 0, large: Vec::new(), portions: Vec::new().into_iter() }
     }
 
     /// The next document.
     pub(super) fn advance(&mut self) -> Result<Next, LineError> {
+        if let Some(portion) = self.next_portion() {
+            return Ok(portion);
+        }
+        self.large = Vec::new();
         let mut text: Vec<u8> = Vec::new();
         let mut place = Place::default();
         loop {
@@ -56,7 +67,7 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
                     Step::Within => (),
                     Step::Ends => {
                         text.extend_from_slice(&self.line[from..self.at]);
-                        return Ok(parsed(&text));
+                        return Ok(self.begin(text));
                     }
                     // The rest of the line is none, either.
                     Step::Words => {
@@ -73,11 +84,31 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
             }
         }
     }
+
+    /// A document, or the first portion of a large one.
+    fn begin(&mut self, mut text: Vec<u8>) -> Next {
+        text.drain(..text.iter().position(|byte| *byte == b'{').unwrap_or(0));
+        if text.len() <= PORTION_BYTES_MAX {
+            return parsed(&text);
+        }
+        if serde_json::from_slice::<IgnoredAny>(&text).is_err() {
+            return Next::Broken;
+        }
+        text.shrink_to_fit();
+        self.portions = portions(&text, PORTION_BYTES_MAX).into_iter();
+        self.large = text;
+        self.next_portion().unwrap_or(Next::Broken)
+    }
+
+    fn next_portion(&mut self) -> Option<Next> {
+        let portion = self.portions.next()?;
+        Some(if portion.len() == 1 { parsed(&self.large) } else { parsed(&joined(&self.large, portion)) })
+    }
 }
 
 /// Where in a document the text is.
 #[derive(Debug, Default)]
-struct Place {
+pub(super) struct Place {
     /// What was opened and not closed yet.
     open: Vec<u8>,
     is_quoted: bool,
@@ -87,7 +118,7 @@ struct Place {
 }
 
 /// What a sign does.
-enum Step {
+pub(super) enum Step {
     /// It stands in a document, or between two.
     Within,
     /// It ends one.
@@ -97,7 +128,12 @@ enum Step {
 }
 
 impl Place {
-    fn step(&mut self, byte: u8) -> Step {
+    /// Whether it is among the members of the document itself, and in none of them.
+    pub(super) fn is_outermost(&self) -> bool {
+        self.open.len() == 1 && !self.is_quoted
+    }
+
+    pub(super) fn step(&mut self, byte: u8) -> Step {
         if self.is_quoted {
             (self.is_quoted, self.is_escaped) =
                 (self.is_escaped || byte != b'"', !self.is_escaped && byte == b'\\');
@@ -131,8 +167,7 @@ impl Place {
 }
 
 fn parsed(text: &[u8]) -> Next {
-    let begins = text.iter().position(|byte| *byte == b'{').unwrap_or(0);
-    serde_json::from_slice(&text[begins..]).map_or(Next::Broken, Next::Document)
+    serde_json::from_slice(text).map_or(Next::Broken, Next::Document)
 }
 
 #[cfg(test)]

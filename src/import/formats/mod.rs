@@ -12,6 +12,7 @@ mod jobs;
 mod json_jobs;
 mod lifecycle;
 mod load_tests;
+mod portions;
 mod spans;
 mod transcripts;
 
@@ -20,6 +21,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value};
 
 use self::askers::add_askers;
+pub(crate) use self::documents::DOCUMENT_BYTES_MAX;
 use self::documents::{Documents, Next};
 pub use self::format::Format;
 pub(crate) use self::job_columns::{NamedColumn, job_column, job_column_names};
