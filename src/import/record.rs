@@ -118,7 +118,7 @@ pub enum LeftOut {
     WithoutTime,
     /// It was in the record already.
     Twice,
-    /// It was cancelled: when it would have ended, nobody knows.
+    /// It was skipped, or cancelled before a worker took it.
     Cancelled,
     /// It never began.
     NeverBegan,

@@ -25,6 +25,8 @@ pub(super) struct Job<'t> {
     pub(super) started: Option<Instant>,
     pub(super) ended: Option<Instant>,
     pub(super) worker: &'t str,
+    /// What its log knows of whether a worker took it, beside times and a worker's name.
+    pub(super) was_taken: Option<bool>,
     pub(super) kind: &'t str,
     pub(super) outcome: &'t str,
     /// The jobs that began together with it, as a number; zero if it is alone.
@@ -33,6 +35,30 @@ pub(super) struct Job<'t> {
     pub(super) id: u64,
     pub(super) link: JobLink,
 }
+
+impl Job<'_> {
+    /// Whether it held a worker before it was cancelled; `None` if nobody can tell. Some logs, such as GitHub's, let a job
+    /// that never left the queue begin when it was queued.
+    fn has_run(&self) -> Option<bool> {
+        let Some((started, ended)) = self.started.zip(self.ended) else { return Some(false) };
+        if ended.not_before(started.ns) <= started.ns {
+            return Some(false);
+        }
+        if !NO_WORKER.iter().any(|none| none.eq_ignore_ascii_case(self.worker)) {
+            return Some(true);
+        }
+        self.was_taken.or(self.queued.is_none_or(|queued| queued.ns < started.ns).then_some(true))
+    }
+}
+
+/// What logs write in place of a worker.
+const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
+/// Outcomes of jobs that were never to run.
+const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
+/// What the outcome of a cancelled job begins with: Slurm adds who did it.
+const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
+const DOUBT: &str = "cancelled jobs that began as they were queued are left out, since no worker is named: \
+                     if they ran, workers were busier than the scenario has them";
 
 /// Where a job belongs. Airflow calls the runs of all its pipelines alike, by their time.
 pub(super) fn link(key: &str, parent: &str, pipeline: &str) -> JobLink {
@@ -44,9 +70,12 @@ pub(super) fn link(key: &str, parent: &str, pipeline: &str) -> JobLink {
 pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     record.read_count += 1;
     let outcome = job.outcome.to_lowercase();
-    if ["cancelled", "canceled", "skipped", "upstream_failed", "aborted", "abgebrochen", "storniert"]
-        .contains(&outcome.as_str())
-    {
+    let is_cancelled = CANCELLED.iter().any(|word| outcome.starts_with(word));
+    let has_run = if is_cancelled { job.has_run() } else { Some(!SKIPPED.contains(&outcome.as_str())) };
+    if has_run.is_none() && !record.notes.iter().any(|note| note == DOUBT) {
+        record.notes.push(DOUBT.to_owned());
+    }
+    if has_run != Some(true) {
         return record.leave_out(LeftOut::Cancelled);
     }
     let Some(started) = job.started else { return record.leave_out(LeftOut::NeverBegan) };
@@ -174,7 +203,8 @@ pub(super) fn read_jobs(
         // The same row an hour later, where a clock was set back, is another job.
         let shown = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
         let id = (0..table.names().len()).fold(shown, |id, place| mixed(id, id_of(table.field(place))));
-        add_job(&Job { queued, started, ended, worker, kind, outcome, round, id, link }, record);
+        let was_taken = rows.was_taken(&columns);
+        add_job(&Job { queued, started, ended, worker, was_taken, kind, outcome, round, id, link }, record);
     }
     Ok(dates)
 }
@@ -236,6 +266,15 @@ impl Rows {
             _ if !columns.are_events() => Rows::Jobs,
             Some(lifecycle) => Rows::Changes(lifecycle),
             None => Rows::Events(EventLog::default()),
+        }
+    }
+
+    /// Whether a job that has begun and names no worker was taken by one, if that follows from the log.
+    fn was_taken(&self, columns: &Columns) -> Option<bool> {
+        match self {
+            Rows::Changes(_) => Some(true),
+            Rows::Events(_) => Some(false),
+            Rows::Jobs => columns.has(JobColumn::Worker).then_some(false),
         }
     }
 

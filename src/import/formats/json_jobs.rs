@@ -43,12 +43,17 @@ pub(super) fn add_jobs(
         let later = |from: Option<Instant>, column| Some(from?.later(lasted(column)?));
         let started = started.or_else(|| later(queued, JobColumn::Wait));
         let ended = at(JobColumn::Ended).or_else(|| later(started, JobColumn::Duration));
+        // GitHub lists steps once a runner has the job. GitLab tells of its runner in an object.
+        let has_steps = field(job, &["steps"]).and_then(Value::as_array).map(|steps| !steps.is_empty());
+        let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
+        let was_taken = workers.map(|worker| worker.value.is_object()).max().or(has_steps);
         add_job(
             &Job {
                 queued,
                 started,
                 ended: ended.filter(|_| !is_under_way),
                 worker: &text_of(JobColumn::Worker),
+                was_taken,
                 kind: &text_of(JobColumn::Kind),
                 outcome: &outcome,
                 round: 0,

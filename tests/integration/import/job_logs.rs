@@ -298,3 +298,28 @@ fn jobs_without_a_queue_time_are_jobs_all_the_same() {
     let compared = imported.backtest.expect("a part was held back").comparisons;
     assert_eq!(compared.iter().map(|one| one.what).collect::<Vec<_>>(), ["throughput", "workers busy"]);
 }
+
+#[test]
+fn a_cancelled_job_counts_if_it_held_a_worker() {
+    // One is done, one cancelled at work, one cancelled in the queue, one skipped.
+    let jobs = [
+        (0, 1, 11, "a", "success"),
+        (20, 21, 51, "a", "cancelled"),
+        (25, 25, 45, "", "cancelled"),
+        (60, 61, 62, "", "skipped"),
+    ];
+    let (mut table, mut objects) = ("queued,started,ended,worker,status\n".to_owned(), String::new());
+    for (queued, started, ended, worker, outcome) in jobs {
+        let [queued, started, ended] = [queued, started, ended].map(iso);
+        table += &format!("{queued},{started},{ended},{worker},{outcome}\n");
+        objects += &format!(
+            r#"{{"created_at":"{queued}","started_at":"{started}","completed_at":"{ended}","runner_name":"{worker}","conclusion":"{outcome}"}}"#
+        );
+    }
+    for text in [table.replace("worker", "remark"), table, objects] {
+        let files = Files::of(&[("log", text.as_bytes())]);
+        let record = Import::default().record(&files.paths).expect("it is a log");
+        let seconds: Vec<i64> = record.spans.iter().map(|span| span.seconds() as i64).collect();
+        assert_eq!(seconds, [10, 30], "{text}");
+    }
+}
