@@ -34,7 +34,7 @@ pub(super) fn within_workflows(of_shape: &[Vec<Piece>]) -> Option<Estimate> {
 }
 
 /// Equal values share a score: in the order of the record they would seem to go together.
-fn normal_scores(values: &[i64]) -> Vec<f64> {
+pub(super) fn normal_scores(values: &[i64]) -> Vec<f64> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();
     let score = |value: &i64| {

@@ -69,6 +69,7 @@ mod tests {
                 service: Name(service as u32 % 3),
                 name: Name::NONE,
                 step: Name::NONE,
+                tool: Name::NONE,
                 tokens: (0, 0),
                 file: 0,
             }

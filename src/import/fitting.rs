@@ -6,6 +6,7 @@ use super::agents::{agent_count, instance_counts};
 use super::arrivals::Arrivals;
 use super::coordinator::Coordinator;
 use super::correlation::{Epochs, within_workflows};
+use super::crowding;
 use super::provider::Provider;
 use super::record::{Name, Names};
 use super::recording::Recording;
@@ -16,6 +17,7 @@ use super::shape::Shape;
 use super::steps::{Timing, add_steps, roles};
 use super::system::{System, WorkKind};
 use super::token_law::TokenLaw;
+use super::tools::{ToolPool, busiest_tools};
 use super::work::{Piece, Visit, Work};
 use super::workers::Workers;
 
@@ -26,11 +28,22 @@ impl System {
         let shapes = shapes(recordings, are_runs);
         let shape = &shapes[0];
         let roles = roles(shape, names, is_anonymous);
-        let provider = Provider::take_out(recordings, shape);
+        let mut provider = Provider::take_out(recordings, shape);
         let is_log = recordings.iter().all(|recording| recording.is_of_jobs);
+        let with_tools_s = provider.limit.map(|_| steps_s(recordings, shape));
+        let tool_pools = ToolPool::take_out(recordings, shape, (names, is_anonymous));
+        // Of steps without their tools, the calls of the model are a larger part.
+        if let Some((limit, with_tools_s)) = provider.limit.as_mut().zip(with_tools_s) {
+            limit.call_ratio *= with_tools_s / steps_s(recordings, shape);
+        }
+        // Tools come first: the wait for one may look like a wait for the agent that calls it.
+        let holders = tool_pools.iter().flat_map(|pool| pool.holds.keys());
+        let holders: Vec<Name> = holders.map(|step| shape.steps[*step].agent).collect();
         let services = roles.iter().filter(|_| !is_log && !shape.is_whole);
         let workers = services
-            .filter_map(|(agent, role)| Some((role.clone(), Workers::take_out(recordings, *agent)?)))
+            .filter_map(|(agent, role)| {
+                Some((role.clone(), Workers::take_out(recordings, *agent, holders.contains(agent))?))
+            })
             .collect();
         let recordings = &*recordings;
         let works = || recordings.iter().flat_map(|recording| &recording.works);
@@ -47,6 +60,7 @@ impl System {
             tells_waits,
             provider,
             workers,
+            tool_pools,
             coordinator,
             roles: shape.needs().iter().map(|(agent, count)| (roles[agent].clone(), *count)).collect(),
             calls: recordings.iter().find_map(|recording| recording.calls),
@@ -67,7 +81,16 @@ impl System {
         }
         system.token_law = TokenLaw::of(&system.samples);
         system.epochs = system.find_epochs(recordings, shape);
+        system.slowdown = system.find_slowdown(recordings, &shapes);
         system
+    }
+
+    fn find_slowdown(&self, recordings: &[Recording], shapes: &[Shape]) -> Option<f64> {
+        let mut tools = busiest_tools(recordings);
+        tools.retain(|tool| self.tool_pools.iter().all(|pool| !pool.tools.contains(tool)));
+        let of_tools = tools.into_iter().filter_map(|tool| crowding::of_tool(recordings, tool));
+        let of_steps = shapes.iter().filter_map(|shape| crowding::of_steps(recordings, shape));
+        of_steps.chain(of_tools).max_by(f64::total_cmp)
     }
 
     /// Adds the steps of the workflows with this shape. The first kind is the most frequent, and speaks for all.
@@ -117,6 +140,13 @@ fn shapes(recordings: &[Recording], are_runs: bool) -> Vec<Shape> {
     } else {
         of_runs
     }
+}
+
+/// The work of all steps together; never zero.
+fn steps_s(recordings: &[Recording], shape: &Shape) -> f64 {
+    let works = recordings.iter().flat_map(|recording| &recording.works);
+    let pieces = works.filter_map(|work| shape.pieces(work)).flatten();
+    pieces.map(|piece| piece.work_ns() as f64).sum::<f64>().max(1.0) / 1e9
 }
 
 /// One way of a message: half of what callers waited beyond the work, or what lies between two queues.

@@ -1,10 +1,10 @@
-//! Limits text: the provider of the model and the workers of services, as a scenario writes them.
+//! Limits text: the provider of the model, the workers of services and the pools of tools, as a scenario writes them.
 
 use super::hidden_queue::Slots;
 use super::provider::{Limit, Retry, Sign};
 use super::sample::Sample;
 use super::scenario_text::Writer;
-use super::spelling::{duration, quoted};
+use super::spelling::{duration, quoted, unique};
 use crate::analysis::Estimate;
 
 /// No call can be made again at once.
@@ -137,6 +137,36 @@ impl Writer<'_> {
             self.line(format!("[[resource]]\nname = {}", quoted(&resource(role))));
             self.comment(&format!("resource.{}.units", resource(role)), estimate(workers.slots), "1", how);
             self.line(format!("units = {}\n", workers.slots.count));
+        }
+    }
+
+    pub(super) fn tool_pools(&mut self) {
+        for pool in &self.system.tool_pools {
+            let how = "calls were longer by their wait for one of so many slots";
+            self.line(format!("[[resource]]\nname = {}", quoted(&pool.name)));
+            self.comment(&format!("resource.{}.units", pool.name), estimate(pool.slots), "1", how);
+            self.line(format!("units = {}\n", pool.slots.count));
+            if !pool.is_called_once {
+                self.assume(
+                    format!("a step waits once for `{}`, however many calls it makes", pool.name),
+                    "latency close to the limit: the scenario has its throughput, and its waits roughly",
+                );
+            }
+        }
+    }
+
+    /// Lets the step that is written under `key` hold the pools of its tools.
+    pub(super) fn holds_for(&mut self, step: usize, key: &str) {
+        let system = self.system;
+        for (pool, held) in system.tool_times(step) {
+            let comment = self.found(&format!("{key}.holds_for.{pool}"), held, "its calls, less their waits");
+            let is_taken = |name: &str| {
+                system.times().any(|(other, _)| other == name)
+                    || self.columns.iter().any(|(other, _)| other == name)
+            };
+            let column = unique(pool, is_taken);
+            let time = self.distribution(&column, held);
+            self.line(format!("{comment}\nholds_for.{} = {time}", quoted(pool)));
         }
     }
 

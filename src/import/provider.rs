@@ -198,7 +198,7 @@ fn note_idle(work: &mut Work, shape: &Shape, is_simulated: &dyn Fn(&ModelCall) -
 }
 
 /// The time in which at least one of these stretches went on.
-fn covered_ns(mut stretches: Vec<(i64, i64)>) -> i64 {
+pub(super) fn covered_ns(mut stretches: Vec<(i64, i64)>) -> i64 {
     stretches.sort_unstable();
     let (mut total_ns, mut until_ns) = (0, i64::MIN);
     for (start_ns, end_ns) in stretches {

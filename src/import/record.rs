@@ -65,6 +65,8 @@ pub struct Span {
     pub name: Name,
     /// The step of its workflow, if its program says which.
     pub step: Name,
+    /// The tool, if it is a call of one that is named.
+    pub tool: Name,
     /// Tokens read that no cache held, and tokens written.
     pub tokens: (u32, u32),
     /// The file that told of it, by its place among those that were read.

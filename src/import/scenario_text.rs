@@ -82,6 +82,7 @@ impl ImportedScenario {
         writer.correlation();
         writer.provider();
         writer.workers();
+        writer.tool_pools();
         writer.inbox();
         writer.topologies();
         writer.limits();
@@ -160,6 +161,9 @@ impl Writer<'_> {
         sizes.dedup();
         self.line(format!("# Made by `ceiling import` of {source}."));
         self.line("# Behind each number stands how it was found. What the record does not tell is marked *assumed*.");
+        if let Some(warning) = self.system.warning() {
+            self.line(format!("#\n# {}", warning.replace('\n', "\n# ")));
+        }
         self.line("");
         let question = if self.system.is_queue() {
             "How many workers does this queue need?"

@@ -15,6 +15,7 @@ use super::schedule::Schedule;
 use super::spelling::{listed, rate};
 use super::steps::{FittedStep, NamedSample};
 use super::token_law::TokenLaw;
+use super::tools::ToolPool;
 use super::work::Work;
 use super::workers::Workers;
 use crate::analysis::Estimate;
@@ -67,6 +68,10 @@ pub struct System {
     pub(super) provider: Provider,
     /// The workers of the roles at which calls waited.
     pub(super) workers: BTreeMap<String, Workers>,
+    /// The locks and pools at which calls of tools waited.
+    pub(super) tool_pools: Vec<ToolPool>,
+    /// The factor by which work was slower under load, for no reason that the scenario has.
+    pub(super) slowdown: Option<f64>,
     /// What lies between jobs, if they are parts of runs.
     pub(super) run_gaps: Option<Gaps>,
     /// How calls that name no agent were read, if there are any.
@@ -113,6 +118,8 @@ impl System {
             coordinator: None,
             provider: Provider::default(),
             workers: BTreeMap::new(),
+            tool_pools: Vec::new(),
+            slowdown: None,
             run_gaps: None,
             calls: None,
             latency_s: None,
@@ -139,13 +146,29 @@ impl System {
         self.samples[self.steps[step].sample].seconds.mean_s()
     }
 
+    /// The pools of tools that a step holds, and for how long.
+    pub(super) fn tool_times(&self, step: usize) -> impl Iterator<Item = (&str, &Sample)> {
+        self.tool_pools.iter().filter_map(move |pool| Some((pool.name.as_str(), pool.holds.get(&step)?)))
+    }
+
+    /// Why its ceilings cannot be trusted, if the record shows that, with a sentence on each line.
+    pub fn warning(&self) -> Option<String> {
+        let longer_pct = 100.0 * (self.slowdown? - 1.0);
+        Some(format!(
+            "Something shared is not in the scenario: ceilings above the recorded load are too high.\n\
+             Some work took {longer_pct:.0} % longer when more of it was under way, and no limit was found that explains it.\n\
+             Unless busy times bring heavier work, look for a lock, a pool or a server, and add it as a `[[resource]]`."
+        ))
+    }
+
     /// The mean time of all steps of a workflow together.
     pub(super) fn work_s(&self) -> f64 {
         let of_kinds = self
             .kinds
             .iter()
             .flat_map(|(steps, share)| steps.clone().map(move |step| share * self.step_s(step)));
-        of_kinds.sum()
+        let of_tools = self.tool_pools.iter().flat_map(|pool| pool.holds.values()).map(Sample::mean_s);
+        of_kinds.chain(of_tools).sum()
     }
 
     /// Observed times of steps, by the names of their columns.
@@ -187,12 +210,13 @@ impl System {
         format!("{works} of {steps} by {}{coordinator}; {arrivals}.", roles.join(", "))
     }
 
-    /// Whether anything in it can be full: a coordinator, workers, or a server's limit.
+    /// Whether anything in it can be full: a coordinator, workers, a tool, or a server's limit.
     pub fn can_be_full(&self) -> bool {
         self.coordinator.is_some()
             || self.is_queue()
             || self.provider.limit.is_some()
             || !self.workers.is_empty()
+            || !self.tool_pools.is_empty()
     }
 
     /// Whether its jobs waited in a queue for a worker.

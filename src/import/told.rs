@@ -13,6 +13,9 @@ pub fn told(imported: &Imported) -> String {
         None => "No forecast was compared: that takes 30 pieces of work, and a part that is held back.\n"
             .to_owned(),
     };
+    if let Some(warning) = system.warning() {
+        text = format!("{warning}\n\n{text}");
+    }
     text += &format!("\n{}: {}.\n{}\n", record.formats.join(", "), record.counts(), system.sentence());
     if let Some(full_at) = system.full_at() {
         text += &format!("The coordinator would be full at about {full_at} agents.\n");
@@ -155,5 +158,6 @@ pub fn told_to_programs(imported: &Imported) -> Value {
         "formats": record.formats, "read": record.read_count,
         "used": record.used_count(), "left_out": left_out, "notes": record.notes,
         "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
+        "warning": system.warning(),
     })
 }

@@ -12,6 +12,7 @@ use super::model_calls::{ModelCall, model_calls};
 use super::record::{LeftOut, Name, Record, Span, SpanKind};
 use super::recording::Recording;
 use super::services::{Tree, adopt};
+use super::tool_calls::{ToolCall, tool_calls};
 use crate::random::mixed;
 
 /// What one agent did of a workflow without interruption.
@@ -37,7 +38,7 @@ pub(super) struct Piece {
     pub(super) has_failed: bool,
     /// What it was found to have waited for a worker before it began.
     pub(super) wait_before_ns: i64,
-    /// What of its time was no work: waits for a slot, and tries that a scenario makes by itself.
+    /// What of its time was no work: waits for a slot, and tries and calls of tools that a scenario makes by itself.
     pub(super) idle_ns: i64,
 }
 
@@ -62,6 +63,7 @@ pub(super) struct Work {
     /// The shortest way from one program to another, if all spans tell when they were queued.
     pub(super) hop_ns: Option<i64>,
     pub(super) model_calls: Vec<ModelCall>,
+    pub(super) tool_calls: Vec<ToolCall>,
     pub(super) span_count: usize,
 }
 
@@ -203,6 +205,7 @@ fn work(trace: &[Span]) -> Work {
     }
     pieces.sort_by_key(|piece: &Piece| (piece.start_ns, piece.tie_breaker));
     let model_calls = model_calls(trace, &pieces);
+    let tool_calls = tool_calls(trace, &pieces);
     // An agent's own calls are its loop. Of a program's it is decided when all are known.
     if tree.leader.is_none_or(|leader| leader.kind == SpanKind::Agent || leader.agent != Name::NONE) {
         pieces = in_one(&pieces, lead);
@@ -218,6 +221,7 @@ fn work(trace: &[Span]) -> Work {
         visits: if tree.is_plain || tree.calls_services() { Vec::new() } else { visits(trace) },
         hop_ns: hop_ns(trace),
         model_calls,
+        tool_calls,
         span_count: trace.len(),
     }
 }

@@ -31,10 +31,11 @@ impl Writer<'_> {
                 self.line("[workload.task]");
             }
             self.step_time(0, "workload.task.solve");
-            if system.token_law.is_some() && !system.workers.is_empty() {
+            if system.token_law.is_some() && !(system.workers.is_empty() && system.tool_pools.is_empty()) {
                 self.line("\n[workload.task]");
             }
             self.holds(&system.steps[0].role);
+            self.holds_for(0, "workload.task");
             return self.line("");
         }
         if system.token_law.is_some() {
@@ -117,6 +118,7 @@ impl Writer<'_> {
             }
             self.holds(&step.role);
             self.step_time(place, &format!("workload.workflow.step.{}.solve", step.name));
+            self.holds_for(place, &format!("workload.workflow.step.{}", step.name));
             self.line("");
         }
     }
@@ -212,6 +214,8 @@ impl Writer<'_> {
         if !is_known {
             let how = if self.system.kind == WorkKind::Requests {
                 "the answer of the server at this load, what waited there included"
+            } else if self.system.tool_times(place).next().is_some() {
+                "its span, less the calls of tools with a limit and the waits that were found"
             } else if self.system.provider.retry.is_some() {
                 "the try that was answered, without waits for the provider"
             } else if self.system.provider.limit.is_some() {

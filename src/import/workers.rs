@@ -28,8 +28,9 @@ pub(super) struct Workers {
 
 impl Workers {
     /// Finds those of a role, and notes in its pieces what they waited.
-    pub(super) fn take_out(recordings: &mut [Recording], role: Name) -> Option<Workers> {
-        let found = recordings.iter_mut().filter_map(|recording| Workers::of(&calls(recording, role)));
+    pub(super) fn take_out(recordings: &mut [Recording], role: Name, holds_tools: bool) -> Option<Workers> {
+        let found =
+            recordings.iter_mut().filter_map(|recording| Workers::of(&calls(recording, role), holds_tools));
         let workers = found.max_by_key(|workers| workers.slots.waited_count)?;
         let note = if workers.is_wait_before { note_waits_before } else { note_waits_within };
         for recording in recordings {
@@ -38,13 +39,19 @@ impl Workers {
         Some(workers)
     }
 
-    fn of(calls: &[Call]) -> Option<Workers> {
+    fn of(calls: &[Call], holds_tools: bool) -> Option<Workers> {
         // Agents with IDs are counted, and a wait that is known needs no other reason.
-        let is_known = |piece: &Piece| piece.instance != 0 || piece.queued_ns.is_some() || piece.idle_ns > 0;
+        let is_known = |piece: &Piece| {
+            piece.instance != 0 || piece.queued_ns.is_some() || piece.idle_ns > 0 && !holds_tools
+        };
         if calls.iter().any(|call| is_known(call.piece)) {
             return None;
         }
         let before = slots_before(calls).map(|slots| Workers { slots, is_wait_before: true });
+        // Its tools explain the waits within its spans.
+        if holds_tools {
+            return before;
+        }
         before.or_else(|| Some(Workers { slots: slots(stays(calls))?, is_wait_before: false }))
     }
 }

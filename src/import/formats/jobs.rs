@@ -118,6 +118,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         service: Name::NONE,
         name: kind,
         step: Name::NONE,
+        tool: Name::NONE,
         tokens: (0, 0),
         file: 0,
     });

@@ -21,6 +21,7 @@ const PARENT: [&str; 6] = [
 /// Whom a program calls that writes no spans itself. Hosts are not kept.
 const PEER: [&str; 5] = ["peer.service", "db.system.name", "db.system", "messaging.system", "rpc.service"];
 const MODEL: [&str; 3] = ["gen_ai.request.model", "gen_ai.response.model", "llm.model_name"];
+const TOOL: [&str; 2] = ["gen_ai.tool.name", "tool.name"];
 const SESSION: [&str; 5] = [
     "gen_ai.conversation.id",
     "session.id",
@@ -110,6 +111,7 @@ fn add(value: &Value, service: &str, clock: &Clock, record: &mut Record) {
     // `chat gpt-4` is called after its model, and `planner` as it is.
     let is_operation = kind == SpanKind::Model && short(&name) != name;
     let model = if is_operation { own_text(&MODEL) } else { None };
+    let tool = (kind == SpanKind::Tool).then(|| own_text(&TOOL).unwrap_or_else(|| named_tool(&name)));
     let names = &mut record.names;
     let mut name_of = |text: Option<&str>| text.map_or(Name::NONE, |text| names.of(text));
     let span = Span {
@@ -129,6 +131,7 @@ fn add(value: &Value, service: &str, clock: &Clock, record: &mut Record) {
         service: name_of(service.as_deref()),
         name: name_of(model.as_deref().or(Some(short(&name)))),
         step: name_of(own_text(&["ceiling.step"]).as_deref()),
+        tool: name_of(tool.as_deref()),
         tokens: if kind == SpanKind::Model { tokens(value) } else { (0, 0) },
         file: 0,
     };
@@ -168,6 +171,12 @@ fn kind(value: &Value, name: &str) -> SpanKind {
 fn named_agent(name: &str, kind: SpanKind) -> Option<String> {
     let agent = name.strip_prefix("invoke_agent ").or((kind == SpanKind::Agent).then_some(name));
     agent.map(str::to_owned)
+}
+
+/// The tool that a span is named after, without its arguments.
+fn named_tool(name: &str) -> String {
+    let tool = name.strip_prefix("execute_tool ").and_then(|rest| rest.split_whitespace().next());
+    tool.unwrap_or(name).to_owned()
 }
 
 /// The operation alone: what stands behind it may be a model, a path or a prompt.

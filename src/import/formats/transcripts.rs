@@ -113,6 +113,7 @@ impl Transcript {
             service: Name::NONE,
             name: Name::NONE,
             step: Name::NONE,
+            tool: Name::NONE,
             tokens: (0, 0),
             file: 0,
         }

@@ -13,6 +13,7 @@ mod runs;
 mod samples;
 mod spans;
 mod teams;
+mod tools;
 mod transcripts;
 
 use std::fs;
