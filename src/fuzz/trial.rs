@@ -9,9 +9,9 @@ use super::Property;
 use crate::kernel::{QueueKind, SimTime, TieOrder};
 use crate::metrics::{RunStatus, RunSummary};
 use crate::scenario::document::Sources;
-use crate::scenario::{Loaded, NoFiles};
+use crate::scenario::{Loaded, NoFiles, Scenario};
 use crate::simulation::{RunRequest, run};
-use crate::swarm::{FaultLaw, FaultSchedule, Source};
+use crate::swarm::{FaultLaw, FaultSchedule, ProviderLaw, Source};
 
 /// The first run of a scenario.
 #[derive(Clone, Copy, Debug)]
@@ -147,7 +147,36 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) 
     let is_crash = |fault: &FaultLaw| fault.effect.is_outage() && recurs_or_stays(fault);
     let may_be_stuck = request.scenario.lasts_until_done() && request.scenario.faults.iter().any(is_crash);
     let budgets = [request.scenario.budget.events, budget_max];
-    summary.status == RunStatus::Unstable && (is_storm || may_be_stuck || budgets.into_iter().any(goes_on))
+    summary.status == RunStatus::Unstable
+        && (is_storm
+            || may_be_stuck
+            || budgets.into_iter().any(goes_on)
+            || is_slow_backlog(request, budget_max))
+}
+
+/// Whether a backlog that is not done within the budget still gets smaller, or is done if calls have no timeout.
+fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
+    let changed = |change: &dyn Fn(&mut Scenario)| {
+        let mut scenario = request.scenario.clone();
+        scenario.budget.events = budget;
+        change(&mut scenario);
+        caught(|| run(&RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request })).ok()?.ok()
+    };
+    // Only a run of a given duration has its counts when it is given up.
+    let completed_after = |events: u64| {
+        let duration = Some(request.scenario.closes_at(request.agent_count) - SimTime::ZERO);
+        changed(&|scenario| (scenario.horizon.duration, scenario.budget.events) = (duration, events))
+            .map(|run| run.counts.completed)
+    };
+    let is_done_with_patience = || {
+        let patient = |law: &mut ProviderLaw| (law.mishaps.timeout, law.mishaps.hang_ratio) = (None, 0.0);
+        let timeout = request.scenario.provider.as_ref().and_then(|law| law.mishaps.timeout.as_ref());
+        timeout.is_some()
+            && changed(&|scenario| scenario.provider.iter_mut().for_each(patient))
+                .is_some_and(|run| run.status != RunStatus::Unstable)
+    };
+    request.scenario.lasts_until_done()
+        && (is_done_with_patience() || completed_after(SLOW_BUDGET_FACTOR * budget) > completed_after(budget))
 }
 
 /// The budget of a drawn run: so many times the events that it should have.
@@ -158,6 +187,9 @@ const BUDGET_MIN: u64 = 100_000;
 
 /// How many times its budget a run gets to show that.
 const BUDGET_FACTOR: u64 = 2;
+
+/// The same for a backlog, of which all first steps may come before any last one.
+const SLOW_BUDGET_FACTOR: u64 = 10;
 
 /// In a storm a workflow is lost every so many events at least.
 const STORM_EVENTS_PER_LOSS: u64 = 600;
