@@ -23,7 +23,7 @@ pub(super) struct ImportOptions {
     /// jobs, k6, locust, vllm.
     #[arg(long = "as", value_name = "FORMAT", value_parser = Format::named)]
     format: Option<Format>,
-    /// Where the scenario goes. Its times go beside it, as do import.json and the chart.
+    /// Where the scenario goes. Its times go beside it, as do NAME_import.json and the chart.
     #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
     out: PathBuf,
     /// The last part of the record, with which the forecast is compared; 0 for none.

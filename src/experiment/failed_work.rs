@@ -2,6 +2,7 @@
 
 use super::RunResult;
 use crate::metrics::Metric;
+use crate::scenario::Limit;
 
 /// Below this share, failed work changes no answer.
 const RATIO_MIN: f64 = 0.01;
@@ -19,7 +20,20 @@ impl FailedWork {
         let mean = |metric| {
             runs.iter().filter_map(|run| run.summary.figures.get(metric)).sum::<f64>() / runs.len() as f64
         };
-        let failed = FailedWork { lost_ratio: mean(Metric::Lost), given_up_ratio: mean(Metric::GivenUp) };
-        (failed.lost_ratio + failed.given_up_ratio >= RATIO_MIN).then_some(failed)
+        FailedWork { lost_ratio: mean(Metric::Lost), given_up_ratio: mean(Metric::GivenUp) }.if_it_matters()
+    }
+
+    /// The part of it that none of `limits` is about.
+    pub(crate) fn beside(self, limits: &[Limit]) -> Option<FailedWork> {
+        let unlimited = |metric, ratio| {
+            if limits.iter().any(|limit| limit.figure() == Some(metric)) { 0.0 } else { ratio }
+        };
+        let (lost_ratio, given_up_ratio) =
+            (unlimited(Metric::Lost, self.lost_ratio), unlimited(Metric::GivenUp, self.given_up_ratio));
+        FailedWork { lost_ratio, given_up_ratio }.if_it_matters()
+    }
+
+    fn if_it_matters(self) -> Option<FailedWork> {
+        (self.lost_ratio + self.given_up_ratio >= RATIO_MIN).then_some(self)
     }
 }

@@ -134,7 +134,7 @@ pub(super) fn in_parallel<T: Send>(
     if execution.is_reversed {
         order.reverse();
     }
-    // Threads take one piece after the other. Had each a part of the list, one would come to the largest runs last.
+    // One queue for all threads, so that the largest runs start first.
     let done = order.into_iter().par_bridge().map(|place| (place, execute(pieces[place].0, pieces[place].1)));
     let mut done: Vec<_> = done.collect();
     done.sort_by_key(|(place, _)| *place);

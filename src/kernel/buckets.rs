@@ -19,10 +19,12 @@ use super::width::{Shape, Watch};
 pub const FORESIGHT: usize = 24;
 /// A key that is due within this many pops is inserted into `sorted`, which is cheaper than a heap.
 const NEAR: usize = 16;
-/// From so many keys on, `late` is merged into `sorted`,
+/// The fewest keys in `late` that are merged into `sorted`.
 const MERGED_MIN: usize = 32;
-/// if that has at most so many times as many: a merge moves them all.
+/// A merge moves all of `sorted`, so it waits until that is at most this many moves for each merged key.
 const MOVES_PER_KEY_MAX: usize = 4;
+/// Entries that `sorted` and `merged` have memory for from the start.
+const USUAL_SORTED_LEN: usize = 512;
 const BUILT_FOR_MIN: usize = 1_024;
 
 /// A priority queue, the least key first: of keys alone, or of entries with a payload each.
@@ -52,12 +54,12 @@ pub struct BucketQueue<T: Entry = Key> {
 impl<T: Entry> Default for BucketQueue<T> {
     fn default() -> Self {
         BucketQueue {
-            sorted: Vec::new(),
+            sorted: Vec::with_capacity(USUAL_SORTED_LEN),
             sorted_head: 0,
             has_advanced: false,
             stepped_back_count: 0,
             late: EntryHeap::default(),
-            merged: Vec::new(),
+            merged: Vec::with_capacity(USUAL_SORTED_LEN),
             rung: Rung::default(),
             far: EntryHeap::default(),
             splitter: Splitter::default(),

@@ -5,6 +5,10 @@
 
 use super::entry::Entry;
 
+/// A usual number of keys in a bucket.
+#[deprecated(note = "it depends on the number of pending keys")]
+pub const BUCKET_KEYS: usize = 128;
+
 /// A bucket should have at most one in so many of all keys. The wider the buckets, the more keys arrive for a bucket
 /// that has been taken already, and these are slower.
 const BUCKET_SHARE: usize = 32;

@@ -107,8 +107,8 @@ bands = "8x8"
                 help: "write a duration above zero, such as \"10 s\"",
             });
         }
-        let is_untold = self.split && self.route == Route::Dht;
-        is_untold.then_some(Contradiction {
+        let splits_over_dht = self.split && self.route == Route::Dht;
+        splits_over_dht.then_some(Contradiction {
             key: "split",
             message: "over a DHT nobody is told that a bucket is split",
             help: "write `route = \"index\"`, whose batches tell every agent, or `holders = 3`, which divides \

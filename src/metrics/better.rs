@@ -16,6 +16,7 @@ const NEITHER: &[Metric] = &[
     Metric::DecideMean,
     Metric::HumanMean,
     Metric::AgentsBusy,
+    Metric::Coordinators,
     Metric::Links,
     Metric::LinksError,
     Metric::Solves,

@@ -73,7 +73,7 @@ metrics! {
     HubTimeMean "hub_time_s_mean" "s" "Wait and service of a job at the busiest coordinator: mean.";
     HubLevelMean "hub_level_mean" "1" "Jobs present at the busiest coordinator: time average.";
     HottestStation "hottest_station_ratio" "1" "Busy core time of the busiest station of any kind, inboxes and the provider included, minds and gates not, ÷ (its cores × window).";
-    BusiestResource "busiest_resource_ratio" "1" "What was used of the fullest resource ÷ what there was: a station of any kind, the agents of a role where work waits for them, the people at a gate, the provider's calls, tokens or requests.";
+    BusiestResource "busiest_resource_ratio" "1" "What was used of the fullest resource ÷ what there was: a station of any kind, the agents of a role where work waits for them, the people at a gate, what work holds, records that notice conflicts, the provider's calls, tokens or requests. Repeated outages take their long-run share from what there was.";
     InboxBusyP50 "inbox_busy_ratio_p50" "1" "Busy share of an agent's inbox: median over the agents.";
     InboxBusyP99 "inbox_busy_ratio_p99" "1" "Busy share of an agent's inbox: 99th percentile over the agents.";
     InboxBusyMax "inbox_busy_ratio_max" "1" "Busy share of an agent's inbox: the busiest.";
@@ -144,7 +144,7 @@ metrics! {
     BacklogDoneP50 "backlog_done_s_p50" "s" "From the beginning until half of the work is done that waited then.";
     BacklogDoneP90 "backlog_done_s_p90" "s" "The same until 90 % of it is done.";
     BacklogDoneP99 "backlog_done_s_p99" "s" "The same until 99 % of it is done.";
-    BacklogDoneMax "backlog_done_s_max" "s" "The same until all of it is done.";
+    BacklogDoneMax "backlog_done_s_max" "s" "The same until all of it is done, lost or given up.";
     BacklogLate "backlog_late_ratio" "1" "Share of the work that waited at the beginning and is not done at its deadline.";
     CaughtUp "caught_up_s" "s" "From the beginning until no more workflows are under way than there are agents: nothing waits for an agent any more.";
     EmptyFetches "empty_fetches_hz" "1/s" "Questions for work that a queue had none for, per second.";

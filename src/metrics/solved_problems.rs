@@ -30,6 +30,9 @@ pub struct SolvedProblems {
     further: NumberTable,
 }
 
+/// Further pairs for which memory is reserved at most.
+const RESERVED_COUNT_MAX: usize = 1 << 13;
+
 const NONE: u32 = u32::MAX;
 
 impl SolvedProblems {
@@ -39,7 +42,7 @@ impl SolvedProblems {
             indices: NumberTable::with_room(16),
             solved_at: Vec::new(),
             first_problems: vec![[NONE; 8]; agent_count as usize],
-            further: NumberTable::default(),
+            further: NumberTable::with_room((32 * agent_count as usize).min(RESERVED_COUNT_MAX)),
         }
     }
 

@@ -3,7 +3,6 @@
 use super::table::Notation;
 use crate::analysis::{start_up_bias, work_bias};
 use crate::experiment::{FailedWork, RunResult, fullest_resource};
-use crate::metrics::Metric;
 use crate::scenario::{Persistence, Scenario};
 use crate::swarm::FaultSchedule;
 use crate::workload::ArrivalPlan;
@@ -85,19 +84,14 @@ pub(super) fn failure_words(FailedWork { lost_ratio, given_up_ratio }: FailedWor
     format!("{} of the work is {how}", Notation::Percent.number(lost_ratio + given_up_ratio, 2))
 }
 
-/// A sentence after a blank on work that has failed although all limits hold; empty if the scenario limits that, too.
+/// A sentence with a leading space on work that fails although all limits hold; empty if the scenario limits that, too.
 pub(super) fn failure_caveat(scenario: &Scenario, failed: Option<FailedWork>) -> String {
-    let Some(failed) = failed else { return String::new() };
-    let (metric, words) = if failed.lost_ratio > failed.given_up_ratio {
-        (Metric::Lost, "lost")
-    } else {
-        (Metric::GivenUp, "given up")
-    };
-    if scenario.ceiling.limits.iter().any(|limit| limit.figure() == Some(metric)) {
+    let Some(failed) = failed.and_then(|failed| failed.beside(&scenario.ceiling.limits)) else {
         return String::new();
-    }
+    };
+    let words = if failed.lost_ratio > failed.given_up_ratio { "lost" } else { "given up" };
     format!(
-        " But there {}: to size for work that is completed, add the limit \"{words} <= 1 %\".",
+        " But at that point {}: to size for work that is completed, add the limit \"{words} <= 1 %\".",
         failure_words(failed)
     )
 }

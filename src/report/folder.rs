@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_strangers_file_stays() {
+    fn a_foreign_file_stays() {
         let parent = tempfile::tempdir().expect("a temporary folder");
         fs::write(parent.path().join("notes.txt"), "mine").expect("a file of somebody's");
         let folder = OutputFolder::new(parent.path());

@@ -97,8 +97,11 @@ fn failures_of_named(
     cells: &[&CellResult],
     holds: impl Fn(&CellResult) -> bool,
 ) -> String {
-    let (scenario, mut holding) = (&study.loaded.scenario, cells.iter().filter(|cell| holds(cell)));
-    let named = if scenario.grows_with_agents() { holding.next_back() } else { holding.next() };
+    let scenario = &study.loaded.scenario;
+    let named = match scenario.grows_with_agents() {
+        true => cells.iter().take_while(|cell| holds(cell)).last(),
+        false => cells.iter().find(|cell| holds(cell)),
+    };
     failure_caveat(scenario, named.and_then(|cell| FailedWork::of(&cell.runs)))
 }
 
@@ -123,7 +126,12 @@ fn ends(
     topology: usize,
     asked: &HeadlineMetric,
 ) -> Option<(String, String)> {
-    let of_cell = |cell: &CellResult| figure(asked.cells(std::slice::from_ref(cell)).first()?, asked.metric);
+    let of_cell = |cell: &CellResult| {
+        let failed =
+            FailedWork::of(&cell.runs).filter(|_| !matches!(asked.metric, Metric::Lost | Metric::GivenUp));
+        let failed = failed.map_or_else(String::new, |failed| format!(" ({})", failure_words(failed)));
+        Some(figure(asked.cells(std::slice::from_ref(cell)).first()?, asked.metric)? + &failed)
+    };
     let mut told = Vec::new();
     if swept.is_swept() {
         let axes = swept.loaded.axes();

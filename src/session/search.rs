@@ -11,10 +11,13 @@ use crate::scenario::{Loaded, Scenario, VariedKey};
 
 impl Study {
     /// Searches one topology of `loaded`, which is a combination of this study, for the value at which its limits break.
-    /// Other numbers than the size are searched at the first combination.
+    /// Other numbers than the size need a study without a sweep: [`Study::at`] makes one.
     ///
     /// # Errors
     /// If a run fails.
+    ///
+    /// # Panics
+    /// If there is no such topology.
     pub fn search(
         &self,
         loaded: &Loaded,

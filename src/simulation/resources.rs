@@ -127,7 +127,7 @@ impl Findings<'_, '_> {
         })
     }
 
-    /// What the provider can do in a minute. A backlog alone has its burst, too, since it ends.
+    /// The use of the provider's limits. Its burst counts as capacity if a backlog is the only work.
     fn rates(&self) -> impl Iterator<Item = ResourceLoad> {
         let scenario = self.request.scenario;
         let is_backlog_alone = scenario.workload.backlog.is_some()

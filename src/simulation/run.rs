@@ -143,13 +143,13 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
                 self.receive(job);
             }
             Event::Released { task } => self.release(task),
-            Event::ShareServed { station, epoch } if self.fabric.is_provider(station) => {
-                if let Some(call) = self.fabric.end_of_batch(epoch) {
+            Event::ShareServed { station, epoch: incarnation } if self.fabric.is_provider(station) => {
+                if let Some(call) = self.fabric.end_of_batch(incarnation) {
                     self.end_call(station, call);
                 }
             }
-            Event::ShareServed { station, epoch } => {
-                if let Some(job) = self.fabric.depart_shared(station, epoch) {
+            Event::ShareServed { station, epoch: incarnation } => {
+                if let Some(job) = self.fabric.depart_shared(station, incarnation) {
                     self.conclude(job);
                 }
             }

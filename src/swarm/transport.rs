@@ -97,16 +97,16 @@ impl Wire {
 
     #[inline(never)]
     fn drawn_passage(&mut self, sender: usize, bytes: u32) -> Passage {
-        let lane = self.next_lane(sender);
+        let draw = self.next_draw(sender);
         let transport = &self.transport;
         let loss_ratio = transport.loss_ratio.max(1.0 - self.outage_pass_ratio);
-        if lane.is_some_and(|lane| uniform(mixed(lane, 1)) < loss_ratio) {
+        if draw.is_some_and(|draw| uniform(mixed(draw, 1)) < loss_ratio) {
             return Passage::Lost;
         }
         let transfer = transport
             .bandwidth
             .map_or(SimDuration::ZERO, |bandwidth| bandwidth.transfer(Bytes::new(bytes.into())));
-        let jitter = transport.jitter.duration(lane.unwrap_or_default());
+        let jitter = transport.jitter.duration(draw.unwrap_or_default());
         Passage::Arrives(transport.latency + transfer + jitter)
     }
 
@@ -119,7 +119,7 @@ impl Wire {
     }
 
     /// A random word for the next message of `sender`, if anything is drawn at all.
-    fn next_lane(&mut self, sender: usize) -> Option<u64> {
+    fn next_draw(&mut self, sender: usize) -> Option<u64> {
         let (key, number) = self.senders.get_mut(sender)?;
         *number += 1;
         Some(mixed(*key, *number))

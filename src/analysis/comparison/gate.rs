@@ -32,7 +32,7 @@ impl Gate {
     ];
 
     /// Those that are compared as well where a scenario has them: work that starts late, waits as a backlog, or fails.
-    pub const OF_SERVICE: [Metric; 6] = [
+    const OF_SERVICE: [Metric; 6] = [
         Metric::LateStarts,
         Metric::BacklogDoneMax,
         Metric::CaughtUp,
@@ -40,6 +40,11 @@ impl Gate {
         Metric::Lost,
         Metric::Availability,
     ];
+
+    /// What is compared unless metrics are named.
+    pub fn usual_metrics() -> Vec<Metric> {
+        [&Gate::HEADLINE[..], &Gate::OF_SERVICE].concat()
+    }
 
     /// The verdict if the new results lack a cell of the baseline: at best a change.
     pub(super) fn verdict_of_missing(&self) -> ComparisonVerdict {

@@ -52,7 +52,7 @@ pub(super) struct Deltas(Vec<(Metric, f64)>);
 impl CompareOptions {
     /// The gate that the options describe.
     pub(super) fn gate(&self) -> Gate {
-        let usual = [&Gate::HEADLINE[..], &Gate::OF_SERVICE].concat();
+        let usual = Gate::usual_metrics();
         let asked = if self.metric.is_empty() { &usual } else { &self.metric };
         let mut metrics = Vec::new();
         for metric in asked {

@@ -89,12 +89,12 @@ pub(super) struct Scaling {
     /// By agent: whether it is there or being started, and whether it is only being started.
     is_up: Vec<bool>,
     is_starting: Vec<bool>,
-    rosters: Vec<Roster>,
+    staffings: Vec<Staffing>,
 }
 
 /// The agents of a role.
 #[derive(Clone, Debug, Default)]
-struct Roster {
+struct Staffing {
     first: u32,
     count: u32,
     /// Those that are there or being started.
@@ -110,11 +110,11 @@ impl Scaling {
     pub(super) fn begin<P: Ports>(law: ScalingParameters, fabric: &mut Fabric<P>) -> Self {
         let teams: Vec<_> = fabric.teams().iter().map(|team| (team.first, team.count)).collect();
         let none = vec![false; fabric.member_count() as usize];
-        let mut scaling = Scaling { law, is_up: none.clone(), is_starting: none, rosters: Vec::new() };
+        let mut scaling = Scaling { law, is_up: none.clone(), is_starting: none, staffings: Vec::new() };
         for (role, (first, count)) in (0..).zip(teams) {
             let running = if fabric.is_gate(AgentId(first)) { count } else { law.least.min(count) };
             (first..first + running).for_each(|agent| scaling.is_up[agent as usize] = true);
-            scaling.rosters.push(Roster { first, count, running, ..Roster::default() });
+            scaling.staffings.push(Staffing { first, count, running, ..Staffing::default() });
             if !fabric.is_gate(AgentId(first)) {
                 let looks = Timer { owner: Owner::Coordination, purpose: SCALES, entity: role };
                 fabric.set_timer(fabric.phase(law.every, role), looks);
@@ -125,8 +125,8 @@ impl Scaling {
     }
 
     fn running<P: Ports>(&self, fabric: &Fabric<P>) -> u32 {
-        let rosters = self.rosters.iter().filter(|roster| !fabric.is_gate(AgentId(roster.first)));
-        rosters.map(|roster| roster.running).sum()
+        let staffings = self.staffings.iter().filter(|staffing| !fabric.is_gate(AgentId(staffing.first)));
+        staffings.map(|staffing| staffing.running).sum()
     }
 }
 
@@ -141,12 +141,13 @@ impl WorkQueue {
     /// Whether an agent that has done its work stops, since it is one too many.
     pub(super) fn stops<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> bool {
         let role = usize::from(self.workers.get(agent).role);
-        let Some(scaling) = self.scaling.as_mut().filter(|scaling| scaling.rosters[role].surplus > 0) else {
+        let Some(scaling) = self.scaling.as_mut().filter(|scaling| scaling.staffings[role].surplus > 0)
+        else {
             return false;
         };
-        let roster = &mut scaling.rosters[role];
-        roster.surplus -= 1;
-        roster.running -= 1;
+        let staffing = &mut scaling.staffings[role];
+        staffing.surplus -= 1;
+        staffing.running -= 1;
         scaling.is_up[agent.index()] = false;
         self.workers.get_mut(agent).stop();
         fabric.note_agents_up(scaling.running(fabric));
@@ -170,26 +171,27 @@ impl WorkQueue {
         let queue = &self.queues[usize::from(role)];
         let (waiting, age) = (queue.waiting.len() as u32, queue.age(now));
         let scaling = self.scaling.as_mut().expect("it has set the timer");
-        let (law, roster) = (scaling.law, &mut scaling.rosters[usize::from(role)]);
-        let agents = (roster.first..roster.first + roster.count).map(AgentId);
+        let (law, staffing) = (scaling.law, &mut scaling.staffings[usize::from(role)]);
+        let agents = (staffing.first..staffing.first + staffing.count).map(AgentId);
         let taken = |agent: AgentId| {
             let worker = self.workers.get(agent);
             worker.left_count + worker.batch.len() as u32
         };
         let taken_count: u32 = agents.clone().map(taken).sum();
-        let most = roster.count;
-        let wanted = law.wanted(roster.running, waiting + taken_count, age).clamp(law.least.min(most), most);
-        roster.wanted.push_back((now, wanted));
-        while roster.wanted.front().is_some_and(|(since, _)| now - *since > law.stop_after) {
-            roster.wanted.pop_front();
+        let most = staffing.count;
+        let wanted =
+            law.wanted(staffing.running, waiting + taken_count, age).clamp(law.least.min(most), most);
+        staffing.wanted.push_back((now, wanted));
+        while staffing.wanted.front().is_some_and(|(since, _)| now - *since > law.stop_after) {
+            staffing.wanted.pop_front();
         }
-        let highest = roster.wanted.iter().map(|(_, wanted)| *wanted).max().unwrap_or(wanted);
-        let staying = roster.running - roster.surplus;
+        let highest = staffing.wanted.iter().map(|(_, wanted)| *wanted).max().unwrap_or(wanted);
+        let staying = staffing.running - staffing.surplus;
         if wanted > staying {
-            let kept = (wanted - staying).min(roster.surplus);
-            roster.surplus -= kept;
+            let kept = (wanted - staying).min(staffing.surplus);
+            staffing.surplus -= kept;
             let more = (wanted - staying - kept) as usize;
-            roster.running += more as u32;
+            staffing.running += more as u32;
             let down: Vec<AgentId> =
                 agents.filter(|agent| !scaling.is_up[agent.index()]).take(more).collect();
             for agent in down {
@@ -200,7 +202,7 @@ impl WorkQueue {
             fabric.note_agents_up(scaling.running(fabric));
         } else {
             // Who was asking for work at the last look may have found none.
-            roster.surplus += staying.saturating_sub(highest);
+            staffing.surplus += staying.saturating_sub(highest);
             let idle = agents.rev().filter(|agent| self.workers.get(*agent).is_idle());
             for agent in idle.collect::<Vec<AgentId>>() {
                 if self.is_up(agent) {

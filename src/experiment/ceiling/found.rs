@@ -169,9 +169,11 @@ impl FoundCeiling {
     pub(crate) fn failed_work(&self) -> Option<FailedWork> {
         let value = self.estimate.map(|estimate| estimate.mean).or(self.holds_at)?;
         let distance = |one: &&Evaluation| (one.value - value).abs();
-        FailedWork::of(
-            &self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))?.runs,
-        )
+        let measured = self
+            .evaluations
+            .iter()
+            .filter(|one| one.runs.iter().all(|run| run.summary.status != RunStatus::Unstable));
+        FailedWork::of(&measured.min_by(|one, other| distance(one).total_cmp(&distance(other)))?.runs)
     }
 
     fn capacity_at_light_load(&self, mean: f64) -> Option<f64> {

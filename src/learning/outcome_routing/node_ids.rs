@@ -16,7 +16,7 @@ pub(super) struct NodeIds {
     agents: Vec<AgentId>,
     /// By agent: the index of its ID.
     ranks: Vec<u32>,
-    /// For each of as many equal ranges of keys as there are IDs: the rank of the first ID that is not before it.
+    /// Keys are cut into as many equal ranges as there are IDs. By range: how many IDs lie before it.
     starts: Vec<u32>,
 }
 

@@ -138,3 +138,35 @@ fn earliest(times: &[SimTime]) -> Option<usize> {
     let earliest_ns = times.iter().fold(u64::MAX, |earliest_ns, time| earliest_ns.min(time.as_ns()));
     times.iter().position(|time| time.as_ns() == earliest_ns)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::swarm::Problem;
+
+    #[test]
+    fn the_nearest_subscribers_are_chosen_once_each_and_as_many_are_counted() {
+        let (now, later) = (SimTime::from_ns(5), SimTime::from_ns(9));
+        let mut subscriptions = Subscriptions::default();
+        // The originator, an expired subscription, and an agent with two interests among them.
+        for (agent, bits, expires_at) in
+            [(0, 0, later), (1, 0, now), (2, 7, later), (3, 3, later), (3, 1, later)]
+        {
+            subscriptions.add(AgentId(agent), Signature::from_bits(bits), expires_at, 8);
+        }
+        let packet = Packet::new(
+            AgentId(0),
+            Problem { id: 1, signature: Signature::from_bits(0) },
+            now,
+            0.5,
+            true,
+            100,
+        );
+        let mut receivers = Receivers::default();
+        for fanout in 0..4 {
+            subscriptions.choose(&packet, 1, now, fanout, &mut receivers);
+            assert_eq!(receivers.agents, [AgentId(3), AgentId(2)][..fanout.min(2)]);
+            assert_eq!(subscriptions.count(&packet, now, fanout, &mut Vec::new()), fanout.min(2));
+        }
+    }
+}

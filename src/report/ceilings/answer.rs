@@ -4,7 +4,9 @@ use super::super::table::Notation;
 use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents};
 use crate::analysis::Estimate;
 use crate::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict};
+use crate::metrics::Metric;
 use crate::report::caveats::{assumptions, caveats, failure_caveat};
+use crate::scenario::Limit;
 
 /// Agents that limit nothing are mentioned if they are busier than this.
 const BUSY_MIN: f64 = 0.8;
@@ -51,11 +53,9 @@ fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String 
 /// What is known where no limit is passed.
 fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
     let limits = &study.loaded.scenario.ceiling.limits;
-    if limits.iter().any(|limit| limit.limited.is_busy_share()) {
-        "nothing is full"
-    } else {
-        "all limits hold"
-    }
+    let is_of_any =
+        |limit: &Limit| matches!(limit.figure(), Some(Metric::BusiestResource | Metric::HottestStation));
+    if limits.iter().any(is_of_any) { "nothing is full" } else { "all limits hold" }
 }
 
 fn carried(study: &CeilingStudy<'_>, name: &str, found: &FoundCeiling) -> String {

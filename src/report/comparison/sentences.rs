@@ -113,7 +113,9 @@ fn without_figures(comparison: &Comparison) -> Vec<String> {
         comparison.changes().all(|change| change.metric != **metric)
             && one_sided().all(|one| one.metric != **metric)
     };
-    if comparison.gate.metrics == Gate::HEADLINE || comparison.cells().next().is_none() {
+    let is_usual =
+        comparison.gate.metrics == Gate::HEADLINE || comparison.gate.metrics == Gate::usual_metrics();
+    if is_usual || comparison.cells().next().is_none() {
         return Vec::new();
     }
     let metrics = comparison.gate.metrics.iter().filter(is_nowhere);

@@ -80,9 +80,10 @@ impl Findings {
     }
 
     /// The mistakes in reading order, if there are any.
-    pub fn into_mistakes(mut self) -> Option<Mistakes> {
-        super::decode::limit(&mut self.faults.mistakes);
-        Mistakes::sorted(self.sources, self.faults.mistakes)
+    pub fn into_mistakes(self) -> Option<Mistakes> {
+        let mut mistakes = Mistakes::sorted(self.sources, self.faults.mistakes)?;
+        super::decode::limit(&mut mistakes.list);
+        Some(mistakes)
     }
 
     fn located(&self, mistake: Mistake) -> Mistake {

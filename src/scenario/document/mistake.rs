@@ -111,7 +111,7 @@ impl From<String> for Place {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mistakes {
     pub(super) sources: Sources,
-    list: Vec<Mistake>,
+    pub(super) list: Vec<Mistake>,
 }
 
 impl Mistakes {

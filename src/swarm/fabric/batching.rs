@@ -83,14 +83,14 @@ impl<P: Ports> Fabric<P> {
         ended
     }
 
-    /// What a model server has done in the window ÷ what full batches would have done. Its slots say little of that: a batch
-    /// that is a fifth full may bring nine tenths. `None` unless larger batches are slower and bring more.
+    /// A model server's throughput in the window ÷ that of full batches; `None` unless 0 < slowdown ≤ 1. Its occupied slots
+    /// would understate the load, since small batches are faster.
     pub(super) fn close_batch(&mut self) -> Option<f64> {
         let (now, window) = (self.now(), self.settings.window);
         let provider = self.provider.as_mut()?;
         let batch = provider.batch.as_mut().filter(|batch| batch.slowdown <= 1.0)?;
         batch.advance(now, window);
-        let speed_max = provider.law.concurrency_at_full_speed().unwrap_or(1.0 / batch.slowdown);
+        let speed_max = provider.law.concurrency_at_full_speed()?;
         Some((batch.served_ns / speed_max / window.length().as_ns() as f64).min(1.0))
     }
 
@@ -100,8 +100,8 @@ impl<P: Ports> Fabric<P> {
         let batch = provider.batch.as_mut().expect("its calls slow each other");
         batch.advance(now, self.settings.window);
         change(&mut batch.calls);
-        if let Some((at, epoch)) = batch.calls.next_end(batch.pace()) {
-            self.calendar.schedule(at, Event::ShareServed { station: provider.station, epoch });
+        if let Some((at, incarnation)) = batch.calls.next_end(batch.pace()) {
+            self.calendar.schedule(at, Event::ShareServed { station: provider.station, epoch: incarnation });
         }
     }
 }

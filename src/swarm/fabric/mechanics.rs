@@ -243,9 +243,9 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Books the end of a job's service at a station that shares its cores, if it is not void.
-    pub(crate) fn depart_shared(&mut self, station: StationId, epoch: u32) -> Option<JobId> {
+    pub(crate) fn depart_shared(&mut self, station: StationId, incarnation: u32) -> Option<JobId> {
         let now = self.now();
-        let job = self.watched(station, |fabric| fabric.plant.depart_shared(now, station, epoch))?;
+        let job = self.watched(station, |fabric| fabric.plant.depart_shared(now, station, incarnation))?;
         self.note_served(station, job);
         if let Some((at, event)) = self.plant.next_shared(station) {
             self.calendar.schedule(at, event);

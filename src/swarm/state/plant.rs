@@ -271,16 +271,16 @@ impl Plant {
         }
     }
 
-    /// Books the departure from a shared station, if the announcement of `epoch` is still valid.
+    /// Books the departure from a shared station, if the announcement of `incarnation` is still valid.
     pub(in crate::swarm) fn depart_shared(
         &mut self,
         now: SimTime,
         station: StationId,
-        epoch: u32,
+        incarnation: u32,
     ) -> Option<JobId> {
         let window = self.window;
         match self.line(station) {
-            (LineMut::Shared(line), jobs) => line.depart(now, epoch, jobs, window),
+            (LineMut::Shared(line), jobs) => line.depart(now, incarnation, jobs, window),
             (LineMut::Fifo(_), _) => None,
         }
     }
@@ -327,8 +327,8 @@ impl Plant {
     }
 
     fn announcement(line: &ProcessorSharing, station: StationId) -> Option<(SimTime, Event)> {
-        let (at, epoch) = line.next_departure()?;
-        Some((at, Event::ShareServed { station, epoch }))
+        let (at, incarnation) = line.next_departure()?;
+        Some((at, Event::ShareServed { station, epoch: incarnation }))
     }
 
     /// A station, with the table of jobs beside it.

@@ -74,4 +74,23 @@ fn more_work_given_up_is_a_regression() {
     answer(&sandbox, "run", &["--out", "new", "--set", "provider.concurrency=3"]);
     assert_eq!(sandbox.ceiling(&["compare", "base", "new", "--metric", "given up"]).code, Some(98));
     assert_eq!(sandbox.ceiling(&["compare", "new", "base", "--metric", "given up"]).code, Some(0));
+    let usual = sandbox.ceiling(&["compare", "base", "new"]).stdout;
+    assert!(usual.contains("given up"), "{usual}");
+}
+
+/// 50 calls of 1,000 tokens are less than the burst of 60,000.
+#[test]
+fn a_backlog_within_the_burst_does_not_fill_the_provider() {
+    let sandbox = Sandbox::with(
+        r#"
+        agents = [50]
+        topology = [{ name = "queue", coordination.work_queue = {} }]
+        workload = { tokens = { input = 900, output = 100 }, backlog.jobs = 50, start_within = "1 s" }
+        provider.tokens_per_minute = 60000
+        "#,
+    );
+    let usual = answer(&sandbox, "run", &[]);
+    assert!(usual.contains("are done after") && !usual.contains("is full"), "{usual}");
+    let limited = answer(&sandbox, "run", &["--set", "ceiling.limits=['late starts <= 5 %']"]);
+    assert!(limited.contains("enough for late starts"), "{limited}");
 }

@@ -18,7 +18,7 @@ fn capped(sandbox: &Sandbox) -> Told {
     let mut command = Command::new("sh");
     command.args([
         "-c",
-        "ulimit -v 700000; exec \"$0\" run scenario.toml --jobs 1 --out out",
+        "ulimit -v 700000 && exec \"$0\" run scenario.toml --jobs 1 --out out",
         env!("CARGO_BIN_EXE_ceiling"),
     ]);
     let told = sandbox.told(&sandbox.at_home(command).output().expect("a shell starts"));

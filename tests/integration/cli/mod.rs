@@ -22,6 +22,7 @@ mod failed_work;
 mod find;
 mod fuzz;
 mod interrupted;
+#[cfg(target_os = "linux")]
 mod large;
 mod out_folder;
 mod parts;

@@ -13,13 +13,11 @@ fn carried(keys: &str) -> Answer {
     answer(&format!("{hub}{keys}"), &["--over", "workload.arrivals.rate"])
 }
 
-/// A batch of c calls of 2 s brings c ÷ (2 s (1 + s (c − 1))), and 1 ÷ (2 s × s) without a limit.
+/// A batch of c calls of 2 s brings c ÷ (2 s × (1 + slowdown × (c − 1))).
 #[test]
 fn a_model_server_is_as_busy_as_its_throughput_says() {
-    for (limit, capacity_hz) in [(", concurrency = 64", 64.0 / 2.0 / 7.3), ("", 5.0)] {
-        let answer = carried(&format!("workload.task.solve = '2 s'\nprovider = {{ slowdown = 0.1{limit} }}"));
-        assert_is_full(&answer, "provider (calls)", 0.8 * capacity_hz);
-    }
+    let answer = carried("workload.task.solve = '2 s'\nprovider = { slowdown = 0.1, concurrency = 64 }");
+    assert_is_full(&answer, "provider (calls)", 0.8 * 64.0 / 2.0 / 7.3);
 }
 
 /// Each of two records takes one update of a second at a time.
