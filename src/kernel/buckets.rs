@@ -196,7 +196,8 @@ impl<T: Entry> BucketQueue<T> {
         if self.late.len() >= MERGED_MIN.max((self.sorted.len() - self.sorted_head) / MOVES_PER_KEY_MAX) {
             self.merge_late();
             // As long as merges keep `sorted` filled, no refill would notice that the buckets are too wide.
-            if self.watch.is_shape_doubtful(self.len, self.sorted.len(), self.far.len()) {
+            let is_crowded = self.sorted.len() > (self.len / 2).max(4 * USUAL_SORTED_LEN);
+            if is_crowded && self.watch.is_shape_doubtful(self.len, self.sorted.len(), self.far.len()) {
                 self.rebuild();
             }
         }

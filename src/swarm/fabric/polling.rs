@@ -310,7 +310,7 @@ mod tests {
             end,
             topic: Tag::NONE,
             sent_at: at(10),
-            accounted_until: SimTime::ZERO,
+            accounted_until: SimTime::from_ns(10),
             parts: [Part::Wire; PollSpan::STOPS_MAX],
             ends_at: [SimTime::ZERO; PollSpan::STOPS_MAX],
             stop_count: 0,
