@@ -23,7 +23,7 @@ const NEAR: usize = 16;
 const MERGED_MIN: usize = 32;
 /// A merge moves all of `sorted`, so it waits until that is at most this many moves for each merged key.
 const MOVES_PER_KEY_MAX: usize = 4;
-/// Entries that `sorted` and `merged` have memory for from the start.
+/// Entries that `sorted` and `buffer` have memory for from the start.
 const USUAL_SORTED_LEN: usize = 512;
 const BUILT_FOR_MIN: usize = 1_024;
 
@@ -40,8 +40,8 @@ pub struct BucketQueue<T: Entry = Key> {
     /// Number of inserted keys by which `sorted_head` has moved back.
     stepped_back_count: usize,
     late: EntryHeap<T>,
-    /// Buffer for the entries of `late` during a merge.
-    merged: Vec<T>,
+    /// The entries that a merge or a rebuild moves; empty otherwise.
+    buffer: Vec<T>,
     rung: Rung<T>,
     far: EntryHeap<T>,
     splitter: Splitter<T>,
@@ -59,7 +59,7 @@ impl<T: Entry> Default for BucketQueue<T> {
             has_advanced: false,
             stepped_back_count: 0,
             late: EntryHeap::default(),
-            merged: Vec::with_capacity(USUAL_SORTED_LEN),
+            buffer: Vec::with_capacity(USUAL_SORTED_LEN),
             rung: Rung::default(),
             far: EntryHeap::default(),
             splitter: Splitter::default(),
@@ -205,20 +205,20 @@ impl<T: Entry> BucketQueue<T> {
     }
 
     fn merge_late(&mut self) {
-        self.late.drain_into(&mut self.merged);
-        if !self.merged.is_sorted_by_key(T::key) {
-            self.splitter.sort(&mut self.merged);
+        self.late.drain_into(&mut self.buffer);
+        if !self.buffer.is_sorted_by_key(T::key) {
+            self.splitter.sort(&mut self.buffer);
         }
         self.sorted.drain(..self.sorted_head);
         (self.sorted_head, self.stepped_back_count) = (0, 0);
         let mut unmoved_count = self.sorted.len();
-        self.sorted.extend_from_slice(&self.merged);
-        while let Some(entry) = self.merged.pop() {
+        self.sorted.extend_from_slice(&self.buffer);
+        while let Some(entry) = self.buffer.pop() {
             while unmoved_count > 0 && self.sorted[unmoved_count - 1].key() > entry.key() {
-                self.sorted[unmoved_count + self.merged.len()] = self.sorted[unmoved_count - 1];
+                self.sorted[unmoved_count + self.buffer.len()] = self.sorted[unmoved_count - 1];
                 unmoved_count -= 1;
             }
-            self.sorted[unmoved_count + self.merged.len()] = entry;
+            self.sorted[unmoved_count + self.buffer.len()] = entry;
         }
     }
 
@@ -261,8 +261,8 @@ impl<T: Entry> BucketQueue<T> {
     /// Chooses a new shape of the rung and distributes all keys over it.
     #[cold]
     fn rebuild(&mut self) {
-        // A temporary list: `sorted` would keep memory for all keys for good.
-        let mut entries = Vec::with_capacity(self.len);
+        let mut entries = std::mem::take(&mut self.buffer);
+        entries.reserve_exact(self.len);
         entries.extend(self.sorted.drain(..).skip(self.sorted_head));
         (self.sorted_head, self.stepped_back_count) = (0, 0);
         self.late.drain_into(&mut entries);
@@ -278,6 +278,10 @@ impl<T: Entry> BucketQueue<T> {
         self.reserve(2 * entries.len());
         self.built_for = entries.len();
         self.spread(&entries);
+        // It would keep memory for all keys for good.
+        entries.clear();
+        entries.shrink_to(USUAL_SORTED_LEN);
+        self.buffer = entries;
         self.fill_sorted();
     }
 
