@@ -16,7 +16,7 @@ use super::output::{print, tell};
 use super::progress::Progress;
 use super::run_cache;
 use crate::analysis::closed_form_ceiling;
-use crate::experiment::{Execution, Keeping, find_ceiling};
+use crate::experiment::{Execution, Keeping, each_on_threads, find_ceiling};
 use crate::report::{
     Coverage, OutputFile, OutputFolder, Study, Trial, coverage_csv, coverage_table, with_manifest,
 };
@@ -94,9 +94,14 @@ pub(super) fn searches(
         topologies.iter().map(|topology| truth(scenario, *topology)).collect::<Result<Vec<f64>, _>>()?;
     let coverages = topologies.iter().zip(truths).map(|(topology, truth)| {
         progress.begin_search(&scenario.topologies[*topology].name);
-        let trials = (0..seed_count).map(|trial| searched(scenario, *topology, trial, execution));
+        // One search has too few runs at a time to keep all threads busy.
+        let each =
+            Execution { job_count: (execution.job_count / seed_count.max(1) as usize).max(1), ..*execution };
+        let trial = |number| searched(scenario, *topology, number as u64, &each);
+        let trials = each_on_threads(execution.job_count, seed_count as usize, trial)
+            .map_err(|error| Failure::input_output(error).help("use fewer threads with `--jobs`"))?;
         let topology = scenario.topologies[*topology].name.clone();
-        Ok(Coverage { topology, truth, trials: trials.collect::<Result<_, Failure>>()? })
+        Ok(Coverage { topology, truth, trials: trials.into_iter().collect::<Result<_, Failure>>()? })
     });
     coverages.collect()
 }

@@ -19,6 +19,8 @@ mod searched;
 mod sensitivity;
 mod start;
 mod sweep_plan;
+#[cfg(feature = "cli")]
+mod threads;
 mod trial;
 mod work;
 
@@ -46,4 +48,6 @@ pub use run_cache::{FileHash, Keeping, Key, RunCache, SOURCES_BLAKE3};
 pub use searched::Searched;
 pub use sensitivity::{Sensitivity, Tried, sensitivity};
 pub use sweep_plan::{SweepCell, SweepPlan};
+#[cfg(feature = "cli")]
+pub(crate) use threads::each_on_threads;
 pub use trial::{Trial, Trials, forecast_ns};

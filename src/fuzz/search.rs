@@ -2,16 +2,14 @@
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::{io, thread};
+use std::io;
 
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 use super::trial::{ANY_EVENT_COUNT, Tried, tried};
 use super::{Complaint, DrawnScenario, Extent, Property, drawn_scenario};
-use crate::experiment::{Clock, Observer, Piece};
+use crate::experiment::{Clock, Observer, Piece, each_on_threads};
 use crate::random::{Address, Purpose};
 
 /// What is to be tried.
@@ -84,7 +82,7 @@ const FULL_EVERY: u64 = 3;
 /// If a thread cannot be started.
 pub fn fuzz(fuzzing: &Fuzzing<'_>) -> io::Result<Fuzzed> {
     fuzzing.observer.on_started(&vec![PIECE; fuzzing.count as usize]);
-    let all = on_threads(fuzzing.job_count, fuzzing.count as usize, |number| {
+    let all = each_on_threads(fuzzing.job_count, fuzzing.count as usize, |number| {
         let began_ns = (fuzzing.clock)();
         let drawn = drawn(fuzzing, number as u64);
         let wall_ns = (fuzzing.clock)() - began_ns;
@@ -92,7 +90,7 @@ pub fn fuzz(fuzzing: &Fuzzing<'_>) -> io::Result<Fuzzed> {
         (drawn.tried, drawn.tree.current().is_full())
     })?;
     let kinds = kinds(all.iter().map(|(tried, _)| tried));
-    let findings = on_threads(fuzzing.job_count, kinds.len(), |kind| {
+    let findings = each_on_threads(fuzzing.job_count, kinds.len(), |kind| {
         let scenarios = kinds[kind].clone();
         let (complaint, text) = drawn(fuzzing, scenarios[0]).shrunk(fuzzing.properties);
         Finding { scenarios, complaint, text }
@@ -102,29 +100,6 @@ pub fn fuzz(fuzzing: &Fuzzing<'_>) -> io::Result<Fuzzed> {
         full_count: all.iter().filter(|(_, is_full)| *is_full).count() as u64,
         findings,
     })
-}
-
-/// What `act` makes of each number below `count`, in their order. The threads are none of rayon's: those would begin
-/// another scenario while they wait for the runs of one.
-fn on_threads<T: Send>(
-    job_count: usize,
-    count: usize,
-    act: impl Fn(usize) -> T + Sync,
-) -> io::Result<Vec<T>> {
-    let next = AtomicUsize::new(0);
-    let done: Mutex<BTreeMap<usize, T>> = Mutex::new(BTreeMap::new());
-    let work = || {
-        let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        for number in numbers.take_while(|number| *number < count) {
-            let made = act(number);
-            done.lock().expect("nothing panics while it is held").insert(number, made);
-        }
-    };
-    thread::scope(|scope| {
-        let mut threads = (0..job_count.min(count)).map(|_| thread::Builder::new().spawn_scoped(scope, work));
-        threads.try_for_each(|thread| thread.map(drop))
-    })?;
-    Ok(done.into_inner().expect("nothing panics while it is held").into_values().collect())
 }
 
 /// The numbers of the scenarios of which something is wrong, those together of which it is the same.
