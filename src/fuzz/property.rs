@@ -83,6 +83,9 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     let drain = scenario.horizon.duration.unwrap_or_default().scaled(LONG_DRAIN_FACTOR).max(LONG_DRAIN_MIN);
     scenario.budget.events = DrawnScenario::EVENT_COUNT_MAX.into();
     scenario.horizon.drain = Some(drain);
+    if let Some(backlog) = &mut scenario.workload.backlog {
+        backlog.job_count = backlog.job_count.min(trial.request.agent_count);
+    }
     if scenario.workload.arrivals.source(trial.request.agent_count) == Source::Open {
         scenario.workload.arrivals = ArrivalPlan::Bursts { count: trial.request.agent_count, every: drain };
     }
