@@ -14,9 +14,7 @@ use super::notes::tell_of_empty_cells;
 use super::output::{print, tell};
 use crate::analysis::Precision;
 use crate::experiment::{CellResult, Searched};
-#[cfg(feature = "charts")]
-use crate::report::run_answers;
-use crate::report::{OutputFolder, SweepStudy, summary};
+use crate::report::{OutputFolder, SweepStudy, run_answers, summary};
 
 /// Which scenario the results are of, where they go, and what is printed.
 pub(super) struct Target<'a> {
@@ -75,16 +73,9 @@ pub(super) fn write_results(
 }
 
 /// What the runs say about the scenario's question, above the table that it rests on.
-#[cfg(feature = "charts")]
 fn answer(study: &SweepStudy<'_>) -> String {
     let answers = run_answers(study);
     if answers.is_empty() { answers } else { answers + "\n" }
-}
-
-/// What a scenario is about, its chart tells.
-#[cfg(not(feature = "charts"))]
-fn answer(_study: &SweepStudy<'_>) -> String {
-    String::new()
 }
 
 /// Lists the first cells that did not reach the precision, and the number of the others.

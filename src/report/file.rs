@@ -35,6 +35,7 @@ fn write_or_replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
 impl OutputFile {
     /// Writes the file at `path` with `companions` beside it, and removes the `stale` ones. All are complete on the disk
     /// before any is replaced. That at `path` goes first and comes last, so it never stands beside those of another.
+    #[cfg(feature = "cli")]
     pub(crate) fn write_beside(
         companions: &[OutputFile],
         (path, bytes): (&Path, &[u8]),
@@ -87,6 +88,7 @@ impl<'b> Staged<'b> {
 }
 
 /// Removes a file, or empties one that has to be written through.
+#[cfg(feature = "cli")]
 fn withdraw(path: &Path) -> io::Result<()> {
     let is_removed =
         path.symlink_metadata().is_ok_and(|old| is_only_a_name(&old)) && fs::remove_file(path).is_ok();

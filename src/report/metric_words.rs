@@ -1,9 +1,11 @@
-//! Metric words: the name and the unit of a metric in charts.
+//! Metric words: the name and the unit of a metric in sentences and charts.
 
+#[cfg(feature = "charts")]
 use super::charts::Unit;
 use crate::metrics::Metric;
 
 /// A metric beside an axis: `coordination latency, mean`.
+#[cfg(feature = "charts")]
 pub(super) fn label(metric: Metric) -> String {
     match metric.words() {
         (words, Some(qualifier)) => format!("{words}, {qualifier}"),
@@ -20,6 +22,7 @@ pub(super) fn phrase(metric: Metric) -> String {
 }
 
 /// The unit of its figures.
+#[cfg(feature = "charts")]
 pub(super) fn unit(metric: Metric) -> Unit {
     match metric.unit() {
         "s" => Unit::Seconds,
@@ -32,7 +35,7 @@ pub(super) fn unit(metric: Metric) -> Unit {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, feature = "charts"))]
 mod tests {
     use super::*;
 

@@ -16,11 +16,11 @@ mod file;
 mod folder;
 mod groups;
 #[cfg(feature = "charts")]
+mod headline_chart;
 mod headline_metric;
 mod latency_parts;
 mod manifest;
 mod markdown_text;
-#[cfg(feature = "charts")]
 mod metric_words;
 #[cfg(feature = "charts")]
 mod panel_bars;
@@ -32,7 +32,6 @@ mod records;
 mod replicates;
 mod resource_sorts;
 mod result_folder;
-#[cfg(feature = "charts")]
 mod run_answer;
 mod run_cache;
 #[cfg(test)]
@@ -89,7 +88,6 @@ pub use records::{
     synthesis_paths_csv, timeline, timeline_csv, timing, timing_csv,
 };
 pub use result_folder::{ResultFolder, result_folders};
-#[cfg(feature = "charts")]
 pub use run_answer::run_answers;
 pub use run_cache::{ForeignFile, OpenedStore, Opening, Origin, Program, ReadStore, RunStore, StoreError};
 pub use sensitivity::{sensitivity, sensitivity_csv, sensitivity_json, sensitivity_table};

@@ -88,7 +88,7 @@ test("a sweep is drawn against any of its dimensions", async () => {
 test("a backlog is not judged by how busy agents are", async () => {
   ceiling("run", join(ROOT, "scenarios/questions/03_gone_by_nine.toml"), "--out", "backlog");
   const shown = await opened(page("backlog.html", "backlog"));
-  assert.match((await shown.locator(".answer").textContent()) ?? "", /^workers: .* with 33 agents \(censored\); .* with 90 agents/);
+  assert.match((await shown.locator(".answer").textContent()) ?? "", /^With workers, 90 agents are enough for a deadline of 1 h/);
 });
 
 test("a swarm is replayed", async () => {
