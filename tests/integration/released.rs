@@ -17,6 +17,10 @@ mod experiment;
 mod router;
 #[path = "../released/programs/search.rs"]
 mod search;
+// Names the whole public API of d83aa13. The test is that it compiles.
+#[path = "../released/surface.rs"]
+#[rustfmt::skip]
+mod surface;
 
 const COMMANDS: &str = include_str!("../released/commands.txt");
 

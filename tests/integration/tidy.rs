@@ -182,7 +182,9 @@ fn a_file_opens_with_what_it_is() {
 #[test]
 fn a_file_stays_short() {
     let files = files(&["src", "tests", "benches", "examples", "python/src"]);
-    let lengths = files.into_iter().map(|file| (file.line_count_without_tests(), file.name));
+    // The list of the released API is generated, and never edited.
+    let written = files.into_iter().filter(|file| file.name != "tests/released/surface.rs");
+    let lengths = written.map(|file| (file.line_count_without_tests(), file.name));
     let long = lengths.filter(|(line_count, _)| *line_count > LINE_COUNT_MAX);
     assert_none(long.map(|(line_count, name)| format!("{name}: {line_count} lines")));
 }
