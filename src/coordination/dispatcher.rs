@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 use self::loads::LoadTree;
 pub(super) use self::partners::{Partners, partner};
 use super::waiting_list::WaitingList;
-use crate::random::mixed;
+use crate::random::Stream;
 use crate::swarm::{AgentId, Assignment, Fabric, Ports, TaskId, Team};
 
 /// The agents of all roles, and the steps that wait for them. If several hubs divide the agents, each has a group of
@@ -52,9 +52,6 @@ struct Group {
 
 /// Stands for the group of an agent without a role.
 const NO_GROUP: u32 = u32::MAX;
-
-/// The number of a step's draw that chooses among agents with equal loads. Results depend on it.
-const TIE: u64 = 1 << 18;
 
 impl Dispatcher {
     /// For all agents and gates of a run, which are idle.
@@ -137,7 +134,7 @@ impl Dispatcher {
             }
             Assignment::LeastLoaded => {
                 // Agents with equal loads are equally likely.
-                let tie = mixed(fabric.task(task).work.key, TIE);
+                let tie = Stream::LOAD_TIE.draw(fabric.task(task).work.key);
                 let place = self.loads.least(group.first..group.first + group.agent_count, tie);
                 self.loads.change(place, |load| load + 1);
                 place

@@ -14,6 +14,7 @@ mod flips;
 mod mix;
 mod samplers;
 pub mod special;
+mod stream;
 mod uniform;
 
 pub use address::{Address, Block, Purpose};
@@ -26,4 +27,5 @@ pub use mix::mixed;
 pub use rand_chacha::ChaCha8Rng;
 pub use samplers::Samplers;
 pub use special::{normal_cdf, normal_quantile};
+pub(crate) use stream::{Stream, timer_entity};
 pub use uniform::{UNIFORM_MAX, UNIFORM_MIN, uniform};

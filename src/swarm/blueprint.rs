@@ -5,14 +5,10 @@
 
 use super::{LookBack, Rework};
 use crate::kernel::SimDuration;
-use crate::random::{mixed, uniform};
+use crate::random::{Stream, uniform};
 
 /// Steps that a workflow may have: their sets are words of 64 bits.
 pub const STEPS_MAX: usize = 64;
-
-/// How the words of a workflow are numbered from which its choices are drawn. Part of every result.
-const CHOICE: u64 = 1 << 16;
-const PARTS: u64 = 1 << 17;
 
 /// A workflow's steps and what binds them, in an order in which every step comes behind those before it.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,7 +41,7 @@ pub struct DrawnParts {
 impl DrawnParts {
     /// The steps of the parts that the workflow with `key` does not have.
     fn missing(&self, key: u64) -> StepSet {
-        let place = uniform(mixed(key, PARTS + u64::from(self.number))) * self.counts.len() as f64;
+        let place = uniform(Stream::FAN_OUT.draw_at(key, self.number)) * self.counts.len() as f64;
         let count = self.counts[place as usize];
         self.parts.iter().skip(count.into()).fold(StepSet::EMPTY, |missing, part| missing.or(*part))
     }
@@ -234,7 +230,7 @@ impl Blueprint {
 
     /// What chooses behind `step` in the workflow with `key`: a number between 0 and 1 of its own.
     pub(super) fn chance(key: u64, step: u16) -> f64 {
-        uniform(mixed(key, CHOICE + u64::from(step)))
+        uniform(Stream::BRANCH.draw_at(key, step))
     }
 
     /// The steps that the workflow with `key` takes, which is of a `kind`: the key is the word from which its choices are

@@ -8,7 +8,7 @@ use super::similarity::{Likeness, SimilarityLaw};
 use super::{Answer, Packet, Task};
 use crate::kernel::SimDuration;
 use crate::outcome::{Aggregation, Policy};
-use crate::random::{Address, Purpose, Sampler, mixed, uniform};
+use crate::random::{Address, Purpose, Sampler, Stream, mixed, uniform};
 
 /// How agents deal with outcomes: a scenario's, the same for all of them.
 #[derive(Clone, Debug)]
@@ -89,20 +89,6 @@ pub struct MisleadingLaw {
     pub confidence: Sampler,
 }
 
-/// Which of a task's further words decides what. Part of every result: never renumber. The fabric's
-/// demands use the numbers up to 32.
-mod word {
-    pub(super) const REUSE_WORKS: u64 = 64;
-    pub(super) const REUSE_TIME: u64 = 65;
-    pub(super) const IS_CAUGHT: u64 = 66;
-    pub(super) const IS_WRONG: u64 = 67;
-    pub(super) const CONFIDENCE_RIGHT: u64 = 68;
-    pub(super) const CONFIDENCE_WRONG: u64 = 69;
-    pub(super) const WRONG_ANSWER: u64 = 72;
-    pub(super) const MISLEADS: u64 = 73;
-    pub(super) const CONFIDENCE_MISLEADING: u64 = 74;
-}
-
 impl KnowledgeLaw {
     /// What the record of its reuses adds to a packet at most.
     pub const RECORD_BYTES: u32 = 9;
@@ -123,12 +109,12 @@ impl KnowledgeLaw {
     ) -> (bool, SimDuration) {
         let at_best = if packet.is_right() { self.works_right_ratio } else { self.works_wrong_ratio };
         let factor = self.policy.similarity_factor(likeness.similarity) * likeness.works_ratio;
-        let seems_to_work = chance(task, word::REUSE_WORKS) < at_best * factor;
+        let seems_to_work = chance(task, Stream::REUSE_WORKS) < at_best * factor;
         let verification = verification.filter(|_| seems_to_work);
         let is_caught = verification.is_some_and(|verification| {
-            !packet.is_right() && chance(task, word::IS_CAUGHT) < verification.catch_ratio
+            !packet.is_right() && chance(task, Stream::IS_CAUGHT) < verification.catch_ratio
         });
-        let reuse = self.reuse.duration(mixed(task.work.key, word::REUSE_TIME));
+        let reuse = self.reuse.duration(Stream::REUSE_TIME.draw(task.work.key));
         let time = reuse + verification.map_or(SimDuration::ZERO, |verification| verification.time);
         (seems_to_work && !is_caught, time)
     }
@@ -137,14 +123,14 @@ impl KnowledgeLaw {
     pub(super) fn solution(&self, task: &Task, misleads: bool) -> (Answer, f64) {
         let mistaken = self.misleading.as_ref().filter(|law| misleads && !law.is_deliberate);
         let error_ratio = mistaken.map_or(self.error_ratio, |law| law.wrong_ratio);
-        if chance(task, word::IS_WRONG) >= error_ratio {
-            return (Answer::RIGHT, confidence(task, &self.confidence_right, word::CONFIDENCE_RIGHT));
+        if chance(task, Stream::IS_WRONG) >= error_ratio {
+            return (Answer::RIGHT, confidence(task, &self.confidence_right, Stream::CONFIDENCE_RIGHT));
         }
         match mistaken {
             Some(law) => law.lie(task),
             None => {
-                let answer = Answer::alone(mixed(task.work.key, word::WRONG_ANSWER));
-                (answer, confidence(task, &self.confidence_wrong, word::CONFIDENCE_WRONG))
+                let answer = Answer::alone(Stream::WRONG_ANSWER.draw(task.work.key));
+                (answer, confidence(task, &self.confidence_wrong, Stream::CONFIDENCE_WRONG))
             }
         }
     }
@@ -152,7 +138,7 @@ impl KnowledgeLaw {
     /// What the agent of `task` tells others if it believes `believed`.
     pub(super) fn statement(&self, task: &Task, misleads: bool, believed: (Answer, f64)) -> (Answer, f64) {
         let liar = self.misleading.as_ref().filter(|law| misleads && law.is_deliberate);
-        let lies = liar.filter(|law| chance(task, word::MISLEADS) < law.wrong_ratio);
+        let lies = liar.filter(|law| chance(task, Stream::MISLEADS) < law.wrong_ratio);
         lies.map_or(believed, |law| law.lie(task))
     }
 }
@@ -162,9 +148,9 @@ impl MisleadingLaw {
     fn lie(&self, task: &Task) -> (Answer, f64) {
         let answer = match self.agrees {
             true => Answer::AGREED,
-            false => Answer::alone(mixed(task.work.key, word::WRONG_ANSWER)),
+            false => Answer::alone(Stream::WRONG_ANSWER.draw(task.work.key)),
         };
-        (answer, confidence(task, &self.confidence, word::CONFIDENCE_MISLEADING))
+        (answer, confidence(task, &self.confidence, Stream::CONFIDENCE_MISLEADING))
     }
 
     /// By agent, whether it misleads others. Who does at one share does at each larger one, too.
@@ -181,12 +167,12 @@ impl MisleadingLaw {
 }
 
 /// A number between 0 and 1 of the task's own.
-fn chance(task: &Task, word: u64) -> f64 {
-    uniform(mixed(task.work.key, word))
+fn chance(task: &Task, stream: Stream) -> f64 {
+    uniform(stream.draw(task.work.key))
 }
 
-fn confidence(task: &Task, law: &Sampler, word: u64) -> f64 {
-    law.draw(mixed(task.work.key, word)).clamp(0.0, 1.0)
+fn confidence(task: &Task, law: &Sampler, stream: Stream) -> f64 {
+    law.draw(stream.draw(task.work.key)).clamp(0.0, 1.0)
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 
 use super::{AgentId, Task};
 use crate::outcome::Record;
-use crate::random::{below, flips, mixed, uniform};
+use crate::random::{Stream, below, flips, mixed, uniform};
 
 /// Definitions of similarity, and how agents choose among them.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,13 +46,6 @@ pub(super) struct Similarity {
     preferring_first_count: u32,
 }
 
-/// Which of a task's further words decides what.
-mod word {
-    pub(super) const EXPLORES: u64 = 75;
-    pub(super) const DEFINITION: u64 = 76;
-    pub(super) const TIE: u64 = 77;
-}
-
 /// The key under which an agent reads a problem by a definition.
 const READING: u64 = 0x7265_6164_696e_6773;
 
@@ -65,13 +58,13 @@ impl Similarity {
     /// The definition that `agent` takes for a task with this key.
     pub(super) fn choose(&self, agent: AgentId, key: u64) -> u8 {
         let count = self.law.definitions.len() as u64;
-        if uniform(mixed(key, word::EXPLORES)) < self.law.exploration_ratio {
-            return below(mixed(key, word::DEFINITION), count) as u8;
+        if uniform(Stream::EXPLORES.draw(key)) < self.law.exploration_ratio {
+            return below(Stream::DEFINITION.draw(key), count) as u8;
         }
         let best = self.shares(agent).fold(0.0, f64::max);
         let is_best = |(_, share): &(usize, f64)| *share == best;
         let best_count = self.shares(agent).enumerate().filter(is_best).count();
-        let place = below(mixed(key, word::TIE), best_count as u64);
+        let place = below(Stream::DEFINITION_TIE.draw(key), best_count as u64);
         let chosen = self.shares(agent).enumerate().filter(is_best).nth(place as usize);
         chosen.map_or(0, |(definition, _)| definition as u8)
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::Interests;
 use crate::outcome::Signature;
 use crate::random::distribution::ZipfTable;
-use crate::random::{Address, Purpose, flips, mixed, uniform};
+use crate::random::{Address, Purpose, Stream, flips, uniform};
 use crate::swarm::Problem;
 
 /// The catalogue of a scenario. The problems of a run depend on its seed, too.
@@ -52,12 +52,6 @@ const ENTRY_BITS: u32 = 24;
 /// Bit of a problem's ID: it occurs only once and has no family.
 const NO_FAMILY: u64 = 1 << 62;
 
-/// Indices of further random draws of a task. They differ from those that the swarm uses.
-mod draw {
-    pub(super) const KIND: u64 = 96;
-    pub(super) const ONCE: u64 = 97;
-}
-
 /// The random draws of a task that determine its problem.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ProblemDraws {
@@ -79,11 +73,11 @@ impl Catalogue {
         if self.new_ratio + self.similar_ratio == 0.0 {
             return self.entry(seed, entry, version);
         }
-        let kind = uniform(mixed(draws.key, draw::KIND));
+        let kind = uniform(Stream::PROBLEM_KIND.draw(draws.key));
         if kind >= self.new_ratio + self.similar_ratio {
             return self.entry(seed, entry, version);
         }
-        let own = mixed(draws.key, draw::ONCE);
+        let own = Stream::UNIQUE_PROBLEM.draw(draws.key);
         let (bits, mark) = match kind < self.new_ratio {
             true => (own, Problem::ONCE | NO_FAMILY),
             false => {
@@ -91,7 +85,7 @@ impl Catalogue {
                 (self.centre(seed, family, step as f64).bits() ^ self.flips(own), Problem::ONCE)
             }
         };
-        let number = mixed(own, draw::ONCE) >> (ENTRY_BITS + 2) << ENTRY_BITS;
+        let number = Stream::UNIQUE_PROBLEM.draw(own) >> (ENTRY_BITS + 2) << ENTRY_BITS;
         Problem { id: mark | number | u64::from(entry), signature: Signature::from_bits(bits) }
     }
 

@@ -1,6 +1,6 @@
 //! Partners: the agents that do the steps of a workflow with fixed assignment.
 
-use crate::random::{below, mixed};
+use crate::random::{Stream, below};
 use crate::swarm::{AgentId, Fabric, Ports, Step, TaskId, Team};
 
 /// The agents that do the steps of one workflow, fixed before it begins.
@@ -13,9 +13,6 @@ pub(in crate::coordination) struct Partners {
     draw: u64,
     home: AgentId,
 }
-
-/// The first number of the draws for a workflow's partners. Results depend on it.
-const PARTNER: u64 = 1 << 17;
 
 impl Partners {
     /// The partners of the workflow that `task` belongs to.
@@ -42,7 +39,7 @@ impl Partners {
         let drawn = |place: u32| match at_home {
             Some(agent) if place == 0 => agent,
             _ => {
-                let draw = mixed(self.draw, PARTNER + (u64::from(role) << 32 | u64::from(place)));
+                let draw = Stream::PARTNER.draw_at(self.draw, u64::from(role) << 32 | u64::from(place));
                 place + below(draw, u64::from(count - place)) as u32
             }
         };

@@ -7,6 +7,7 @@ use super::Hierarchy;
 use super::running::{GRANT, REQUEST};
 use crate::coordination::hubs::{INSTRUCTION, Layout, RESULT, SUBMIT};
 use crate::kernel::{SimDuration, SimTime};
+use crate::random::timer_entity;
 use crate::swarm::{Fabric, Kind, Message, Part, Party, Ports, Tag, TaskId};
 
 /// A request, and later its grant.
@@ -22,9 +23,6 @@ pub(super) struct Request {
     /// How many of them, from the first, are instructed in the visit that handles the grant.
     instructed_count: usize,
 }
-
-/// The first entity of the leaves' draws: larger than the number of any inbox.
-const REQUEST_ENTITIES: u32 = 1 << 24;
 
 impl Hierarchy {
     /// Whether a leaf should send a request: what it has and has requested, less what its waiting agents or tasks need,
@@ -173,7 +171,7 @@ impl Hierarchy {
     /// The root begins to handle a request. Returns the CPU beyond handling the message.
     pub(super) fn begin_request<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) -> SimDuration {
         let Request { leaf, number, .. } = self.requests[request as usize];
-        let own = fabric.sample_beat(&self.request, REQUEST_ENTITIES + leaf as u32, number);
+        let own = fabric.sample_beat(&self.request, timer_entity::REQUEST + leaf as u32, number);
         if self.is_pooled {
             self.add_waiting_tasks(request, fabric);
             if self.requests[request as usize].tasks.is_empty() {

@@ -6,6 +6,7 @@ use super::Hierarchy;
 use super::tree::Tree;
 use crate::coordination::hubs::{HEARTBEAT, Hubs, Layout, SUBMIT};
 use crate::kernel::SimDuration;
+use crate::random::timer_entity;
 use crate::swarm::{
     AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationShape, Tag, TaskId,
     Timer,
@@ -17,9 +18,6 @@ const SUMMARY: Kind = Kind(8);
 
 /// The purpose of the timers of summaries; heartbeats have 0.
 const SUMMARISE: u8 = 1;
-
-/// The first entity of the hubs' draws for summaries, behind those of the leaves for requests.
-const SUMMARY_ENTITIES: u32 = 1 << 25;
 
 impl Hierarchy {
     /// Whether handling a request, a grant or a summary at a hub costs nothing, ever.
@@ -52,7 +50,7 @@ impl Hierarchy {
     fn summary_demand<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
         let Party::Station(sender) = message.from else { return SimDuration::ZERO };
         let hub = self.hubs.hub_at(sender).expect("a summary comes from a hub");
-        fabric.sample_beat(&self.summary, SUMMARY_ENTITIES + hub as u32, message.tag.0.into())
+        fabric.sample_beat(&self.summary, timer_entity::SUMMARY + hub as u32, message.tag.0.into())
     }
 
     /// At the beginning all agents are idle, so the root's queue has requests of all leaves, in turn.
@@ -98,7 +96,7 @@ impl Coordination for Hierarchy {
             self.queue_first_requests(fabric);
         }
         for hub in 1..self.hubs.queues.len() {
-            let phase = fabric.phase(self.parameters.summary_interval, SUMMARY_ENTITIES + hub as u32);
+            let phase = fabric.phase(self.parameters.summary_interval, timer_entity::SUMMARY + hub as u32);
             let timer = Timer { owner: Owner::Coordination, purpose: SUMMARISE, entity: hub as u32 };
             fabric.set_timer(phase, timer);
         }

@@ -2,11 +2,8 @@
 
 use super::{ANSWER, OutcomeRouting, PULL, agent_at};
 use crate::kernel::SimDuration;
-use crate::random::mixed;
+use crate::random::Stream;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, Problem, Readiness, Tag, TaskId};
-
-/// The first number of the draws for the time of look-ups, one for each band.
-const LOOK_UP: u64 = 128;
 
 impl OutcomeRouting {
     /// Queues the job in which `agent` sends the pulls of all bands for `task`.
@@ -77,7 +74,7 @@ impl OutcomeRouting {
         }
         self.directory.buckets[bucket].prefetch(agent_at(message));
         let draw =
-            mixed(fabric.task(fabric.asker(message.task)).work.key, LOOK_UP + u64::from(message.tag.0));
+            Stream::BUCKET_LOOK_UP.draw_at(fabric.task(fabric.asker(message.task)).work.key, message.tag.0);
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {
             true => 0,
             // By the contents as the search begins. They may change before the answer is sent, when agents join and

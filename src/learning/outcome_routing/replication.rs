@@ -11,11 +11,8 @@ use super::payload::{Payload, among_holders, payload_and_band, tag};
 use super::{OutcomeRouting, PUBLISH, Route, SUBSCRIBE, agent_at};
 use crate::kernel::SimDuration;
 use crate::outcome::Signature;
-use crate::random::mixed;
+use crate::random::Stream;
 use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
-
-/// The first number of the draws that choose which holder a task asks, one for each band.
-const WHICH_HOLDER: u64 = 192;
 
 impl OutcomeRouting {
     /// How many copies of each packet the owner of a bucket sends.
@@ -88,7 +85,7 @@ impl OutcomeRouting {
         match self.parameters.route {
             Route::Dht => Some(self.pull_hop(from, bucket, band, key)),
             Route::Index => {
-                let draw = mixed(key, WHICH_HOLDER + u64::from(band));
+                let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
                 let known = self.directory.holder_known_to(from, signature, band, draw);
                 // Its index may be outdated and name itself; but it knows that it holds the bucket no longer.
                 Some(if known == from { self.directory.buckets[bucket].holders.owner } else { known })
@@ -102,7 +99,7 @@ impl OutcomeRouting {
         if bucket.holders.others.is_empty() || self.parameters.route == Route::Index {
             return self.hop(at, bucket.holders.owner, bucket.key);
         }
-        let draw = mixed(key, WHICH_HOLDER + u64::from(band));
+        let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
         self.directory.overlay.hop_to_any(at, bucket.key, &bucket.holders, draw)
     }
 

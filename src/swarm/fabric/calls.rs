@@ -22,19 +22,11 @@
 
 use super::Fabric;
 use crate::kernel::{SimDuration, SimTime};
-use crate::random::{mixed, uniform};
+use crate::random::{Stream, mixed, uniform};
 use crate::stations::{Admission, JobId};
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::provider::{Call, CallEnd};
 use crate::swarm::{CallMishaps, Event, Fate, Message, Part, Ports, Recorder, StationId, Tag, Workload};
-
-/// How the words of a task are numbered that say how long its calls rest, how each try ends, how long its caller waits
-/// for it, and how long the answer takes to a try behind one that timed out. Knowledge and archives use those up to 71. Part of every result.
-const RETRY_AFTER: u64 = 80;
-const TRY_END: u64 = 81;
-const TIMEOUT: u64 = 82;
-const RETRY: u64 = 83;
-const SOLVED_ANEW: u64 = 84;
 
 impl<P: Ports> Fabric<P> {
     /// Whether agents decide by calling the provider. Nobody else asks: who is no model would say no here.
@@ -106,12 +98,13 @@ impl<P: Ports> Fabric<P> {
         let try_number = provider.number_try();
         let CallMishaps { failure_ratio, hang_ratio, timeout, .. } = &provider.law.mishaps;
         let hang_ratio = hang_ratio + provider.outage_hang_ratio;
-        let end = match uniform(mixed(mixed(key, TRY_END), attempt)) {
+        let end = match uniform(mixed(Stream::ATTEMPT_END.draw(key), attempt)) {
             chance if chance < hang_ratio => CallEnd::Silence,
             chance if chance < hang_ratio + failure_ratio + provider.outage_failure_ratio => CallEnd::Failure,
             _ => CallEnd::Answer,
         };
-        let timeout = timeout.as_ref().map(|timeout| timeout.duration(mixed(mixed(key, TIMEOUT), attempt)));
+        let timeout =
+            timeout.as_ref().map(|timeout| timeout.duration(mixed(Stream::TIMEOUT.draw(key), attempt)));
         let waits_until = timeout.map_or(SimTime::MAX, |timeout| now + timeout);
         let call = provider.call_mut(tag);
         *call = Call { try_number, tried_at: now, waits_until, end, ..*call };
@@ -125,7 +118,7 @@ impl<P: Ports> Fabric<P> {
         let now = self.now();
         self.recorder.on_call_refused(now);
         let entry = self.plant.jobs.get(job);
-        let word = mixed(self.tasks.get(entry.message.task).work.key, RETRY_AFTER);
+        let word = Stream::RETRY_AFTER.draw(self.tasks.get(entry.message.task).work.key);
         let provider = self.provider.as_ref().expect("it has refused the call");
         let hint = provider.law.retry_after.duration(mixed(word, entry.attempt.into())).max(wait);
         self.rest(job, hint, true);
@@ -148,7 +141,7 @@ impl<P: Ports> Fabric<P> {
                 SimDuration::ZERO
             }
             Some(retry) => {
-                let word = mixed(mixed(self.tasks.get(subject).work.key, RETRY), attempt.into());
+                let word = mixed(Stream::RETRY_DELAY.draw(self.tasks.get(subject).work.key), attempt.into());
                 let own = retry.waits.wait(attempt, uniform(word));
                 if is_refused && retry.heeds_provider { own.max(hint) } else { own }
             }
@@ -202,7 +195,7 @@ impl<P: Ports> Fabric<P> {
         let (job, has_begun) = self.withdraw(station, call.job);
         let entry = self.plant.jobs.get(job);
         let (task, attempt) = (self.tasks.get(entry.message.task), u64::from(entry.attempt));
-        let word = mixed(mixed(task.work.key, SOLVED_ANEW), attempt);
+        let word = mixed(Stream::TIME_AFTER_TIMEOUT.draw(task.work.key), attempt);
         let solve = self.workload.solve_anew(&task.work, task.step(), word);
         let provider = self.provider.as_mut().expect("it was there just now");
         let call = provider.call_mut(tag);
@@ -219,7 +212,7 @@ impl<P: Ports> Fabric<P> {
         let now = self.now();
         let provider = self.provider.as_ref().expect("the call was made to it");
         let Message { task: subject, tag, .. } = self.message(job);
-        let word = mixed(self.tasks.get(subject).work.key, RETRY_AFTER);
+        let word = Stream::RETRY_AFTER.draw(self.tasks.get(subject).work.key);
         let attempt = self.plant.jobs.get(job).attempt;
         let hint = provider.law.retry_after.duration(mixed(word, attempt.into()));
         let spent = now - provider.call(tag).tried_at;

@@ -9,12 +9,8 @@
 
 use super::Fabric;
 use crate::kernel::{SimDuration, SimTime};
-use crate::random::{mixed, uniform};
+use crate::random::{Stream, mixed, uniform};
 use crate::swarm::{Ports, Recorder, TaskId};
-
-/// How the words of a workflow are numbered from which its changes are drawn, one for each mean gap since its release.
-/// Part of every result.
-const CHANGE: u64 = 1 << 40;
 
 /// The chance that a mean gap passes without a change: e⁻¹.
 const CALM: f64 = 0.367_879_441_171_442_33;
@@ -50,7 +46,7 @@ impl Changes {
 
     /// The instants of the changes in one mean gap, counted from the release of a workflow with the word `key`.
     fn within(&self, key: u64, gap: u64) -> impl Iterator<Item = u64> {
-        let word = mixed(key, CHANGE + gap);
+        let word = Stream::CONTEXT_CHANGE.draw_at(key, gap);
         let gap_ns = self.gap_ns;
         let place = move |number| (uniform(mixed(word, number)) * gap_ns as f64) as u64;
         (0..poisson(uniform(word))).map(move |number| gap * gap_ns + place(number))

@@ -3,17 +3,11 @@
 use super::Fabric;
 use crate::kernel::{SimDuration, SimTime};
 use crate::outcome::{Absorbed, Outcome, Policy, Signature};
-use crate::random::mixed;
+use crate::random::Stream;
 use crate::swarm::{
     AgentId, Archive, ArchiveShape, Decision, Filed, KnowledgeLaw, Message, Packet, Part, Ports, Problem,
     Recorder, TaskId, Told, Workload,
 };
-
-/// How the words of a task are numbered on from those of the demands of its messages.
-const FILING: u64 = 70;
-const LOOK_UP: u64 = 71;
-/// How far the word of a second packet is from that of the first.
-const FURTHER: u64 = 8;
 
 impl<P: Ports> Fabric<P> {
     /// How agents deal with outcomes; `None` where tasks have no problems.
@@ -221,8 +215,9 @@ impl<P: Ports> Fabric<P> {
     #[inline]
     pub fn filing_demand(&self, task: TaskId) -> SimDuration {
         let Some(archive) = self.archive() else { return SimDuration::ZERO };
-        let each = |number| archive.shape.filing.duration(self.word(task, FILING + number * FURTHER));
-        (0..archive.carried(task).count() as u64).map(each).fold(SimDuration::ZERO, |sum, one| sum + one)
+        let key = self.tasks.get(task).work.key;
+        let streams = [Stream::FILING, Stream::SECOND_FILING].into_iter().take(archive.carried(task).count());
+        streams.fold(SimDuration::ZERO, |sum, stream| sum + archive.shape.filing.duration(stream.draw(key)))
     }
 
     /// CPU of the coordinator to look up what may help with `task`.
@@ -231,7 +226,7 @@ impl<P: Ports> Fabric<P> {
         let Some(archive) = self.archive().filter(|_| self.tasks.get(task).work.problem.is_some()) else {
             return SimDuration::ZERO;
         };
-        archive.shape.look_up.duration(self.word(task, LOOK_UP))
+        archive.shape.look_up.duration(Stream::ARCHIVE_LOOK_UP.draw(self.tasks.get(task).work.key))
     }
 
     /// The result of `task` has been handled: what came with it is filed.
@@ -323,11 +318,6 @@ impl<P: Ports> Fabric<P> {
     #[inline]
     pub(crate) fn take_lost(&mut self) -> Option<Message> {
         self.lost.pop_front()
-    }
-
-    /// A word of the task's own.
-    fn word(&self, task: TaskId, number: u64) -> u64 {
-        mixed(self.tasks.get(task).work.key, number)
     }
 
     #[inline]

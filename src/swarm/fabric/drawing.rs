@@ -4,14 +4,14 @@
 
 use super::Fabric;
 use crate::kernel::SimDuration;
-use crate::random::{Address, Purpose, Sampler, mixed, uniform};
+use crate::random::{Address, Purpose, Sampler, Stream, mixed, uniform};
 use crate::swarm::{Kind, Ports, TaskId};
 
 impl<P: Ports> Fabric<P> {
     /// A demand of the messages of `kind` about `task`: the same in every topology that asks for it.
     #[inline(always)]
     pub fn sample(&self, demand: &Sampler, task: TaskId, kind: Kind) -> SimDuration {
-        demand.duration(mixed(self.tasks.get(task).work.key, u64::from(kind.0) + 1))
+        demand.duration(Stream::MESSAGE_DEMAND.draw_at(self.tasks.get(task).work.key, kind.0))
     }
 
     /// A demand or delay of the messages of `kind` that hand on to the step which `task` is, from the step before it,
@@ -22,12 +22,15 @@ impl<P: Ports> Fabric<P> {
         }
         let task = self.tasks.get(task);
         let before = task.before().map_or(0, |before| u64::from(before) + 1);
-        law.duration(mixed(mixed(task.work.key, u64::from(kind.0) + 1), before << 32 | place as u64))
+        law.duration(mixed(
+            Stream::MESSAGE_DEMAND.draw_at(task.work.key, kind.0),
+            before << 32 | place as u64,
+        ))
     }
 
     /// A number of the messages of `kind` about `task`, in the same sense.
     pub fn draw(&self, law: &Sampler, task: TaskId, kind: Kind) -> f64 {
-        law.draw(mixed(self.tasks.get(task).work.key, u64::from(kind.0) + 1))
+        law.draw(Stream::MESSAGE_DEMAND.draw_at(self.tasks.get(task).work.key, kind.0))
     }
 
     /// A demand that belongs to the `index`-th beat of an entity's timer.

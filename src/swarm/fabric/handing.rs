@@ -4,13 +4,10 @@
 
 use super::Fabric;
 use crate::kernel::SimDuration;
-use crate::random::mixed;
+use crate::random::Stream;
 use crate::swarm::blueprint::{Blueprint, StepSet};
 use crate::swarm::state::workflow::{HandOff, WorkflowId};
 use crate::swarm::{AgentId, Assignment, Part, Ports, Recorder, StationId, Task, TaskId, Team, Workload};
-
-/// Where the random words begin for agents who do the same work.
-const OTHERS: u64 = 1 << 25;
 
 impl<P: Ports> Fabric<P> {
     /// The steps of workflows.
@@ -153,7 +150,7 @@ impl<P: Ports> Fabric<P> {
     /// Another agent does the work of `task` too, and takes a time of its own; `number` is another for each.
     pub fn redraw(&mut self, task: TaskId, number: u64) {
         let state = self.tasks.get_mut(task);
-        let word = mixed(state.work.key, OTHERS + number);
+        let word = Stream::TIME_OF_CLAIM.draw_at(state.work.key, number);
         state.work.solve = self.workload.solve_anew(&state.work, state.step(), word);
     }
 

@@ -14,18 +14,13 @@
 
 use super::Fabric;
 use crate::kernel::{Pool, SimDuration, SimTime};
-use crate::random::mixed;
+use crate::random::{Stream, mixed};
 use crate::stations::{Admission, JobId, VisitTable};
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
     Event, Fate, HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceLaw, StationId,
     Tag, TaskId,
 };
-
-/// How the words of a task are numbered that say how long a part under a resource takes, and how long its agent rests
-/// until it asks again. Part of every result.
-const PART_TIME: u64 = 90;
-const ASKS_AGAIN: u64 = 91;
 
 /// Marks the word of a decision that names its call, and not what it holds.
 pub(super) const CALL: u32 = 1 << 31;
@@ -154,7 +149,8 @@ impl<P: Ports> Fabric<P> {
         }
         if let Some(rest) = law.asks_again.as_ref().filter(|_| !self.plant.has_free_core(station)) {
             let entry = self.plant.jobs.get(job);
-            let word = mixed(mixed(self.tasks.get(task).work.key, ASKS_AGAIN), entry.attempt.into());
+            let word =
+                mixed(Stream::RESOURCE_RETRY.draw(self.tasks.get(task).work.key), entry.attempt.into());
             let again_at = self.now() + rest.duration(word);
             let entry = self.plant.jobs.get_mut(job);
             entry.stage = Stage::Asking;
@@ -237,7 +233,7 @@ impl<P: Ports> Fabric<P> {
         let place = holding.met_count.checked_sub(needs.throughout.len() + 2)?;
         let (_, time) = needs.for_parts.get(place)?;
         let speed = state.agent().map_or(1.0, |agent| self.speed(agent));
-        let time = time.duration(mixed(mixed(state.work.key, PART_TIME), place as u64));
+        let time = time.duration(mixed(Stream::HOLD_TIME.draw(state.work.key), place as u64));
         Some(if speed == 1.0 { time } else { time.scaled(1.0 / speed) })
     }
 

@@ -8,7 +8,7 @@
 
 use super::Fabric;
 use crate::kernel::{Pool, SimDuration, SimTime, prefetch_read};
-use crate::random::{mixed, uniform};
+use crate::random::{Stream, uniform};
 use crate::swarm::{AgentId, Kind, Message, Part, Party, Ports, Tag, TaskId};
 
 /// What became of a poll.
@@ -64,9 +64,6 @@ pub(super) struct Polls {
     /// How many had been sent, and how many were on their way, as the window opened and closed.
     marks: [(u64, u64); 2],
 }
-
-/// How the words of a workflow are numbered from which the phases of its polls are drawn. Part of every result.
-const PHASE: u64 = 1 << 17;
 
 impl PollSpan {
     /// Wait and service as it is sent and as it is handled, and a wire between them: for the poll, and again for
@@ -256,7 +253,7 @@ impl<P: Ports> Fabric<P> {
 
     /// A random part of `period` that belongs to the polls for `step` of the workflow that `task` stands for.
     pub fn phase_of_step(&self, period: SimDuration, task: TaskId, step: u16) -> SimDuration {
-        period.scaled(uniform(mixed(self.tasks.get(task).work.key, PHASE + u64::from(step))))
+        period.scaled(uniform(Stream::POLL_PHASE.draw_at(self.tasks.get(task).work.key, step)))
     }
 
     /// A random part of `period` that belongs to the polls of an agent: not that of its other timers.

@@ -18,17 +18,10 @@
 
 use super::Fabric;
 use crate::kernel::SimTime;
-use crate::random::{below, mixed};
+use crate::random::{Stream, below};
 use crate::stations::JobId;
 use crate::swarm::state::workflow::WorkflowId;
 use crate::swarm::{Event, Fate, HeldResources, Message, Part, Ports, Recorder, TaskId, Workload};
-
-/// How the word of a workflow is numbered that says which record of a kind it updates; further kinds follow. Part of
-/// every result.
-const WHICH: u64 = 1 << 20;
-
-/// How the words of a task are numbered that say how long it takes when it is decided anew, one for each time.
-const ANEW: u64 = 1 << 24;
 
 /// Records of one kind as a scenario sets them up.
 #[derive(Clone, Debug)]
@@ -92,7 +85,7 @@ impl Records {
 
     /// Which of all records a workflow means that updates one of this kind.
     fn place(&self, kind: u16, workflow_word: u64) -> usize {
-        let word = mixed(workflow_word, WHICH + u64::from(kind));
+        let word = Stream::RECORD.draw_at(workflow_word, kind);
         let index = below(word, self.laws[usize::from(kind)].count.into());
         self.offsets[usize::from(kind)] + index as usize
     }
@@ -218,8 +211,11 @@ impl<P: Ports> Fabric<P> {
         entry.attempt = entry.attempt.saturating_add(1);
         let attempt = u64::from(entry.attempt);
         let state = self.tasks.get_mut(task);
-        state.work.solve =
-            self.workload.solve_anew(&state.work, state.step(), mixed(state.work.key, ANEW + attempt));
+        state.work.solve = self.workload.solve_anew(
+            &state.work,
+            state.step(),
+            Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, attempt),
+        );
         if self.is_mind_held(decision) {
             self.restart_parts(decision);
             return self.work(decision);
