@@ -150,6 +150,12 @@ impl<T: Entry> BucketQueue<T> {
         self.sorted[self.sorted_head..].iter().chain(self.rung.iter()).map(T::payload).chain(in_heaps)
     }
 
+    /// The keys of all pending entries, in no particular order.
+    pub(super) fn keys(&self) -> impl Iterator<Item = Key> {
+        let in_heaps = self.late.keys().chain(self.far.keys());
+        self.sorted[self.sorted_head..].iter().chain(self.rung.iter()).map(T::key).chain(in_heaps)
+    }
+
     #[inline]
     fn sorted_first(&self) -> Key {
         self.sorted.get(self.sorted_head).map_or(Key::LAST, T::key)

@@ -146,6 +146,11 @@ impl<E: Copy> Calendar<E> {
         self.queue.payloads().chain(&self.immediate)
     }
 
+    /// When the last pending event before `limit` is due; now if there is none. It visits all pending events.
+    pub(crate) fn last_time_before(&self, limit: SimTime) -> SimTime {
+        self.queue.last_before(limit).map_or(self.now, Key::at)
+    }
+
     /// The next event of the current instant, unless the queue has one of the same instant: that was scheduled before
     /// the instant came.
     #[inline(always)]

@@ -69,6 +69,11 @@ impl<T: Entry> EntryHeap<T> {
         self.keys.drain(|key| entries.push(T::take_up(key, &mut self.payloads)));
     }
 
+    /// The keys of all entries, in no particular order.
+    pub(super) fn keys(&self) -> impl Iterator<Item = Key> {
+        self.keys.keys()
+    }
+
     /// The payloads of all entries, in no particular order.
     pub fn payloads(&self) -> impl Iterator<Item = &T::Payload> {
         self.payloads.iter()

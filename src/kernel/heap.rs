@@ -37,6 +37,11 @@ impl Heap {
         self.families.reserve(family_count.saturating_sub(self.families.len()));
     }
 
+    /// The pending keys, in no particular order.
+    pub(super) fn keys(&self) -> impl Iterator<Item = Key> {
+        self.families.iter().flat_map(|family| family.0).skip(ROOT).take(self.len)
+    }
+
     /// Number of pending keys.
     #[inline]
     pub fn len(&self) -> usize {

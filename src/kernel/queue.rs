@@ -111,6 +111,15 @@ impl<T: Entry> Queue<T> {
         in_heap.chain(buckets.into_iter().flat_map(|buckets| buckets.payloads()))
     }
 
+    /// The largest key that is due before `limit`.
+    pub(super) fn last_before(&self, limit: SimTime) -> Option<Key> {
+        let is_before = |key: &Key| key.at() < limit;
+        match self {
+            Queue::Heap { heap, .. } => heap.keys().filter(is_before).max(),
+            Queue::Buckets(buckets) => buckets.keys().filter(is_before).max(),
+        }
+    }
+
     #[cold]
     fn move_to_buckets(&mut self) {
         let Queue::Heap { heap, reserved_count, .. } = self else { return };

@@ -4,6 +4,7 @@
 //! verbs on the fabric. It knows the life of a message (sent, on the wire, handled) and of a decision
 //! (consulted, decided), and nothing of what any plane makes of them.
 
+use super::stall::StallDetector;
 use crate::kernel::{Digest, SimTime};
 use crate::stations::JobId;
 use crate::swarm::{
@@ -20,6 +21,8 @@ pub(super) struct Run<'a, C, L, P: Ports> {
     settings: &'a RunSettings,
     /// The end of the window, or until when the run goes on behind it though all that was released in it is done.
     lasts_until: SimTime,
+    /// Steps that agents have finished.
+    decided_count: u64,
 }
 
 /// Why the loop has come to its end.
@@ -29,6 +32,8 @@ pub(super) enum End {
     Finished,
     /// More events or messages than the budget allows.
     OverBudget,
+    /// Work is left that can never finish.
+    Stuck,
 }
 
 impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
@@ -36,8 +41,8 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
     pub(super) fn new(coordination: C, learning: L, fabric: Fabric<P>, settings: &'a RunSettings) -> Self {
         assert!(!P::IS_PLAIN || fabric.is_plain(), "the plain loop would leave out a part of this run");
         let lasts_until = settings.window.closes_at();
-        let mut run =
-            Run { coordination, learning, fabric, digest: Digest::default(), settings, lasts_until };
+        let digest = Digest::default();
+        let mut run = Run { coordination, learning, fabric, digest, settings, lasts_until, decided_count: 0 };
         run.fabric.open();
         // A coordinator has to know whether it keeps an archive.
         run.learning.start(&mut run.fabric);
@@ -65,10 +70,14 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
 
     /// Runs until all that was released has ended, if nothing more comes.
     pub(super) fn finish_all(&mut self) -> End {
+        let mut stall = StallDetector::default();
         while self.fabric.has_work_left() {
-            let is_stuck = self.step().is_none_or(|(_, event)| event == Event::WindowClosed);
-            if is_stuck || self.is_over_budget() {
+            let has_run_dry = self.step().is_none_or(|(_, event)| event == Event::WindowClosed);
+            if self.is_over_budget() {
                 return End::OverBudget;
+            }
+            if has_run_dry || stall.is_stuck(self.decided_count + self.fabric.ended_count(), &self.fabric) {
+                return End::Stuck;
             }
         }
         End::Finished
@@ -328,6 +337,7 @@ impl<'a, C: Coordination, L: Learning, P: Ports> Run<'a, C, L, P> {
                 let problem = self.fabric.task(task).work.problem;
                 let is_decided = !P::IS_PLAIN && problem.is_some() && !self.fabric.is_doomed(task);
                 let Told { experience, finding } = self.fabric.conclude_decision(agent, task);
+                self.decided_count += 1;
                 self.fabric.note_step_ended(task);
                 self.coordination.on_decided(agent, task, &mut self.fabric);
                 if is_decided {

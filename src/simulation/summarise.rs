@@ -56,10 +56,11 @@ impl PlanesVisitor for Start<'_, '_> {
     ) -> Self::Outcome {
         let request = self.request;
         if request.scenario.lasts_until_done() {
-            let scenario = until_done::<C, L, IS_PLAIN>(request, (coordination, learning))?;
+            let (scenario, stuck) = until_done::<C, L, IS_PLAIN>(request, (coordination, learning))?;
             // Runs of one cell differ in length: they have no common axis of time.
             let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
-            return Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning);
+            let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
+            return Ok(RunSummary { counts: stuck.unwrap_or(summary.counts), ..summary });
         }
         let settings = request.settings();
         let shapes = coordination.coordinators(request.agent_count);

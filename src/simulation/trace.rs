@@ -93,7 +93,7 @@ impl PlanesVisitor for Tracing<'_, '_> {
     ) -> Self::Outcome {
         let TraceRequest { run: request, task, finds_lost, from, until, job_count_max } = *self.request;
         if request.scenario.lasts_until_done() {
-            let scenario = until_done::<C, L, IS_PLAIN>(&request, (coordination, learning))?;
+            let (scenario, _) = until_done::<C, L, IS_PLAIN>(&request, (coordination, learning))?;
             let run = RunRequest { scenario: &scenario, ..request };
             return Tracing { request: &TraceRequest { run, ..*self.request } }
                 .visit::<C, L, IS_PLAIN>(coordination, learning);

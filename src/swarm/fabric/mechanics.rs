@@ -42,16 +42,34 @@ impl<P: Ports> Fabric<P> {
 
     /// The measuring begins or ends: how much is under way?
     pub(crate) fn note_backlog(&mut self, event: Event) {
-        let in_progress = self.counts.released - self.counts.completed - self.counts.lost;
         let index = usize::from(event == Event::WindowClosed);
-        self.backlogs[index] = in_progress;
+        self.backlogs[index] = self.in_progress_count();
         self.polls.mark(index);
     }
 
     /// Whether a workflow is under way, or one is still to come from an open process.
     pub(crate) fn has_work_left(&self) -> bool {
-        let ended_count = self.counts.completed + self.counts.lost;
-        self.next_work.is_some() || self.counts.released > ended_count
+        self.next_work.is_some() || self.in_progress_count() > 0
+    }
+
+    /// Workflows that were completed, lost or given up so far.
+    pub(crate) fn ended_count(&self) -> u64 {
+        self.counts.completed + self.counts.lost
+    }
+
+    /// Workflows that are released and have not ended.
+    pub(crate) fn in_progress_count(&self) -> u64 {
+        self.counts.released - self.ended_count()
+    }
+
+    /// When the last pending event of the window is due.
+    pub(crate) fn last_pending_time(&self) -> SimTime {
+        self.calendar.last_time_before(self.settings.window.closes_at())
+    }
+
+    /// The time until the provider's rate limits are completely refilled, if no call is admitted meanwhile.
+    pub(crate) fn provider_refill_time(&self) -> SimDuration {
+        self.provider.as_ref().map_or(SimDuration::ZERO, |provider| provider.refill_time(self.now()))
     }
 
     /// Whether every workflow released in the window is done.

@@ -7,8 +7,14 @@
 
 use std::collections::VecDeque;
 
-use crate::kernel::SimTime;
+use crate::kernel::{SimDuration, SimTime};
 use crate::swarm::Part;
+
+/// The longest log. An agent that retries for ever would otherwise add segments without end.
+const SEGMENT_COUNT_MAX: usize = 4_096;
+
+/// A full log is shortened by adding up each part within blocks of this many segments.
+const BLOCK_LEN: usize = 64;
 
 /// One agent's recent past.
 #[derive(Clone, Debug, Default)]
@@ -32,6 +38,30 @@ impl ActivityLog {
         match self.segments.back_mut() {
             Some((last, last_until)) if *last == part => *last_until = until,
             _ => self.segments.push_back((part, until)),
+        }
+        if self.segments.len() >= SEGMENT_COUNT_MAX {
+            self.shorten();
+        }
+    }
+
+    /// Keeps the total of each part in each block, and forgets the order within the block.
+    #[cold]
+    fn shorten(&mut self) {
+        let segments = Vec::from(std::mem::take(&mut self.segments));
+        let mut at = self.begins_at;
+        for block in segments.chunks(BLOCK_LEN) {
+            let (mut totals, mut from): (Vec<(Part, SimDuration)>, _) = (Vec::new(), at);
+            for &(part, until) in block {
+                match totals.iter_mut().find(|(known, _)| *known == part) {
+                    Some((_, total)) => *total = *total + (until - from),
+                    None => totals.push((part, until - from)),
+                }
+                from = until;
+            }
+            for (part, total) in totals {
+                at = at + total;
+                self.segments.push_back((part, at));
+            }
         }
     }
 
@@ -66,6 +96,18 @@ mod tests {
 
     fn at(ns: u64) -> SimTime {
         SimTime::from_ns(ns)
+    }
+
+    #[test]
+    fn endless_retries_keep_their_totals_in_a_short_log() {
+        let mut log = ActivityLog::default();
+        for retry in 0..100_000 {
+            log.note(at(10 * retry + 9), Part::Retry);
+            log.note(at(10 * retry + 10), Part::Wire);
+        }
+        assert!(log.segments.len() < SEGMENT_COUNT_MAX);
+        let sums = log.since(at(0));
+        assert_eq!((sums[Part::Retry as usize], sums[Part::Wire as usize]), (900_000, 100_000));
     }
 
     #[test]

@@ -174,6 +174,12 @@ impl Provider {
         self.tokens.as_mut().map_or(Ok(0), |bucket| bucket.take(now, tokens))
     }
 
+    /// The time until both buckets are full.
+    pub(in crate::swarm) fn refill_time(&self, now: SimTime) -> SimDuration {
+        let buckets = self.tokens.iter().chain(&self.requests);
+        buckets.map(|bucket| bucket.clone().wait(now, u64::MAX)).max().unwrap_or_default()
+    }
+
     pub(in crate::swarm) fn insert(&mut self, call: Call) -> Tag {
         Tag(self.calls.insert(call))
     }
