@@ -17,6 +17,8 @@ const GROWTH_RATIO_MAX: f64 = 0.05;
 const GROWTH_DEVIATIONS_MAX: f64 = 5.0;
 /// The same for all runs together, in standard deviations.
 const GROWTH_OF_ALL_DEVIATIONS_MAX: f64 = 3.0;
+/// Slow agents and slow epochs may stretch the work of a workflow by this factor without any queue.
+const SLOWNESS_MAX: f64 = 3.0;
 
 /// Whether `topology` with `agent_count` agents is overloaded, by theory or by its `runs`. Closed systems never are.
 /// The status of the runs does not matter.
@@ -33,8 +35,9 @@ pub fn is_overloaded<'r>(
         return is_overloaded;
     }
     let closes_at = scenario.closes_at(agent_count);
+    let work_s = scenario.workload.step_s_max() * scenario.workload.steps.len().max(1) as f64;
     let observed: Vec<ObservedLoad> =
-        runs.into_iter().filter_map(|run| ObservedLoad::of(run, closes_at)).collect();
+        runs.into_iter().filter_map(|run| ObservedLoad::of(run, closes_at, work_s)).collect();
     is_beyond_cores(&observed) || (!observed.is_empty() && observed.iter().all(ObservedLoad::is_growing))
 }
 
@@ -56,10 +59,28 @@ fn is_known_overloaded(scenario: &Scenario, topology: &Topology, agent_count: u3
         return None;
     }
     let is_too_much = |known: &KnownLoad| known.load >= 1.0;
-    if known_loads(scenario, topology, agent_count).iter().any(is_too_much) {
+    let unwrapped = without_single_step(scenario);
+    let mut loads = known_loads(scenario, topology, agent_count);
+    // A coordinator has more to do for a workflow than for a task, so its load is a lower bound.
+    loads.extend(unwrapped.iter().flat_map(|scenario| known_loads(scenario, topology, agent_count)));
+    if loads.iter().any(is_too_much) {
         return Some(true);
     }
     is_surely_steady(scenario, topology, agent_count).then_some(false)
+}
+
+/// The same scenario with tasks in the place of workflows, if these have one step that any agent can do.
+fn without_single_step(scenario: &Scenario) -> Option<Scenario> {
+    let ([law], [step]) = (&scenario.workload.steps[..], &scenario.workload.blueprint.steps[..]) else {
+        return None;
+    };
+    (!step.is_human && scenario.roles.len() == 1).then(|| {
+        let mut unwrapped = scenario.clone();
+        unwrapped.workload.task = law.clone();
+        unwrapped.workload.steps.clear();
+        unwrapped.workload.blueprint.steps.clear();
+        unwrapped
+    })
 }
 
 /// The load of a run, from its figures.
@@ -73,7 +94,7 @@ struct ObservedLoad {
 
 impl ObservedLoad {
     /// `None` if the run was given up, or if too few tasks were completed.
-    fn of(run: &RunSummary, closes_at: SimTime) -> Option<ObservedLoad> {
+    fn of(run: &RunSummary, closes_at: SimTime, work_s: f64) -> Option<ObservedLoad> {
         let figure = |metric| run.figures.get(metric);
         let window_s = (closes_at - SimTime::ZERO).as_s() - run.warm_up_s;
         let growth_ratio = figure(Metric::BacklogGrowth)?;
@@ -82,7 +103,7 @@ impl ObservedLoad {
             return None;
         }
         // Without queues this many tasks are under way. A run begins without any, so growth up to here is no queue.
-        let on_way_ratio = Self::unqueued_latency_s(run) / window_s;
+        let on_way_ratio = Self::unqueued_latency_s(run, work_s) / window_s;
         let growth_ratio = growth_ratio - growth_ratio.clamp(0.0, on_way_ratio);
         let busy_ratio = figure(Metric::BusiestResource)?.min(1.0);
         Some(ObservedLoad {
@@ -92,11 +113,13 @@ impl ObservedLoad {
         })
     }
 
-    /// Mean time from release to completion without the waits.
-    fn unqueued_latency_s(run: &RunSummary) -> f64 {
-        let waits = [Metric::WaitForAgentMean, Metric::StationWaitMean];
-        let parts = Metric::PARTS.into_iter().filter(|part| !waits.contains(part));
-        parts.filter_map(|part| run.figures.get(part)).sum()
+    /// Mean time from release to completion without the waits. The time of agents and people includes waits for locks
+    /// and at gates, so it is bounded by `work_s`, the time that all steps take by the scenario.
+    fn unqueued_latency_s(run: &RunSummary, work_s: f64) -> f64 {
+        use Metric::{DecideMean, HumanMean, PollGapMean, ReplicationMean, StationServiceMean, WireMean};
+        let total_s = |parts: &[Metric]| parts.iter().filter_map(|part| run.figures.get(*part)).sum::<f64>();
+        total_s(&[DecideMean, HumanMean]).min(SLOWNESS_MAX * work_s)
+            + total_s(&[StationServiceMean, WireMean, ReplicationMean, PollGapMean])
     }
 
     /// Whether the backlog grows by more than chance.

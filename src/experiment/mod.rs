@@ -8,6 +8,7 @@ mod evidence;
 mod execute;
 mod execute_sweep;
 mod failed_work;
+pub(crate) mod judgement;
 mod memory_cache;
 mod plan;
 mod pool;

@@ -84,6 +84,11 @@ impl CellResult {
 
 /// The resource that is the fullest in the mean of the runs: its name if it is the same in all, else its sort.
 pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
+    ResourceLoad::fullest(&mean_resources(runs)).cloned()
+}
+
+/// The mean utilization of each resource over the runs.
+pub(super) fn mean_resources(runs: &[RunResult]) -> Vec<ResourceLoad> {
     let mean = |first: &ResourceLoad| {
         let loads = runs.iter().flat_map(|run| run.summary.figures.resources());
         let same: Vec<&ResourceLoad> = loads.filter(|load| load.sort() == first.sort()).collect();
@@ -95,14 +100,13 @@ pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
             wait_s: None,
         }
     };
-    let means: Vec<ResourceLoad> = runs.first()?.summary.figures.resources().iter().map(mean).collect();
-    ResourceLoad::fullest(&means).cloned()
+    runs.iter().take(1).flat_map(|run| run.summary.figures.resources()).map(mean).collect()
 }
 
 /// The estimate of a metric over replicates, with its 95 % interval: the mean of their figures or, for percentiles of
 /// durations, the percentile of all their observations together. `None` if a run lacks it.
 pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {
-    let figures = figures(runs, metric);
+    let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return Estimate::of(&figures) };
     // The digest follows from the scenario, so the same runs are drawn wherever this is asked.
     Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(runs[0].summary.digest))
@@ -112,7 +116,7 @@ pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {
 /// metric is a percentile of durations, its pseudo-value, which may be below zero ([`Pooled::values`]). Empty if a run
 /// lacks it.
 pub fn pooled_values(runs: &[RunResult], metric: Metric) -> Vec<f64> {
-    let figures = figures(runs, metric);
+    let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
     Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(runs[0].summary.digest))
 }
@@ -132,6 +136,21 @@ pub(super) fn above_zero(values: &[f64]) -> Vec<f64> {
     values.iter().map(above_zero).collect()
 }
 
+/// The figure of every run. In runs of a few tasks, the mean of the largest latencies can be below the 99th percentile
+/// of all runs together; the largest latencies are then raised to it.
+fn not_below_percentile(runs: &[RunResult], metric: Metric) -> Vec<f64> {
+    let own = figures(runs, metric);
+    let percentile = match metric {
+        Metric::TaskLatencyMax => Metric::TaskLatencyP99,
+        Metric::CoordinationLatencyMax => Metric::CoordinationLatencyP99,
+        _ => return own,
+    };
+    let pooled_s = parts(runs, percentile, &figures(runs, percentile))
+        .and_then(|(parts, ratio)| Some(Pooled::new(&parts, ratio)?.percentile_s()));
+    let shortfall_s = pooled_s.unwrap_or(0.0) - own.iter().sum::<f64>() / own.len() as f64;
+    own.into_iter().map(|largest_s| largest_s + shortfall_s.max(0.0)).collect()
+}
+
 /// The figure of every run; none at all if one is unstable or lacks it.
 fn figures(runs: &[RunResult], metric: Metric) -> Vec<f64> {
     let of_run = |run: &RunResult| {
@@ -143,7 +162,10 @@ fn figures(runs: &[RunResult], metric: Metric) -> Vec<f64> {
 /// The observations of several runs, and the share that a percentile stands for; `None` if the metric is no percentile
 /// of durations, or if a run has no distribution.
 fn parts<'r>(runs: &'r [RunResult], metric: Metric, figures: &[f64]) -> Option<(Vec<Part<'r>>, f64)> {
-    let [first, _, ..] = runs else { return None };
+    // The time until a part of a backlog is done is one value for each run, like the time until all of it is.
+    let is_per_run =
+        matches!(metric, Metric::BacklogDoneP50 | Metric::BacklogDoneP90 | Metric::BacklogDoneP99);
+    let ([first, _, ..], false) = (runs, is_per_run) else { return None };
     let (_, ratio) = first.summary.figures.observed(metric)?;
     let part = |(run, own_s): (&'r RunResult, &f64)| {
         let (observed, _) = run.summary.figures.observed(metric)?;

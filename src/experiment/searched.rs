@@ -86,10 +86,13 @@ fn both(one: &Evidence, other: &Evidence, value: impl Fn(f64, f64) -> f64) -> Ev
 /// If everything held up to the largest size, that size is a lower bound, unless a broken limit could be hidden by
 /// chance. Without figures for a limit nothing is known.
 fn of_ceiling(found: &FoundCeiling, question: &CeilingQuestion) -> Evidence {
+    // If the work does not succeed at the size that the limits allow, the ceiling is lower.
+    let fails = !found.is_need && found.violation().is_some();
     // If more agents bring no more work, the ceiling is the size at which there are too many.
     let found = found.too_many.as_deref().unwrap_or(found);
     let (values, side) = match (&found.estimate, found.ending) {
-        (Some(_), _) if found.is_censored => (found.per_replicate.clone(), Side::AtMost),
+        (None, _) if fails && found.holds_at.is_some() => (bound(found.holds_at), Side::AtMost),
+        (Some(_), _) if found.is_censored || fails => (found.per_replicate.clone(), Side::AtMost),
         (Some(_), _) => (found.per_replicate.clone(), Side::Exact),
         (None, _) if !found.unmeasured.is_empty() => (Vec::new(), Side::Unknown),
         (None, Ending::HoldsThroughout | Ending::BudgetSpent) => {

@@ -30,7 +30,7 @@ pub enum RunStatus {
     Censored,
     /// No steady state was found after a warm-up of up to half of the run.
     NoSteadyState,
-    /// The budget of events or of messages in flight was exceeded: the run has no figures.
+    /// Work is stuck, or the budget of events or of messages in flight was exceeded: the run has no figures.
     Unstable,
 }
 

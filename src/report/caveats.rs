@@ -1,10 +1,11 @@
-//! Caveats: what an answer must add if the load was not the same throughout the runs, or if work has failed.
+//! Caveats: what an answer must add if the load was not the same throughout the runs.
 
 use super::table::Notation;
 use crate::analysis::{start_up_bias, work_bias};
-use crate::experiment::{FailedWork, RunResult, fullest_resource};
+use crate::experiment::{RunResult, fullest_resource, pooled_estimate};
+use crate::metrics::Metric;
 use crate::scenario::{Persistence, Scenario};
-use crate::swarm::FaultSchedule;
+use crate::swarm::{FaultLaw, FaultSchedule};
 use crate::workload::ArrivalPlan;
 
 /// From this share of the load on, what runs miss while the swarm fills is told.
@@ -14,8 +15,8 @@ const BIAS_MIN: f64 = 0.03;
 const IDLE_BIAS_MIN: f64 = 0.5;
 const BUSY_MIN: f64 = 0.1;
 
-/// From this ratio of the peak to the mean on, it is told.
-const PEAK_RATIO_MIN: f64 = 1.05;
+/// A lower availability than this is stated.
+const AVAILABILITY_MIN: f64 = 0.99;
 
 /// Sentences about the runs of the size that an answer names, each after a blank; empty if there is nothing to add.
 pub(super) fn caveats(scenario: &Scenario, closes_s: f64, runs: &[RunResult]) -> String {
@@ -28,26 +29,35 @@ pub(super) fn caveats(scenario: &Scenario, closes_s: f64, runs: &[RunResult]) ->
     // Work that waits for what has failed says nothing about the start-up.
     let has_outages = scenario.faults.iter().any(|fault| fault.effect.is_outage());
     let bias = if has_outages { of_work } else { of_work.max(biases.sum::<f64>() / runs.len() as f64) };
-    let peak_ratio = scenario.workload.phases.peak_ratio();
     let mut text = String::new();
     let is_busy = fullest_resource(runs).is_some_and(|load| load.busy_ratio >= BUSY_MIN);
     let bias_min = if is_busy { BIAS_MIN } else { IDLE_BIAS_MIN };
     if bias >= bias_min && scenario.workload.backlog.is_none() {
         text += &format!(
-            " But the runs are short for tasks this long, and busy shares may be off by {} or more: give a longer \
+            " But the runs are short for tasks this long, and utilization may be off by {} or more: set a longer \
              `duration` and `warm_up`.",
             Notation::Percent.number(bias, 2)
         );
     }
-    if let Some(ratio) = peak_ratio.filter(|ratio| *ratio >= PEAK_RATIO_MIN) {
-        text += &format!(" Busy shares are means over all phases; the peak has {ratio:.1} times the load.");
+    if scenario.peak_load().is_some() {
+        text += " Utilization is scaled to the peak of the phases.";
     }
-    if scenario
-        .faults
-        .iter()
-        .any(|fault| !matches!(fault.schedule, FaultSchedule::Once { at, lasts: None } if at.is_zero()))
-    {
-        text += " Busy shares are means over times with and without faults; during one, more may come than can be done.";
+    let is_lasting = |fault: &FaultLaw| scenario.persistence(fault) == Persistence::Lasting;
+    let is_constant =
+        |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Once { at, lasts: None } if at.is_zero());
+    let changing: Vec<&FaultLaw> = scenario.faults.iter().filter(|fault| !is_constant(fault)).collect();
+    if changing.iter().any(|fault| is_lasting(fault)) {
+        text += " Utilization is scaled to the time after the lasting faults.";
+    }
+    if !changing.iter().all(|fault| is_lasting(fault)) {
+        let availability =
+            pooled_estimate(runs, Metric::Availability).filter(|ratio| ratio.mean < AVAILABILITY_MIN);
+        text += &match availability {
+            Some(ratio) => {
+                format!(" But faults leave only {} availability.", Notation::Percent.number(ratio.mean, 3))
+            }
+            None => " Utilization is a mean over times with and without faults.".to_owned(),
+        };
     }
     text
 }
@@ -72,26 +82,4 @@ pub(super) fn assumptions(scenario: &Scenario) -> String {
         text += " Brief faults are left out: to size for one, limit a latency.";
     }
     text
-}
-
-/// How much work has failed, and how: `12 % of the work is given up`.
-pub(super) fn failure_words(FailedWork { lost_ratio, given_up_ratio }: FailedWork) -> String {
-    let how = match (lost_ratio > 0.0, given_up_ratio > 0.0) {
-        (true, true) => "lost or given up",
-        (true, false) => "lost",
-        (false, _) => "given up",
-    };
-    format!("{} of the work is {how}", Notation::Percent.number(lost_ratio + given_up_ratio, 2))
-}
-
-/// A sentence with a leading space on work that fails although all limits hold; empty if the scenario limits that, too.
-pub(super) fn failure_caveat(scenario: &Scenario, failed: Option<FailedWork>) -> String {
-    let Some(failed) = failed.and_then(|failed| failed.beside(&scenario.ceiling.limits)) else {
-        return String::new();
-    };
-    let words = if failed.lost_ratio > failed.given_up_ratio { "lost" } else { "given up" };
-    format!(
-        " But at that point {}: to size for work that is completed, add the limit \"{words} <= 1 %\".",
-        failure_words(failed)
-    )
 }

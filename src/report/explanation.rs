@@ -7,16 +7,32 @@ use super::dataset::Dataset;
 use super::latency_parts::{LatencyPart, latency_parts, sentence};
 use super::records::of_cells;
 use super::table::{Notation, grouped};
+use super::verdict_words::verdict;
 use crate::experiment::CellResult;
+use crate::experiment::judgement::SupportedSizes;
 
-/// A row per topology and part, means with the half-widths of their 95 % intervals; then a sentence per topology.
+/// The verdict on each topology; a row per topology and part, means with the half-widths of their 95 % intervals; then a sentence per topology.
 pub fn explanation_table(study: &Study<'_>) -> String {
     let mut rows = vec![["topology", "agents", "per task", "share", "part"].map(str::to_owned).to_vec()];
     for cell in study.cells {
         rows.extend(latency_parts(study, cell).iter().map(|line| row(study, cell, line)));
     }
     let sentences = study.cells.iter().map(|cell| format!("{}\n", sentence(study, cell)));
-    format!("{}\n{}", grouped(&rows, &[true]), sentences.collect::<String>())
+    let verdicts = study.cells.iter().map(|cell| format!("{}\n", verdict_of(study, cell)));
+    format!(
+        "{}\n{}\n{}",
+        verdicts.collect::<String>(),
+        grouped(&rows, &[true]),
+        sentences.collect::<String>()
+    )
+}
+
+/// Whether the topology of a cell supports its size, as a sentence.
+fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
+    let scenario = &study.loaded.scenario;
+    let sizes = SupportedSizes::of(scenario, [cell]);
+    let clause = verdict(&sizes.all[0].judgement, cell.cell.agent_count, scenario.grows_with_agents());
+    format!("{}: {clause}.", study.topology_name(cell))
 }
 
 fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
@@ -69,6 +85,7 @@ pub fn explanation_json(study: &Study<'_>) -> Value {
             "status": cell.status().name(),
             "sentence": sentence(study, cell),
             "parts": latency_parts(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
+            "verdict": verdict_of(study, cell),
         })
     };
     study.cells.iter().map(of_cell).collect()

@@ -23,13 +23,6 @@ impl HeadlineMetric {
         unit(self.metric) == Unit::Ratio
     }
 
-    /// The metric in words.
-    pub(super) fn words(&self) -> String {
-        let phrase = phrase(self.metric);
-        let first = phrase.chars().next().map(|letter| letter.to_uppercase().to_string());
-        first.unwrap_or_default() + &phrase[phrase.chars().next().map_or(0, char::len_utf8)..]
-    }
-
     /// Its axis, for these values.
     pub(super) fn axis(&self, values: impl Iterator<Item = f64>) -> Axis {
         let unit = unit(self.metric);

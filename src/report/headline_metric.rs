@@ -1,5 +1,6 @@
 //! Headline metric: what a scenario's answer and its first chart are about.
 
+use super::metric_words::phrase;
 use crate::experiment::CellResult;
 use crate::metrics::Metric;
 use crate::scenario::{Limited, Loaded, Statement, StatementKind};
@@ -49,6 +50,13 @@ impl HeadlineMetric {
             .iter()
             .map(|cell| self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group)))
             .collect()
+    }
+
+    /// The metric in words.
+    pub(super) fn words(&self) -> String {
+        let phrase = phrase(self.metric);
+        let first = phrase.chars().next().map(|letter| letter.to_uppercase().to_string());
+        first.unwrap_or_default() + &phrase[phrase.chars().next().map_or(0, char::len_utf8)..]
     }
 
     /// Whose it is: ` of urgent`; nothing for all work.

@@ -2,6 +2,7 @@
 
 #[cfg(feature = "charts")]
 use super::charts::Unit;
+use super::table::{Notation, count};
 use crate::metrics::Metric;
 
 /// A metric beside an axis: `coordination latency, mean`.
@@ -18,6 +19,18 @@ pub(super) fn phrase(metric: Metric) -> String {
     match metric.words() {
         (words, Some(qualifier)) => format!("{words} ({qualifier})"),
         (words, None) => words,
+    }
+}
+
+/// A value of a metric with its unit.
+pub(super) fn value(metric: Metric, value: f64) -> String {
+    match metric.unit() {
+        "s" => Notation::Seconds.number(value, 3),
+        "1/s" if value > 0.0 && value < 0.01 => format!("{} /h", count(3600.0 * value)),
+        "1/s" => format!("{} /s", count(value)),
+        "1" if metric.name().contains("_ratio") => Notation::Percent.number(value, 3),
+        "B" => format!("{} B", count(value)),
+        _ => count(value),
     }
 }
 

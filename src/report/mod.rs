@@ -52,6 +52,7 @@ mod table;
 mod trace;
 #[cfg(feature = "charts")]
 mod turnover;
+mod verdict_words;
 mod verdicts;
 
 pub use annotation::{Annotation, Severity};

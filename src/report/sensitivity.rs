@@ -6,6 +6,7 @@ use super::Study;
 use super::ceilings::in_agents;
 use super::dataset::{Dataset, Rows};
 use super::table::{Notation, grouped};
+use super::verdict_words::{agents, failing, violations};
 use crate::analysis::{Estimate, could_be_zero, elasticity, relative_change};
 use crate::experiment::{Ending, FoundBeside, FoundCeiling, Sensitivity, Tried};
 use crate::scenario::Variation;
@@ -205,6 +206,10 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
         base.broke_first.as_ref().map_or_else(String::new, |first| format!(": first to break is {first}"));
     let station =
         base.station.as_ref().map_or_else(String::new, |station| format!(", hottest the {station}"));
+    if let Some(check) = base.check().filter(|check| !check.violations.is_empty()) {
+        let failure = failing(&agents(check.value), &violations(&check.violations));
+        return format!("{failure}; changes of N* concern the limits alone");
+    }
     match (base.estimate, base.ending) {
         (Some(estimate), _) => {
             let found = Notation::Plain.short_estimate(in_agents(base, estimate));

@@ -4,6 +4,7 @@
 //! text ──▶ ScenarioFile (as written) ──▶ Scenario (valid by construction)
 //! ```
 
+mod defaults;
 pub mod document;
 mod file;
 mod files;
@@ -19,6 +20,7 @@ mod sweep;
 mod topology_lines;
 mod varied_key;
 
+pub(crate) use defaults::DefaultValue;
 pub use file::axis::AxisFile;
 pub use file::backlog::{BacklogFile, PhaseFile};
 pub use file::ceiling::{CeilingFile, CeilingQuestion};

@@ -3,7 +3,7 @@
 use super::Study;
 use crate::experiment::{
     Execution, ExperimentError, VariedScenario, find_ceiling_and_law, find_crossover, find_enough_agents,
-    find_load, find_need,
+    find_load, find_need, fullest_resource,
 };
 use crate::metrics::Metric;
 use crate::report::{CeilingRow, CrossoverRow, Searched};
@@ -49,7 +49,17 @@ impl Study {
                 find_need(varied(&|value| read(key, value), key), *ends, question, execution)
             }
         };
-        Ok(CeilingRow { topology, found: found? })
+        let mut found = found?;
+        let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
+        if let Some(bottleneck) = nearest.and_then(|nearest| fullest_resource(&nearest.runs)) {
+            let mut defaults = self.loaded.defaults(loaded, topology, &bottleneck);
+            if let Searched::Load(varied) | Searched::Need(varied, _) = searched {
+                let name = |key: &str| key.rsplit('.').next().map(str::to_owned);
+                defaults.retain(|default| name(&default.key) != name(&varied.key));
+            }
+            found.set_defaults(defaults);
+        }
+        Ok(CeilingRow { topology, found })
     }
 }
 

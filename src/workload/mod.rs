@@ -23,3 +23,4 @@ pub use task_law::{Prices, Solve, TaskLaw, TokenLaw};
 
 #[doc(hidden)]
 pub use crate::tables::{NumberDoubt, column, source};
+pub(crate) use phases::PhaseOverload;

@@ -23,6 +23,14 @@ pub struct Phases {
     room_s: f64,
 }
 
+/// A phase in which more work arrives than a system can do.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct PhaseOverload {
+    pub(crate) phase: String,
+    /// The time from the end of the phase until its backlog is gone, in seconds; `None` if it never is.
+    pub(crate) drain_s: Option<f64>,
+}
+
 impl Phases {
     /// Phases in their order, of which one at least has a length and a load.
     pub fn of(phases: impl IntoIterator<Item = Phase>) -> Phases {
@@ -51,6 +59,35 @@ impl Phases {
     pub fn peak_ratio(&self) -> Option<f64> {
         let peak = self.list.iter().map(|phase| phase.load).reduce(f64::max)?;
         Some(peak * self.period.as_s() / self.room_s)
+    }
+
+    /// The mean load between two instants.
+    pub(crate) fn mean_load(&self, from: SimTime, until: SimTime) -> f64 {
+        let time_s = |index| self.time_in(index, until).as_s() - self.time_in(index, from).as_s();
+        let work = self.list.iter().enumerate().map(|(index, phase)| phase.load * time_s(index));
+        work.sum::<f64>() / (until - from).as_s()
+    }
+
+    /// The phase with the highest load, if that is above `capacity`, which is a load too. Work is taken as a fluid.
+    pub(crate) fn overload(&self, capacity: f64) -> Option<PhaseOverload> {
+        let count = self.list.len();
+        let peak = (0..count).max_by(|one, other| self.list[*one].load.total_cmp(&self.list[*other].load))?;
+        let excess = |phase: &Phase| (phase.load - capacity) * phase.lasts.as_s();
+        let mut backlog = excess(&self.list[peak]);
+        if backlog <= 0.0 {
+            return None;
+        }
+        // The backlog that earlier phases leave, by Lindley's recursion over one period.
+        let others = || self.list.iter().cycle().skip(peak + 1).take(count - 1);
+        backlog += others().fold(0.0, |left, phase| (left + excess(phase)).max(0.0));
+        let mut elapsed_s = 0.0;
+        let drain_s = others().find_map(|phase| {
+            let drain_s =
+                (backlog + excess(phase) <= 0.0).then(|| elapsed_s + backlog / (capacity - phase.load));
+            (backlog, elapsed_s) = (backlog + excess(phase), elapsed_s + phase.lasts.as_s());
+            drain_s
+        });
+        Some(PhaseOverload { phase: self.list[peak].name.clone(), drain_s })
     }
 
     /// The highest mean load over any time of length `span`; `None` without phases.

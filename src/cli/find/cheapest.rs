@@ -102,7 +102,7 @@ fn need(loaded: &Loaded, found: &FoundCeiling, knob: &Knob, topology: String) ->
         // Everything holds throughout the range, and of what lies beyond nothing is known.
         None => now.clamp(ends.0, ends.1),
     };
-    let needed = found.holds_at.map(needed);
+    let needed = found.holds_at.filter(|_| found.violation().is_none()).map(needed);
     Ok(Need { topology, key, now, needed, price: knob.price })
 }
 

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
+use super::check::Check;
 use super::length::{
     Length, LengthChoice, RunSize, Volume, has_common_shocks, is_followed, is_held_up, start_up,
 };
@@ -23,9 +24,16 @@ pub struct Evaluation {
     /// Its runs, by replicate, from zero without a gap.
     pub runs: Vec<RunResult>,
     pub(super) length: Length,
+    /// Of the first evaluation of a search: the findings about its result.
+    pub(super) check: Option<Box<Check>>,
 }
 
 impl Evaluation {
+    /// An evaluation without runs.
+    pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
+        Evaluation { value, agent_count, runs: Vec::new(), length, check: None }
+    }
+
     /// When the window of its runs closes, in seconds. A search may have chosen another time than `scenario` has.
     pub fn closes_s(&self, scenario: &Scenario) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
@@ -37,7 +45,7 @@ impl Evaluation {
     }
 
     /// The volume of a whole run, by that of its own runs.
-    fn volume(&self) -> Volume {
+    pub(super) fn volume(&self) -> Volume {
         let counts = || self.runs.iter().map(|run| run.summary.counts);
         let all = Volume {
             event_count: counts().map(|counts| counts.events as f64).sum(),
@@ -237,7 +245,7 @@ impl<'a> Evaluations<'a> {
         let mut length = self.length(scenario, value, agent_count);
         let place = self.done.len();
         for _ in 0..=RETRY_COUNT_MAX {
-            let mut new = Evaluation { value, agent_count, runs: Vec::new(), length };
+            let mut new = Evaluation::new(value, agent_count, length);
             new.runs = self.further_runs(scenario, &new, replicate_count)?;
             // The budget of a run is meant for the scenario's own length.
             let is_too_long = length.share > 1.0 && new.first().status == RunStatus::Unstable;

@@ -49,7 +49,7 @@ fn find(
     execution: &Execution<'_>,
     IsLawAsked(is_law_asked): IsLawAsked,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let scenario = &*scenario.as_searched(question);
+    let (written, scenario) = (scenario, &*scenario.as_searched(question));
     let (variable, range) = (Size::of(scenario), sizes(scenario, question));
     let is_need = !scenario.grows_with_agents();
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
@@ -79,7 +79,8 @@ fn find(
         })?;
         found.too_many = Some(Box::new(too_many));
     }
-    Ok(found)
+    let reported = found.whole().map(|whole| (whole as f64).max(range.min)).or(found.holds_at);
+    found.checked(reported, topology, question, execution, &|size| Some((written.clone(), size as u32)))
 }
 
 /// How many times the agents that are enough are tried, where each idle one takes events.
@@ -99,7 +100,7 @@ fn decide_whole(
     if holds_at > WHOLE_MAX {
         return Ok(());
     }
-    let enough = find_enough_agents(scenario, topology, (range.min, holds_at), question, execution)?;
+    let enough = enough_agents(scenario, topology, (range.min, holds_at), question, execution)?;
     let Some(mean) = enough.holds_at else { return Ok(()) };
     found.estimate = found.estimate.map(|estimate| Estimate { mean, half_width: None, ..estimate });
     (found.holds_at, found.breaks_at) = (enough.holds_at, enough.breaks_at.or(found.breaks_at));
@@ -116,6 +117,18 @@ const WHOLE_MAX: f64 = 100.0;
 /// # Errors
 /// If a run has no result.
 pub fn find_enough_agents(
+    scenario: &Scenario,
+    topology: usize,
+    ends: (f64, f64),
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Result<FoundCeiling, ExperimentError> {
+    let found = enough_agents(scenario, topology, ends, question, execution)?;
+    let reported = found.reported_setting();
+    found.checked(reported, topology, question, execution, &|size| Some((scenario.clone(), size as u32)))
+}
+
+fn enough_agents(
     scenario: &Scenario,
     topology: usize,
     (min, max): (f64, f64),

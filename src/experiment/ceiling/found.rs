@@ -159,10 +159,17 @@ impl FoundCeiling {
     /// The value at which the resource that breaks first would be busy all the time, if agents did as much work as in a
     /// small swarm, where hardly anything waits.
     ///
-    /// `None` where that does not hold, so that it would be full before its ceiling, and where work is lost or given up.
+    /// `None` where that does not hold, so that it would be full before its ceiling, and where the work does not succeed.
     pub fn capacity(&self) -> Option<f64> {
-        let mean = self.estimate.filter(|_| self.failed_work().is_none())?.mean;
+        let mean = self.estimate.filter(|_| self.failed_work().is_none() && self.violation().is_none())?.mean;
         self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need)
+    }
+
+    /// The value that a search for a setting reports as enough. If the limits hold throughout, that is the lowest.
+    pub(crate) fn reported_setting(&self) -> Option<f64> {
+        let crossing = self.estimate.filter(|_| !self.per_replicate.is_empty()).map(|estimate| estimate.mean);
+        let least = self.evaluations.first().filter(|_| self.ending == Ending::HoldsThroughout);
+        crossing.or(least.map(|one| one.value)).or(self.holds_at)
     }
 
     /// What is lost or given up at the ceiling, or else at the last value that holds.

@@ -24,7 +24,7 @@ impl Evaluations<'_> {
             if !self.are_glances_valid(length)? {
                 return Ok(None);
             }
-            let mut glance = Evaluation { value, agent_count, runs: Vec::new(), length };
+            let mut glance = Evaluation::new(value, agent_count, length);
             glance.runs = self.further_runs(&scenario, &glance, 1)?;
             let summary = &mut glance.runs[0].summary;
             if is_held_up(summary) {
@@ -67,8 +67,7 @@ impl Evaluations<'_> {
         let Some(largest) = self.done.iter().max_by_key(|one| one.agent_count) else { return Ok(false) };
         let (loads, value) = (limiting_loads(&largest.runs[0]), largest.value);
         let (scenario, agent_count) = self.variable.at(value).ok_or(Halt::OutOfRange)?;
-        let runs =
-            self.further_runs(&scenario, &Evaluation { value, agent_count, runs: Vec::new(), length }, 1)?;
+        let runs = self.further_runs(&scenario, &Evaluation::new(value, agent_count, length), 1)?;
         let glanced = limiting_loads(&runs[0]);
         let is_shown = |load: &ResourceLoad| {
             glanced.iter().any(|other| {

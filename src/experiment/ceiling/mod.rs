@@ -9,6 +9,7 @@
 
 mod beside;
 mod bracket;
+mod check;
 mod crossover;
 mod evaluations;
 mod find;

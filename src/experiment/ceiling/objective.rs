@@ -1,5 +1,6 @@
 //! Objective: how far each limited figure is from its limit at a value, replicate by replicate.
 
+use super::super::judgement::busiest_limit;
 use super::super::results::values_above_zero;
 use super::super::{RunResult, fullest_resource};
 use super::evaluations::{Evaluations, Halt};
@@ -301,12 +302,6 @@ fn is_full_beside_agents(run: &RunResult) -> bool {
     let have_time =
         loads.iter().all(|load| load.kind != ResourceKind::Agents || load.busy_ratio < HAVING_TIME);
     have_time && loads.iter().any(|load| is_full(load.kind) && load.busy_ratio >= FULL)
-}
-
-/// The busy share of the busiest resource that limits the size of the swarm.
-fn busiest_limit(run: &RunResult) -> Option<f64> {
-    let limits = run.summary.figures.resources().iter().filter(|load| load.is_limit());
-    limits.map(|load| load.busy_ratio).reduce(f64::max)
 }
 
 /// The figures that a limit concerns; `None` if any run has none.

@@ -34,10 +34,15 @@ impl VariedScenario<'_> {
         question: &CeilingQuestion,
         range: Range,
         execution: &Execution<'_>,
+        reported: fn(&FoundCeiling) -> Option<f64>,
         begin: impl FnOnce(&mut Search<'_>) -> Result<Ending, Halt>,
     ) -> Result<FoundCeiling, ExperimentError> {
         let read = |value| Some((self.read)(value)?.as_searched(question).into_owned());
-        search(&VariedScenario { read: &read, ..self }, self.topology, question, range, execution, begin)
+        let searched = VariedScenario { read: &read, ..self };
+        let found = search(&searched, self.topology, question, range, execution, begin)?;
+        let reported = reported(&found).map(|value| range.nearest(value));
+        let written = |value| Some(((self.read)(value)?, self.agent_count));
+        found.checked(reported, self.topology, question, execution, &written)
     }
 }
 
@@ -64,7 +69,8 @@ pub fn find_load(
 ) -> Result<FoundCeiling, ExperimentError> {
     let min = if varied.is_whole { 1.0 } else { start / FACTOR_MAX };
     let range = Range { min, max: start * FACTOR_MAX, is_whole: varied.is_whole };
-    varied.search(question, range, execution, |search| {
+    let reported = |found: &FoundCeiling| found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
+    varied.search(question, range, execution, reported, |search| {
         let bracket = search
             .bracket(|objective, range, _| bracket_both_ways(objective, range, range.nearest(start)))?;
         search.refine(&bracket)
@@ -83,7 +89,7 @@ pub fn find_need(
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = Range { min, max, is_whole: varied.is_whole };
-    varied.search(question, range, execution, |search| {
+    varied.search(question, range, execution, FoundCeiling::reported_setting, |search| {
         let bracket = search.bracket(bracket_at_ends)?;
         if varied.is_whole { search.decide(&bracket) } else { search.refine(&bracket) }
     })

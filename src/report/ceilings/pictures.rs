@@ -37,7 +37,7 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
     }
     let title = match study.ceilings.iter().all(|row| row.found.is_need) {
         true => "Agents that each topology needs",
-        false => "Agents that each topology carries",
+        false => "Agents that each topology supports",
     };
     let axis = if spans_far(study) { Axis::log } else { Axis::linear };
     let (x, title) = match &study.searched {
@@ -75,6 +75,10 @@ fn spans_far(study: &CeilingStudy<'_>) -> bool {
 fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
     let (found, colour) = (&row.found, Colour::Topology(row.topology));
     let at = found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default();
+    if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
+        let place = format!("{}{}", super::exact(check.value), study.unit());
+        return IntervalBar::absent(format!("the work does not succeed at {place}"), colour);
+    }
     match (found.estimate, found.ending, found.holds_at) {
         (Some(estimate), ..) => {
             let half = estimate.half_width.unwrap_or(0.0);

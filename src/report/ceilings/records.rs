@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::super::dataset::{Dataset, Rows};
-use super::answer::answer;
+use super::answer::{answer, violation};
 use super::{CeilingRow, CeilingStudy, Searched};
 use crate::analysis::{Fitted, ScalabilityLaw};
 use crate::experiment::{Evaluation, pooled_estimate};
@@ -42,6 +42,9 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             Some(row.found.too_many.as_ref()?.estimate?.mean)
         })
         .text("answer", "All this in a sentence.", |row| answer(study, row))
+        .text("violation", "Why the work does not succeed at the reported value; empty if it does.", |row| {
+            violation(&row.found)
+        })
         .finish()
 }
 

@@ -84,7 +84,7 @@ fn value_heading(study: &CeilingStudy<'_>) -> String {
 
 /// The most agents that are carried, as a whole number.
 fn whole(row: &CeilingRow) -> Option<String> {
-    let found = &row.found;
+    let found = Some(&row.found).filter(|found| found.violation().is_none())?;
     found.whole().map(|whole| whole.to_string()).or_else(|| Some(found.holds_at?.to_string()))
 }
 
@@ -102,6 +102,9 @@ fn last_words(key: &str) -> String {
 /// The ceiling with its interval, or why there is none.
 fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let (found, unit) = (&row.found, study.unit());
+    if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
+        return format!("work fails at {}{unit}", exact(check.value));
+    }
     if let Some(estimate) = found.estimate {
         return format!("{}{unit}", Notation::Plain.short_estimate(study.told(found, estimate)));
     }

@@ -98,7 +98,7 @@ fn footnotes(study: &Study<'_>, columns: &[Column]) -> String {
         ),
         (
             RunStatus::Unstable,
-            "unstable: the budget of events or of messages in flight was exceeded: no figures",
+            "unstable: work is stuck, or the budget of events or of messages in flight was exceeded: no figures",
         ),
     ];
     let is_there = |status: RunStatus| study.cells.iter().any(|cell| cell.status() == status);

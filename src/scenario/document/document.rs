@@ -59,6 +59,16 @@ impl Document {
         Some((text.to_string(), 1 + before.matches('\n').count()))
     }
 
+    /// Whether the text or an override sets the key at a path.
+    pub(crate) fn has(&self, path: &str) -> bool {
+        self.node(path).is_some()
+    }
+
+    /// The text and the overrides that it was read from.
+    pub(crate) fn sources(&self) -> &Sources {
+        &self.sources
+    }
+
     /// The place of what stands at a path.
     pub(super) fn place(&self, path: &str) -> Place {
         self.node(path).map_or(Place::WholeFile, |id| self.tree.place(id))

@@ -16,6 +16,9 @@ use crate::quantities::{Number, Positive, Rate, Share};
 use crate::random::Distribution;
 use crate::workload::trace::TraceFormat;
 
+/// The mean duration of a task for which the scenario sets none.
+pub(in crate::scenario) const SOLVE_MEAN: SimDuration = SimDuration::from_ms(9_750);
+
 /// The work.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -71,7 +74,7 @@ impl WorkloadFile {
     /// The time of a decision about which nothing is said: 45,022 calls of coding agents.
     pub(in crate::scenario) fn default_solve() -> Distribution<SimDuration> {
         Distribution::Lognormal {
-            mean: SimDuration::from_ms(9_750),
+            mean: SOLVE_MEAN,
             cv: Number::new(1.25).expect("defaults are written down valid"),
         }
     }

@@ -7,6 +7,8 @@ use std::sync::{Mutex, PoisonError};
 
 use super::axes::{Axes, Axis};
 use super::value::SweptValue;
+use crate::metrics::ResourceLoad;
+use crate::scenario::defaults::{DefaultValue, defaults};
 use crate::scenario::document::{Document, Draft, Mistake, Mistakes, Readings, Sources};
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::file::sweep::{Combine, SweepFile};
@@ -139,6 +141,28 @@ impl LoadedSweep {
             Ok(loaded) => loaded.without_folders(),
             Err(mistakes) => panic!("it was checked before: {mistakes}"),
         }
+    }
+
+    /// The default values that decide the utilization of `bottleneck` under a topology of `loaded`, which is one of the
+    /// combinations. A swept key is no default.
+    pub(crate) fn defaults(
+        &self,
+        loaded: &Loaded,
+        topology: usize,
+        bottleneck: &ResourceLoad,
+    ) -> Vec<DefaultValue> {
+        let Some(swept) = &self.checked.swept else {
+            return defaults(&self.document, loaded, topology, bottleneck);
+        };
+        let document = self.document.with(&swept.axes.settings(&self.value_indices(0)), &OF_THE_WHOLE);
+        defaults(&document, loaded, topology, bottleneck)
+    }
+
+    /// The `--set` overrides of the model, such as `agent.send=1ms`. Paths of files are left out, since results must
+    /// not depend on where files are.
+    pub(crate) fn overrides(&self) -> Vec<&str> {
+        let changes = self.document.sources().changes().filter(|(flag, _)| *flag == "--set");
+        changes.map(|(_, assignment)| assignment).filter(|assignment| !assignment.contains("file")).collect()
     }
 
     /// The traces that are replayed, as the scenario names them, each once.

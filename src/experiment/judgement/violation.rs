@@ -1,0 +1,157 @@
+//! Violation: a demand of the scenario that the work does not meet, whatever the limits say.
+//!
+//! A scenario demands that its work completes, that queues reach a steady state, that no update is lost, and that
+//! work meets its `deadline` and `start_within`. A limit on the same metric replaces the demand, and so sets a tolerance.
+
+use super::utilization::SteadyLoad;
+use super::{Doubt, Sample};
+use crate::experiment::FailedWork;
+use crate::kernel::SimDuration;
+use crate::metrics::Metric;
+use crate::simulation::is_stuck;
+use crate::swarm::{FaultLaw, FaultSchedule, FaultTarget};
+use crate::workload::{ArrivalPlan, PhaseOverload};
+
+/// The fraction of the work that may be late or stand still. Random times always have a tail.
+const TOLERANCE: f64 = 0.01;
+
+/// The same for the stopped work of a single run, which has no interval.
+const SINGLE_RUN_TOLERANCE: f64 = 0.05;
+
+/// Work has to complete in a run that lasts this many times as long as a workflow without any wait.
+const WORKFLOW_TIMES_MIN: f64 = 10.0;
+
+/// A demand that is not met.
+#[derive(Clone, Debug)]
+pub(crate) enum Violation {
+    /// A component fails and never comes back, which stops this fraction of the work, if that is known.
+    Outage { target: FaultTarget, from: SimDuration, stopped_ratio: Option<f64> },
+    /// A backlog can never finish; this many workflows are left in the mean.
+    Stuck { left_count: u64 },
+    /// Work is released, and none completes. A model call may always exceed this timeout, in seconds.
+    NothingCompletes { timeout_s: Option<f64> },
+    /// Work is lost or given up.
+    Failed(FailedWork),
+    /// This fraction of the work misses a time that the scenario sets under `key`.
+    Late { metric: Metric, ratio: f64, key: &'static str, allowed: SimDuration },
+    /// This fraction of the writes overwrites an update that the writer had not read.
+    LostUpdates(f64),
+    /// Queues grow without bound.
+    NoSteadyState,
+    /// More work arrives in a phase than the bottleneck can do.
+    Overload(PhaseOverload),
+}
+
+impl Violation {
+    /// The metric that measures it. A limit on that metric sizes a system for it.
+    pub(crate) fn metric(&self) -> Option<Metric> {
+        match self {
+            Violation::Failed(failed) if failed.lost_ratio > failed.given_up_ratio => Some(Metric::Lost),
+            Violation::Failed(_) => Some(Metric::GivenUp),
+            Violation::Late { metric, .. } => Some(*metric),
+            Violation::LostUpdates(_) => Some(Metric::LostUpdates),
+            _ => None,
+        }
+    }
+
+    /// Whether its cause is more load than the bottleneck can take.
+    pub(crate) fn is_overload(&self) -> bool {
+        matches!(self, Violation::NoSteadyState | Violation::Overload(_))
+    }
+}
+
+/// All violations of a sample, the most serious first.
+pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Violation> {
+    let scenario = sample.scenario;
+    let limits = &scenario.ceiling.limits;
+    let is_limited = |metric| limits.iter().any(|limit| limit.figure() == Some(metric));
+    let unlimited = |metric| sample.mean(metric).filter(|_| !is_limited(metric));
+    let late = |metric, key, allowed: Option<SimDuration>| {
+        let ratio = unlimited(metric).filter(|ratio| *ratio > TOLERANCE)?;
+        Some(Violation::Late { metric, ratio, key, allowed: allowed? })
+    };
+    let is_backlog_timed = is_limited(Metric::BacklogDoneMax) || is_limited(Metric::CaughtUp);
+    let backlog_deadline = scenario.workload.backlog.and_then(|backlog| backlog.deadline);
+    let failed = FailedWork::of(sample.runs);
+    let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
+    let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
+    let all = [
+        stuck(sample),
+        failed.is_none().then(|| nothing_completes(sample)).flatten(),
+        scenario.faults.iter().find_map(|fault| outage(sample, fault)),
+        failed.and_then(|failed| failed.beside(limits)).map(Violation::Failed),
+        is_growing.then_some(Violation::NoSteadyState),
+        phase_overload(sample, steady),
+        late(Metric::LateRatio, "deadline", scenario.workload.blueprint.deadline),
+        late(Metric::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
+        late(Metric::LateStarts, "start_within", scenario.workload.start_within),
+        unlimited(Metric::LostUpdates).filter(|ratio| *ratio > 0.0).map(Violation::LostUpdates),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn stuck(sample: Sample<'_>) -> Option<Violation> {
+    let stuck = sample.runs.iter().filter(|run| is_stuck(sample.scenario, &run.summary));
+    let left: Vec<u64> = stuck.map(|run| run.summary.counts.in_progress).collect();
+    let left_count = left.iter().sum::<u64>().checked_div(left.len() as u64)?;
+    Some(Violation::Stuck { left_count })
+}
+
+fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
+    sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
+    let workload = &sample.scenario.workload;
+    let think_s = match &workload.arrivals {
+        ArrivalPlan::Closed { think, .. } => think.mean(),
+        _ => 0.0,
+    };
+    let workflow_s = think_s + workload.step_s_max() * workload.steps.len().max(1) as f64;
+    let timeout = sample.scenario.provider.as_ref().and_then(|provider| provider.mishaps.timeout.as_ref());
+    let timeout_s =
+        timeout.map(|timeout| timeout.mean()).filter(|timeout_s| *timeout_s <= workload.step_s_max());
+    let (opens_s, closes_s) = sample.window_s();
+    let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
+    let waited_s = if has_none { closes_s } else { closes_s - opens_s };
+    let is_waiting = sample.runs.iter().any(|run| run.summary.counts.in_progress > 0);
+    (is_waiting && waited_s >= WORKFLOW_TIMES_MIN * workflow_s)
+        .then_some(Violation::NothingCompletes { timeout_s })
+}
+
+/// The fault as a violation, if it lasts to the end of the run and work stops because of it.
+fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
+    let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
+    let (_, closes_s) = sample.window_s();
+    let is_permanent =
+        at.as_s() < closes_s && lasts.as_ref().is_none_or(|lasts| at.as_s() + lasts.mean() >= closes_s);
+    if !is_permanent || !fault.effect.is_outage() {
+        return None;
+    }
+    let stopped = sample.estimate(Metric::Halted);
+    let stops_work = match (stopped, &fault.target) {
+        (Some(stopped), _) => stopped.mean - stopped.half_width.unwrap_or(SINGLE_RUN_TOLERANCE) > TOLERANCE,
+        // A backlog may be done before the fault begins.
+        _ if sample.scenario.lasts_until_done() => stuck(sample).is_some(),
+        (None, FaultTarget::Coordinator(_)) => {
+            sample.scenario.topologies[sample.topology].coordination.coordinator_count(sample.agent_count) > 0
+        }
+        (None, target) => matches!(target, FaultTarget::Provider | FaultTarget::Gate(_)),
+    };
+    let stopped_ratio = stopped.map(|stopped| stopped.mean.min(1.0));
+    stops_work.then(|| Violation::Outage { target: fault.target.clone(), from: *at, stopped_ratio })
+}
+
+/// Overload at the peak of the phases. With limits on latency alone, these decide whether a queue that drains is fine.
+fn phase_overload(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Option<Violation> {
+    let scenario = sample.scenario;
+    let is_asked = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+    if !is_asked || !steady.has_peak() || scenario.workload.backlog.is_some() {
+        return None;
+    }
+    let bottleneck = steady.bottleneck(Metric::BusiestResource)?;
+    let utilization = steady.utilization(Metric::BusiestResource)?;
+    if utilization.mean - utilization.half_width.unwrap_or(0.0) <= 1.0
+        || steady.may_be_as_low_as(&bottleneck, 1.0)
+    {
+        return None;
+    }
+    scenario.workload.phases.overload(scenario.peak_load()? / utilization.mean).map(Violation::Overload)
+}
