@@ -97,8 +97,9 @@ impl Results {
             }
             Found::Explanation { cells, .. } => {
                 let told = explanation_json(&self.cells(cells));
-                let sentences =
-                    told.as_array().into_iter().flatten().filter_map(|one| one["sentence"].as_str());
+                let field =
+                    |name| told.as_array().into_iter().flatten().filter_map(move |one| one[name].as_str());
+                let sentences = field("verdict").chain(field("sentence"));
                 sentences.map(|line| format!("{line}\n")).collect()
             }
         }

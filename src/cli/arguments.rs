@@ -216,6 +216,9 @@ pub(super) struct RunOptions {
     /// What is printed at the end.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(super) format: Format,
+    /// Print every size and metric, and the verdict on each expectation and claim, in place of a short comparison.
+    #[arg(long)]
+    pub(super) verbose: bool,
     /// Have the runs computed on the Dask cluster with this scheduler, such as tcp://10.0.0.5:8786. It takes the Python
     /// package: docs/python.md
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["precision", "list_cells", "dry_run"])]

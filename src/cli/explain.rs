@@ -17,6 +17,7 @@ use super::memory::check_swarm;
 use super::notes::tell_of_traces;
 use super::output::{print, tell};
 use super::progress::Progress;
+use super::replaced::warn_of_replacement;
 use super::run_cache;
 use crate::experiment::{Execution, Keeping, Plan, Sensitivity, execute, sensitivity};
 use crate::kernel::TieOrder;
@@ -78,6 +79,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let interrupt = Interrupt::listen()?;
     let plan = Plan::new(&loaded.scenario, &options.topology).map_err(|error| unknown_topology(&error))?;
     interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    warn_of_replacement(&folder, &loaded, &options.topology);
     let store =
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());

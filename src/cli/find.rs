@@ -22,6 +22,7 @@ use super::interrupt::Interrupt;
 use super::notes::{tell_of_no_effect, tell_of_traces};
 use super::output::tell;
 use super::progress::Progress;
+use super::replaced::warn_of_replacement;
 use super::run_cache;
 use crate::experiment::{Execution, Keeping, Plan};
 use crate::kernel::TieOrder;
@@ -149,6 +150,7 @@ fn search(
     let outcome = (0..input.loaded.combination_count()).try_for_each(|combination| {
         let loaded = input.loaded.variant(combination);
         let folder = combination_folder(&input, combination, &folder);
+        warn_of_replacement(&folder, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
         interrupt.set_work(&progress, folder.path());
         let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });

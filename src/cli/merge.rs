@@ -138,6 +138,7 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
         interrupt: &interrupt,
         format: options.format,
         is_quiet: options.quiet,
+        is_verbose: true,
         next: None,
     };
     let mut expectations = Expectations::default();

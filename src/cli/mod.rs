@@ -31,6 +31,7 @@ mod missing_glyphs;
 mod notes;
 mod output;
 mod progress;
+mod replaced;
 mod report;
 mod reproduce;
 mod results;

@@ -17,6 +17,7 @@ use super::memory::check_memory;
 use super::notes::tell_of_traces;
 use super::output::{print, tell};
 use super::progress::Progress;
+use super::replaced::warn_of_replacement;
 use super::results::{Finished, Target, write_results};
 use super::run_cache;
 use super::suggested;
@@ -47,6 +48,7 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
     for (input, folder) in inputs.iter().zip(&folders) {
         check_memory(input, &plan(&input.loaded, &options.topology)?)?;
         interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
+        warn_of_replacement(folder, input.first(), &options.topology);
     }
     let mut stores = Vec::new();
     let mut expectations = Expectations::default();
@@ -139,6 +141,7 @@ fn run_one(
         interrupt,
         format: options.format,
         is_quiet: options.quiet,
+        is_verbose: options.verbose,
         next: Some(format!("ceiling find {}{changes}", suggested::path(path))),
     };
     let finished = Finished { results: &results, searched: &searched, precision: precision.as_ref() };

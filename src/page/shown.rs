@@ -16,6 +16,9 @@ pub struct Shown {
     question: String,
     manifest: Value,
     tables: BTreeMap<String, String>,
+    /// `ceiling.svg`, with which the page opens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    figure: Option<String>,
 }
 
 impl Shown {
@@ -31,6 +34,7 @@ impl Shown {
             question: question.map(|question| format!("{question}{place}")).unwrap_or_default(),
             manifest,
             tables,
+            figure: None,
         }
     }
 
@@ -52,11 +56,15 @@ impl Shown {
     #[cfg(feature = "cli")]
     pub(super) fn join(&mut self, other: Shown) {
         self.tables.extend(other.tables);
+        self.figure = self.figure.take().or(other.figure);
+        if let Some(answer) = other.manifest.get("answer") {
+            self.manifest["answer"] = answer.clone();
+        }
     }
 
     /// The results that a command has left in a folder.
     pub fn of_folder(folder: ResultFolder) -> Shown {
-        Shown::new(folder.manifest, folder.tables)
+        Shown { figure: folder.figure, ..Shown::new(folder.manifest, folder.tables) }
     }
 
     /// The results of runs.
@@ -65,6 +73,10 @@ impl Shown {
         let verdicts = results.verdicts().map(|verdicts| ("verdicts.csv", verdicts.to_csv()));
         let mut shown = Shown::of_study(&results.first(), [summary].into_iter().chain(verdicts));
         shown.manifest["answer"] = results.answer().trim_end().into();
+        #[cfg(feature = "charts")]
+        if results.cells().len() == 1 {
+            shown.figure = crate::report::ceiling_svg(&results.first());
+        }
         shown
     }
 

@@ -1,10 +1,10 @@
 //! Headline chart: the words, the axis and the limits with which the headline metric is drawn.
 
-use super::charts::{Axis, Colour, Guide, Unit};
+use super::charts::{Axis, Guide, Unit};
 use super::headline_metric::HeadlineMetric;
 use super::metric_words::{phrase, unit};
 use crate::metrics::Metric;
-use crate::scenario::{Limited, Loaded, Measure, Sizes, Subject};
+use crate::scenario::{Limited, Loaded};
 
 /// The line in the chart of a busy share that the scenario does not limit.
 const BUSY: f64 = 0.8;
@@ -23,6 +23,28 @@ impl HeadlineMetric {
         unit(self.metric) == Unit::Ratio
     }
 
+    /// The metric above a chart. A name that says little on its own is spelled out.
+    pub(super) fn caption(&self) -> String {
+        let spelled = match self.metric {
+            Metric::Adapted => "Agents and hubs that have to be changed",
+            Metric::BusiestResource => "Utilization of the busiest resource",
+            Metric::FirstNetwork => "Agents that are in the first network",
+            Metric::FirstSimilarity => "Tasks for which agents choose the first definition of similarity",
+            Metric::GateBusy => "Utilization of the people at the busiest gate",
+            Metric::GivenUp => "Work that is given up after its last attempt",
+            Metric::Halted => "Work that stops during the fault",
+            Metric::HottestStation => "Utilization of the busiest hub, store or agent inbox",
+            Metric::JoinBarrierMean => "Mean time per workflow spent waiting for the slowest branch",
+            Metric::Lost => "Work that is lost",
+            Metric::Recovery => "Mean length of a period with less than half of the normal throughput",
+            Metric::Reuse => "Tasks that reuse an earlier outcome",
+            Metric::RightPerMind => "Right answers per second of model time",
+            Metric::Superseded => "Steps that run on outdated context",
+            _ => return self.words(),
+        };
+        spelled.to_owned()
+    }
+
     /// Its axis, for these values.
     pub(super) fn axis(&self, values: impl Iterator<Item = f64>) -> Axis {
         let unit = unit(self.metric);
@@ -38,7 +60,7 @@ impl HeadlineMetric {
     }
 }
 
-/// The limits of a metric: from `[ceiling]`, or else from statements about one topology at several sizes.
+/// The limits of a metric: from `[ceiling]`, or else the usual one of a utilization.
 pub(super) fn limits(loaded: &Loaded, metric: Metric) -> Vec<Guide> {
     let words = |level: f64| super::charts::worded(level, &unit(metric));
     let of_ceiling = loaded.scenario.ceiling.limits.iter();
@@ -48,24 +70,7 @@ pub(super) fn limits(loaded: &Loaded, metric: Metric) -> Vec<Guide> {
     if !limits.is_empty() {
         return limits;
     }
-    if IS_BUSY.contains(&metric) {
-        return vec![Guide::limit(BUSY, words(BUSY))];
-    }
-    let name = |topology: usize| &loaded.scenario.topologies[topology].name;
-    let stated = loaded.statements.iter().filter_map(|statement| {
-        let level = match (statement.bounds.lower, statement.bounds.upper) {
-            (Some(bound), None) | (None, Some(bound)) => bound.level,
-            _ => return None,
-        };
-        match (statement.measure, statement.subject, &statement.sizes) {
-            (Measure::Figure(of), Subject::Topology(topology), Sizes::Between(..)) if of == metric => {
-                let label = format!("bound for {}: {}", name(topology), words(level));
-                Some(Guide::Limit { at: level, label, colour: Colour::Topology(topology) })
-            }
-            _ => None,
-        }
-    });
-    stated.take(1).collect()
+    IS_BUSY.contains(&metric).then(|| Guide::limit(BUSY, words(BUSY))).into_iter().collect()
 }
 
 /// Busy shares of stations, gates and the provider.

@@ -3,7 +3,7 @@
 use super::metric_words::phrase;
 use crate::experiment::CellResult;
 use crate::metrics::Metric;
-use crate::scenario::{Limited, Loaded, Statement, StatementKind};
+use crate::scenario::{Limited, Loaded};
 
 /// The metric of the first chart, with its limits.
 #[derive(Clone, Debug, PartialEq)]
@@ -17,7 +17,7 @@ pub(super) struct HeadlineMetric {
 
 impl HeadlineMetric {
     /// The first of these that `is_there`: the metric that `[ceiling]` limits, if the scenario has it; the metric of
-    /// most expectations, or else of most claims; wrong answers, where agents mislead others; the busy share of the
+    /// the first expectation, or else of the first claim; wrong answers, where agents mislead others; the busy share of the
     /// busiest resource.
     pub(super) fn of(loaded: &Loaded, is_there: impl Fn(Metric) -> bool) -> Option<Self> {
         let limited = loaded.scenario.ceiling.limits.iter().filter_map(|limit| match limit.limited {
@@ -26,7 +26,7 @@ impl HeadlineMetric {
         });
         let limited: Vec<Metric> = limited.collect();
         let written = limited.iter().filter(|_| loaded.file.ceiling.is_some());
-        let stated = stated(&loaded.statements);
+        let stated: Vec<Metric> = loaded.statements.iter().filter_map(|one| one.measure.metric()).collect();
         // Who has agents that mislead others wants to know what comes of it.
         let misled: &[Metric] =
             if loaded.file.knowledge.misleading.is_some() { &[Metric::WrongAnswers] } else { &[] };
@@ -64,25 +64,4 @@ impl HeadlineMetric {
         let name = self.group.and_then(|group| loaded.scenario.workload.groups().into_iter().nth(group));
         name.map_or_else(String::new, |name| format!(" of {name}"))
     }
-}
-
-/// The metrics of expectations, then those of claims.
-fn stated(statements: &[Statement]) -> Vec<Metric> {
-    [StatementKind::Expectation, StatementKind::Claim]
-        .into_iter()
-        .flat_map(|kind| by_frequency(statements.iter().filter(move |statement| statement.kind == kind)))
-        .collect()
-}
-
-/// The metrics that statements are about, the most frequent first; of equal ones the first that is stated.
-fn by_frequency<'a>(statements: impl Iterator<Item = &'a Statement>) -> Vec<Metric> {
-    let mut counts: Vec<(Metric, usize)> = Vec::new();
-    for metric in statements.filter_map(|statement| statement.measure.metric()) {
-        match counts.iter_mut().find(|(known, _)| *known == metric) {
-            Some((_, count)) => *count += 1,
-            None => counts.push((metric, 1)),
-        }
-    }
-    counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
-    counts.into_iter().map(|(metric, _)| metric).collect()
 }

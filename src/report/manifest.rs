@@ -21,7 +21,7 @@ pub(super) const RUNS: &str = "runs.csv";
 pub(super) const HASHED: &str = "files_blake3";
 
 /// Names of files without a hash: charts, and files that depend on the machine.
-const OTHERS: &str = "other_files";
+pub(super) const OTHERS: &str = "other_files";
 
 /// The file with the times of runs, which has no hash.
 const TIMING: &str = "timing.csv";

@@ -22,6 +22,8 @@ mod latency_parts;
 mod manifest;
 mod markdown_text;
 mod metric_words;
+#[cfg(feature = "cli")]
+mod overview;
 #[cfg(feature = "charts")]
 mod panel_bars;
 #[cfg(feature = "charts")]
@@ -77,8 +79,10 @@ pub use folder::{OutputError, OutputFile, OutputFolder, new_file_in, reason};
 pub use groups::groups;
 pub use latency_parts::latency_part_names;
 pub use manifest::{TraceRecord, manifest, with_combination, with_manifest, with_text};
+#[cfg(feature = "cli")]
+pub(crate) use overview::overview_table;
 #[cfg(feature = "charts")]
-pub(crate) use pictures::rendered;
+pub(crate) use pictures::{ceiling_svg, rendered};
 #[cfg(feature = "charts")]
 pub use pictures::{pictures, sensitivity_pictures, time_parts_pictures};
 #[cfg(feature = "cli")]

@@ -8,11 +8,14 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use super::ResultsError;
-use super::manifest::{HASHED, MANIFEST};
+use super::manifest::{HASHED, MANIFEST, OTHERS};
 use super::recorded::{DAMAGED, is_hash_of, text};
 
 /// The tables that pages show.
 const TABLES: [&str; 3] = ["summary.csv", "ceilings.csv", "verdicts.csv"];
+
+/// The chart with which a page opens.
+const FIGURE: &str = "ceiling.svg";
 
 /// The results of one command.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,6 +25,8 @@ pub struct ResultFolder {
     pub manifest: Value,
     /// What the tables hold, by the names of their files.
     pub tables: BTreeMap<String, String>,
+    /// `ceiling.svg`, if the command drew it.
+    pub(crate) figure: Option<String>,
 }
 
 /// The results of `ceiling run` and `ceiling find` in `folder`, or in each of its folders, sorted.
@@ -69,5 +74,7 @@ fn result_folder(folder: &Path) -> Result<ResultFolder, ResultsError> {
     if tables.is_empty() {
         return Err(ResultsError::Missing { path: folder.to_owned() });
     }
-    Ok(ResultFolder { manifest, tables })
+    let is_listed = manifest[OTHERS].as_array().is_some_and(|names| names.contains(&FIGURE.into()));
+    let figure = is_listed.then(|| fs::read_to_string(folder.join(FIGURE)).ok()).flatten();
+    Ok(ResultFolder { manifest, tables, figure })
 }

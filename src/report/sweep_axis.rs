@@ -32,7 +32,12 @@ impl SweepAxis {
             }
             None => {
                 let places: Vec<f64> = (1..=sweep.values.len()).map(|place| place as f64).collect();
-                let names = sweep.values.iter().map(SweptValue::text).collect();
+                let name = |value: &SweptValue| match &*value.text() {
+                    "true" => format!("with {}", sweep.label()),
+                    "false" => format!("without {}", sweep.label()),
+                    text => text.to_owned(),
+                };
+                let names = sweep.values.iter().map(name).collect();
                 SweepAxis { axis: Axis::linear(sweep.label(), Unit::Count), places, names }
             }
         }

@@ -157,8 +157,14 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let variants: Vec<Loaded> = (0..study.results.len()).map(|index| study.loaded.variant(index)).collect();
     let studies = variants.iter().zip(study.results).map(|(loaded, cells)| Study { loaded, cells }).collect();
     let x = &axes[x_of(axes)];
-    let charts =
-        SweepCharts { first: study.loaded.first(), axes, x: SweepAxis::of(x), studies, sweep_panels };
+    let charts = SweepCharts {
+        first: study.loaded.first(),
+        name: study.loaded.name_with_overrides(),
+        axes,
+        x: SweepAxis::of(x),
+        studies,
+        sweep_panels,
+    };
     let written = study.loaded.sweep().and_then(|sweep| sweep.map.as_ref());
     let studies = || charts.studies_of(&charts.sweep_panels[0]);
     let map = written.and_then(|written| sweep_map(&studies(), x, written, |title| charts.heading(title)));
@@ -182,6 +188,8 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
 struct SweepCharts<'a> {
     /// The scenario at its first combination, with the statements about all of them.
     first: &'a Loaded,
+    /// Its name with its overrides.
+    name: String,
     axes: &'a [SweptAxis],
     x: SweepAxis,
     studies: Vec<Study<'a>>,
@@ -238,7 +246,7 @@ impl<'a> SweepCharts<'a> {
             let panel = Panel::new(sweep_panel.title.clone(), axis.clone());
             self.filled(panel, subject.metric, subject.limits.clone(), (sweep_panel, largest))
         });
-        let title = format!("{}, {largest} agents", subject.words());
+        let title = format!("{}, {largest} agents", subject.caption());
         let chart = self.chart(&title, panels.filter(has_a_figure).collect(), true)?;
         Some(Chart { heading: asked(chart.heading), ..chart })
     }
@@ -276,7 +284,7 @@ impl<'a> SweepCharts<'a> {
         let source = format!(
             "coordination-ceiling {} · {} · {} · seed {} · {replicates}{turnover}",
             env!("CARGO_PKG_VERSION"),
-            scenario.name,
+            self.name,
             names.join(", "),
             scenario.seed
         );

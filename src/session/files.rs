@@ -12,6 +12,7 @@ use crate::report::{
 };
 #[cfg(feature = "charts")]
 use crate::report::{ceiling_pictures, pictures, sensitivity_pictures, sweep_pictures, time_parts_pictures};
+use crate::scenario::Loaded;
 
 /// A table and the name of its file.
 pub type NamedTable = (&'static str, Dataset);
@@ -29,10 +30,10 @@ impl Study {
         memory_bytes: Option<u64>,
     ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
         let mut files = written(run_tables(runs, memory_bytes));
-        let (charts, note) = run_charts(runs)?;
+        let (charts, note) = run_charts(runs, &self.for_charts(runs.loaded.first()))?;
         files.extend(charts);
         let files = with_manifest(&runs.first(), &self.traces, precision, files);
-        Ok((with_text(files, "answer", run_answers(runs).trim_end()), note))
+        Ok((self.with_overrides(with_text(files, "answer", run_answers(runs).trim_end())), note))
     }
 
     /// The files of `ceiling find`.
@@ -41,9 +42,10 @@ impl Study {
     /// If a chart cannot be drawn.
     pub fn ceiling_files(&self, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
         let mut files = written(ceiling_tables(found));
-        files.extend(ceiling_charts(found)?);
+        let loaded = &self.for_charts(found.loaded);
+        files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
         let without_cells = Cells { loaded: found.loaded, cells: &[] };
-        Ok(with_manifest(&without_cells, &self.traces, None, files))
+        Ok(self.with_overrides(with_manifest(&without_cells, &self.traces, None, files)))
     }
 
     /// The files of `ceiling explain`; without `sensitivities` only those on where the time goes.
@@ -56,8 +58,21 @@ impl Study {
         sensitivities: Option<&[Sensitivity]>,
     ) -> Result<Vec<OutputFile>, StudyError> {
         let mut files = written(explanation_tables(cells, sensitivities));
-        files.extend(explanation_charts(cells, sensitivities.unwrap_or_default())?);
-        Ok(with_manifest(cells, &self.traces, None, files))
+        let named = Cells { loaded: &self.for_charts(cells.loaded), ..*cells };
+        files.extend(explanation_charts(&named, sensitivities.unwrap_or_default())?);
+        Ok(self.with_overrides(with_manifest(cells, &self.traces, None, files)))
+    }
+
+    /// Names the `--set` overrides in the manifest among `files`, from which the page shows them.
+    fn with_overrides(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
+        with_text(files, "overrides", &self.loaded.overrides().join("\n"))
+    }
+
+    /// A scenario whose name has the overrides, for the line at the foot of its charts.
+    pub(crate) fn for_charts(&self, loaded: &Loaded) -> Loaded {
+        let mut named = loaded.clone();
+        named.scenario.name = self.loaded.name_with_overrides();
+        named
     }
 }
 
@@ -110,11 +125,14 @@ pub fn explanation_tables(cells: &Cells<'_>, sensitivities: Option<&[Sensitivity
 
 /// The charts: against the axes of a sweep, otherwise against the number of agents. If there are none, a note says why.
 #[cfg(feature = "charts")]
-fn run_charts(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
+fn run_charts(
+    study: &SweepStudy<'_>,
+    named: &Loaded,
+) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
     let charts = if study.is_swept() {
         sweep_pictures(study)
     } else {
-        pictures(&study.first()).map(|files| (files, None))
+        pictures(&Cells { loaded: named, ..study.first() }).map(|files| (files, None))
     };
     let note = || {
         Some("no charts: they have no room for so much; choose fewer topologies with `--topology`".to_owned())
@@ -150,7 +168,10 @@ fn explanation_charts(
 
 /// No charts: the feature `charts` is off.
 #[cfg(not(feature = "charts"))]
-fn run_charts(_study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
+fn run_charts(
+    _study: &SweepStudy<'_>,
+    _named: &Loaded,
+) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
     Ok((Vec::new(), None))
 }
 

@@ -15,6 +15,8 @@ export interface Manifest {
   resolved_scenario?: string;
   /** What `ceiling run` has printed first: a line for each topology. Older results have none. */
   answer?: string;
+  /** The `--set` overrides, one on each line. */
+  overrides?: string;
   [key: string]: unknown;
 }
 
@@ -24,6 +26,8 @@ export interface Results {
   question: string;
   manifest: Manifest;
   tables: Record<string, string>;
+  /** `ceiling.svg`, if several topologies ran at several sizes. */
+  figure?: string;
 }
 
 export interface PageData {

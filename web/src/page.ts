@@ -17,6 +17,18 @@ import { verdicts } from "./verdicts";
 /** How often `ceiling watch` is asked for new results. */
 const ASKED_EVERY_MS = 500;
 
+/** The figure of the ceilings. As an image, the SVG cannot run scripts. */
+function figure({ figure: svg }: Results): HTMLElement[] {
+  const alt = "Latency, CPU and further measures against the number of agents, with the ceiling of each topology";
+  return svg ? [h("img", { class: "figure", alt, src: `data:image/svg+xml,${encodeURIComponent(svg)}` })] : [];
+}
+
+/** A note on the values that the command line changed. */
+function overrides({ manifest }: Results): HTMLElement[] {
+  const flags = manifest.overrides?.split("\n").map((assignment) => `--set ${quoted(assignment)}`);
+  return flags ? [h("p", { class: "note" }, `These results differ from the scenario file: ${flags.join(" ")}`)] : [];
+}
+
 class Page {
   private readonly simulator = new Simulator();
   private readonly head = h("header");
@@ -70,7 +82,8 @@ class Page {
     const study = new Study(results, this.slice);
     const { metrics, parts } = this.data;
     const sweep = study.sweep.controls(() => this.show(results, command, isLive));
-    this.title(results.question || results.name, answers(study, metrics), ...this.choices(results, isLive), ...sweep);
+    const opening = [...this.choices(results, isLive), ...overrides(results), ...figure(results), ...sweep];
+    this.title(results.question || results.name, answers(study, metrics), ...opening);
     const hasRuns = study.cells.length > 0;
     const found = [
       ceilings(study),

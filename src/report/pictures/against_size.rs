@@ -28,7 +28,7 @@ pub(super) fn run_keys(study: &Study<'_>) -> Vec<Key> {
 pub(in crate::report) fn unsettled_key<'a>(
     cells: &(impl IntoIterator<Item = &'a CellResult> + Clone),
 ) -> Option<Key> {
-    let has = |status: RunStatus| cells.clone().into_iter().any(|cell| cell.status() == status);
+    let has = |status: RunStatus| cells.clone().into_iter().any(|cell| shown_status(cell) == status);
     let words = match (has(RunStatus::NoSteadyState), has(RunStatus::Censored)) {
         (true, true) => "no steady state, or tasks not done at the end",
         (true, false) => "no steady state",
@@ -38,9 +38,18 @@ pub(in crate::report) fn unsettled_key<'a>(
     Some(Key::new(words, Sample::UnsettledLine))
 }
 
+/// The status of a cell, unless it is censored by so few workflows that no chart would show the difference.
+fn shown_status(cell: &CellResult) -> RunStatus {
+    const ONE_IN: u64 = 200;
+    let counts = || cell.runs.iter().map(|run| run.summary.counts);
+    let censored: u64 = counts().map(|counts| counts.censored).sum();
+    let is_negligible = censored > 0 && censored * ONE_IN < counts().map(|counts| counts.released).sum();
+    if cell.status() == RunStatus::Censored && is_negligible { RunStatus::Complete } else { cell.status() }
+}
+
 /// The same point, with a hollow marker if the cell has no steady state or is censored.
 pub(in crate::report) fn marked(point: Point, cell: &CellResult) -> Point {
-    match cell.status() {
+    match shown_status(cell) {
         RunStatus::Complete | RunStatus::Unstable => point,
         RunStatus::Censored | RunStatus::NoSteadyState => point.unsettled(),
     }

@@ -5,6 +5,7 @@
 mod against_size;
 mod answer;
 mod backlog;
+mod ceiling;
 mod closed_form;
 mod gates;
 mod hub_cpu;
@@ -17,6 +18,7 @@ mod provider;
 mod redundant_work;
 mod resources;
 mod sensitivity;
+mod supported;
 mod synthesis_paths;
 mod throughput;
 mod time_parts;
@@ -43,6 +45,11 @@ pub fn pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
         files.extend(rendered(name, chart)?);
     }
     Ok(files)
+}
+
+/// The figure of the four measures with the ceilings, as SVG; `None` unless several topologies ran at several sizes.
+pub(crate) fn ceiling_svg(study: &Study<'_>) -> Option<String> {
+    render_svg(&ceiling::ceiling(study)?).ok()
 }
 
 /// The chart of where a task's time goes, as SVG and PNG; none where there is nothing to show.
@@ -85,7 +92,8 @@ const SIDE_PX_MAX: u32 = 8_000;
 type Picture = fn(&Study<'_>) -> Option<Chart>;
 
 /// Of every scenario.
-const PICTURES: [(&str, Picture); 11] = [
+const PICTURES: [(&str, Picture); 12] = [
+    ("ceiling", ceiling::ceiling),
     ("answer", answer::answer),
     ("backlog", backlog::backlog),
     ("latency", latency::latency),

@@ -65,6 +65,7 @@ impl Document {
     }
 
     /// The text and the overrides that it was read from.
+    #[cfg(feature = "cli")]
     pub(crate) fn sources(&self) -> &Sources {
         &self.sources
     }

@@ -160,9 +160,17 @@ impl LoadedSweep {
 
     /// The `--set` overrides of the model, such as `agent.send=1ms`. Paths of files are left out, since results must
     /// not depend on where files are.
+    #[cfg(feature = "cli")]
     pub(crate) fn overrides(&self) -> Vec<&str> {
         let changes = self.document.sources().changes().filter(|(flag, _)| *flag == "--set");
         changes.map(|(_, assignment)| assignment).filter(|assignment| !assignment.contains("file")).collect()
+    }
+
+    /// The scenario's name with these overrides, as charts show it.
+    #[cfg(feature = "cli")]
+    pub(crate) fn name_with_overrides(&self) -> String {
+        let name = self.first().scenario.name.clone();
+        self.overrides().iter().fold(name, |name, assignment| format!("{name} --set {assignment}"))
     }
 
     /// The traces that are replayed, as the scenario names them, each once.

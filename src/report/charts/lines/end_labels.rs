@@ -43,7 +43,7 @@ impl EndLabel {
 }
 
 fn hiding(name: &str) -> String {
-    format!("hides {name}")
+    format!("= {name}")
 }
 
 /// Room that names need to the right of a panel.

@@ -85,6 +85,12 @@ fn ends(guide: &Guide, frame: &PanelFrame) -> Option<(Spot, Spot)> {
 }
 
 impl Guide {
+    fn has_label(&self) -> bool {
+        let (Self::Horizontal { label, .. } | Self::Vertical { label, .. } | Self::Limit { label, .. }) =
+            self;
+        !label.is_empty()
+    }
+
     /// The value that the guide stands at.
     fn at(&self) -> f64 {
         match self {
@@ -106,7 +112,7 @@ pub(crate) fn label(scene: &mut Scene, guides: &[Guide], frame: &PanelFrame, obs
     for (from, to) in guides.iter().filter_map(|guide| ends(guide, frame)) {
         obstacles.add_line(&[from, to]);
     }
-    for guide in guides.iter().filter(|guide| guide.at().is_finite()) {
+    for guide in guides.iter().filter(|guide| guide.at().is_finite() && guide.has_label()) {
         let candidates = match (guide, ends(guide, frame)) {
             (Guide::Horizontal { label, .. } | Guide::Limit { label, .. }, Some((from, _))) => {
                 along(label, from.y, guide, frame)

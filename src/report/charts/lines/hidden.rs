@@ -76,11 +76,11 @@ fn hides(upper: &Series, lower: &Series, y: &Mapping) -> bool {
 
 /// What is said of hidden lines: their names, or how many there are where those take more than a width.
 pub(crate) fn words(names: &[&str], width_px_max: f64) -> String {
-    let named = format!("hides {}", names.join(", "));
+    let named = format!("= {}", names.join(", "));
     match names.len() {
         0 => String::new(),
         count if count > 1 && width_px(&named, LABEL_PX, Weight::Regular) > width_px_max => {
-            format!("hides {count} others")
+            format!("= {count} others")
         }
         _ => named,
     }
@@ -125,8 +125,8 @@ mod tests {
 
     #[test]
     fn many_names_are_counted_where_they_have_no_room() {
-        assert_eq!(words(&["hub", "peer"], 300.0), "hides hub, peer");
-        assert_eq!(words(&["hub", "peer"], 60.0), "hides 2 others");
-        assert_eq!(words(&["a long name"], 10.0), "hides a long name");
+        assert_eq!(words(&["hub", "peer"], 300.0), "= hub, peer");
+        assert_eq!(words(&["hub", "peer"], 60.0), "= 2 others");
+        assert_eq!(words(&["a long name"], 10.0), "= a long name");
     }
 }

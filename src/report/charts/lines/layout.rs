@@ -106,7 +106,7 @@ fn entries(chart: &LineChart, naming: Naming, hidden: &Hidden<'_>, width_px: f64
             let is_under = |name: &&str| hidden.always_under(name) == Some(entry.label.as_str());
             let under: Vec<&str> = names.iter().copied().filter(is_under).collect();
             if !under.is_empty() {
-                entry.label = format!("{}, {}", entry.label, hidden::words(&under, width_px / 2.0));
+                entry.label = format!("{} {}", entry.label, hidden::words(&under, width_px / 2.0));
             }
             if !entries.contains(&entry) {
                 entries.push(entry);
