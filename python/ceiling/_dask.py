@@ -6,6 +6,7 @@ finds all of them: so the results are those of one machine, byte for byte.
 
 from __future__ import annotations
 
+import asyncio
 import threading
 from contextlib import suppress
 from typing import TYPE_CHECKING
@@ -119,7 +120,8 @@ def _connected(client: Client | str) -> Client:
 def thread_count(client: Client | str) -> int:
     """Count the runs that a cluster does at the same time: one at least."""
     connected = _connected(client)
-    with suppress(TimeoutError):
+    # Dask raises asyncio's TimeoutError, which is a separate class before Python 3.11.
+    with suppress(TimeoutError, asyncio.TimeoutError):
         connected.wait_for_workers(1, timeout=_WORKERS_AWAITED_S)
     count: int = sum(connected.nthreads().values())
     return max(count, 1)

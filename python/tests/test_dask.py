@@ -1,5 +1,6 @@
 """Runs that are spread over a cluster give the same bytes, whatever becomes of its workers."""
 
+import asyncio
 import os
 import signal
 import subprocess
@@ -11,7 +12,7 @@ import pytest
 from distributed import Client, LocalCluster
 
 import ceiling
-from ceiling._dask import blocks, joined
+from ceiling._dask import blocks, joined, thread_count
 
 
 @pytest.fixture(scope="module")
@@ -71,6 +72,20 @@ def test_the_command_reaches_a_cluster(client: Client, starter: Path, tmp_path: 
     files = {name: list((tmp_path / name).iterdir()) for name in ("alone", "spread")}
     contents = {name: {file.name: file.read_bytes() for file in all_of} for name, all_of in files.items()}
     assert without_timing(contents["alone"]) == without_timing(contents["spread"])
+
+
+def test_a_cluster_without_workers_is_not_an_error(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    class SeparateTimeoutError(Exception):
+        """Like asyncio.TimeoutError in Python 3.10, this is no subclass of the built-in TimeoutError."""
+
+    def time_out(*_: object, **__: object) -> None:
+        raise SeparateTimeoutError
+
+    with monkeypatch.context() as patch:
+        patch.setattr(asyncio, "TimeoutError", SeparateTimeoutError)
+        patch.setattr(client, "wait_for_workers", time_out)
+        patch.setattr(client, "nthreads", dict)
+        assert thread_count(client) == 1
 
 
 def test_blocks_cost_about_the_same() -> None:
