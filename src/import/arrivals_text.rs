@@ -7,6 +7,9 @@ use super::schedule::Schedule;
 use super::spelling::{duration, quoted, rate};
 use crate::analysis::Estimate;
 
+/// The largest coefficient of variation that a scenario accepts for `gamma`.
+const GAMMA_CV_MAX: f64 = 30.0;
+
 impl Writer<'_> {
     pub(super) fn arrivals(&mut self) {
         match &self.system.arrivals {
@@ -33,13 +36,19 @@ impl Writer<'_> {
         self.line("");
     }
 
-    fn bursts(&mut self, Schedule { job_count, every_s, burst_count }: Schedule) {
+    fn bursts(&mut self, Schedule { job_count, every_s, burst_count, batch_sizes }: Schedule) {
         self.line("[workload.arrivals.bursts]");
         let exactly = |mean| Estimate { mean, half_width: None, count: burst_count };
         self.comment("workload.arrivals.bursts.count", exactly(job_count as f64), "1", "what comes at once");
         self.line(format!("count = {job_count}"));
         self.comment("workload.arrivals.bursts.every", exactly(every_s), "s", "from one burst to the next");
         self.line(format!("every = {}", quoted(&duration(every_s))));
+        if let Some((smallest, largest)) = batch_sizes {
+            self.assume(
+                format!("all batches are equal and evenly spaced; the {burst_count} recorded ones had {smallest} to {largest} jobs"),
+                "how long a job may wait, and give that to `find` as a `--limit`: mean utilization does not size batches",
+            );
+        }
     }
 
     fn open(&mut self, mean_hz: Estimate, gap_cv: f64) {
@@ -62,7 +71,13 @@ impl Writer<'_> {
         self.line(format!("rate = {}", quoted(&rate(rate_hz.mean.max(1e-6)))));
         self.line(format!("# The time between two arrivals has a cv of {gap_cv:.2}."));
         if system.process() == "gamma" {
-            self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, 50.0)));
+            self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, GAMMA_CV_MAX)));
+        }
+        if gap_cv > GAMMA_CV_MAX {
+            self.assume(
+                format!("the time between arrivals has a cv of {GAMMA_CV_MAX}, the most that `gamma` allows; the record has {gap_cv:.0}"),
+                "one busy period, and import it alone; or replay the log with `[workload.arrivals.trace]`",
+            );
         }
         if let Some(profile) = &system.profile {
             self.phases(profile);

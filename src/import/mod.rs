@@ -45,6 +45,7 @@ mod services;
 mod shape;
 mod spelling;
 mod steps;
+mod stragglers;
 mod system;
 mod token_law;
 mod told;
@@ -71,6 +72,7 @@ pub use self::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKin
 use self::recording::Recording;
 pub use self::sample::Sample;
 pub use self::scenario_text::{Assumption, ImportedScenario, Parameter};
+use self::schedule::Schedule;
 pub use self::system::System;
 pub use self::told::{told, told_to_programs};
 use self::work::recordings;
@@ -180,12 +182,12 @@ impl Import {
             return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
         }
         // The peak may lie in the part that is held back.
-        let profile = Profile::of(&all);
+        let (profile, batches) = (Profile::of(&all), Schedule::of_batches(&all));
         let (mut known, mut held, held_names): (Vec<Recording>, Vec<Recording>, Names) =
             if held_back.is_empty() {
-                // Of few workflows none can be spared.
+                // Few workflows leave none to spare, and a cut through a batch leaves two parts that cannot be compared.
                 let is_long = all.iter().map(|one| one.works.len()).sum::<usize>() >= WORKS_TO_SPLIT;
-                let share = if is_long { self.holdout } else { 0.0 };
+                let share = if is_long && batches.is_none() { self.holdout } else { 0.0 };
                 let (known, held) = all.into_iter().map(|one| one.split(share)).unzip();
                 (known, held, record.names.clone())
             } else {
@@ -198,6 +200,7 @@ impl Import {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
         let mut system = System::of(&mut known, &record.names, self.is_anonymous);
+        batches.into_iter().for_each(|batches| system.set_batches(batches));
         if let Some(profile) = profile.filter(|_| system.is_open() && system.schedule.is_none()) {
             system.arrivals = Arrivals::in_phases(&known, &profile);
             system.profile = Some(profile);

@@ -1,6 +1,7 @@
 //! Recording: a stretch of time in which a system was watched, with the work that ended in it.
 
 use super::calls::Calls;
+use super::sample::Sample;
 use super::work::Work;
 
 /// What was seen in one go.
@@ -49,7 +50,7 @@ impl Recording {
             lengths_ns.get((lengths_ns.len() as f64 * SETTLED_SHARE) as usize).copied().unwrap_or(0);
         let middle_ns = self.works.get(self.works.len() / 2).map_or(0, |work| work.start_ns);
         let last_ns = (self.until_ns - longest_ns).max(middle_ns);
-        self.works.iter().filter(move |work| work.start_ns <= last_ns)
+        self.works.iter().filter(move |work| work.start_ns <= last_ns && !work.is_carried_over)
     }
 
     /// The recording up to an instant, and from there on: the last `share` of its works ended later.
@@ -76,12 +77,30 @@ impl Recording {
     /// Leaves out work that was under way at the end and may have been written as if it were done: then more ends with the
     /// record than at any other time. Returns that work.
     pub(super) fn leave_out_cut(&mut self) -> Vec<Work> {
-        let last_ns = self.until_ns - (self.until_ns - self.from_ns) / LAST_PART;
+        let lengths: Sample =
+            self.works.iter().map(|work| (work.end_ns - work.start_ns) as f64 / 1e9).collect();
+        // In a long record with pauses, the last part could otherwise hold a whole batch of finished work.
+        let window_ns =
+            ((self.until_ns - self.from_ns) / LAST_PART).min((lengths.quantile(0.5) * 1e9) as i64);
+        let last_ns = self.until_ns - window_ns;
         let (count, usual_count) = (self.works.len(), self.works.len() / LAST_PART as usize);
         let cut_count = self.works.iter().filter(|work| work.end_ns >= last_ns).count();
-        if cut_count <= 3 + 5 * usual_count || 2 * cut_count >= count {
+        if cut_count <= 3 + 5 * usual_count
+            || 2 * cut_count >= count
+            || cut_count <= self.most_ends_within(window_ns, last_ns)
+        {
             return Vec::new();
         }
         self.works.extract_if(.., |work| work.end_ns >= last_ns).collect()
+    }
+
+    /// The largest number of works that ended within `window_ns` of each other, before `until_ns`.
+    fn most_ends_within(&self, window_ns: i64, until_ns: i64) -> usize {
+        let mut ends_ns: Vec<i64> =
+            self.works.iter().map(|work| work.end_ns).filter(|end_ns| *end_ns < until_ns).collect();
+        ends_ns.sort_unstable();
+        let count_from =
+            |first: usize| ends_ns[first..].partition_point(|end_ns| end_ns - ends_ns[first] <= window_ns);
+        (0..ends_ns.len()).map(count_from).max().unwrap_or(0)
     }
 }

@@ -189,6 +189,7 @@ impl Writer<'_> {
             (100.0 * latency_s).max(100.0 * settled_s).max(jobs_s).max(epochs_s).clamp(60.0, 1e9);
         // Each phase counts as often as the others.
         let period_s = self.system.profile.as_ref().map_or(measured_s, Profile::seconds);
+        let period_s = self.system.batches().map_or(period_s, |batches| batches.every_s);
         let measured_s = (measured_s / period_s).ceil() * period_s;
         self.duration_s = warm_up_s + measured_s;
         self.line(format!("duration = {}", quoted(&duration(self.duration_s))));

@@ -12,7 +12,7 @@ use super::provider::Provider;
 use super::runs::Gaps;
 use super::sample::Sample;
 use super::schedule::Schedule;
-use super::spelling::{listed, rate};
+use super::spelling::{duration, listed, rate};
 use super::steps::{FittedStep, NamedSample};
 use super::token_law::TokenLaw;
 use super::tools::ToolPool;
@@ -137,6 +137,20 @@ impl System {
         }
     }
 
+    /// Lets work from outside arrive in batches.
+    pub(super) fn set_batches(&mut self, batches: Schedule) {
+        if let Arrivals::Open { rate_hz, .. } = &mut self.arrivals {
+            let mean = batches.job_count as f64 / batches.every_s;
+            *rate_hz = Estimate { mean, half_width: None, count: batches.burst_count };
+            self.schedule = Some(batches);
+        }
+    }
+
+    /// Its schedule, if that stands for batches that vary.
+    pub(super) fn batches(&self) -> Option<Schedule> {
+        self.schedule.filter(|schedule| schedule.batch_sizes.is_some())
+    }
+
     /// Whether the scenario would give this work up, so that it has no latency.
     pub(super) fn gives_up(&self, work: &Work) -> bool {
         self.provider.retry.is_some() && work.is_given_up()
@@ -194,6 +208,14 @@ impl System {
             }
             Arrivals::Closed { client_counts, .. } => {
                 format!("{} clients wait for their answers", listed(client_counts))
+            }
+            Arrivals::Open { .. }
+                if let Some(Schedule { job_count, every_s, burst_count, .. }) = self.batches() =>
+            {
+                format!(
+                    "they come in {burst_count} batches of about {job_count}, every {}",
+                    duration(every_s)
+                )
             }
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
                 let busiest = busiest_hz.map(|hz| format!(", {} at the peak", rate(hz)));

@@ -10,6 +10,9 @@ pub fn told(imported: &Imported) -> String {
     let Imported { record, system, scenario, backtest } = imported;
     let mut text = match backtest {
         Some(backtest) => forecast(backtest, system.work_name()),
+        None if system.batches().is_some() => {
+            "No forecast was compared: a log of batches is not split. Give a second log with `--holdout-file`.\n".to_owned()
+        }
         None => "No forecast was compared: that takes 30 pieces of work, and a part that is held back.\n"
             .to_owned(),
     };

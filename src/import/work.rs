@@ -65,6 +65,8 @@ pub(super) struct Work {
     pub(super) model_calls: Vec<ModelCall>,
     pub(super) tool_calls: Vec<ToolCall>,
     pub(super) span_count: usize,
+    /// Whether it arrived long before the recording, and so says nothing about the arrival rate.
+    pub(super) is_carried_over: bool,
 }
 
 impl Work {
@@ -119,6 +121,7 @@ pub(super) fn recordings(record: &mut Record) -> Vec<Recording> {
     }
     // Not all of a large record has to be in memory twice.
     drop(spans);
+    works.iter_mut().for_each(|works| super::stragglers::set_aside(works, record));
     let calls = settle(&mut works);
     let works = works.into_iter().filter(|works| !works.is_empty());
     let mut recordings: Vec<Recording> =
@@ -223,6 +226,7 @@ fn work(trace: &[Span]) -> Work {
         model_calls,
         tool_calls,
         span_count: trace.len(),
+        is_carried_over: false,
     }
 }
 

@@ -12,6 +12,7 @@ mod limits;
 mod runs;
 mod samples;
 mod spans;
+mod stragglers;
 mod teams;
 mod tools;
 mod transcripts;
