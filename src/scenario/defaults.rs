@@ -1,71 +1,43 @@
-//! Defaults: the parameters of a bottleneck that the scenario does not set, so that an answer can name them.
+//! Defaults: adjusts a default that would contradict a value that the scenario sets.
+//!
+//! A value that is written is never changed, so two written values that contradict each other are still a mistake.
 
-use super::document::Document;
-use super::file::workload::SOLVE_MEAN;
-use super::{Loaded, Parameter};
-use crate::metrics::{ResourceKind, ResourceLoad};
-use crate::workload::ArrivalPlan;
+use super::document::Findings;
+use super::file::ScenarioFile;
+use crate::coordination::{CoordinationChoice, Fetch};
 
-/// Keys of a coordinator or a store that set its capacity or its demand per task.
-const CAPACITY_KEYS: [&str; 8] =
-    ["cores", "result", "shards", "fan_out", "levels", "request", "partitions", "batch"];
-
-/// The key of the duration of a task.
-const SOLVE: &str = "workload.task.solve";
-
-/// A parameter that has its default value.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct DefaultValue {
-    /// The key, as `--set` takes it.
-    pub(crate) key: String,
-    pub(crate) value: String,
-}
-
-/// The defaults that decide the utilization of `bottleneck` under a topology. `document` is the scenario as written.
-pub(super) fn defaults(
-    document: &Document,
-    loaded: &Loaded,
-    topology: usize,
-    bottleneck: &ResourceLoad,
-) -> Vec<DefaultValue> {
-    let parameters = loaded.file.parameters(topology);
-    let is_in = |parameter: &Parameter, table: &str| {
-        let key = parameter.label.rsplit('.').next().unwrap_or_default();
-        parameter.label.starts_with(table) && CAPACITY_KEYS.contains(&key)
-    };
-    let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");
-    // A coordinator without a demand of its own is busy with messages alone.
-    let has_demand =
-        parameters.iter().any(|one| is_in(one, "coordination.") && one.label.ends_with(".result"));
-    let decides = |parameter: &&Parameter| match bottleneck.kind {
-        ResourceKind::Coordinator => {
-            is_in(parameter, "coordination.") || (!has_demand && is_message_cost(parameter))
+/// Moves each conflicting default in `file` to the nearest valid value.
+pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
+    for (index, topology) in file.topology.iter_mut().enumerate() {
+        let is_default = |key: &str| !findings.is_written(&format!("topology[{index}].coordination.{key}"));
+        match &mut topology.coordination {
+            CoordinationChoice::WorkQueue(queue) => {
+                if let Fetch::Poll(poll) = &mut queue.fetch {
+                    if is_default("work_queue.fetch.poll.longest") {
+                        poll.longest = poll.longest.max(poll.interval);
+                    } else if is_default("work_queue.fetch.poll.interval") && !poll.longest.is_zero() {
+                        poll.interval = poll.interval.min(poll.longest);
+                    }
+                }
+            }
+            CoordinationChoice::Hierarchy(tree) if is_default("hierarchy.low_water") => {
+                tree.low_water = tree.low_water.min(tree.quota.get() - 1);
+            }
+            CoordinationChoice::Hierarchy(tree) if is_default("hierarchy.quota") => {
+                tree.quota = tree.quota.max(std::num::NonZeroU32::MIN.saturating_add(tree.low_water));
+            }
+            _ => (),
         }
-        ResourceKind::Store => is_in(parameter, "learning."),
-        ResourceKind::Inbox => is_message_cost(parameter),
-        ResourceKind::Held => parameter.label == format!("resource.{}.units", bottleneck.name),
-        _ => false,
-    };
-    let unset = parameters.iter().filter(decides).filter(|parameter| !document.has(&parameter.path));
-    let default = |parameter: &Parameter| {
-        let table = if parameter.path.starts_with("topology") { "topology." } else { "" };
-        DefaultValue { key: format!("{table}{}", parameter.label), value: parameter.text.clone() }
-    };
-    unset.map(default).chain(task_time(document, loaded, bottleneck.kind)).collect()
-}
-
-/// The default duration of a task, if it is in use and decides. It sets the pace of closed clients, and the demand on
-/// every resource that a task holds while it runs.
-fn task_time(document: &Document, loaded: &Loaded, kind: ResourceKind) -> Option<DefaultValue> {
-    let workload = &loaded.scenario.workload;
-    let decides = matches!(workload.arrivals, ArrivalPlan::Closed { .. })
-        || matches!(kind, ResourceKind::Agents | ResourceKind::ProviderCalls | ResourceKind::Held);
-    let mean = SOLVE_MEAN;
-    let is_default = |mean_s: f64| (mean_s / mean.as_s() - 1.0).abs() < 1e-6;
-    let is_used = match workload.blueprint.is_a_task_alone() {
-        true => is_default(workload.solve_s_mean()),
-        false => workload.steps.iter().any(|law| is_default(law.solve_s_mean())),
-    };
-    (decides && is_used && !document.has(SOLVE))
-        .then(|| DefaultValue { key: SOLVE.to_owned(), value: mean.to_string() })
+    }
+    if let Some(problems) = &mut file.workload.problems {
+        let is_default = |key: &str| !findings.is_written(&format!("workload.problems.{key}"));
+        if is_default("families") {
+            problems.families = problems.families.max(problems.interests).min(problems.count);
+        } else if is_default("count") {
+            problems.count = problems.count.max(problems.families);
+        }
+    }
+    if !findings.is_written("knowledge.top_k") {
+        file.knowledge.top_k = file.knowledge.top_k.max(file.knowledge.quorum);
+    }
 }

@@ -49,6 +49,7 @@ impl Loaded {
                 say_nothing_repeats(&mut file);
             }
             file.workload.say_nothing_arrives();
+            super::defaults::adjust(&mut file, findings);
             let statements = statements(&file, findings);
             let scenario = resolve(&file, default_name, findings, files)?;
             file.name = Some(scenario.name.clone());

@@ -4,6 +4,7 @@
 //! text ──▶ ScenarioFile (as written) ──▶ Scenario (valid by construction)
 //! ```
 
+mod assumed;
 mod defaults;
 pub mod document;
 mod file;
@@ -20,7 +21,7 @@ mod sweep;
 mod topology_lines;
 mod varied_key;
 
-pub(crate) use defaults::DefaultValue;
+pub(crate) use assumed::DefaultValue;
 pub use file::axis::AxisFile;
 pub use file::backlog::{BacklogFile, PhaseFile};
 pub use file::ceiling::{CeilingFile, CeilingQuestion};
@@ -58,6 +59,8 @@ pub use steady::Persistence;
 pub use sweep::axes::Axis;
 pub use sweep::keys::SweptKeys;
 pub use sweep::load::LoadedSweep;
+#[cfg(feature = "cli")]
+pub(crate) use sweep::size::SweepSize;
 pub use sweep::value::SweptValue;
 pub use topology_lines::TopologyLines;
 pub use varied_key::{VariedKey, number_and_unit};

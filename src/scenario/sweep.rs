@@ -4,4 +4,6 @@ pub(super) mod axes;
 pub(super) mod filter;
 pub(super) mod keys;
 pub(super) mod load;
+#[cfg(feature = "cli")]
+pub(super) mod size;
 pub(super) mod value;

@@ -69,7 +69,7 @@ pub struct PollParameters {
     pub interval: SimDuration,
     /// By how much the wait grows after each further one.
     pub factor: Positive,
-    /// The longest wait.
+    /// The longest wait. Left out: 1 min, or `interval` if that is longer.
     pub longest: SimDuration,
     /// Random part of a wait.
     pub jitter: Share,

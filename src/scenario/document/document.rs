@@ -11,6 +11,7 @@ use super::findings::Findings;
 use super::mistake::Place;
 use super::overrides;
 use super::path;
+use super::schema::SchemaSource;
 use super::sources::Sources;
 use super::syntax;
 use super::tree::{Content, NodeId, Tree};
@@ -21,23 +22,29 @@ pub struct Document {
     pub(super) sources: Sources,
     pub(super) tree: Tree,
     pub(super) faults: Faults,
+    pub(super) schema: SchemaSource,
 }
 
 impl Document {
     /// Reads the text of `sources` and puts the overrides into it.
     pub fn read(sources: Sources) -> Self {
+        Self::with_schema(sources, || &serde_json::Value::Null)
+    }
+
+    /// Like `read`. With the schema, overrides can create missing tables in the elements of a list.
+    pub(crate) fn with_schema(sources: Sources, schema: SchemaSource) -> Self {
         let (mut tree, mut faults) = syntax::read(sources.text());
         let assignments = overrides::parse_all(&sources, &mut faults);
         if !faults.is_unreadable {
-            overrides::apply_all(&assignments, &mut tree, &mut faults);
+            overrides::apply_all(&assignments, &mut tree, &mut faults, schema);
         }
         drop(assignments);
-        Self { sources, tree: tree.frozen(), faults }
+        Self { sources, tree: tree.frozen(), faults, schema }
     }
 
     /// Reads it into a value of type `T`.
     pub fn decode<T: DeserializeOwned>(self) -> Draft<T> {
-        let Self { sources, tree, mut faults } = self;
+        let Self { sources, tree, mut faults, .. } = self;
         let mut value = None;
         if !faults.is_unreadable {
             let shared = RefCell::new(faults);

@@ -39,6 +39,11 @@ impl Findings {
         self.is_way_doubtful(path) || (is_complete && self.faults.is_touched_inside(&self.tree, end))
     }
 
+    /// Whether the file or an override has a value at a path.
+    pub(crate) fn is_written(&self, path: &str) -> bool {
+        self.walk(path).1
+    }
+
     /// Whether a table is written at a path, with nothing in it.
     pub fn is_empty_table(&self, path: &str) -> bool {
         let (way, is_complete) = self.walk(path);

@@ -35,6 +35,7 @@ mod quotes;
 mod readings;
 mod refusal;
 mod render;
+mod schema;
 mod setting;
 mod slips;
 mod sources;

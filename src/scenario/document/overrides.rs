@@ -7,14 +7,26 @@
 //! - In a list of tables a step may be an element's index or `name`. Any other step applies to every
 //!   element that has all but the last of the remaining steps: `topology.coordination.hub.cores=16`
 //!   concerns the topologies with a hub.
+//! - An element has a table that is in effect with its defaults, such as `transport`, even if it is not written.
+//!   An optional table is created if no element has it.
 
 use super::assignment::{self, Assignment};
 use super::faults::Faults;
 use super::mistake::Mistake;
 use super::path::{self, Step};
+use super::schema::{MissingTable, SchemaSource, missing_table};
 use super::sources::Sources;
 use super::suggest;
 use super::tree::{Content, NodeId, Tree};
+
+/// Decides which elements of a list a value applies to.
+#[derive(Clone, Copy)]
+pub(super) struct Reach {
+    pub(super) schema: SchemaSource,
+    /// Whether the elements in which the tables are written are the only ones, if there are any. Axes of a sweep work
+    /// this way, so that a file can leave a control unswept.
+    pub(super) prefers_written: bool,
+}
 
 /// Reads the overrides of the sources; what cannot be read is noted.
 pub(super) fn parse_all<'s>(sources: &'s Sources, faults: &mut Faults) -> Vec<Assignment<'s>> {
@@ -29,21 +41,32 @@ pub(super) fn parse_all<'s>(sources: &'s Sources, faults: &mut Faults) -> Vec<As
 }
 
 /// Puts the overrides into the tree in order; what has no place there is noted.
-pub(super) fn apply_all(assignments: &[Assignment<'_>], tree: &mut Tree, faults: &mut Faults) {
+pub(super) fn apply_all(
+    assignments: &[Assignment<'_>],
+    tree: &mut Tree,
+    faults: &mut Faults,
+    schema: SchemaSource,
+) {
     for assignment in assignments {
-        if let Err(mistake) = apply(assignment, tree) {
+        if let Err(mistake) = apply(assignment, tree, schema) {
             faults.mistakes.push(mistake);
         }
     }
 }
 
-fn apply(assignment: &Assignment<'_>, tree: &mut Tree) -> Result<(), Mistake> {
+fn apply(assignment: &Assignment<'_>, tree: &mut Tree, schema: SchemaSource) -> Result<(), Mistake> {
     let value = tree.add(Tree::ROOT, &assignment.value, assignment.base);
-    put(tree, Tree::ROOT, &assignment.steps, value)
+    put(tree, Tree::ROOT, &assignment.steps, value, Reach { schema, prefers_written: false })
 }
 
 /// Puts a copy of `value` where the steps lead from a node; without steps, in its place.
-pub(super) fn put(tree: &mut Tree, id: NodeId, steps: &[Step], value: NodeId) -> Result<(), Mistake> {
+pub(super) fn put(
+    tree: &mut Tree,
+    id: NodeId,
+    steps: &[Step],
+    value: NodeId,
+    reach: Reach,
+) -> Result<(), Mistake> {
     let [step, rest @ ..] = steps else {
         tree.replace(id, value);
         return Ok(());
@@ -55,12 +78,12 @@ pub(super) fn put(tree: &mut Tree, id: NodeId, steps: &[Step], value: NodeId) ->
                 Some(child) => child,
                 None => tree.add_entry(id, &step.text, &step.span),
             };
-            put(tree, child, rest, value)
+            put(tree, child, rest, value, reach)
         }
         Content::Array(elements) => match tree.child(id, step) {
-            Some(element) => put(tree, element, rest, value),
+            Some(element) => put(tree, element, rest, value, reach),
             None if step.index.is_some() => Err(no_element(tree, id, elements.len(), step)),
-            None => put_in_each(tree, id, &elements, steps, value),
+            None => put_in_each(tree, id, &elements, steps, value, reach),
         },
         _ => Err(no_table(tree, id, step)),
     }
@@ -73,14 +96,35 @@ fn put_in_each(
     elements: &[NodeId],
     steps: &[Step],
     value: NodeId,
+    reach: Reach,
 ) -> Result<(), Mistake> {
-    let parents = &steps[..steps.len() - 1];
-    let is_concerned = |element: &NodeId| has(tree, *element, parents);
-    let concerned: Vec<NodeId> = elements.iter().copied().filter(is_concerned).collect();
+    let concerned = concerned(tree, elements, &steps[..steps.len() - 1], reach);
     if concerned.is_empty() {
         return Err(none_concerned(tree, id, elements, steps));
     }
-    concerned.into_iter().try_for_each(|element| put(tree, element, steps, value))
+    concerned.into_iter().try_for_each(|element| put(tree, element, steps, value, reach))
+}
+
+/// The elements that have the tables `parents`, or in which these are to be created.
+fn concerned(tree: &Tree, elements: &[NodeId], parents: &[Step], reach: Reach) -> Vec<NodeId> {
+    let (mut having, lacking): (Vec<NodeId>, Vec<NodeId>) =
+        elements.iter().partition(|element| has(tree, **element, parents));
+    if reach.prefers_written && !having.is_empty() {
+        return having;
+    }
+    let depth_max = lacking.iter().map(|element| follow(tree, *element, parents).0).max().unwrap_or(0);
+    let mut optional = Vec::new();
+    for element in lacking {
+        let (depth, end) = follow(tree, element, parents);
+        let is_table = matches!(tree.node(end).content, Content::Table(_));
+        match is_table.then(|| missing_table((reach.schema)(), tree, end, &parents[depth..])).flatten() {
+            Some(MissingTable::Implied) => having.push(element),
+            // If another element has made a different choice there, this one is probably a control.
+            Some(MissingTable::Optional) if depth == depth_max => optional.push(element),
+            _ => (),
+        }
+    }
+    if having.is_empty() { optional } else { having }
 }
 
 /// Whether the steps lead to a table; lists on the way are left to `put`.

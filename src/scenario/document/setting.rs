@@ -91,7 +91,13 @@ impl Document {
         let Content::String(text) = &key.content else { return Ok(()) };
         let steps = self.steps(text, &key.span)?;
         self.refuse_rivals(&steps, &key.span)?;
-        overrides::put(&mut self.tree, Tree::ROOT, &steps, value)
+        overrides::put(
+            &mut self.tree,
+            Tree::ROOT,
+            &steps,
+            value,
+            overrides::Reach { schema: self.schema, prefers_written: true },
+        )
     }
 
     /// The steps of a path that is a value of the document, with their places in it.

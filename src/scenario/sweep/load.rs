@@ -3,12 +3,12 @@
 //! A sweep may have more combinations than memory has room for. So what is kept is the document and which
 //! combinations are run; the scenario at one of them is read again when it is asked for.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::{LazyLock, Mutex, PoisonError};
 
 use super::axes::{Axes, Axis};
 use super::value::SweptValue;
 use crate::metrics::ResourceLoad;
-use crate::scenario::defaults::{DefaultValue, defaults};
+use crate::scenario::assumed::{DefaultValue, defaults};
 use crate::scenario::document::{Document, Draft, Mistake, Mistakes, Readings, Sources};
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::file::sweep::{Combine, SweepFile};
@@ -57,7 +57,7 @@ impl LoadedSweep {
         files: impl ScenarioFiles + Send + 'static,
     ) -> Result<LoadedSweep, Mistakes> {
         let (mut files, mut memory) = (files, FileMemory::default());
-        let document = Document::read(sources);
+        let document = document(sources);
         let mut once = FilesOnce { files: &mut files, memory: &mut memory };
         let checked = check_document(&document, default_name, &mut once)?;
         let files: Mutex<(Box<dyn ScenarioFiles + Send>, FileMemory)> = Mutex::new((Box::new(files), memory));
@@ -186,7 +186,14 @@ pub(in crate::scenario) fn check(
     files: &mut dyn ScenarioFiles,
 ) -> Result<Checked, Mistakes> {
     let mut once = FilesOnce { files, memory: &mut FileMemory::default() };
-    check_document(&Document::read(sources), default_name, &mut once)
+    check_document(&document(sources), default_name, &mut once)
+}
+
+/// Reads the text of a scenario, and applies its overrides.
+pub(super) fn document(sources: Sources) -> Document {
+    static SCHEMA: LazyLock<serde_json::Value> =
+        LazyLock::new(|| schemars::schema_for!(ScenarioFile).to_value());
+    Document::with_schema(sources, || &SCHEMA)
 }
 
 fn check_document(

@@ -52,7 +52,7 @@ fn one_is_no_choice() {
 
 #[test]
 fn a_quorum_can_be_reached() {
-    assert_snapshot!(told_of("quorum = 9").refusal(), @r#"
+    assert_snapshot!(told_of("quorum = 9\ntop_k = 5").refusal(), @r#"
     exit code: 65
     error: an agent that takes 5 outcomes into account never has 9
       --> scenario.toml:16:10
