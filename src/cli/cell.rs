@@ -8,15 +8,15 @@ use clap::Args;
 
 use super::arguments::{Changes, job_count, whole};
 use super::cells::{execute_one, plan};
-use super::clock::{default_job_count, wall_ns};
+use super::clock::wall_ns;
 use super::exit::{Failure, Outcome};
 use super::input::{Input, load_text, overrides_from, read, relative_path};
 use super::interrupt::Interrupt;
-use super::memory::check_swarm;
+use super::memory::Capacity;
 use super::output::tell;
 use super::progress::Progress;
 use super::run_cache;
-use crate::experiment::{Execution, Keeping};
+use crate::experiment::{Execution, Keeping, SweepCell};
 use crate::kernel::TieOrder;
 use crate::report::{Opening, Origin, RunStore};
 
@@ -60,15 +60,19 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
     let input = load_text(sources, &changes, &options.plan)?;
     let plan = plan(&input.loaded, &options.topology)?;
     let index = usize::try_from(options.index).unwrap_or(usize::MAX);
+    // An index outside of the plan is reported when the cell is executed.
+    let mut job_count = 1;
     if index < plan.cell_count() {
-        check_swarm(plan.cell(index).cell.agent_count)?;
+        let SweepCell { combination, cell } = plan.cell(index);
+        let capacity =
+            Capacity::for_size(&input.loaded.variant(combination), &[cell.topology], cell.agent_count)?;
+        job_count = capacity.job_count(options.jobs, options.quiet);
     }
     let interrupt = Interrupt::listen()?;
     let opened = RunStore::open(&options.out, run_cache::this_program()?, Opening::Cell(options.index));
     let opened = opened.map_err(|error| run_cache::failure(&error))?;
     let store = Arc::new(run_cache::report_opened(opened, &options.out, options.quiet));
     interrupt.add_store(Some(&store));
-    let job_count = options.jobs.map_or_else(default_job_count, NonZeroUsize::get);
     let progress = Arc::new(Progress::new(options.quiet, job_count));
     interrupt.set_work(&progress, None);
     let execution = Execution {

@@ -10,7 +10,7 @@ use crate::scenario::StatementKind;
 
 /// Validates every scenario, and reports the mistakes of all.
 pub(super) fn check(options: &CheckOptions) -> Outcome {
-    load_each(&options.scenarios, &options.changes, |path, input| {
+    load_each(&options.scenarios, &options.changes, &[], |path, input| {
         tell_of_traces(&input);
         print(&format!("{}: valid, {}\n", path.display(), extent(&input)?))
     })

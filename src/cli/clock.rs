@@ -16,19 +16,22 @@ pub fn memory_bytes_max() -> Option<u64> {
     kib_behind(&std::fs::read_to_string("/proc/self/status").ok()?, "VmHWM:")
 }
 
-/// The memory available to processes here, in bytes: the machine's, or the limit of the container or process.
-/// `None` where the system does not report it.
-pub(super) fn memory_bytes_here() -> Option<u64> {
+/// The memory of the machine, or the limit of the container, in bytes; `None` where the system does not report it.
+pub(super) fn physical_memory_bytes() -> Option<u64> {
     const LIMITS: [&str; 2] = ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"];
     let of_container =
         LIMITS.iter().filter_map(|path| std::fs::read_to_string(path).ok()?.trim().parse::<u64>().ok());
     let of_machine = std::fs::read_to_string("/proc/meminfo").ok();
     let of_machine = of_machine.and_then(|text| kib_behind(&text, "MemTotal:"));
-    let limits = std::fs::read_to_string("/proc/self/limits").unwrap_or_default();
-    let of_process = limits
+    of_container.chain(of_machine).min()
+}
+
+/// The limit of this process's address space (`ulimit -v`), in bytes; `None` if there is none.
+pub(super) fn address_space_bytes_max() -> Option<u64> {
+    let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
+    limits
         .lines()
-        .find_map(|line| line.strip_prefix("Max address space")?.split_whitespace().next()?.parse().ok());
-    of_container.chain(of_machine).chain(of_process).min()
+        .find_map(|line| line.strip_prefix("Max address space")?.split_whitespace().next()?.parse().ok())
 }
 
 /// The value, in bytes, of the line that begins with `name` in a table of the system whose unit is KiB.

@@ -57,6 +57,7 @@ pub(super) fn coverage(options: &CoverageOptions) -> Outcome {
         None => Path::new("results").join(format!("{}_coverage", scenario.name)),
         Some(out) => out.clone(),
     });
+    super::overwrite::check_folder(&input, folder.path())?;
     let interrupt = Interrupt::listen()?;
     interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));

@@ -9,7 +9,7 @@ use super::check::counted;
 use super::clock::{memory_bytes_max, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::input::Input;
-use super::memory::BYTES_PER_RUN;
+use super::memory::{BYTES_PER_RUN, Capacity};
 use super::output::print;
 use crate::experiment::{Cell, Trials, forecast_ns};
 
@@ -22,6 +22,10 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
     let plan = plan(&input.loaded, topologies)?;
     let scenario = &input.loaded.first().scenario;
     let pilot_count = if scenario.horizon.warm_up.is_none() { scenario.replicate_count } else { 0 };
+    // The trial runs have the full size.
+    for cell in largest(plan.cells().map(|cell| cell.cell)) {
+        Capacity::for_size(input.first(), &[cell.topology], cell.agent_count)?;
+    }
     let before = memory_bytes_max();
     let trials = largest(plan.cells().map(|cell| cell.cell)).into_iter().map(|cell| {
         let failed = |error| {

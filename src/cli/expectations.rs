@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::exit::{Failure, Outcome};
 use super::github;
-use super::output::tell;
+use super::output::{tell, tell_annotation};
 use crate::analysis::Verdict;
 use crate::report::{Annotation, Judged, Severity};
 use crate::scenario::StatementKind;
@@ -64,7 +64,7 @@ impl Expectations {
             return Ok(());
         }
         if github::is_active() {
-            self.annotations.iter().for_each(tell);
+            self.annotations.iter().for_each(tell_annotation);
         }
         let verb = if self.failures.len() == 1 { "does not" } else { "do not" };
         let head = format!("{} of {} {verb} hold", self.failures.len(), expectations(self.count));

@@ -8,14 +8,15 @@ use clap::{Arg, Args};
 use serde_json::json;
 
 use super::arguments::{Changes, Format, job_count};
-use super::clock::{default_job_count, wall_ns};
+use super::clock::wall_ns;
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, unknown_topology, unwritable};
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
-use super::memory::check_swarm;
+use super::memory::Capacity;
 use super::notes::tell_of_traces;
 use super::output::{print, tell};
+use super::overwrite::check_folder;
 use super::progress::Progress;
 use super::replaced::warn_of_replacement;
 use super::run_cache;
@@ -25,7 +26,7 @@ use crate::report::{
     OutputFolder, Study, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
 };
-use crate::scenario::Variation;
+use crate::scenario::{Loaded, Variation};
 
 /// Options of `explain`.
 #[derive(Args, Debug)]
@@ -70,9 +71,10 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         return Err(Failure::usage(message).help("give one number, such as `--agents 200`"));
     }
     let input = load(&options.scenario, &options.changes)?;
-    let loaded = input.loaded.variant(0);
-    check_swarm(loaded.scenario.agent_counts[0])?;
+    let mut loaded = input.loaded.variant(0);
+    let job_count = fit_into_memory(&mut loaded, options)?;
     let folder = folder(&input, options);
+    check_folder(&input, folder.path())?;
     if !options.quiet {
         tell_of_traces(&input);
     }
@@ -83,7 +85,6 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let store =
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());
-    let job_count = options.jobs.map_or_else(default_job_count, NonZeroUsize::get);
     let progress = Arc::new(Progress::new(options.quiet, job_count));
     interrupt.set_work(&progress, folder.path());
     let execution = Execution {
@@ -120,6 +121,16 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         tell(format_args!("{} files in {}", files.len(), folder.path().display()));
     }
     Ok(())
+}
+
+/// Refuses a size that does not fit into memory, limits the searches to sizes that do, and returns the number of threads.
+fn fit_into_memory(loaded: &mut Loaded, options: &ExplainOptions) -> Result<usize, Failure> {
+    let topologies = super::find::topologies(&loaded.scenario, &options.topology)?;
+    let mut capacity = Capacity::for_size(loaded, &topologies, loaded.scenario.agent_counts[0])?;
+    if !options.no_sensitivity {
+        capacity = capacity.min(Capacity::for_search(loaded, &topologies)?);
+    }
+    Ok(capacity.job_count(options.jobs, options.quiet))
 }
 
 /// The sensitivity of each topology's ceiling to its parameters.

@@ -3,6 +3,7 @@
 mod cheapest;
 mod files;
 mod key;
+mod memory;
 mod metric;
 
 use std::io::IsTerminal;
@@ -143,18 +144,20 @@ fn search(
         tell_of_traces(&input);
         tell_of_no_effect(&options.changes, searched == Searched::Agents);
     }
+    super::overwrite::check_folder(&input, folder.path())?;
     interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let store =
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());
     let outcome = (0..input.loaded.combination_count()).try_for_each(|combination| {
-        let loaded = input.loaded.variant(combination);
+        let mut loaded = input.loaded.variant(combination);
+        let job_count = memory::fit(&input, &mut loaded, &searched, options)?;
         let folder = combination_folder(&input, combination, &folder);
         warn_of_replacement(&folder, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
         interrupt.set_work(&progress, folder.path());
         let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
-        let execution = Execution { keeping, ..execution(options.jobs, &progress) };
+        let execution = Execution { keeping, job_count, ..execution(options.jobs, &progress) };
         let search = Search { input: &input, loaded: &loaded, searched: &searched, execution };
         let study = search.study(options, &metrics, &progress)?;
         progress.finish();

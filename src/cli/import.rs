@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::exit::{Failure, Outcome};
 use super::output::{print, tell};
+use super::overwrite::{FileType, is_same_file};
 use super::suggested;
 use crate::import::{Format, HOLDOUT_MAX, Import, ImportError, Imported, System, told, told_to_programs};
 use crate::quantities::{HELP_SEPARATOR, Share};
@@ -78,15 +79,19 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     let (files, held_back) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
     let table = table_beside(&options.out, &[&files[..], &held_back].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
-    for path in [&options.out, &table] {
-        if files.iter().chain(&held_back).any(|file| is_same(path, file)) {
+    let summary = beside(&options.out, "import.json");
+    for path in [&options.out, &table, &summary] {
+        if files.iter().chain(&held_back).any(|file| is_same_file(path, file)) {
             return Err(Failure::usage(format!("{} would be written over, and is read", path.display()))
                 .help("choose another name with `--out FILE`: times go beside it, as `.csv`"));
         }
-        if path.exists() && !options.force {
+        if *path != summary && path.exists() && !options.force {
             return Err(Failure::input_output(format!("{} is there already", path.display()))
                 .help("choose another place with `--out FILE`, or replace it with `--force`"));
         }
+    }
+    if !options.force {
+        FileType::ImportSummary.check(&summary, "--out")?;
     }
     let imported = import.run(&files, &held_back, &table_name).map_err(|error| failure(&error))?;
     write(options, &table, &imported)?;
@@ -188,15 +193,11 @@ fn chart(_options: &ImportOptions, _imported: &Imported) -> Result<Vec<(String, 
 /// The file for the times beside the scenario: of its name, unless that is one of those that are read.
 fn table_beside(scenario: &Path, read: &[PathBuf]) -> PathBuf {
     let table = scenario.with_extension("csv");
-    if !read.iter().any(|file| is_same(&table, file)) {
+    if !read.iter().any(|file| is_same_file(&table, file)) {
         return table;
     }
     let stem = scenario.file_stem().unwrap_or_default().to_string_lossy();
     scenario.with_file_name(format!("{stem}_times.csv"))
-}
-
-fn is_same(path: &Path, other: &Path) -> bool {
-    path.canonicalize().is_ok_and(|path| other.canonicalize().is_ok_and(|other| other == path))
 }
 
 /// What to type now: questions that this record can answer.

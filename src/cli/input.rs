@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
+use super::memory::check_sweep;
 use super::output::tell;
 use crate::scenario::document::{Mistakes, Sources};
 use crate::session::{Study, StudyError};
@@ -18,6 +19,14 @@ pub(super) type Input = Study;
 /// Reads the scenario at `path` with `changes`.
 pub(super) fn load(path: &Path, changes: &Changes) -> Result<Input, Failure> {
     load_text(read(path)?, &overrides(changes)?, path)
+}
+
+/// Like `load`, for a command that holds the results of all runs of `topologies`: refuses a sweep with too many at once.
+pub(super) fn load_to_run(path: &Path, changes: &Changes, topologies: &[String]) -> Result<Input, Failure> {
+    let add = |sources: Sources, (flag, text): &(&str, String)| sources.with_flag(flag, text);
+    let (sources, changes) = (read(path)?, overrides(changes)?);
+    check_sweep(&changes.iter().fold(sources.clone(), add), topologies)?;
+    load_text(sources, &changes, path)
 }
 
 /// The text of the scenario at `path`.
@@ -43,9 +52,13 @@ pub(super) fn load_text(
 }
 
 /// Reads all scenarios, or reports the mistakes of all.
-pub(super) fn load_all(paths: &[PathBuf], changes: &Changes) -> Result<Vec<Input>, Failure> {
+pub(super) fn load_all(
+    paths: &[PathBuf],
+    changes: &Changes,
+    topologies: &[String],
+) -> Result<Vec<Input>, Failure> {
     let mut inputs = Vec::new();
-    load_each(paths, changes, |_, input| {
+    load_each(paths, changes, topologies, |_, input| {
         inputs.push(input);
         Ok(())
     })?;
@@ -57,11 +70,12 @@ pub(super) fn load_all(paths: &[PathBuf], changes: &Changes) -> Result<Vec<Input
 pub(super) fn load_each(
     paths: &[PathBuf],
     changes: &Changes,
+    topologies: &[String],
     mut on_valid: impl FnMut(&Path, Input) -> Outcome,
 ) -> Outcome {
     let mut outcome: Outcome = Ok(());
     for path in paths {
-        if let Err(failure) = load(path, changes).and_then(|input| on_valid(path, input))
+        if let Err(failure) = load_to_run(path, changes, topologies).and_then(|input| on_valid(path, input))
             && let Err(earlier) = std::mem::replace(&mut outcome, Err(failure))
         {
             earlier.report();

@@ -1,11 +1,17 @@
-//! Memory: checks whether the results of a scenario fit into memory, before anything is run.
+//! Memory: refuses work that does not fit into memory before it starts, and limits the runs at a time to those that fit.
+
+use std::num::NonZeroUsize;
 
 use indicatif::HumanBytes;
 
-use super::clock::memory_bytes_here;
+use super::clock::{address_space_bytes_max, default_job_count, physical_memory_bytes};
 use super::exit::{Failure, Outcome};
+use super::footprint::Footprint;
 use super::input::Input;
-use crate::experiment::{SweepPlan, TIMELINE_COMBINATIONS_MAX};
+use super::output::tell;
+use crate::experiment::{Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX};
+use crate::scenario::document::Sources;
+use crate::scenario::{Loaded, SweepSize};
 
 /// Memory that the results of a run take until all files are written, including their rows. Measured: 866 MB with
 /// 100,000 runs of two agents.
@@ -14,39 +20,213 @@ pub(super) const BYTES_PER_RUN: u64 = 8_700;
 /// What a timeline adds to a run.
 const BYTES_PER_TIMELINE: u64 = 24_000;
 
-/// Memory that an agent takes at least during a run: its stations, a task and a job.
-const BYTES_PER_AGENT_MIN: u64 = 400;
+/// Address space of the program itself, and of the stack and the allocator's arena of each thread.
+const PROGRAM_ADDRESS_BYTES: u64 = 100 << 20;
+const THREAD_ADDRESS_BYTES: u64 = 66 << 20;
 
-/// Refuses a plan with more runs or agents than there is memory for.
-pub(super) fn check_memory(input: &Input, plan: &SweepPlan) -> Outcome {
+/// The memory limits of this process, in bytes; `u64::MAX` where there is none.
+#[derive(Clone, Copy, Debug)]
+struct Limits {
+    resident: u64,
+    address_space: u64,
+}
+
+impl Limits {
+    fn here() -> Limits {
+        Limits {
+            resident: physical_memory_bytes().unwrap_or(u64::MAX),
+            address_space: address_space_bytes_max().unwrap_or(u64::MAX),
+        }
+    }
+
+    /// How many runs with this footprint fit at the same time, besides `other_bytes`.
+    fn concurrent_runs(self, run: Footprint, other_bytes: u64) -> usize {
+        let by_resident = self.resident.saturating_sub(other_bytes) / run.resident.max(1);
+        let free_addresses = self.address_space.saturating_sub(other_bytes + PROGRAM_ADDRESS_BYTES);
+        let by_address_space = free_addresses / (run.address_space + THREAD_ADDRESS_BYTES);
+        usize::try_from(by_resident.min(by_address_space)).unwrap_or(usize::MAX)
+    }
+
+    /// How many runs of `cell` fit at the same time, besides `other_bytes`. Fails if none does.
+    fn check(self, loaded: &Loaded, cell: Cell, other_bytes: u64) -> Result<usize, Failure> {
+        let run = Footprint::of(loaded, cell.topology, cell.agent_count);
+        if let count @ 1.. = self.concurrent_runs(run, other_bytes) {
+            return Ok(count);
+        }
+        let (limit, needed) = match run.resident + other_bytes {
+            resident if resident > self.resident => (self.resident, resident),
+            _ => {
+                let fixed = other_bytes + PROGRAM_ADDRESS_BYTES + THREAD_ADDRESS_BYTES;
+                (self.address_space, run.address_space + fixed)
+            }
+        };
+        let message = format!(
+            "a run of {} agents takes more than the {} of memory available: topology `{}` needs about {}",
+            cell.agent_count,
+            HumanBytes(limit),
+            loaded.scenario.topologies[cell.topology].name,
+            HumanBytes(needed)
+        );
+        Err(Failure::invalid(message).help(match self.agent_count_max(loaded, cell, other_bytes) {
+            0 => "reduce the backlog, the bursts or the number of runs, or use a machine with more memory"
+                .to_owned(),
+            count => format!("about {count} agents fit: choose a size with `--agents`"),
+        }))
+    }
+
+    /// The largest size up to that of `cell` at which one run fits, rounded down to two digits; 0 if there is none.
+    fn agent_count_max(self, loaded: &Loaded, cell: Cell, other_bytes: u64) -> u32 {
+        let fits =
+            |count: &u32| self.concurrent_runs(Footprint::of(loaded, cell.topology, *count), other_bytes) > 0;
+        let smaller = |count: &u32| {
+            let below = count.checked_sub(1).filter(|below| *below > 0)?;
+            Some(below - below % 10_u32.pow(below.ilog10().saturating_sub(1)))
+        };
+        std::iter::successors(Some(cell.agent_count), smaller).find(fits).unwrap_or(0)
+    }
+}
+
+/// Refuses a sweep whose results do not fit. This comes before its combinations are validated, which can take minutes.
+pub(super) fn check_sweep(sources: &Sources, topologies: &[String]) -> Outcome {
+    let Some(size) = SweepSize::of(sources) else { return Ok(()) };
+    check_results(size.run_count(topologies), BYTES_PER_RUN).map(drop)
+}
+
+/// Refuses a plan whose results do not fit, and returns their bytes.
+pub(super) fn check_results_of(input: &Input, plan: &SweepPlan) -> Result<u64, Failure> {
     let scenario = &input.first().scenario;
     let largest = plan.cells().map(|cell| cell.cell.agent_count).max().unwrap_or(0);
-    check_swarm(largest)?;
     let has_timelines = plan.combination_count() <= TIMELINE_COMBINATIONS_MAX && !scenario.lasts_until_done();
     let timeline_count =
         plan.cells().filter(|cell| has_timelines && cell.cell.agent_count == largest).count() as u64;
-    let (cell_count, replicates) = (plan.cell_count() as u64, u64::from(scenario.replicate_count));
-    let runs = cell_count.saturating_mul(replicates);
-    let bytes_per_run = BYTES_PER_RUN + timeline_count * BYTES_PER_TIMELINE / cell_count.max(1);
-    let needed = runs.saturating_mul(bytes_per_run);
-    let Some(here) = memory_bytes_here().filter(|here| needed > *here) else { return Ok(()) };
+    let cell_count = plan.cell_count() as u64;
+    let runs = cell_count.saturating_mul(scenario.replicate_count.into());
+    check_results(runs, BYTES_PER_RUN + timeline_count * BYTES_PER_TIMELINE / cell_count.max(1))
+}
+
+fn check_results(runs: u64, bytes_per_run: u64) -> Result<u64, Failure> {
+    let limits = Limits::here();
+    let (needed, here) = (runs.saturating_mul(bytes_per_run), limits.resident.min(limits.address_space));
+    if needed <= here {
+        return Ok(needed);
+    }
     let message = format!(
         "the results of {runs} runs take {} of memory, and there are {}",
         HumanBytes(needed),
         HumanBytes(here)
     );
-    Err(Failure::invalid(message)
-        .help(format!("ask for fewer sizes or replicates: there is room for {} runs", here / bytes_per_run)))
+    let help = format!(
+        "ask for fewer sizes, replicates or swept values: there is room for {} runs",
+        here / bytes_per_run
+    );
+    Err(Failure::invalid(message).help(help))
 }
 
-/// Refuses a swarm that memory cannot hold.
-pub(super) fn check_swarm(agent_count: u32) -> Outcome {
-    let needed = u64::from(agent_count) * BYTES_PER_AGENT_MIN;
-    let Some(here) = memory_bytes_here().filter(|here| needed > *here) else { return Ok(()) };
-    let message = format!(
-        "a run of {agent_count} agents takes more than {} of memory, and there are {}",
-        HumanBytes(needed),
-        HumanBytes(here)
-    );
-    Err(Failure::invalid(message).help("ask for fewer with `--agents`"))
+/// How many runs fit into memory at the same time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Capacity(usize);
+
+impl Capacity {
+    /// The capacity for all cells of `plan`. Fails if its results or one of its runs do not fit.
+    pub(super) fn for_plan(input: &Input, plan: &SweepPlan) -> Result<Capacity, Failure> {
+        let (limits, result_bytes) = (Limits::here(), check_results_of(input, plan)?);
+        let mut count = usize::MAX;
+        for combination in 0..plan.combination_count() {
+            let loaded = input.loaded.variant(combination);
+            for index in plan.cells_of(combination) {
+                count = count.min(limits.check(&loaded, plan.cell(index).cell, result_bytes)?);
+            }
+        }
+        Ok(Capacity(count))
+    }
+
+    /// The capacity for runs of these topologies with `agent_count` agents. Fails if one does not fit.
+    pub(super) fn for_size(
+        loaded: &Loaded,
+        topologies: &[usize],
+        agent_count: u32,
+    ) -> Result<Capacity, Failure> {
+        let limits = Limits::here();
+        topologies.iter().try_fold(Capacity(usize::MAX), |Capacity(count), &topology| {
+            Ok(Capacity(count.min(limits.check(loaded, Cell { topology, agent_count }, 0)?)))
+        })
+    }
+
+    /// The capacity for a search over sizes. Lowers the largest size that the search may try to one that fits.
+    pub(super) fn for_search(loaded: &mut Loaded, topologies: &[usize]) -> Result<Capacity, Failure> {
+        let (limits, wanted) = (Limits::here(), loaded.scenario.ceiling.agent_count_max);
+        let largest = topologies.iter().fold(wanted, |agent_count, &topology| {
+            limits.agent_count_max(loaded, Cell { topology, agent_count }, 0)
+        });
+        let largest = largest.max(loaded.scenario.agent_count_min().min(wanted));
+        let capacity = Capacity::for_size(loaded, topologies, largest)?;
+        if largest < wanted {
+            // It can change the answer, so it is printed with `--quiet`, too.
+            tell(format_args!(
+                "note: the search tries at most {largest} agents: runs of {wanted} do not fit into memory"
+            ));
+            loaded.scenario.ceiling.agent_count_max = largest;
+        }
+        Ok(capacity)
+    }
+
+    /// The number of threads: `jobs` or one for each core, but no more than runs fit. Results do not depend on it.
+    pub(super) fn job_count(self, jobs: Option<NonZeroUsize>, is_quiet: bool) -> usize {
+        let wanted = jobs.map_or_else(default_job_count, NonZeroUsize::get);
+        if self.0 < wanted && !is_quiet {
+            tell(format_args!(
+                "note: using {} of {wanted} threads: more runs at a time may not fit into memory",
+                self.0
+            ));
+        }
+        wanted.min(self.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::NoFiles;
+
+    const OPEN: &str = "workload.arrivals.poisson.rate = '100 /s'";
+
+    fn loaded(workload: &str, topology: &str) -> Loaded {
+        let text = format!(
+            "agents = [1]\nduration = '1 s'\nwarm_up = '0 s'\n{workload}\n[[topology]]\nname = 't'\n{topology}"
+        );
+        Loaded::from_sources(Sources::from_text("test", text), "test", &mut NoFiles).expect("it is valid")
+    }
+
+    #[test]
+    fn estimates_are_within_a_quarter_of_the_measured_peaks() {
+        let (hub, queue) = ("coordination.hub = {}", "coordination.work_queue = {}");
+        // VmHWM and VmPeak of a release build with one thread, in MiB.
+        let measured = [
+            ("", hub, 1_000_000, 459, 802),
+            ("", hub, 1_100_000, 588, 956),
+            (OPEN, queue, 1_000_000, 404, 911),
+            (OPEN, queue, 1_100_000, 526, 1_207),
+            (OPEN, "coordination.independent = {}", 2_200_000, 358, 1_384),
+            ("workload.arrivals.closed.clients_per_agent = 4", hub, 250_000, 314, 562),
+            ("workload.backlog.jobs = 1000000", hub, 10, 520, 848),
+        ];
+        for (workload, topology, agent_count, resident, address_space) in measured {
+            let run = Footprint::of(&loaded(workload, topology), 0, agent_count);
+            let addresses = run.address_space + PROGRAM_ADDRESS_BYTES + THREAD_ADDRESS_BYTES;
+            for (estimate, mib) in [(run.resident, resident), (addresses, address_space)] {
+                assert!(
+                    (estimate >> 20).abs_diff(mib) < mib / 4,
+                    "{workload} {topology}: {run:?} for {mib} MiB"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn only_as_many_runs_as_fit_are_concurrent() {
+        let limits = Limits { resident: u64::MAX, address_space: 2_000_000 << 10 };
+        let hub = loaded("", "coordination.hub = {}");
+        let count = |agent_count| limits.check(&hub, Cell { topology: 0, agent_count }, 0).ok();
+        assert_eq!([1_000_000, 2_000_000, 4_000_000].map(count), [Some(2), Some(1), None]);
+    }
 }

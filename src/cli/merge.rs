@@ -15,7 +15,7 @@ use super::expectations::Expectations;
 use super::failures::unwritable;
 use super::input::{Input, load_text, read, relative_path};
 use super::interrupt::Interrupt;
-use super::memory::check_memory;
+use super::memory::check_results_of;
 use super::output::tell;
 use super::progress::Progress;
 use super::results::{Finished, Target, write_results};
@@ -98,11 +98,12 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
     let current = current(&origins, &input, options, cells.has_other_versions)?;
     let plan = plan(&input.loaded, &origin.topologies)?;
     check_complete(&current, &plan, options)?;
-    check_memory(&input, &plan)?;
+    check_results_of(&input, &plan)?;
     let path = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));
     let name = &input.loaded.first().scenario.name;
     let folder =
         OutputFolder::new(options.out.clone().unwrap_or_else(|| PathBuf::from("results").join(name)));
+    super::overwrite::check_folder(&input, folder.path())?;
     let interrupt = Interrupt::listen()?;
     interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let here = run_cache::open(&run_cache::folder_for(folder.path()), false, options.quiet)?.map(Arc::new);

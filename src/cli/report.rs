@@ -6,6 +6,7 @@ use clap::Args;
 
 use super::exit::{Failure, Outcome};
 use super::output::{tell, write_to};
+use super::overwrite::FileType;
 use crate::page::{Page, Shown};
 use crate::report::{ResultsError, result_folders};
 use crate::session::STARTER;
@@ -49,7 +50,7 @@ pub(super) fn report(options: &ReportOptions) -> Outcome {
         (None, Some(out)) => (out.clone(), "--out"),
         (None, None) => (PathBuf::from(if has_results { "report.html" } else { "simulator.html" }), "--out"),
     };
-    write_to(&path, &page.to_html(), flag)?;
+    write_to(&path, &page.to_html(), FileType::Html, flag)?;
     tell(format_args!("wrote {}", path.display()));
     if options.open { show(&path) } else { Ok(()) }
 }

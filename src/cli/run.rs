@@ -13,9 +13,10 @@ use super::expectations::Expectations;
 use super::failures::unwritable;
 use super::input::{Input, load_all};
 use super::interrupt::Interrupt;
-use super::memory::check_memory;
+use super::memory::Capacity;
 use super::notes::tell_of_traces;
 use super::output::{print, tell};
+use super::overwrite::check_folder;
 use super::progress::Progress;
 use super::replaced::warn_of_replacement;
 use super::results::{Finished, Target, write_results};
@@ -27,7 +28,7 @@ use crate::report::{CellList, OutputFolder, RunStore};
 
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
-    let inputs = load_all(&options.scenarios, &options.changes)?;
+    let inputs = load_all(&options.scenarios, &options.changes, &options.topology)?;
     if options.list_cells {
         return inputs.iter().try_for_each(|input| list_cells(input, options));
     }
@@ -46,7 +47,8 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
     }
     let interrupt = Interrupt::listen()?;
     for (input, folder) in inputs.iter().zip(&folders) {
-        check_memory(input, &plan(&input.loaded, &options.topology)?)?;
+        Capacity::for_plan(input, &plan(&input.loaded, &options.topology)?)?;
+        check_folder(input, folder.path())?;
         interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
         warn_of_replacement(folder, input.first(), &options.topology);
     }
@@ -110,7 +112,7 @@ fn run_one(
         let remote = Remote { cluster, address, interrupt, folder: folder.path(), is_quiet: options.quiet };
         cluster::compute(input, &plan, (&options.topology, options.decisions), keeping, &remote)?;
     }
-    let job_count = options.jobs.map_or_else(default_job_count, std::num::NonZeroUsize::get);
+    let job_count = Capacity::for_plan(input, &plan)?.job_count(options.jobs, options.quiet);
     let progress = Arc::new(Progress::new(options.quiet, job_count));
     interrupt.set_work(&progress, folder.path());
     let execution = Execution {

@@ -6,18 +6,19 @@ use clap::{Arg, Args};
 use serde_json::json;
 
 use super::arguments::{Changes, Format};
-use super::clock::{default_job_count, wall_ns};
+use super::clock::wall_ns;
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, failed_run, unknown_topology};
 use super::input::load;
-use super::memory::check_swarm;
+use super::memory::Capacity;
 use super::output::{print, tell, write_to};
+use super::overwrite::FileType;
 use crate::experiment::{Cell, Execution, Plan, Unobserved, measuring_starts};
 use crate::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use crate::quantities::Quantity;
 use crate::random::mixed;
 use crate::report::{SpanNames, perfetto_json, spans_jsonl, trace_entries, trace_table};
-use crate::scenario::Scenario;
+use crate::scenario::{Loaded, Scenario};
 use crate::simulation::{RunRequest, Trace, TraceRequest, trace};
 use crate::swarm::{Role, Source, TaskAddress};
 
@@ -94,8 +95,8 @@ pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
     let input = load(&options.scenario, &options.changes)?;
     let loaded = input.loaded.variant(0);
     let scenario = &loaded.scenario;
-    let run = request(scenario, options)?;
-    check_swarm(run.agent_count)?;
+    check_outputs(options)?;
+    let run = request(&loaded, options)?;
     let source = scenario.workload.arrivals.source(run.agent_count);
     if let (Some(TaskAddress { client: None, .. }), Source::Closed { client_count }) = (options.task, source)
     {
@@ -118,8 +119,15 @@ pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
     })
 }
 
+/// Refuses to overwrite files of another type.
+fn check_outputs(options: &TraceOptions) -> Outcome {
+    options.perfetto.iter().try_for_each(|path| FileType::Perfetto.check(path, "--perfetto"))?;
+    options.spans.iter().try_for_each(|path| FileType::Spans.check(path, "--spans"))
+}
+
 /// The run that is traced.
-fn request<'a>(scenario: &'a Scenario, options: &TraceOptions) -> Result<RunRequest<'a>, Failure> {
+fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<'a>, Failure> {
+    let scenario = &loaded.scenario;
     let wanted: Vec<String> = options.topology.iter().cloned().collect();
     let plan = Plan::new(scenario, &wanted).map_err(|error| unknown_topology(&error))?;
     let mut topologies: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
@@ -129,12 +137,13 @@ fn request<'a>(scenario: &'a Scenario, options: &TraceOptions) -> Result<RunRequ
         let help = format!("name one with `--topology`: {}", names.join(", "));
         return Err(Failure::usage("a task of one topology is traced at a time").help(help));
     };
+    let job_count = Capacity::for_size(loaded, &[topology], scenario.agent_counts[0])?.job_count(None, true);
     Ok(RunRequest {
         scenario,
         topology: &scenario.topologies[topology],
         agent_count: scenario.agent_counts[0],
         replicate: options.replicate,
-        opens_at: opens_at(scenario, topology, options)?,
+        opens_at: opens_at(scenario, topology, job_count, options)?,
         timeline_bin_count: 0,
         logs_decisions: false,
         queue_kind: QueueKind::Auto,
@@ -143,13 +152,18 @@ fn request<'a>(scenario: &'a Scenario, options: &TraceOptions) -> Result<RunRequ
 }
 
 /// When the warm-up ends, if the slowest task after it is looked for.
-fn opens_at(scenario: &Scenario, topology: usize, options: &TraceOptions) -> Result<SimTime, Failure> {
+fn opens_at(
+    scenario: &Scenario,
+    topology: usize,
+    job_count: usize,
+    options: &TraceOptions,
+) -> Result<SimTime, Failure> {
     if options.task.is_some() {
         return Ok(SimTime::ZERO);
     }
     let plan = Plan { scenario, cells: vec![Cell { topology, agent_count: scenario.agent_counts[0] }] };
     let execution = Execution {
-        job_count: default_job_count(),
+        job_count,
         is_reversed: false,
         tie_order: TieOrder::Schedule,
         logs_decisions: false,
@@ -188,11 +202,11 @@ fn write_files(trace: &Trace, run: &RunRequest<'_>, options: &TraceOptions) -> O
         return Err(Failure::usage(message).help("give both `--from` and `--until`, the earlier one first"));
     }
     if let Some(path) = &options.perfetto {
-        write_to(path, &perfetto_json(trace), "--perfetto")?;
+        write_to(path, &perfetto_json(trace), FileType::Perfetto, "--perfetto")?;
     }
     if let Some(path) = &options.spans {
         let spans = spans_jsonl(trace, &names(run));
-        write_to(path, &spans, "--spans")?;
+        write_to(path, &spans, FileType::Spans, "--spans")?;
         if spans.is_empty() && !options.quiet {
             tell(
                 "note: there are no spans: no task is released and completed in that time; choose more with `--from` and `--until`",

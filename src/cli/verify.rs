@@ -4,7 +4,8 @@ use super::arguments::VerifyOptions;
 use super::cells::{execute, plan};
 use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
-use super::input::load;
+use super::input::load_to_run;
+use super::memory::Capacity;
 use super::output::print;
 use super::progress::Progress;
 use crate::experiment::{CellResult, Execution};
@@ -15,8 +16,10 @@ use crate::simulation::{RunRequest, first_difference};
 
 /// Runs the scenario twice: on one thread, and on several with the cells in reverse order.
 pub(super) fn verify(options: &VerifyOptions) -> Outcome {
-    let input = load(&options.scenario, &options.changes)?;
+    let input = load_to_run(&options.scenario, &options.changes, &options.topology)?;
     let plan = plan(&input.loaded, &options.topology)?;
+    let jobs = std::num::NonZeroUsize::new(default_job_count().max(2));
+    let job_count = Capacity::for_plan(&input, &plan)?.job_count(jobs, options.quiet);
     let progress = Progress::new(options.quiet, 1);
     let execution = |job_count, is_reversed| Execution {
         job_count,
@@ -29,7 +32,7 @@ pub(super) fn verify(options: &VerifyOptions) -> Outcome {
     };
     let run = |execution| execute(&input.loaded, &plan, &execution, None);
     let one = run(execution(1, false))?;
-    let other = run(execution(default_job_count().max(2), true))?;
+    let other = run(execution(job_count, true))?;
     progress.finish();
     let bytes = |results: &[Vec<CellResult>]| {
         SweepStudy { loaded: &input.loaded, results, searched: None }.runs_csv()

@@ -6,7 +6,8 @@ use super::CompareOptions;
 use crate::analysis::Comparison;
 use crate::cli::exit::{Failure, Outcome};
 use crate::cli::github;
-use crate::cli::output::{print, tell, write_to};
+use crate::cli::output::{print_annotation, tell, tell_annotation, write_to};
+use crate::cli::overwrite::FileType;
 use crate::report::{
     append_to_file, byte_count, comparison_annotations, comparison_junit, comparison_markdown, reason,
 };
@@ -33,10 +34,10 @@ pub(super) fn deliver(
     scenarios: &[TopologyLines],
 ) -> Outcome {
     if let Some(path) = &options.markdown {
-        write_to(path, &comparison_markdown(comparison, usize::MAX), "--markdown")?;
+        write_to(path, &comparison_markdown(comparison, usize::MAX), FileType::Markdown, "--markdown")?;
     }
     if let Some(path) = &options.junit {
-        write_to(path, &comparison_junit(comparison), "--junit")?;
+        write_to(path, &comparison_junit(comparison), FileType::Junit, "--junit")?;
     }
     if let Some(path) = github::step_summary() {
         summarise(comparison, &path)?;
@@ -71,9 +72,9 @@ fn annotate(comparison: &Comparison, is_json_on_stdout: bool, scenarios: &[Topol
     };
     for annotation in comparison_annotations(comparison, place) {
         if is_json_on_stdout {
-            tell(&annotation);
+            tell_annotation(&annotation);
         } else {
-            print(&format!("{annotation}\n"))?;
+            print_annotation(&annotation)?;
         }
     }
     Ok(())

@@ -60,7 +60,8 @@ fn a_summary_stays_below_the_limit_of_a_step() {
 }
 
 #[test]
-fn test_results_follow_the_schema_of_build_servers() {
+#[ignore = "needs xmllint"]
+fn test_results_follow_the_schema_of_build_servers_with_tools() {
     let sandbox =
         Sandbox::with(HUB.replace("name = \"hub\"\n[", "name = \"<hub> & \\u001B \\\"it's\\\"\"\n["));
     run(&sandbox, "base", &["--agents", "20,40"]);
@@ -109,4 +110,32 @@ fn validate(sandbox: &Sandbox, schema: &str) {
     let output = sandbox.at_home(command).output();
     let output = output.unwrap_or_else(|error| panic!("xmllint: {error}; install libxml2-utils"));
     assert!(output.status.success(), "{schema}: {}", String::from_utf8_lossy(&output.stderr));
+}
+
+#[test]
+fn only_annotations_are_workflow_commands() {
+    let scenario = super::GOOD.replace("\"hub\"", "\"::error::x ##[error]y\"");
+    let expectation = "[[expect]]\nmetric = 'hub CPU'\ntopology = '::error::x ##[error]y'\nat_most = '1 %'\n";
+    let sandbox = Sandbox::with(format!("question = ' ::warning::q'\n{scenario}{expectation}"));
+    let commands: [&[&str]; 6] = [
+        &["run", "scenario.toml", "--out", "base"],
+        &["run", "scenario.toml", "--out", "new", "--format", "csv", "--set", "agent.send=20ms"],
+        &["compare", "base", "new", "--markdown", "/dev/stdout"],
+        &["find", "scenario.toml", "--agents-max", "10"],
+        &["explain", "scenario.toml", "--agents", "5", "--no-sensitivity"],
+        &["show", "scenario.toml"],
+    ];
+    let mut annotation_count = 0;
+    for arguments in commands {
+        let output = sandbox.command(arguments).env("GITHUB_ACTIONS", "true").output();
+        let told = sandbox.told(&output.expect("the program starts"));
+        let text = told.stdout + &told.stderr;
+        assert!(text.contains("error::x #♯["), "{arguments:?} prints the name: {text}");
+        for line in text.lines().filter(|line| line.trim_start().starts_with("::") || line.contains("##[")) {
+            let properties = line.strip_prefix("::error ").or(line.strip_prefix("::warning "));
+            assert!(properties.is_some_and(|rest| rest.contains("title=")), "{arguments:?}: {line}");
+            annotation_count += 1;
+        }
+    }
+    assert!(annotation_count > 0, "the failed expectation is annotated");
 }

@@ -16,6 +16,7 @@ mod bad_values;
 mod build_servers;
 mod command_line;
 mod compared;
+mod defaults;
 mod dry_run;
 mod explain;
 mod failed_work;
@@ -24,7 +25,10 @@ mod fuzz;
 mod interrupted;
 #[cfg(target_os = "linux")]
 mod large;
+#[cfg(target_os = "linux")]
+mod memory;
 mod out_folder;
+mod overwriting;
 mod parts;
 mod pipes;
 mod precise;
@@ -169,4 +173,11 @@ fn told_of(right: &str, wrong: &str) -> String {
 /// Where the sources are: tests start in the folder of the crate.
 fn shipped(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+}
+
+/// Sends a signal to a process with the shell's builtin `kill`. Minimal systems have no `kill` program.
+#[cfg(unix)]
+fn kill(signal: &str, process: &str) {
+    let sent = Command::new("sh").args(["-c", "kill \"$0\" \"$1\"", signal, process]).status();
+    assert!(sent.expect("a shell starts").success());
 }

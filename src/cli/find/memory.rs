@@ -1,0 +1,34 @@
+//! Memory: keeps a search within the memory of the machine.
+
+use super::super::exit::Failure;
+use super::super::input::Input;
+use super::super::memory::Capacity;
+use super::{FindOptions, topologies};
+use crate::report::Searched;
+use crate::scenario::{Loaded, VariedKey};
+
+/// Limits a search over sizes to those that fit, refuses another search whose runs do not fit, and returns the number
+/// of threads.
+pub(super) fn fit(
+    input: &Input,
+    loaded: &mut Loaded,
+    searched: &Searched,
+    options: &FindOptions,
+) -> Result<usize, Failure> {
+    let topologies = topologies(&loaded.scenario, &options.question.topology)?;
+    let size = loaded.scenario.agent_counts[0];
+    let mut capacity = match searched {
+        Searched::Agents => Capacity::for_search(loaded, &topologies)?,
+        Searched::Need(key, (_, max)) if VariedKey::is_size(&key.key) => {
+            Capacity::for_size(loaded, &topologies, *max as u32)?
+        }
+        _ => Capacity::for_size(loaded, &topologies, size)?,
+    };
+    if let Searched::Need(key, (_, max)) = searched
+        && !VariedKey::is_size(&key.key)
+        && let Ok(at_max) = input.with_sources(input.sources().clone().with_override(&key.assignment(*max)))
+    {
+        capacity = capacity.min(Capacity::for_size(at_max.first(), &topologies, size)?);
+    }
+    Ok(capacity.job_count(options.jobs, options.quiet))
+}

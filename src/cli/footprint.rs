@@ -1,0 +1,177 @@
+//! Footprint: estimates the peak memory of one run from its scenario, without running it.
+//!
+//! The constants are fitted to the peak resident memory and address space of release builds with 10,000 to 2,200,000
+//! agents. Queues that grow because the simulated system is overloaded are not included, except for standing polls.
+
+use crate::coordination::{CoordinationChoice, Watch};
+use crate::kernel::SimTime;
+use crate::learning::LearningChoice;
+use crate::scenario::{Loaded, Scenario, TopologyFile};
+use crate::workload::ArrivalPlan;
+
+/// The stations and accounts of an agent.
+const BYTES_PER_AGENT: f64 = 180.0;
+/// A task in progress, with its job and its event.
+const BYTES_PER_TASK: f64 = 305.0;
+/// A task of a backlog or a burst, which waits in several queues.
+const BYTES_PER_WAITING_TASK: f64 = 450.0;
+/// The state of a workflow with several steps, each of its steps, and each further step that starts with the first.
+const BYTES_PER_WORKFLOW: f64 = 300.0;
+const BYTES_PER_STEP: f64 = 25.0;
+const BYTES_PER_PARALLEL_STEP: f64 = 130.0;
+/// A message in flight or in an inbox.
+const BYTES_PER_MESSAGE: f64 = 200.0;
+/// An outcome in an agent's memory.
+const BYTES_PER_OUTCOME: f64 = 45.0;
+/// The index of the agents' memories, which is built up to `INDEX_SLOTS_MAX` outcomes in total.
+const BYTES_PER_INDEX_SLOT: f64 = 6.0;
+const INDEX_SLOTS_MAX: f64 = (1 << 25) as f64;
+
+/// Address space ÷ resident memory, for tables that are in use.
+const ADDRESS_RATIO: f64 = 1.3;
+/// Address space that is reserved for the task of an idle client.
+const BYTES_PER_IDLE_CLIENT: f64 = 300.0;
+
+/// The peak memory of one run, in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Footprint {
+    /// Counts against physical memory and the limit of a container.
+    pub(super) resident: u64,
+    /// Counts against `ulimit -v`.
+    pub(super) address_space: u64,
+}
+
+impl Footprint {
+    /// The estimate for the topology with this index and `agent_count` agents.
+    pub(super) fn of(loaded: &Loaded, topology: usize, agent_count: u32) -> Footprint {
+        let run = Run {
+            loaded,
+            scenario: &loaded.scenario,
+            topology: &loaded.file.topology[topology],
+            agent_count,
+        };
+        let (per_agent, per_task, per_spare_slot) = run.coordination_bytes();
+        let (agents, active, waiting) = (f64::from(agent_count), run.active_tasks(), run.waiting_tasks());
+        let per_task = per_task + run.workflow_bytes();
+        let resident = agents * (BYTES_PER_AGENT + per_agent)
+            + active * (BYTES_PER_TASK + per_task)
+            + waiting * (BYTES_PER_WAITING_TASK + per_task)
+            + run.learning_bytes()
+            + run.queued_polls() * BYTES_PER_MESSAGE;
+        // Tables double when they grow.
+        let slots = agents.max(active + waiting);
+        let spare_slots = (slots as u64).next_power_of_two() as f64 - slots;
+        let idle_clients = (agents - active - waiting).max(0.0);
+        let address_space =
+            resident * ADDRESS_RATIO + idle_clients * BYTES_PER_IDLE_CLIENT + spare_slots * per_spare_slot;
+        Footprint { resident: resident as u64, address_space: address_space as u64 }
+    }
+}
+
+/// One topology of a scenario at one size.
+struct Run<'a> {
+    loaded: &'a Loaded,
+    scenario: &'a Scenario,
+    topology: &'a TopologyFile,
+    agent_count: u32,
+}
+
+impl Run<'_> {
+    /// The bytes that the coordination plane adds for each agent, each task and each unused slot of its tables.
+    fn coordination_bytes(&self) -> (f64, f64, f64) {
+        let is_closed = matches!(self.scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+        let per_idle_agent = if is_closed { 0.0 } else { 140.0 };
+        match self.topology.coordination {
+            CoordinationChoice::Independent(_) => (0.0, 0.0, 50.0),
+            CoordinationChoice::PointToPoint(_) | CoordinationChoice::Peer(_) => (0.0, 160.0, 50.0),
+            CoordinationChoice::EventSpine(_) => (per_idle_agent, 100.0, 100.0),
+            // Each idle agent has a request for work under way.
+            CoordinationChoice::WorkQueue(_) => (240.0, 110.0, 200.0),
+            _ => (per_idle_agent, 0.0, 100.0),
+        }
+    }
+
+    fn workflow_bytes(&self) -> f64 {
+        let blueprint = &self.scenario.workload.blueprint;
+        if blueprint.is_a_task_alone() {
+            return 0.0;
+        }
+        let parallel_steps = blueprint.first().iter().count().saturating_sub(1) as f64;
+        BYTES_PER_WORKFLOW + self.steps() * BYTES_PER_STEP + parallel_steps * BYTES_PER_PARALLEL_STEP
+    }
+
+    fn in_flight_max(&self) -> f64 {
+        self.loaded.file.budget.in_flight.into()
+    }
+
+    fn steps(&self) -> f64 {
+        self.scenario.workload.blueprint.steps.len().max(1) as f64
+    }
+
+    fn step_s(&self) -> f64 {
+        self.scenario.workload.step_s_max().max(1e-6)
+    }
+
+    fn duration_s(&self) -> f64 {
+        (self.scenario.closes_at(self.agent_count) - SimTime::ZERO).as_s()
+    }
+
+    /// Tasks in progress at the same time: one for each closed client, otherwise by Little's law.
+    fn active_tasks(&self) -> f64 {
+        let arrivals = &self.scenario.workload.arrivals;
+        let tasks = match arrivals.rate_hz(self.agent_count) {
+            None => arrivals.client_count(self.agent_count) as f64,
+            Some(rate_hz) => (rate_hz * self.step_s().min(self.duration_s())).min(self.agent_count.into()),
+        };
+        tasks.min(self.in_flight_max())
+    }
+
+    /// Tasks that are released at the same instant: the backlog and one burst.
+    fn waiting_tasks(&self) -> f64 {
+        let workload = &self.scenario.workload;
+        let burst = if let ArrivalPlan::Bursts { count, .. } = workload.arrivals { count } else { 0 };
+        let backlog = workload.backlog.map_or(0, |backlog| backlog.job_count);
+        f64::from(burst.saturating_add(backlog)).min(self.in_flight_max())
+    }
+
+    /// The steps that all agents together solve during the run.
+    fn solved_steps(&self) -> f64 {
+        let capacity = f64::from(self.agent_count) * self.duration_s() / self.step_s();
+        let Some(rate_hz) = self.scenario.workload.arrivals.rate_hz(self.agent_count) else {
+            return capacity;
+        };
+        capacity.min((rate_hz * self.duration_s() + self.waiting_tasks()) * self.steps())
+    }
+
+    /// The agents' memories at the end of the run, and the messages of the learning plane.
+    fn learning_bytes(&self) -> f64 {
+        let Some(knowledge) = &self.scenario.knowledge else { return 0.0 };
+        let (agents, capacity) = (f64::from(self.agent_count), knowledge.policy.capacity as f64);
+        // The agents that keep each new outcome, and the messages in flight.
+        let (copies, messages) = match self.topology.learning {
+            LearningChoice::None(_) => (1.0, 0.0),
+            LearningChoice::OutcomeRouting(_) => (32.0, 12.0 * self.active_tasks()),
+            LearningChoice::Broadcast(_) | LearningChoice::Gossip(_) => (agents, 2.0 * agents),
+            _ => (3.0, self.active_tasks()),
+        };
+        let outcomes = (self.solved_steps() * copies).min(agents * capacity);
+        let index_slots = Some(agents * capacity).filter(|slots| *slots <= INDEX_SLOTS_MAX).unwrap_or(0.0);
+        outcomes * BYTES_PER_OUTCOME
+            + index_slots * BYTES_PER_INDEX_SLOT
+            + messages.min(self.in_flight_max()) * BYTES_PER_MESSAGE
+    }
+
+    /// Standing polls that pile up because agents cannot send and answer one round within the poll interval.
+    fn queued_polls(&self) -> f64 {
+        let CoordinationChoice::PointToPoint(polling) = &self.topology.coordination else { return 0.0 };
+        if polling.watch != Watch::RoleStanding || polling.max_outstanding.is_some() || self.steps() < 2.0 {
+            return 0.0;
+        }
+        let agents = f64::from(self.agent_count);
+        let polls_hz = agents / self.scenario.roles.len().max(1) as f64 / polling.poll_interval.as_s();
+        let costs = &self.loaded.file.agent;
+        let capacity_hz = 0.5 / (costs.send.as_s() + costs.handle.as_s());
+        let queued = agents * (polls_hz - capacity_hz).max(0.0) * self.duration_s();
+        queued.min(self.in_flight_max())
+    }
+}
