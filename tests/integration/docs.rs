@@ -82,7 +82,8 @@ fn exchanges(block: &str) -> Vec<(String, String)> {
 }
 
 #[test]
-fn the_commands_of_a_page_print_what_is_shown() {
+#[ignore = "needs bash and GNU sed"]
+fn the_commands_of_a_page_print_what_is_shown_with_tools() {
     for page in ["docs/ci.md", "docs/import.md", "docs/pages.md", "docs/tracing.md"] {
         let folder = folder();
         let consoles = blocks(page).into_iter().filter(|block| block.language == "console");
@@ -114,7 +115,8 @@ fn steps() -> Vec<(String, String)> {
 }
 
 #[test]
-fn the_workflow_of_the_page_on_ci_works_as_it_is() {
+#[ignore = "needs bash and GNU sed"]
+fn the_workflow_of_the_page_on_ci_works_as_it_is_with_tools() {
     let folder = folder();
     assert_fine(&run(folder.path(), "ceiling init"), "ceiling init");
     let steps = steps();
@@ -142,7 +144,8 @@ fn the_workflow_of_the_page_on_ci_works_as_it_is() {
 }
 
 #[test]
-fn the_script_for_gitlab_works_as_it_is() {
+#[ignore = "needs bash"]
+fn the_script_for_gitlab_works_as_it_is_with_tools() {
     let folder = folder();
     let script = "ceiling init && ceiling run scenario.toml --replicates 5 --out baseline/scenario";
     assert_fine(&run(folder.path(), script), script);
@@ -154,7 +157,8 @@ fn the_script_for_gitlab_works_as_it_is() {
 
 #[test]
 fn the_page_on_ci_tells_the_exit_codes() {
-    let codes = run(folder().path(), "ceiling exit-codes");
+    let codes =
+        Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("exit-codes").output().expect("the program starts");
     let known = String::from_utf8_lossy(&codes.stdout).into_owned();
     let page = fs::read_to_string(of_package("docs/ci.md")).expect("the page");
     let told = page.lines().filter_map(|line| line.strip_prefix("| ")?.split_once(' '));

@@ -20,12 +20,10 @@ fn a_published_trace_runs_faster_for_a_larger_swarm() {
 }
 
 #[test]
-fn a_production_trace_overwhelms_the_hub_beyond_its_bound() {
+#[ignore = "needs public data in ../shared/traces"]
+fn a_production_trace_overwhelms_the_hub_beyond_its_bound_with_public_data() {
     let trace = "../shared/traces/azure_llm_2023_conv.csv.gz";
-    if !of_package(trace).exists() {
-        println!("note: there is no {trace}: nothing is replayed");
-        return;
-    }
+    assert!(of_package(trace).exists(), "{trace} is missing");
     let sweep = replayed(trace, "[50, 500]");
     // 5.53 tasks a second, of 1,155 tokens read and 211 written on average, in the whole hour.
     let rate_hz = sweep.mean("hub", 50, Metric::Throughput);

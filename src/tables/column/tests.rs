@@ -125,12 +125,11 @@ fn no_bytes_that_are_changed_make_the_reader_panic() {
 
 #[test]
 #[cfg(feature = "search")]
-fn measured_steps_of_coding_agents_read_as_their_description_says() {
+#[ignore = "needs public data in ../shared/traces"]
+fn measured_steps_of_coding_agents_read_as_their_description_says_with_public_data() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../shared/traces/claude_code_agent_steps.csv.gz");
-    let Ok(file) = crate::tables::source::open_file(path.as_ref()) else {
-        println!("skipped: there is no {path}");
-        return;
-    };
+    let file =
+        crate::tables::source::open_file(path.as_ref()).unwrap_or_else(|error| panic!("{path}: {error}"));
     let cells = read_cells(path, file, "api_time").unwrap();
     let times_s: Vec<f64> = cells.into_iter().flatten().collect();
     let mean_s = times_s.iter().sum::<f64>() / times_s.len() as f64;

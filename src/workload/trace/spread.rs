@@ -240,13 +240,12 @@ mod tests {
     /// minutes hold what was measured.
     #[test]
     #[cfg(feature = "search")]
-    fn the_published_conversations_become_poisson_like_within_quanta_and_stay_themselves_beyond() {
+    #[ignore = "needs public data in ../shared/traces"]
+    fn the_published_conversations_become_poisson_like_within_quanta_and_stay_themselves_beyond_with_public_data()
+     {
         let path =
             concat!(env!("CARGO_MANIFEST_DIR"), "/../shared/traces/mooncake_conversation_trace.jsonl.gz");
-        if !std::path::Path::new(path).exists() {
-            println!("skipped: there is no {path}");
-            return;
-        }
+        assert!(std::path::Path::new(path).exists(), "{path} is missing");
         let open = || TraceReader::open(path, TraceFormat::Mooncake).unwrap();
         let recorded: Vec<SimTime> = open().map(|row| row.unwrap().arrival).collect();
         let moved: Vec<SimTime> = Spread::new(open(), QUANTUM, 7).map(|row| row.unwrap().arrival).collect();

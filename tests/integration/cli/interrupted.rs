@@ -4,7 +4,7 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::time::Duration;
 
 use super::{GOOD, Sandbox};
@@ -32,8 +32,7 @@ fn interrupted(sandbox: &Sandbox, arguments: &[&str], word: &str, signal: &str) 
 }
 
 fn send(child: &Child, signal: &str) {
-    let sent = Command::new("kill").args([signal, &child.id().to_string()]).status();
-    assert!(sent.expect("every unix has it").success());
+    super::kill(signal, &child.id().to_string());
 }
 
 /// The same without the counts, which depend on when the signal came.

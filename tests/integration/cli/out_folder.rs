@@ -110,9 +110,8 @@ fn init_needs_a_folder_that_is_there() {
 }
 
 /// Runs the good scenario with its results on a disk of its own, mounted with `options`, on which
-/// there are results of before; then shows what is there, on stderr. None where mounting is not
-/// permitted.
-fn on_a_disk(options: &str, remount: &str) -> Option<Told> {
+/// there are results of before; then shows what is there, on stderr.
+fn on_a_disk(options: &str, remount: &str) -> Told {
     let sandbox = Sandbox::with(GOOD);
     fs::create_dir(sandbox.path("disk")).expect("the folder is ours");
     let script = format!(
@@ -126,19 +125,18 @@ fn on_a_disk(options: &str, remount: &str) -> Option<Told> {
     );
     let mut command = Command::new("unshare");
     command.args(["--mount", "sh", "-c", &script, "sh", env!("CARGO_BIN_EXE_ceiling")]);
-    let output = sandbox.at_home(command).output().ok()?;
+    let output = sandbox.at_home(command).output().expect("unshare is installed");
     let told = sandbox.told(&output);
     let is_permitted = matches!(told.code, Some(0..125)) && !told.stderr.contains("unshare");
-    if !is_permitted {
-        eprintln!("skipped: no file system can be mounted here: {}", told.stderr.trim());
-    }
-    is_permitted.then_some(told)
+    assert!(is_permitted, "no file system can be mounted here: {}", told.stderr.trim());
+    told
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_keeps_the_results_of_before() {
-    let Some(told) = on_a_disk("size=64k", "") else { return };
+#[ignore = "needs unshare, mount, and the right to create namespaces"]
+fn a_full_disk_keeps_the_results_of_before_with_namespaces() {
+    let told = on_a_disk("size=64k", "");
     assert_snapshot!(told.refusal(), @"
     exit code: 74
     error: disk/results: cannot write the results: no space left on device
@@ -156,8 +154,9 @@ fn a_full_disk_keeps_the_results_of_before() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_disk_that_may_only_be_read_is_found_before_the_run() {
-    let Some(told) = on_a_disk("size=64k", "mount -o remount,ro disk") else { return };
+#[ignore = "needs unshare, mount, and the right to create namespaces"]
+fn a_disk_that_may_only_be_read_is_found_before_the_run_with_namespaces() {
+    let told = on_a_disk("size=64k", "mount -o remount,ro disk");
     assert_snapshot!(told.refusal(), @"
     exit code: 74
     error: disk/results: cannot write to the folder: read-only file system
@@ -174,8 +173,9 @@ fn a_disk_that_may_only_be_read_is_found_before_the_run() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_folder_that_is_a_disk_of_its_own_is_written_to() {
-    let Some(told) = on_a_disk("size=16m", "mount -t tmpfs -o size=16m tmpfs disk/results") else { return };
+#[ignore = "needs unshare, mount, and the right to create namespaces"]
+fn a_folder_that_is_a_disk_of_its_own_is_written_to_with_namespaces() {
+    let told = on_a_disk("size=16m", "mount -t tmpfs -o size=16m tmpfs disk/results");
     assert_eq!(told.code, Some(0), "{}", told.stderr);
     assert!(!told.stderr.contains(".ceiling-"), "{}", told.stderr);
     assert!(told.stderr.contains("scenario,") || told.stderr.contains("topology,"), "{}", told.stderr);

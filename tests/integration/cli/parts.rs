@@ -172,26 +172,24 @@ fn parts_are_merged_where_they_were_moved_with_what_they_read() {
     sandbox.ceiling(&["merge", "there/here/parts", "--out", "merged", "-q"]).data();
 }
 
-/// Where the system allows it, the program is the first process of a container, which gets no signal that it does not
-/// ask for.
+/// The first process of a container gets only the signals for which it has a handler.
 #[cfg(target_os = "linux")]
 #[test]
-fn the_first_process_of_a_container_ends_when_it_is_told_to() {
+#[ignore = "needs unshare, and the right to create namespaces"]
+fn the_first_process_of_a_container_ends_when_it_is_told_to_with_namespaces() {
     let sandbox = Sandbox::with(GOOD);
     let long = "exec \"$1\" cell --plan scenario.toml --index 1 --out parts --set duration=1e7s --set agents=[9,999]";
     let mut command = Command::new("unshare");
     command.args(["--pid", "--fork", "--mount-proc", "sh", "-c", long, "sh", env!("CARGO_BIN_EXE_ceiling")]);
     let child = sandbox.at_home(command).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
-    let Ok(mut child) = child else { return };
+    let mut child = child.expect("unshare is installed");
     while !sandbox.path("parts").exists() {
-        if child.try_wait().expect("it is ours").is_some() {
-            return eprintln!("skipped: no process can be the first of its own here");
-        }
+        assert_eq!(child.try_wait().expect("it is ours"), None, "unshare cannot create a PID namespace here");
         std::thread::sleep(std::time::Duration::from_millis(10));
     }
     let children = format!("/proc/{0}/task/{0}/children", child.id());
     let first = fs::read_to_string(children).expect("the system tells of them");
-    assert!(Command::new("kill").args(["-TERM", first.trim()]).status().expect("it is there").success());
+    super::kill("-TERM", first.trim());
     let told = sandbox.told(&child.wait_with_output().expect("it ends"));
     assert!(told.stderr.contains("interrupted: 0 of 2 runs were done"), "{}", told.stderr);
 }
@@ -314,7 +312,8 @@ fn scripts(document: &str) -> [(&'static str, &'static str, String, u32); 2] {
 }
 
 #[test]
-fn the_commands_of_the_document_compute_all_cells() {
+#[ignore = "needs bash"]
+fn the_commands_of_the_document_compute_all_cells_with_tools() {
     let document = fs::read_to_string(shipped("docs/batch.md")).expect("it is there");
     for (shell, variable, script, last) in scripts(&document) {
         let sandbox = Sandbox::with("");

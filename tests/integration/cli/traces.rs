@@ -3,7 +3,6 @@
 //! Every form of a file has to give the run that its plain form gives, event by event, or a reason why not.
 
 use std::io::Write;
-use std::path::Path;
 use std::process::Stdio;
 
 use coordination_ceiling::metrics::Metric;
@@ -225,10 +224,10 @@ fn a_trace_comes_through_a_pipe_as_from_a_file() {
     assert_eq!(from_pipe.data(), from_file.data());
 }
 
-/// Files that were found in the wild, where there are any.
+/// Traces and tables as spreadsheets and loggers write them.
 #[test]
 fn collected_files_are_read() {
-    let folder = super::shipped("../shared/inputs");
+    let folder = super::shipped("tests/data/inputs");
     let read = |scenario: &str, trace: &str| {
         let scenario = folder.join(scenario);
         let mut arguments = vec!["check".to_owned(), scenario.display().to_string()];
@@ -238,10 +237,6 @@ fn collected_files_are_read() {
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
         assert_eq!(Sandbox::with("").ceiling(&arguments).code, Some(0), "{arguments:?}");
     };
-    if !Path::new(&folder).exists() {
-        println!("skipped: there is no {}", folder.display());
-        return;
-    }
     for trace in ["late.csv", "epoch.csv", "semicolons.csv", "tail.csv", "capitals.csv"] {
         read("trace.toml", trace);
     }

@@ -7,16 +7,12 @@ use coordination_ceiling::import::Import;
 use crate::sweep::of_package;
 
 fn recorded(size: u32) -> Vec<PathBuf> {
-    let folder = of_package("../shared/measurements/desk");
+    let folder = of_package("tests/data/measurements/desk");
     ["coordinator", "researchers"].map(|side| folder.join(format!("{side}_{size}.jsonl.gz"))).to_vec()
 }
 
 #[test]
 fn eighty_researchers_are_forecast_from_up_to_forty() {
-    if !recorded(80)[0].exists() {
-        println!("skipped: there is no {}", recorded(80)[0].display());
-        return;
-    }
     let known: Vec<PathBuf> = [10, 20, 40].into_iter().flat_map(recorded).collect();
     let imported = Import::default().run(&known, &recorded(80), "desk.csv").expect("spans are read");
     let backtest = imported.backtest.expect("there is something to compare with");

@@ -124,11 +124,9 @@ fn table() -> String {
 }
 
 #[test]
-fn the_forecasts_in_results_are_what_comes_of_small_teams() {
-    if !of_package(EVENTS).exists() {
-        println!("skipped: there is no {EVENTS}");
-        return;
-    }
+#[ignore = "needs public data in ../shared/traces"]
+fn the_forecasts_in_results_are_what_comes_of_small_teams_with_public_data() {
+    assert!(of_package(EVENTS).exists(), "{EVENTS} is missing");
     let table = table();
     let path = of_package("results/llm_teams.csv");
     if std::env::var_os("UPDATE_RESULTS").is_some() {

@@ -183,7 +183,8 @@ fn no_byte_that_is_changed_makes_the_reader_panic() {
 
 #[test]
 #[cfg(feature = "search")]
-fn published_traces_hold_what_their_description_says() {
+#[ignore = "needs public data in ../shared/traces"]
+fn published_traces_hold_what_their_description_says_with_public_data() {
     use crate::workload::trace::TraceSummary;
 
     let conversation = "12031 rows over 3537.0 s, 3.40 /s, inter-arrival cv 3.034, mean 7538.5 input \
@@ -194,10 +195,7 @@ fn published_traces_hold_what_their_description_says() {
         [("conversation", 11_913, conversation), ("synthetic", 3_780, synthetic)]
     {
         let path = format!("{}/../shared/traces/mooncake_{name}_trace.jsonl.gz", env!("CARGO_MANIFEST_DIR"));
-        if !std::path::Path::new(&path).exists() {
-            println!("skipped: there is no {path}");
-            continue;
-        }
+        assert!(std::path::Path::new(&path).exists(), "{path} is missing");
         let open = || TraceReader::open(&path, TraceFormat::Mooncake).unwrap();
         let summary = TraceSummary::scan(open()).unwrap();
         assert_eq!(summary.to_string(), expected);
