@@ -5,7 +5,7 @@ use crate::analysis::{start_up_bias, work_bias};
 use crate::experiment::{RunResult, fullest_resource, pooled_estimate};
 use crate::metrics::Metric;
 use crate::scenario::{Persistence, Scenario};
-use crate::swarm::{FaultLaw, FaultSchedule};
+use crate::swarm::{FaultEffect, FaultLaw, FaultSchedule};
 use crate::workload::ArrivalPlan;
 
 /// From this share of the load on, what runs miss while the swarm fills is told.
@@ -42,7 +42,10 @@ pub(super) fn caveats(scenario: &Scenario, closes_s: f64, runs: &[RunResult]) ->
     if scenario.peak_load().is_some() {
         text += " Utilization is scaled to the peak of the phases.";
     }
-    let is_lasting = |fault: &FaultLaw| scenario.persistence(fault) == Persistence::Lasting;
+    let is_lasting = |fault: &FaultLaw| {
+        let takes_capacity = fault.effect.is_outage() || matches!(fault.effect, FaultEffect::Slow(_));
+        takes_capacity && scenario.persistence(fault) == Persistence::Lasting
+    };
     let is_constant =
         |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Once { at, lasts: None } if at.is_zero());
     let changing: Vec<&FaultLaw> = scenario.faults.iter().filter(|fault| !is_constant(fault)).collect();

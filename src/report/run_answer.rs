@@ -8,10 +8,14 @@ mod headline;
 
 use super::caveats::caveats;
 use super::headline_metric::HeadlineMetric;
+use super::table::Notation;
 use super::verdict_words::{agents, defaults, measured, percent, reason, resource, verdict};
 use super::{Study, SweepStudy};
 use crate::experiment::judgement::{SizeJudgement, Support, SupportedSizes};
 use crate::metrics::{Metric, ResourceKind, ResourceLoad};
+
+/// The default limit on utilization, which an answer does not repeat.
+const USUAL_LEVEL: f64 = 0.8;
 
 /// An inbox below this utilization decides nothing, so its defaults are not named.
 const INBOX_UTILIZATION_MIN: f64 = 0.1;
@@ -110,11 +114,16 @@ fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &Size
         .and_then(|check| Some((check.resource.as_ref()?, largest.judgement.check_of(&check.limit)?, check)));
     match (sizes.ceiling(), bottleneck, above.judgement.support()) {
         (Some(ceiling), Some((load, low, high)), _) => format!(
-            "supports about {}. Bottleneck: {} ({} utilization with {lower}, {} with {upper}).",
+            "supports about {}. Bottleneck: {} ({} utilization with {lower}, {} with {upper}{}).",
             agents(ceiling.floor()),
             resource(load),
             percent(low.value.mean),
-            percent(high.value.mean)
+            percent(high.value.mean),
+            if high.limit.level == USUAL_LEVEL {
+                String::new()
+            } else {
+                format!("; the limit is {}", Notation::Percent.level(high.limit.level))
+            }
         ),
         (.., Support::Unknown) => {
             format!("supports {}; unknown for {upper}: {}.", agents(lower), reason(&above.judgement))

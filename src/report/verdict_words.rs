@@ -5,7 +5,6 @@ use super::table::Notation;
 use crate::experiment::FailedWork;
 use crate::experiment::judgement::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 use crate::metrics::{Metric, ResourceKind, ResourceLoad};
-use crate::quantities::listed;
 use crate::scenario::DefaultValue;
 use crate::swarm::FaultTarget;
 
@@ -72,6 +71,12 @@ fn violation(violation: &Violation) -> String {
         Violation::NothingCompletes { timeout_s: Some(timeout_s) } => {
             format!("nothing completes, since model calls exceed their timeout of {}", duration(*timeout_s))
         }
+        Violation::Unfinished { ratio, is_of_clients: true } => {
+            format!("{} of the clients wait for work that hangs and does not complete", brief(*ratio))
+        }
+        Violation::Unfinished { ratio, .. } => {
+            format!("{} of the work hangs and does not complete", brief(*ratio))
+        }
         Violation::Failed(failed) => failure(*failed),
         Violation::Late { metric: Metric::LateStarts, ratio, key, allowed } => {
             format!("{} of the work starts later than `{key}` ({allowed})", brief(*ratio))
@@ -95,7 +100,7 @@ fn violation(violation: &Violation) -> String {
 fn duration(seconds: f64) -> String {
     let (unit_s, symbol) = match seconds {
         ..0.1 if seconds > 0.0 => return Notation::Seconds.number(seconds, 2),
-        ..120.0 => (1.0, "s"),
+        ..540.0 => (1.0, "s"),
         ..7200.0 => (60.0, "min"),
         _ => (3600.0, "h"),
     };
@@ -195,6 +200,5 @@ pub(super) fn defaults(defaults: &[DefaultValue]) -> String {
         return String::new();
     }
     let values: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
-    let values: Vec<&str> = values.iter().map(String::as_str).collect();
-    format!(" Defaults decide this result: set {} for your system.", listed(&values, "and"))
+    format!(" Defaults decide this result; set your own values of {}.", values.join(", "))
 }

@@ -7,8 +7,10 @@ use crate::metrics::{ResourceKind, ResourceLoad};
 use crate::workload::ArrivalPlan;
 
 /// Keys of a coordinator or a store that set its capacity or its demand per task.
-const CAPACITY_KEYS: [&str; 8] =
-    ["cores", "result", "shards", "fan_out", "levels", "request", "partitions", "batch"];
+const CAPACITY_KEYS: [&str; 7] = ["cores", "result", "shards", "fan_out", "levels", "request", "partitions"];
+
+/// Keys that give a coordinator a demand of its own, beyond the cost of its messages.
+const DEMAND_KEYS: [&str; 5] = ["result", "put", "take", "done", "supervisor"];
 
 /// The key of the duration of a task.
 const SOLVE: &str = "workload.task.solve";
@@ -35,8 +37,15 @@ pub(super) fn defaults(
     };
     let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");
     // A coordinator without a demand of its own is busy with messages alone.
-    let has_demand =
-        parameters.iter().any(|one| is_in(one, "coordination.") && one.label.ends_with(".result"));
+    let has_key = |keys: &[&str]| {
+        let of_plane = parameters.iter().filter(|one| one.label.starts_with("coordination."));
+        of_plane.flat_map(|one| one.label.split('.')).any(|key| keys.contains(&key))
+    };
+    let has_demand = has_key(&DEMAND_KEYS);
+    // The calls of a supervisor take far longer than the default CPU per result.
+    if bottleneck.kind == ResourceKind::Coordinator && has_key(&["supervisor"]) {
+        return task_time(document, loaded, bottleneck.kind).into_iter().collect();
+    }
     let decides = |parameter: &&Parameter| match bottleneck.kind {
         ResourceKind::Coordinator => {
             is_in(parameter, "coordination.") || (!has_demand && is_message_cost(parameter))

@@ -5,6 +5,7 @@
 
 use super::utilization::SteadyLoad;
 use super::{Doubt, Sample};
+use crate::analysis::Estimate;
 use crate::experiment::FailedWork;
 use crate::kernel::SimDuration;
 use crate::metrics::Metric;
@@ -21,6 +22,12 @@ const SINGLE_RUN_TOLERANCE: f64 = 0.05;
 /// Work has to complete in a run that lasts this many times as long as a workflow without any wait.
 const WORKFLOW_TIMES_MIN: f64 = 10.0;
 
+/// Work counts as hung if it is not done after this many times its usual latency.
+const HUNG_TIMES_MIN: f64 = 20.0;
+
+/// The fraction of the clients that may wait so long. At any instant, long tasks hold more than their share of clients.
+const HUNG_CLIENT_TOLERANCE: f64 = 0.1;
+
 /// A demand that is not met.
 #[derive(Clone, Debug)]
 pub(crate) enum Violation {
@@ -30,6 +37,9 @@ pub(crate) enum Violation {
     Stuck { left_count: u64 },
     /// Work is released, and none completes. A model call may always exceed this timeout, in seconds.
     NothingCompletes { timeout_s: Option<f64> },
+    /// This fraction of the closed clients, or else of the work, waits for far longer than work usually takes, and is
+    /// not done at the end.
+    Unfinished { ratio: f64, is_of_clients: bool },
     /// Work is lost or given up.
     Failed(FailedWork),
     /// This fraction of the work misses a time that the scenario sets under `key`.
@@ -75,10 +85,11 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
     let failed = FailedWork::of(sample.runs);
     let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
+    let outage = scenario.faults.iter().find_map(|fault| outage(sample, fault));
     let all = [
         stuck(sample),
         failed.is_none().then(|| nothing_completes(sample)).flatten(),
-        scenario.faults.iter().find_map(|fault| outage(sample, fault)),
+        outage.or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
         failed.and_then(|failed| failed.beside(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
         phase_overload(sample, steady),
@@ -100,11 +111,7 @@ fn stuck(sample: Sample<'_>) -> Option<Violation> {
 fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
     let workload = &sample.scenario.workload;
-    let think_s = match &workload.arrivals {
-        ArrivalPlan::Closed { think, .. } => think.mean(),
-        _ => 0.0,
-    };
-    let workflow_s = think_s + workload.step_s_max() * workload.steps.len().max(1) as f64;
+    let workflow_s = think_s(sample) + work_s(sample);
     let timeout = sample.scenario.provider.as_ref().and_then(|provider| provider.mishaps.timeout.as_ref());
     let timeout_s =
         timeout.map(|timeout| timeout.mean()).filter(|timeout_s| *timeout_s <= workload.step_s_max());
@@ -114,6 +121,48 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     let is_waiting = sample.runs.iter().any(|run| run.summary.counts.in_progress > 0);
     (is_waiting && waited_s >= WORKFLOW_TIMES_MIN * workflow_s)
         .then_some(Violation::NothingCompletes { timeout_s })
+}
+
+/// The mean pause of closed clients, in seconds.
+fn think_s(sample: Sample<'_>) -> f64 {
+    match &sample.scenario.workload.arrivals {
+        ArrivalPlan::Closed { think, .. } => think.mean(),
+        _ => 0.0,
+    }
+}
+
+/// An upper bound on the mean time of a workflow without any wait, in seconds.
+fn work_s(sample: Sample<'_>) -> f64 {
+    let workload = &sample.scenario.workload;
+    workload.step_s_max() * workload.steps.len().max(1) as f64
+}
+
+/// Work that hangs while other work completes, such as calls that are never answered. Closed clients hide it: they
+/// bring no more work while they wait, so no queue grows.
+fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
+    let scenario = sample.scenario;
+    let hung_s = HUNG_TIMES_MIN * sample.mean(Metric::TaskLatencyP50)?.max(work_s(sample));
+    let (opens_s, closes_s) = sample.window_s();
+    let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
+    let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
+    let is_of_clients = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    // By Little's law. This finds the clients that hang since before the window, which the run does not follow.
+    let is_counted =
+        is_of_clients && !has_failures && closes_s - opens_s >= hung_s + HUNG_TIMES_MIN * think_s(sample);
+    let ratios = sample.runs.iter().map(|run| {
+        let (counts, figure) = (run.summary.counts, |metric| run.summary.figures.get(metric));
+        let all_count = if is_of_clients { client_count } else { counts.released as f64 };
+        let censored = if is_drained { counts.censored as f64 / all_count } else { 0.0 };
+        let cycle_s =
+            figure(Metric::TaskLatencyMean).filter(|_| is_counted && figure(Metric::Overtaken).is_none());
+        let active =
+            cycle_s.zip(figure(Metric::Throughput)).map(|(latency_s, hz)| hz * (latency_s + think_s(sample)));
+        censored.max(1.0 - active.unwrap_or(all_count) / all_count)
+    });
+    let Estimate { mean: ratio, half_width, .. } = Estimate::of(&ratios.collect::<Vec<f64>>())?;
+    let tolerance = if is_of_clients { HUNG_CLIENT_TOLERANCE } else { TOLERANCE };
+    (ratio - half_width.unwrap_or(tolerance) > tolerance)
+        .then_some(Violation::Unfinished { ratio, is_of_clients })
 }
 
 /// The fault as a violation, if it lasts to the end of the run and work stops because of it.

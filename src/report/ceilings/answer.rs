@@ -113,7 +113,7 @@ fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
 fn own_size(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
     let [size] = study.loaded.scenario.agent_counts[..] else { return String::new() };
     let verdict = match found.verdict_on(size) {
-        _ if is_over_budget(found) => return String::new(),
+        _ if is_over_budget(found) || found.holds_at.is_none() => return String::new(),
         SizeVerdict::Holds => "within the limits",
         SizeVerdict::TooSmall => "too few",
         SizeVerdict::TooLarge => "too many",

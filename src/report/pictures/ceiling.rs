@@ -14,6 +14,9 @@ use crate::report::overview::busiest_cpu;
 /// The most topologies whose ceilings the subtitle states.
 const STATED_COUNT_MAX: usize = 4;
 
+/// More agents than any scenario can have.
+const BEYOND_ANY_SIZE: f64 = 1e12;
+
 pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     if !study.is_comparison() {
         return None;
@@ -62,6 +65,15 @@ fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guid
         };
         let label = if is_labelled { format!("{names}: {noun} {}", finding.words) } else { String::new() };
         guides.push(Guide::vertical(at, label, colour));
+    }
+    if is_labelled && study.loaded.scenario.grows_with_agents() && findings.len() <= STATED_COUNT_MAX {
+        // A guide beyond the axis is drawn as an arrow at its edge.
+        let unbounded = findings.iter().filter(|finding| !finding.is_bounded && finding.at.is_some());
+        guides.extend(
+            unbounded.map(|one| {
+                Guide::vertical(BEYOND_ANY_SIZE, format!("{}: {}", one.name, one.words), one.colour)
+            }),
+        );
     }
     guides
 }

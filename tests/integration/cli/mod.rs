@@ -21,6 +21,7 @@ mod dry_run;
 mod explain;
 mod failed_work;
 mod find;
+mod first_command;
 mod fuzz;
 mod interrupted;
 #[cfg(target_os = "linux")]
@@ -41,6 +42,7 @@ mod statements;
 mod swept;
 mod trace;
 mod traces;
+mod verdicts;
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,0 +1,75 @@
+//! First command: the figure and the short table of a comparison, and what happens when its values are changed.
+
+use std::fs;
+
+use super::Sandbox;
+use crate::sweep::of_package;
+
+/// The shipped comparison at sizes around the ceilings of its hubs.
+const RUN: [&str; 7] = ["run", "scenario.toml", "--out", "out", "--agents", "10,100,150,200,300", "--quiet"];
+
+fn comparison() -> Sandbox {
+    Sandbox::with(fs::read(of_package("scenarios/coordination_ceiling.toml")).expect("it is shipped"))
+}
+
+fn text(sandbox: &Sandbox, file: &str) -> String {
+    fs::read_to_string(sandbox.path(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
+}
+
+#[test]
+fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
+    let sandbox = comparison();
+    let short = sandbox.ceiling(&RUN).stdout;
+    assert!(short.lines().count() <= 24 && short.lines().all(|line| line.chars().count() <= 120), "{short}");
+    assert!(short.starts_with("central hub: supports about 200 agents. Bottleneck: hub CPU"), "{short}");
+    let figure = text(&sandbox, "out/ceiling.svg");
+    for words in
+        ["Latency", "CPU", "Redundant work", "Synthesis paths", "central hub: ceiling ≈ 200", "300 or more"]
+    {
+        assert!(figure.contains(words), "{words}");
+    }
+    assert!(sandbox.path("out/ceiling.png").is_file());
+    let long = sandbox.ceiling(&[&RUN[..], &["--verbose"]].concat()).stdout;
+    assert!(long.contains("\nclaimed\n") && long.lines().count() > 24, "{long}");
+}
+
+#[test]
+fn the_figure_has_the_panels_that_apply() {
+    let sandbox = Sandbox::with(
+        r#"
+        agents = [5, 20]
+        duration = "200 s"
+        topology = [{ name = "hub", coordination.hub = {} }, { name = "alone", coordination.independent = {} }]
+        "#,
+    );
+    sandbox.ceiling(&["run", "scenario.toml", "--out", "two"]);
+    let figure = text(&sandbox, "two/ceiling.svg");
+    assert!(figure.contains("Latency") && !figure.contains("Redundant work"));
+    sandbox.ceiling(&["run", "scenario.toml", "--out", "one", "--topology", "hub"]);
+    assert!(sandbox.path("one/latency.svg").is_file() && !sandbox.path("one/ceiling.svg").exists());
+}
+
+#[test]
+fn results_of_other_values_are_not_replaced_in_silence() {
+    let sandbox = Sandbox::with(
+        r#"
+        agents = [5, 20]
+        duration = "200 s"
+        topology = [{ name = "hub", coordination.hub = { cores = 1, result = "1 s" } }]
+        "#,
+    );
+    for command in ["run", "find"] {
+        let plain = [command, "scenario.toml", "--out", command];
+        let changed = [&plain[..], &["--set", "agent.send=1ms"]].concat();
+        let warns =
+            |arguments: &[&str]| sandbox.ceiling(arguments).stderr.contains("this replaces the results");
+        assert_eq!([warns(&plain), warns(&plain), warns(&changed)], [false, false, true], "{command}");
+        assert!(
+            text(&sandbox, &format!("{command}/answer.svg")).contains("--set agent.send=1ms"),
+            "{command}"
+        );
+        assert!(
+            text(&sandbox, &format!("{command}/manifest.json")).contains(r#""overrides": "agent.send=1ms""#)
+        );
+    }
+}

@@ -1,0 +1,210 @@
+//! Verdicts: no answer calls a size supported at which the work does not succeed, and all commands agree.
+//!
+//! The comment at the top of each scenario in `tests/data/troubled` says what happens in it, worked out by hand.
+
+use std::fs;
+
+use super::Sandbox;
+use crate::sweep::of_package;
+
+const SEARCH: [&str; 4] = ["--agents-max", "300", "--precision", "5%"];
+
+fn sandbox(case: &str) -> Sandbox {
+    Sandbox::with(fs::read(of_package(&format!("tests/data/{case}.toml"))).expect("the case is there"))
+}
+
+/// The first line that a command prints. Its results are in the folder of the command's name.
+fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
+    let told = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet", "--out", command], options].concat());
+    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    told.stdout.lines().next().unwrap_or_default().to_owned()
+}
+
+fn first_sentence(answer: &str) -> &str {
+    answer.split_once(". ").map_or(answer, |(first, _)| first)
+}
+
+/// The rows of a table, each as pairs of column and field.
+fn rows(sandbox: &Sandbox, file: &str) -> Vec<Vec<(String, String)>> {
+    let mut reader = csv::Reader::from_path(sandbox.path(file)).expect("the table is there");
+    let headers = reader.headers().expect("it has a header").clone();
+    let row = |record: csv::StringRecord| {
+        headers.iter().zip(&record).map(|(name, field)| (name.to_owned(), field.to_owned())).collect()
+    };
+    reader.records().map(|record| row(record.expect("a row"))).collect()
+}
+
+/// A column of the summary of `run`, in the row of a metric.
+fn summary(sandbox: &Sandbox, metric: &str, column: &str) -> String {
+    let row =
+        rows(sandbox, "run/summary.csv").into_iter().find(|row| row.iter().any(|(_, field)| field == metric));
+    let field = row.expect("the metric is there").into_iter().find(|(name, _)| name == column);
+    field.expect("the column is there").1
+}
+
+fn mean(sandbox: &Sandbox, metric: &str) -> f64 {
+    summary(sandbox, metric, "mean").parse().expect("a number")
+}
+
+#[test]
+fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
+    let cases = [
+        ("answers/timeouts_forever", "nothing completes"),
+        ("answers/hub_dies", "down from 60 s on"),
+        ("answers/start_within", "starts later than `start_within` (5 s)"),
+        ("answers/deadline_missed", "100 % of the work misses its `deadline`"),
+        ("answers/backlog_dead_hub", "work is stuck"),
+        ("troubled/provider_dies", "the provider is down from 500 s on"),
+        ("troubled/shard_dies", "(shard 1) is down from 100 s on, and 2"),
+        ("troubled/updates_are_lost", "of the updates are lost"),
+        ("troubled/calls_fail", "25 % of the work is given up"),
+        ("troubled/backlog_times_out", "work is stuck, and 20 of the jobs"),
+        ("troubled/network_fails", "of the clients wait for work that hangs"),
+        ("troubled/calls_hang", "of the clients wait for work that hangs"),
+    ];
+    for (case, violation) in cases {
+        let sandbox = sandbox(case);
+        let explain = ["--agents", "10", "--no-sensitivity"];
+        let explain = if case.ends_with("shard_dies") { ["--agents", "400", explain[2]] } else { explain };
+        for (command, options) in [("run", &[][..]), ("find", &SEARCH), ("explain", &explain)] {
+            let answer = answer(&sandbox, command, options);
+            let first = first_sentence(&answer);
+            assert!(
+                first.contains("does not succeed") && first.contains(violation),
+                "{case}, {command}: {answer}"
+            );
+        }
+        let (column, field) = rows(&sandbox, "find/ceilings.csv").remove(0).pop().expect("it has columns");
+        assert!(column == "violation" && field.contains(violation), "{case}: {column} = {field}");
+    }
+}
+
+#[test]
+fn a_limit_on_the_metric_of_a_demand_sizes_for_it() {
+    let sandbox = sandbox("answers/start_within");
+    assert!(answer(&sandbox, "find", &SEARCH).contains("with 7 agents: 93 %"));
+    // 100 jobs arrive at once, and each that waits is a minute late.
+    let sized = answer(&sandbox, "find", &[&SEARCH[..], &["--limit", "late starts <= 1 %"]].concat());
+    assert!(sized.contains("this work needs 9") || sized.contains("this work needs 100"), "{sized}");
+}
+
+#[test]
+fn agents_that_are_always_busy_with_their_own_clients_are_supported() {
+    let sandbox = sandbox("answers/headline_cannot_carry");
+    assert!(answer(&sandbox, "run", &[]).starts_with("solo: supports 10 agents"));
+    assert!(answer(&sandbox, "find", &SEARCH).starts_with("solo: no bottleneck"));
+    assert_eq!(rows(&sandbox, "find/ceilings.csv")[0].last(), Some(&("violation".to_owned(), String::new())));
+}
+
+#[test]
+fn overload_has_no_steady_state_whatever_the_work_waits_for() {
+    let slight = ["--set", "workload.arrivals.poisson.rate=1.1 /s"];
+    let cases = [
+        ("answers/overload_status", &[][..], "provider (calls)"),
+        ("answers/overload_status", &slight, "provider (calls)"),
+        ("troubled/gate_overloaded", &[], "gate (review)"),
+        ("troubled/lock_overloaded", &[], "lock"),
+    ];
+    for (case, options, bottleneck) in cases {
+        let sandbox = sandbox(case);
+        let answer = answer(&sandbox, "run", options);
+        assert!(answer.contains(&format!("no steady state ({bottleneck} at 100 %")), "{case}: {answer}");
+        assert_eq!(summary(&sandbox, "throughput_hz", "status"), "no_steady_state", "{case}");
+    }
+}
+
+/// For ten minutes, twice as much arrives as the agents can do.
+#[test]
+fn overload_in_a_phase_is_not_averaged_away() {
+    let answer = answer(&sandbox("answers/peak_overload"), "run", &[]);
+    assert!(answer.contains("not enough: the system is overloaded in phase `test`"), "{answer}");
+    assert!(answer.contains("drains about 10 min after it"), "{answer}");
+}
+
+#[test]
+fn utilization_after_a_lasting_fault_is_not_averaged_away() {
+    for (case, resource) in [("troubled/hub_slows_down", "hub CPU"), ("troubled/agents_die", "agents")] {
+        let answer = answer(&sandbox(case), "run", &[]);
+        let (_, after) = answer.split_once(&format!("not enough: {resource} at ")).expect(&answer);
+        let percent: f64 = after.split(' ').next().and_then(|number| number.parse().ok()).expect(&answer);
+        assert!((percent - 90.0).abs() < 3.0, "{case}: {answer}");
+    }
+}
+
+#[test]
+fn slow_work_is_not_stuck() {
+    for (case, done_s) in
+        [("backlog_waits_for_repair", 48.0 * 3600.0), ("backlog_is_throttled", 299.0 * 60.0)]
+    {
+        let sandbox = sandbox(&format!("troubled/{case}"));
+        let answer = answer(&sandbox, "run", &[]);
+        assert!(answer.contains("are done after"), "{case}: {answer}");
+        assert!((mean(&sandbox, "backlog_done_s_max") / done_s - 1.0).abs() < 0.01, "{case}: {answer}");
+    }
+}
+
+#[test]
+fn stuck_work_is_unstable_long_before_the_budget_is_spent() {
+    let sandbox = sandbox("answers/backlog_dead_hub");
+    answer(&sandbox, "run", &[]);
+    for run in rows(&sandbox, "run/runs.csv") {
+        let field = |column: &str| &run.iter().find(|(name, _)| name == column).expect("a column").1;
+        assert_eq!(field("status"), "unstable");
+        assert!(field("events_count").parse::<u64>().expect("a count") < 2_000_000, "{run:?}");
+    }
+}
+
+#[test]
+fn a_run_that_is_too_short_gives_no_verdict() {
+    assert!(answer(&sandbox("troubled/run_too_short"), "run", &[]).starts_with("hub: unknown for 10 agents"));
+}
+
+#[test]
+fn work_that_completes_after_the_window_is_done() {
+    let scenario = of_package("scenarios/questions/02_jobs_that_hang.toml");
+    let told = Sandbox::with("").ceiling(&["run", &scenario.to_string_lossy(), "--quiet"]);
+    assert!(
+        told.stdout.starts_with("reviews: with 8 agents, the work is done after 7.06 h"),
+        "{}",
+        told.stdout
+    );
+}
+
+#[test]
+fn defaults_that_decide_are_named_until_they_are_set() {
+    let sandbox = sandbox("answers/all_defaults");
+    let named = ["hub.cores` (8)", "hub.result` (40 ms)", "`workload.task.solve` (9.75 s)"];
+    let set = [
+        "topology.coordination.hub.cores=8",
+        "topology.coordination.hub.result=40ms",
+        "workload.task.solve=9.75s",
+    ];
+    let set: Vec<&str> = set.into_iter().flat_map(|assignment| ["--set", assignment]).collect();
+    for (command, options) in [("run", &[][..]), ("find", &["--precision", "5%"])] {
+        let by_default = answer(&sandbox, command, options);
+        assert!(named.iter().all(|default| by_default.contains(default)), "{by_default}");
+        let written = answer(&sandbox, command, &[options, &set].concat());
+        assert!(!written.contains("Defaults"), "{written}");
+    }
+}
+
+#[test]
+fn the_order_of_roles_does_not_change_the_latency() {
+    let sandbox = sandbox("answers/role_order");
+    let swapped = r#"role=[{ name = "worker", share = 1 }, { name = "lead", count = 4 }]"#;
+    for options in [&[][..], &["--set", swapped]] {
+        answer(&sandbox, "run", options);
+        let latency_s = mean(&sandbox, "task_latency_s_mean");
+        assert!((latency_s - 32.0).abs() < 2.5, "{options:?}: {latency_s}");
+    }
+}
+
+#[test]
+fn no_percentile_is_above_the_maximum() {
+    let sandbox = sandbox("answers/small_backlog");
+    answer(&sandbox, "run", &[]);
+    for family in ["backlog_done_s", "task_latency_s", "coordination_latency_s"] {
+        let values = ["p50", "p90", "p99", "max"].map(|end| mean(&sandbox, &format!("{family}_{end}")));
+        assert!(values.windows(2).all(|pair| pair[0] <= pair[1] * (1.0 + 1e-9)), "{family}: {values:?}");
+    }
+}
