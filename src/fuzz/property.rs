@@ -1,12 +1,18 @@
 //! Property: what must hold of every run, whatever its scenario.
 
 use super::Trial;
+use super::files::DrawnFiles;
+use super::metamorphic;
 use super::scenario::DrawnScenario;
 use super::search::EVENT_COUNT_MIN;
-use crate::experiment::{CellResult, Execution, Plan, Unobserved, execute};
-use crate::kernel::{SimDuration, SimTime, TieOrder};
+use super::trial::ON_ONE_THREAD;
+use crate::analysis::Judgement;
+use crate::experiment::{CellResult, Evidence, Execution, Plan, execute};
+use crate::kernel::{SimDuration, SimTime};
 use crate::metrics::{Metric, ResourceKind, RunStatus, RunSummary};
 use crate::report::{Study, runs_csv};
+use crate::scenario::LoadedSweep;
+use crate::scenario::document::Sources;
 use crate::simulation::{RunRequest, TraceRequest, run, trace};
 use crate::swarm::Source;
 use crate::workload::ArrivalPlan;
@@ -32,6 +38,11 @@ impl Property {
         Property { name: "nothing is used more than there is", check: resources_suffice },
         Property { name: "the entries of a trace are its latency", check: trace_is_whole },
         Property { name: "the same bytes for any number of threads", check: bytes_are_the_same },
+        Property { name: "sweeps run and statements are judged", check: statements_are_judged },
+        metamorphic::RENAMING,
+        metamorphic::WRAPPING,
+        metamorphic::REORDERING,
+        metamorphic::AGREEMENT,
     ];
 }
 
@@ -207,15 +218,7 @@ fn trace_is_whole(trial: &Trial<'_>) -> Result<(), String> {
 /// The replicates that were run one after the other, and the same on two threads that begin at the other end.
 fn bytes_are_the_same(trial: &Trial<'_>) -> Result<(), String> {
     let plan = Plan::new(&trial.loaded.scenario, &[]).map_err(|error| error.to_string())?;
-    let execution = Execution {
-        job_count: 2,
-        is_reversed: true,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: false,
-        clock: || 0,
-        observer: &Unobserved,
-        keeping: None,
-    };
+    let execution = Execution { job_count: 2, is_reversed: true, ..ON_ONE_THREAD };
     let on_two = execute(&plan, &execution).map_err(|error| error.to_string())?;
     let mut on_one = on_two.clone();
     for (run, summary) in on_one.iter_mut().flat_map(|cell| &mut cell.runs).zip(trial.summaries) {
@@ -232,4 +235,28 @@ fn bytes_are_the_same(trial: &Trial<'_>) -> Result<(), String> {
         let same = one.iter().zip(&other).take_while(|(one, other)| one == other).count();
         format!("runs.csv differs from byte {same} on")
     })
+}
+
+/// Runs the last combination of a sweep, or else the scenario, and judges the statements that need no search.
+fn statements_are_judged(trial: &Trial<'_>) -> Result<(), String> {
+    let statements = &trial.loaded.statements;
+    if trial.loaded.file.sweep.is_none() && statements.iter().all(|one| one.measure.is_searched()) {
+        return Ok(());
+    }
+    let sources = Sources::from_text("drawn", trial.loaded.as_toml());
+    let sweep = LoadedSweep::from_sources(sources, "drawn", DrawnFiles)
+        .map_err(|mistakes| format!("the output of `ceiling show` is not valid: {mistakes}"))?;
+    let mut scenario = sweep.variant(sweep.combination_count() - 1).scenario;
+    scenario.budget = trial.loaded.scenario.budget;
+    let plan = Plan::new(&scenario, &[]).map_err(|error| error.to_string())?;
+    let cells = execute(&plan, &ON_ONE_THREAD).map_err(|error| error.to_string())?;
+    for statement in statements {
+        for Evidence { values, side, .. } in Evidence::of(statement, &cells).unwrap_or_default() {
+            let Judgement { verdict, .. } = Judgement::of(&values, side, &statement.bounds);
+            hold(values.iter().all(|value| value.is_finite()), || {
+                format!("{} is judged {verdict:?} by the values {values:?}", statement.path)
+            })?;
+        }
+    }
+    Ok(())
 }

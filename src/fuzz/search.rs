@@ -7,6 +7,9 @@ use std::io;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
+use super::extras::{Extras, extras};
+use super::files::with_files;
+use super::metamorphic::is_statistical;
 use super::trial::{ANY_EVENT_COUNT, Tried, tried};
 use super::{Complaint, DrawnScenario, Extent, Property, drawn_scenario};
 use crate::experiment::{Clock, Observer, Piece, each_on_threads};
@@ -73,6 +76,9 @@ const SHRINKS_MAX: u32 = 2_000;
 /// Events after which that search ends: a run that never ends takes its whole budget each time.
 const SHRINK_EVENT_COUNT_MAX: u64 = 10_000_000;
 
+/// The events that are charged to that budget whenever a statistical property confirms a finding, which takes many runs.
+const CONFIRMATION_EVENT_COUNT: u64 = 250_000;
+
 /// One of so many scenarios has all parts.
 const FULL_EVERY: u64 = 3;
 
@@ -87,13 +93,13 @@ pub fn fuzz(fuzzing: &Fuzzing<'_>) -> io::Result<Fuzzed> {
         let drawn = drawn(fuzzing, number as u64);
         let wall_ns = (fuzzing.clock)() - began_ns;
         fuzzing.observer.on_piece_done(PIECE, wall_ns, drawn.tried.event_count);
-        (drawn.tried, drawn.tree.current().is_full())
+        (drawn.tried, drawn.tree.current().1.is_full())
     })?;
     let kinds = kinds(all.iter().map(|(tried, _)| tried));
     let findings = each_on_threads(fuzzing.job_count, kinds.len(), |kind| {
         let scenarios = kinds[kind].clone();
         let (complaint, text) = drawn(fuzzing, scenarios[0]).shrunk(fuzzing.properties);
-        Finding { scenarios, complaint, text }
+        Finding { scenarios, complaint, text: with_files(text) }
     })?;
     Ok(Fuzzed {
         event_count: all.iter().map(|(tried, _)| tried.event_count).sum(),
@@ -115,6 +121,29 @@ fn kinds<'a>(all: impl Iterator<Item = &'a Tried>) -> Vec<Vec<u64>> {
     kinds
 }
 
+/// A scenario with its extras. These come first, so that they are shrunk first.
+type Whole = (Extras, DrawnScenario);
+
+fn whole(extent: Extent) -> impl Strategy<Value = Whole> {
+    // The tree of a scenario is large: copies of it would overflow the stack of an unoptimised build.
+    (extras(), drawn_scenario(extent).boxed())
+}
+
+/// The scenario, with runs that are `times` as long as drawn.
+fn text((extras, scenario): &Whole, times: f64) -> String {
+    extras.added_to(scenario.text(times), times)
+}
+
+/// Draws scenarios as [`fuzz`] does, without end and without running them. Not all of them are valid. The files that
+/// they name are those of [`DrawnFiles`](super::DrawnFiles).
+pub fn scenario_texts(seed: u64) -> impl Iterator<Item = String> {
+    let (scenarios, mut runner) = (whole(Extent::Any), runner(seed, 0));
+    std::iter::repeat_with(move || {
+        let tree = scenarios.new_tree(&mut runner).expect("nothing is filtered as it is drawn");
+        text(&tree.current(), 1.0)
+    })
+}
+
 /// A scenario, and what came of it.
 struct Drawn<T> {
     tree: T,
@@ -124,20 +153,20 @@ struct Drawn<T> {
 }
 
 /// The scenario with this number: the first that makes sense and can be made long enough.
-fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = DrawnScenario>> {
+fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Whole>> {
     let extent = if number.is_multiple_of(FULL_EVERY) { Extent::Full } else { Extent::Any };
-    let scenarios = drawn_scenario(extent);
+    let scenarios = whole(extent);
     let mut runner = runner(fuzzing.seed, number);
     let least = fuzzing.event_count_min;
     let scale = least as f64 / EVENT_COUNT_MIN as f64;
     loop {
         let tree = scenarios.new_tree(&mut runner).expect("nothing is filtered as it is drawn");
         let scenario = tree.current();
-        if extent == Extent::Full && !scenario.is_full() {
+        if extent == Extent::Full && !scenario.1.is_full() {
             continue;
         }
         let (mut times, mut event_counts) = (scale, least..=LONG_FACTOR * least.max(EVENT_COUNT_MIN));
-        while let Some(tried) = tried(&scenario.text(times), fuzzing.properties, &event_counts) {
+        while let Some(tried) = tried(&text(&scenario, times), fuzzing.properties, &event_counts) {
             if tried.complaint.is_some() || event_counts.contains(&tried.event_count) {
                 return Drawn { tree, times, tried };
             }
@@ -152,23 +181,28 @@ fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Dra
     }
 }
 
-impl<T: ValueTree<Value = DrawnScenario>> Drawn<T> {
+impl<T: ValueTree<Value = Whole>> Drawn<T> {
     /// The smallest scenario that is found in which the same is wrong.
     fn shrunk(mut self, properties: &[Property]) -> (Complaint, String) {
         let complaint = self.tried.complaint.expect("it was found to have one");
         let (property, kind) = (complaint.property, complaint.kind());
-        let mut smallest = (complaint, self.tree.current().text(self.times));
+        let mut smallest = (complaint, text(&self.tree.current(), self.times));
         let spent_count = Cell::new(0);
+        let confirmation_cost = if is_statistical(property) { CONFIRMATION_EVENT_COUNT } else { 0 };
         let found = |text: &str| {
             if spent_count.get() > SHRINK_EVENT_COUNT_MAX {
                 return None;
             }
             let tried = tried(text, properties, &ANY_EVENT_COUNT)?;
             spent_count.set(spent_count.get() + tried.event_count);
-            tried.complaint.filter(|found| found.property == property && found.kind() == kind)
+            let found = tried.complaint.filter(|found| found.property == property && found.kind() == kind)?;
+            spent_count.set(spent_count.get() + confirmation_cost);
+            Some(found)
         };
-        let mut has_it = |text: String| found(&text).map(|complaint| smallest = (complaint, text)).is_some();
-        while self.times >= 2.0 && has_it(self.tree.current().text(self.times / 2.0)) {
+        let mut has_it = |text: String| {
+            text == smallest.1 || found(&text).map(|complaint| smallest = (complaint, text)).is_some()
+        };
+        while self.times >= 2.0 && has_it(text(&self.tree.current(), self.times / 2.0)) {
             self.times /= 2.0;
         }
         let mut is_smaller = self.tree.simplify();
@@ -176,7 +210,7 @@ impl<T: ValueTree<Value = DrawnScenario>> Drawn<T> {
             if !is_smaller {
                 break;
             }
-            is_smaller = match has_it(self.tree.current().text(self.times)) {
+            is_smaller = match has_it(text(&self.tree.current(), self.times)) {
                 true => self.tree.simplify(),
                 false => self.tree.complicate(),
             };

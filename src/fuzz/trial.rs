@@ -6,10 +6,11 @@ use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::Property;
+use super::files::load;
+use crate::experiment::{Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts};
 use crate::kernel::{QueueKind, SimTime, TieOrder};
 use crate::metrics::{RunStatus, RunSummary};
-use crate::scenario::document::Sources;
-use crate::scenario::{Loaded, NoFiles, Scenario};
+use crate::scenario::{Loaded, Scenario};
 use crate::simulation::{RunRequest, run};
 use crate::swarm::{FaultLaw, FaultSchedule, ProviderLaw, Source};
 
@@ -74,28 +75,21 @@ pub(super) fn tried(
         let complaint = Complaint { property: RESULT, message };
         Tried { event_count: *event_counts.start(), complaint: Some(complaint) }
     };
-    let mut loaded =
-        match caught(|| Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut NoFiles)) {
-            Ok(Ok(loaded)) => loaded,
-            Ok(Err(_)) => return None,
-            Err(panic) => return Some(without_result(panic)),
-        };
+    let mut loaded = match caught(|| load(text)) {
+        Ok(Ok(loaded)) => loaded,
+        Ok(Err(_)) => return None,
+        Err(panic) => return Some(without_result(panic)),
+    };
     let budget_max = loaded.scenario.budget.events;
     if *event_counts != ANY_EVENT_COUNT {
         loaded.scenario.budget.events =
             budget_max.min(BUDGET_MIN.max(BUDGET_PER_EVENT * event_counts.start()));
     }
     let scenario = &loaded.scenario;
-    let request = RunRequest {
-        scenario,
-        topology: &scenario.topologies[0],
-        agent_count: scenario.agent_counts[0],
-        replicate: 0,
-        opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
-        timeline_bin_count: 20,
-        logs_decisions: false,
-        queue_kind: QueueKind::Auto,
-        tie_order: TieOrder::Schedule,
+    let request = match caught(|| first_request(scenario)) {
+        Ok(Ok(request)) => request,
+        Ok(Err(error)) => return Some(without_result(error.to_string())),
+        Err(panic) => return Some(without_result(panic)),
     };
     let mut summaries = Vec::new();
     for replicate in 0..scenario.replicate_count {
@@ -123,6 +117,42 @@ pub(super) fn tried(
         Some(Complaint { property: property.name, message })
     });
     Some(Tried { event_count, complaint })
+}
+
+/// Runs one after the other, without a cache.
+pub(super) const ON_ONE_THREAD: Execution<'static> = Execution {
+    job_count: 1,
+    is_reversed: false,
+    tie_order: TieOrder::Schedule,
+    logs_decisions: false,
+    clock: || 0,
+    observer: &Unobserved,
+    keeping: None,
+};
+
+/// The plan for the first topology of a scenario at one size.
+pub(super) fn plan_at(scenario: &Scenario, agent_count: u32) -> Plan<'_> {
+    Plan { scenario, cells: vec![PlanCell { topology: 0, agent_count }] }
+}
+
+/// The first replicate of the first topology and size. Pilot runs find a warm-up of `"auto"`.
+fn first_request(scenario: &Scenario) -> Result<RunRequest<'_>, ExperimentError> {
+    let agent_count = scenario.agent_counts[0];
+    let opens_at = match scenario.horizon.warm_up {
+        Some(warm_up) => SimTime::ZERO + warm_up,
+        None => measuring_starts(&plan_at(scenario, agent_count), &ON_ONE_THREAD)?[0],
+    };
+    Ok(RunRequest {
+        scenario,
+        topology: &scenario.topologies[0],
+        agent_count,
+        replicate: 0,
+        opens_at,
+        timeline_bin_count: 20,
+        logs_decisions: false,
+        queue_kind: QueueKind::Auto,
+        tie_order: TieOrder::Schedule,
+    })
 }
 
 /// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: with

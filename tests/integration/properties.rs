@@ -2,7 +2,9 @@
 //!
 //! The draws are the same in every run of the suite, so that a failure here is one everywhere.
 
+mod keys;
 mod learning;
+mod metamorphic;
 mod scenarios;
 
 use coordination_ceiling::fuzz::parts::{Hub, duration_or_none, hub};

@@ -12,7 +12,6 @@ fn what_is_told_does_not_depend_on_the_threads() {
     assert_eq!(one.stdout, other.stdout);
 }
 
-/// Scenario 18 is at first a backlog that waits for an agent that never comes back.
 #[test]
 fn short_runs_are_checked_too() {
     let told = Sandbox::with("")

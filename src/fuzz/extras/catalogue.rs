@@ -1,0 +1,227 @@
+//! Catalogue: every scenario key that the parts do not draw. A test compares the drawn keys with the JSON Schema.
+
+use super::Extra;
+
+const fn extra(table: &'static str, rules: &'static str, keys: &'static [&'static str]) -> Extra {
+    Extra { table, rules, keys }
+}
+
+/// Extras are applied in this order, so the rules of a row see the keys of the rows above it.
+#[rustfmt::skip]
+pub(super) const EXTRAS: &[Extra] = &[
+    // The run.
+    extra("", "", &[
+        r#"name = "drawn""#, r#"question = "Does every property hold?""#,
+        "budget.in_flight = $(4000000..8000000)",
+    ]),
+    extra("", "1/3", &[r#"warm_up = "auto""#]),
+    extra("", "", &[r#"drain = "$(1..90) s""#]),
+    extra("", "", &[
+        r#"agent.cpu_per_kib = "$(0..200) us""#, r#"agent.step_cpu = "$(0..30) ms""#,
+        r#"agent.mind_cpu_ratio = "$(0..100) %""#,
+    ]),
+    // Arrivals.
+    extra("workload", "!backlog !phase -arrivals -task.solve -correlation.round", &[
+        concat!(
+            r#"arrivals.trace = { $(file = "trace.csv", format = "csv"|file = "azure_llm.csv", format = "azure_llm"|"#,
+            r#"file = "burstgpt.csv", format = "burstgpt"|file = "mooncake.jsonl", format = "mooncake") }"#,
+        ),
+        "arrivals.trace.repeat = $(true|true|false)",
+    ]),
+    extra("trace", "", &["recorded_for = $(5..40)", "speed = $(0.5|1|3)", r#"quantum = "$(0..1000) ms""#]),
+    extra("closed", "-clients_per_agent", &["agents_per_client = $(1..3)"]),
+    extra("closed", "", &["think = $(time 1000)"]),
+    extra("poisson", "-rate_per_agent", &[r#"rate = "$(1..12) /s""#]),
+    extra("arrivals.gamma", "-rate_per_agent", &[r#"rate = "$(1..12) /s""#]),
+    // A backlog excludes a warm-up. Without arrivals and a duration, a run lasts until the backlog is done.
+    extra("", "1/2 !closed !trace", &[
+        r#"workload.backlog = { jobs = $(scaled 200)$(|, deadline = "$(1..60) s") }"#, r#"warm_up = "$(auto|0 s)""#,
+    ]),
+    extra("", "1/3 !trace -workload.arrivals -workload.phase -duration -warm_up", &[
+        r#"workload.backlog = { jobs = $(scaled 400)$(|, deadline = "$(10..300) s") }"#,
+    ]),
+    // Work.
+    extra("workload", "!trace", &["task.solve = $(time $(100|1000))"]),
+    extra("workload", "!tokens_per_minute", &[
+        "tokens.input = $(number 1000)", "tokens.output = $(number 100)",
+    ]),
+    extra("workload", "tokens -task.solve", &[
+        r#"tokens.base = "$(10..900) ms""#, r#"tokens.per_output = "$(0..5000) us""#,
+        r#"tokens.per_input = "$(0..90) us""#,
+    ]),
+    extra("workload", "tokens", &["prices = { input_per_million = $(0..5), output_per_million = $(1..20) }"]),
+    extra("workload", "tokens closed !step", &[
+        concat!(
+            r#"tokens.history = { per_turn = $(1..500), cached = "$(0..100) %", "#,
+            "$(turns = $(1..9)|longest = $(600..3000), compacted = $(0..500)) }",
+        ),
+    ]),
+    extra("workload", "!.kind", &[
+        concat!(
+            r#"kind = [{ name = "small", share = $(1..4), solve = $(time 100) }, "#,
+            r#"{ name = "large", share = 1, priority = $(0..2), solve = $(time 1000) }]"#,
+        ),
+    ]),
+    extra("workload.kind", "-solve", &["input = $(number 1000)", "output = $(number 10)"]),
+    extra("workload.kind", "step", &[r#"begins_with = ["s0"]"#]),
+    extra("workload", "", &[r#"start_within = "$(1..5000) ms""#]),
+    // Workflows.
+    extra("role", "-share", &["count = $(1..3)"]),
+    extra("role", "-count", &["share = $(1..4)"]),
+    extra("workload.workflow", "", &[
+        r#"context_bytes = "$(16..9000) B""#, r#"look_back_bytes = "$(16..9000) B""#,
+    ]),
+    extra("step", "!.gate !choose", &[
+        concat!(
+            "count = $({ uniform = { lower = 1, upper = $(2..12) } }|",
+            "{ zipf = { items = $(2..8), exponent = 1, unit = 1 } }|{ empirical = { values = [1, 1, $(2..8)] } })",
+        ),
+    ]),
+    extra("step", "!.gate !choose .after", &[
+        "count = { uniform = { lower = 1, upper = $(2..12) } }", "output = $(number 100)",
+    ]),
+    extra("step", "!.gate .after", &[r#"reads = "$(before|all)""#, r#"cached = "$(0..100) %""#]),
+    extra("step", "!.gate -solve", &["input = $(number 1000)", "output = $(number 100)"]),
+    extra("step", "!.gate", &["solve = $(time $(100|1000))", r#"context_bytes = "$(16..9000) B""#]),
+    extra("workflow.gate", "", &["staff = $(1..6)", "service = $(time 1000)"]),
+    // Knowledge.
+    extra("knowledge", "", &[
+        "similarity_weight = $(0..4)", "reuse_output_tokens = $(1..90)", r#"summary = "$(1..400) B""#,
+    ]),
+    extra("knowledge", "", &[
+        "confidence_right = { beta = { alpha = $(1..9), beta = 1, scale = 1 } }",
+        "confidence_wrong = $(0.5|{ uniform = { lower = 0, upper = 1 } })",
+    ]),
+    extra("knowledge", "", &["top_k = $(3..5)", "quorum = $(1..3)", "memory = $(3..99)"]),
+    extra("networks", "", &[r#"cost = "$(0..900) ms""#]),
+    extra("networks.network", "", &[r#"verify = { catches = "$(0..100) %", time = "$(0..500) ms" }"#]),
+    // The provider, resources, records and faults.
+    extra("provider", "tokens", &[
+        "tokens_per_minute = $(200000..2000000)", "burst_tokens = $(20000..90000)",
+    ]),
+    extra("provider", ".requests_per_minute", &["burst_requests = $(1..30)"]),
+    extra("provider", "", &["retry_after = $(time 1000)"]),
+    extra("provider.retry", "", &[
+        "factor = $(1..3)", r#"longest = "$(1..20) s""#, r#"jitter = "$(0..100) %""#,
+    ]),
+    extra("", "provider.timeout", &[
+        r#"fault += { of = "provider", at = "$(0..9) s", lasts = $(time 1000), hangs = "$(1..90) %" }"#,
+    ]),
+    extra("resource", "", &[r#"memory = "8 GiB""#, r#"memory_per_agent = "$(1..8) GiB""#]),
+    extra("resource", "!closed !workflow.holds -asks_again", &["kills = true"]),
+    extra("record", "", &[r#"on_conflict = "$(overwrite|retry)""#]),
+    // Coordination planes.
+    extra("hub", "", &["submit = $(time 1)", r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#]),
+    extra("hub", "!.supervisor", &[
+        "result = $(time 10)", r#"per_agent = "$(0..300) us""#, r#"per_waiting = "$(0..50) us""#,
+    ]),
+    extra("hub", "", &[
+        r#"submit_bytes = "$(16..9000) B""#, r#"result_bytes = "$(16..9000) B""#,
+        r#"instruction_bytes = "$(16..9000) B""#, r#"heartbeat_bytes = "$(16..9000) B""#,
+        r#"final_bytes = "$(16..9000) B""#,
+    ]),
+    extra("hub", "-result -per_agent", &[
+        concat!(
+            "supervisor = { prompt_tokens = $(0..2000), tokens_per_agent = $(0..50), ",
+            r#"output_tokens = $(number 10), base = "$(1..50) ms", per_output = "1 ms", per_input = "2 us""#,
+            "$(|, tokens_per_turn = $(1..90), longest = $(600..3000), compacted = $(0..500)) }",
+        ),
+    ]),
+    extra("sharded_hub", "", &["points = $(1..200)", r#"transfer_bytes = "$(16..9000) B""#]),
+    extra("hierarchy", "", &[
+        "root_cores = $(1..4)", r#"summary_interval = "$(200..5000) ms""#, "summary = $(time 1)",
+        "transfer = $(time 1)",
+    ]),
+    extra("hierarchy", "", &[
+        r#"request_bytes = "$(16..9000) B""#, r#"grant_bytes = "$(16..9000) B""#,
+        r#"summary_bytes = "$(16..9000) B""#, r#"transfer_bytes = "$(16..9000) B""#,
+    ]),
+    extra("point_to_point", "", &[
+        r#"start_bytes = "$(16..9000) B""#, r#"poll_bytes = "$(16..9000) B""#,
+        r#"reply_bytes = "$(16..9000) B""#, r#"final_bytes = "$(16..9000) B""#,
+    ]),
+    extra("peer", "", &[r#"hand_off_bytes = "$(16..9000) B""#, r#"final_bytes = "$(16..9000) B""#]),
+    extra("event_spine", "-append -replication", &[r#"profile = "$(redis|postgres|pgvector|kafka)""#]),
+    extra("event_spine", "", &[
+        r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#, r#"event_bytes = "$(16..9000) B""#,
+        r#"ready_bytes = "$(16..9000) B""#, r#"final_bytes = "$(16..9000) B""#,
+    ]),
+    extra("event_spine", "record", &["orders_records = true"]),
+    extra("work_queue", "", &[
+        "put = $(time 1)", "done = $(time 1)", r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#,
+    ]),
+    extra("work_queue", "", &[
+        r#"job_bytes = "$(16..9000) B""#, r#"fetch_bytes = "$(16..9000) B""#,
+        r#"done_bytes = "$(16..9000) B""#, r#"final_bytes = "$(16..9000) B""#,
+    ]),
+    extra("fetch.poll", "", &[r#"longest = "$(3..20) s""#]),
+    // Learning planes.
+    extra("outcome_routing", "", &[r#"bands = "16x4""#]),
+    extra("outcome_routing", "", &[
+        "index_fanout = $(2..9)", r#"request_bytes = "$(16..9000) B""#,
+        r#"index_entry_bytes = "$(16..9000) B""#,
+    ]),
+    extra("shared_store", "", &[
+        r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#, "queue_places = $(0..9)",
+        r#"request_bytes = "$(16..9000) B""#,
+    ]),
+    extra("shared_store", "-insert -query -growth", &[r#"profile = "$(redis|postgres|pgvector)""#]),
+    extra("gossip", "", &[r#"header_bytes = "$(16..9000) B""#]),
+    // The network.
+    extra("topology", "", &[
+        r#"transport.latency = "$(0..20000) us""#, r#"transport.bandwidth = "$(1..200) MB/s""#,
+    ]),
+    extra("transport.retry", "", &[
+        "factor = $(1..3)", r#"longest = "$(1..20) s""#, r#"jitter = "$(0..100) %""#,
+    ]),
+    // A scenario with `[ceiling]` is searched, which takes as long as dozens of runs.
+    extra("", "1/4", &[
+        r#"ceiling = { agents_max = $(60..200), precision = "$(10..25) %", events_max = 600000, stable = $(true|true|false) }"#,
+    ]),
+    extra("ceiling", "", &[
+        r#"limits = [$("busiest resource <= $(30..90) %"|"mean task latency < $(1..20) s"|"efficiency >= 50 %")]"#,
+    ]),
+    // Sweeps.
+    extra("", "1/3 !sweep", &[
+        r#"sweep.axis = [{ key = "agent.step_cpu", values = ["1 ms", "2 ms", "9 ms"], label = "CPU" }]"#,
+        concat!(
+            r#"$(sweep.map = { metric = "mean task latency", contours = ["1 s"] }|sweep.skip = ["agent.step_cpu > 5 ms"]|"#,
+            r#"sweep.only = ["agent.step_cpu < 5 ms"])"#,
+        ),
+        r#"expect += { metric = "throughput", topology = "drawn", above = "0.1 /s", at = { "agent.step_cpu" = "2 ms" } }"#,
+    ]),
+    extra("", "1/3 !sweep", &[
+        r#"sweep.combine = "$(cartesian|zipped)""#,
+        concat!(
+            r#"sweep.axis += { key = ["agent.send", "agent.handle"], "#,
+            r#"range = { from = "50 us", to = "1 ms", count = 2, scale = "$(linear|log)" } }"#,
+        ),
+        r#"sweep.axis += { key = "agent.step_cpu", range = { from = "1 ms", to = "3 ms", step = "2 ms" } }"#,
+    ]),
+    // Statements.
+    extra("", "1/3", &[
+        concat!(
+            r#"expect += { says = "Work is fast", why = "Nothing is full", topology = "drawn", metric = "task latency", "#,
+            r#"aggregation = "$(mean|p50|p90|p99|max)", $(at_least|at_most|above|below) = "$(1..9) s" }"#,
+        ),
+    ]),
+    extra("", "1/2 workload.kind !preempts", &[
+        r#"expect += { metric = "mean task latency", topology = "drawn", of = "$(small|large)", below = "3 s" }"#,
+    ]),
+    extra("", "1/4", &[
+        "agents += $(41..45)",
+        concat!(
+            r#"claim += { source = "A blog", quote = "It scales", topology = "drawn", metric = "mean task latency", "#,
+            r#"aggregation = "slope", agents = { from = 1, to = 45 }, at_most = "0.5" }"#,
+        ),
+    ]),
+    extra("", "1/4", &[r#"expect += { aggregation = "ceiling", topology = "drawn", at_least = "10" }"#]),
+    extra("", "1/2 !independent", &[
+        r#"topology += { name = "control", coordination = { independent = {} } }"#,
+        concat!(
+            r#"expect += { metric = "mean task latency", $(ratio = ["drawn", "control"], at_most = "2"|"#,
+            r#"difference = ["drawn", "control"], at_most = "2 s"|"#,
+            r#"difference = ["drawn", "control"], aggregation = "crossover", at_least = "10") }"#,
+        ),
+    ]),
+];

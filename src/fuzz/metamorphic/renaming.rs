@@ -1,0 +1,102 @@
+//! Renaming: other names for roles, steps, kinds and resources give the same events and figures.
+
+use std::collections::BTreeMap;
+
+use super::{Trial, file_of, resolved, run_like};
+use crate::metrics::{Figures, Metric};
+use crate::scenario::ScenarioFile;
+
+/// The treatment of `choose` and `holds_for`, whose entries are taken in the alphabetical order of their names.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Maps {
+    /// The new names keep the order of those entries, so that the run has the same events.
+    KeepOrder,
+    /// The new names reverse that order, too.
+    ReverseOrder,
+}
+
+pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
+    let mut file = file_of(trial);
+    if file.workload.workflow.is_none() && file.workload.kind.is_empty() && file.resource.is_empty() {
+        return Ok(());
+    }
+    rename(&mut file, Maps::KeepOrder);
+    let (before, after) = (trial.summary, run_like(trial, &resolved(&file, trial)?, 0)?);
+    if (before.digest, before.counts, before.status) != (after.digest, after.counts, after.status) {
+        return Err("the run has other events with other names".to_owned());
+    }
+    let mut pairs =
+        [(&before.figures, &after.figures)].into_iter().chain(before.groups.iter().zip(&after.groups));
+    pairs.try_for_each(|(before, after)| same_figures(before, after))
+}
+
+fn same_figures(before: &Figures, after: &Figures) -> Result<(), String> {
+    match Metric::ALL.iter().find(|metric| before.get(**metric) != after.get(**metric)) {
+        Some(metric) => Err(format!(
+            "{} is {:?}, and {:?} with other names",
+            metric.name(),
+            before.get(*metric),
+            after.get(*metric)
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Whether any `choose` has several entries, and whether any `holds_for` has.
+pub(super) fn ordered_maps(file: &ScenarioFile) -> (bool, bool) {
+    let steps = || file.workload.workflow.iter().flat_map(|workflow| &workflow.step);
+    let mut parts = steps().map(|step| &step.holds_for).chain([&file.workload.task.holds_for]);
+    (steps().any(|step| step.choose.len() > 1), parts.any(|parts| parts.len() > 1))
+}
+
+/// Gives all roles, steps, kinds and resources new names, in the opposite alphabetical order where `maps` allows it.
+pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
+    let (has_choices, has_parts) = ordered_maps(file);
+    let keeps = maps == Maps::KeepOrder;
+    let ScenarioFile { role, resource, workload, .. } = file;
+    let roles = Names::replace(role.iter_mut().map(|role| &mut role.name), false);
+    let resources = Names::replace(resource.iter_mut().map(|one| &mut one.name), keeps && has_parts);
+    Names::replace(workload.kind.iter_mut().map(|kind| &mut kind.name), false);
+    resources.update(&mut workload.task.holds);
+    resources.update_keys(&mut workload.task.holds_for);
+    let Some(workflow) = &mut workload.workflow else { return };
+    let steps = Names::replace(workflow.step.iter_mut().map(|step| &mut step.name), keeps && has_choices);
+    steps.update(workload.kind.iter_mut().flat_map(|kind| &mut kind.begins_with));
+    resources.update(&mut workflow.holds);
+    for step in &mut workflow.step {
+        roles.update(&mut step.role);
+        steps.update(step.after.iter_mut().chain(step.rework.as_mut().map(|rework| &mut rework.to)));
+        steps.update_keys(&mut step.choose);
+        resources.update(&mut step.holds);
+        resources.update_keys(&mut step.holds_for);
+    }
+}
+
+/// The new name for each old one.
+struct Names(BTreeMap<String, String>);
+
+impl Names {
+    /// Replaces the names where they are defined.
+    fn replace<'a>(names: impl Iterator<Item = &'a mut String>, keeps_order: bool) -> Names {
+        let mut names: Vec<&mut String> = names.collect();
+        names.sort_unstable();
+        if !keeps_order {
+            names.reverse();
+        }
+        let replace = |(rank, name): (usize, &mut String)| {
+            let new = format!("n{rank:03}");
+            (std::mem::replace(name, new.clone()), new)
+        };
+        Names(names.into_iter().enumerate().map(replace).collect())
+    }
+
+    fn update<'a>(&self, references: impl IntoIterator<Item = &'a mut String>) {
+        for name in references {
+            *name = self.0.get(name).unwrap_or(name).clone();
+        }
+    }
+
+    fn update_keys<T>(&self, map: &mut BTreeMap<String, T>) {
+        *map = std::mem::take(map).into_iter().map(|(name, value)| (self.0[&name].clone(), value)).collect();
+    }
+}

@@ -1,0 +1,144 @@
+//! Reordering: roles, steps, kinds and resources in the opposite order give the same distribution of results.
+//!
+//! Random numbers are addressed by index, so single runs differ. One pair of runs selects the metric that differs most,
+//! and pairs with fresh, independent seeds confirm or dismiss that difference.
+
+use super::confirmation::is_confirmed;
+use super::renaming::{Maps, ordered_maps, rename};
+use super::{Trial, file_of, resolved, run_like};
+use crate::coordination::CoordinationChoice;
+use crate::metrics::{Metric, RunSummary};
+use crate::scenario::{ScenarioFile, StepFile};
+use crate::swarm::{FaultTarget, Role};
+
+const METRICS: [Metric; 4] =
+    [Metric::TaskLatencyMean, Metric::Throughput, Metric::Messages, Metric::AgentsBusy];
+
+/// Two figures differ if one is this many times the other. Order breaks ties among simultaneous messages, which has
+/// small systematic effects.
+const FACTOR_MIN: f64 = 1.2;
+
+/// Of two independent runs from the same distribution, a given one has the larger figure at most this often.
+const CHANCE: f64 = 0.5;
+
+pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
+    let mut file = file_of(trial);
+    let lists = reverse(&mut file, trial);
+    if lists.is_empty() {
+        return Ok(());
+    }
+    let reordered = resolved(&file, trial)?;
+    let first = run_like(trial, &reordered, 0)?;
+    let differences = METRICS.into_iter().flat_map(|metric| [(metric, true), (metric, false)]);
+    let factors = differences.map(|difference| (factor(difference, trial.summary, &first), difference));
+    let largest =
+        factors.filter(|(factor, _)| *factor >= FACTOR_MIN).max_by(|one, other| one.0.total_cmp(&other.0));
+    let Some((first_factor, difference @ (metric, rises))) = largest else { return Ok(()) };
+    let differs_again = |number: u32| {
+        let before = run_like(trial, &trial.loaded.scenario, 2 * number)?;
+        let after = run_like(trial, &reordered, 2 * number + 1)?;
+        Ok(factor(difference, &before, &after) >= FACTOR_MIN)
+    };
+    if !is_confirmed(CHANCE, differs_again)? {
+        return Ok(());
+    }
+    let (direction, lists) = (if rises { "rises" } else { "falls" }, lists.join(" and "));
+    Err(format!("{} {direction} by a factor of {first_factor:.2} with the {lists} reversed", metric.name()))
+}
+
+/// The factor by which a metric rises, or falls; 1 if a run has no such figure.
+fn factor((metric, rises): (Metric, bool), before: &RunSummary, after: &RunSummary) -> f64 {
+    match (before.figures.get(metric), after.figures.get(metric)) {
+        (Some(before), Some(after)) if before != after => {
+            if rises {
+                after / before
+            } else {
+                before / after
+            }
+        }
+        _ => 1.0,
+    }
+}
+
+/// Reverses every list whose order has no meaning in this scenario, and returns their names.
+fn reverse(file: &mut ScenarioFile, trial: &Trial<'_>) -> Vec<&'static str> {
+    let mut lists = Vec::new();
+    if file.role.len() > 1 && !order_of_roles_matters(trial) {
+        file.role.reverse();
+        lists.push("roles");
+    }
+    if file.resource.len() > 1 && !order_of_resources_matters(file) {
+        file.resource.reverse();
+        lists.push("resources");
+    }
+    if file.workload.kind.len() > 1 {
+        file.workload.kind.reverse();
+        lists.push("kinds");
+    }
+    let has_provider = file.provider.is_some();
+    if let Some(workflow) = &mut file.workload.workflow
+        && order_of_steps_is_free(&workflow.step, has_provider)
+    {
+        workflow.step.reverse();
+        lists.push("steps");
+    }
+    if ordered_maps(file) != (false, false) {
+        rename(file, Maps::ReverseOrder);
+        lists.push("alphabetical order of names");
+    }
+    lists
+}
+
+/// Roles get consecutive agent numbers, the first role wins a tie when shares are rounded, and a role's index selects
+/// its partition of a log.
+fn order_of_roles_matters(trial: &Trial<'_>) -> bool {
+    let (scenario, file) = (&trial.loaded.scenario, &trial.loaded.file);
+    let sizes =
+        |roles: &[Role]| Role::divide(roles, trial.request.agent_count).into_iter().map(|team| team.count);
+    let reversed: Vec<Role> = scenario.roles.iter().rev().cloned().collect();
+    let is_rounded_otherwise = !sizes(&scenario.roles).eq(sizes(&reversed).rev());
+    let hits_some_agents = scenario.faults.iter().any(|fault| match fault.target {
+        FaultTarget::Agents(share) => share < 1.0,
+        FaultTarget::Agent(_) => true,
+        _ => false,
+    });
+    let places_by_number = match &file.topology[0].coordination {
+        CoordinationChoice::Hierarchy(_) => true,
+        CoordinationChoice::EventSpine(spine) => spine.partitions.get() > 1,
+        _ => false,
+    };
+    let deals_by_number = !file.agent_class.is_empty()
+        || file.knowledge.networks.is_some()
+        || file.knowledge.misleading.is_some();
+    is_rounded_otherwise || hits_some_agents || places_by_number || deals_by_number
+}
+
+/// Work that holds several resources acquires them in the order of their definitions.
+fn order_of_resources_matters(file: &ScenarioFile) -> bool {
+    match &file.workload.workflow {
+        Some(workflow) => workflow.step.iter().any(|step| workflow.holds.len() + step.holds.len() > 1),
+        None => file.workload.task.holds.len() > 1,
+    }
+}
+
+/// Whether there are several steps, and no two that can run in parallel wait in the same queue. Steps that become
+/// ready at the same instant enter a queue in the order of the file.
+fn order_of_steps_is_free(steps: &[StepFile], has_provider: bool) -> bool {
+    let needs_anything = |step: &StepFile| {
+        has_provider || !step.holds.is_empty() || !step.holds_for.is_empty() || step.updates.is_some()
+    };
+    let compete = |one: &StepFile, other: &StepFile| {
+        let shares_a_queue = (&one.role, &one.gate) == (&other.role, &other.gate)
+            || needs_anything(one) && needs_anything(other);
+        shares_a_queue && !follows(one, other, steps) && !follows(other, one, steps)
+    };
+    let is_free = |(index, one): (usize, &StepFile)| !steps[..index].iter().any(|other| compete(one, other));
+    steps.len() > 1 && steps.iter().enumerate().all(is_free)
+}
+
+/// Whether `later` always waits for `earlier`. A step with a quorum may begin without it.
+fn follows(later: &StepFile, earlier: &StepFile, steps: &[StepFile]) -> bool {
+    let mut before = steps.iter().filter(|step| later.after.contains(&step.name));
+    (later.quorum.is_none() || later.after.len() == 1)
+        && before.any(|step| step.name == earlier.name || follows(step, earlier, steps))
+}

@@ -1,0 +1,103 @@
+//! Wrapping: a task and a workflow whose only step is that task get the same status and the same verdict.
+//!
+//! The two forms are not the same model: a step goes to any agent of its role, and its client gets a message of its own.
+//! That can move a system across a limit. So the property applies where both forms have nearly the same figures, and
+//! demands that these are classified alike.
+
+use serde_json::json;
+
+use super::confirmation::is_confirmed;
+use super::{Trial, cell_and_support, file_of, reseeded, resolved};
+use crate::experiment::CellResult;
+use crate::experiment::judgement::Support;
+use crate::metrics::Metric;
+use crate::scenario::{Limit, Scenario, ScenarioFile, StepFile, WorkflowFile};
+use crate::workload::ArrivalPlan;
+
+/// The metrics from which status and verdict follow, besides those of the limits.
+const METRICS: [Metric; 10] = [
+    Metric::Throughput,
+    Metric::TaskLatencyMean,
+    Metric::BusiestResource,
+    Metric::OfferedLoad,
+    Metric::LateStarts,
+    Metric::BacklogLate,
+    Metric::LostUpdates,
+    Metric::Lost,
+    Metric::GivenUp,
+    Metric::Halted,
+];
+
+/// The relative difference up to which two figures are nearly the same.
+const TOLERANCE: f64 = 0.1;
+
+/// If both forms are classified by the same rule, a given one of them gets the worse result at most this often.
+const CHANCE: f64 = 0.5;
+
+pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
+    let task = &trial.loaded.scenario;
+    let Some(file) = wrapped(file_of(trial), task) else { return Ok(()) };
+    let workflow = resolved(&file, trial)?;
+    let difference = |number| difference([task, &workflow], trial.request.agent_count, number);
+    let Some(first) = difference(0)? else { return Ok(()) };
+    match is_confirmed(CHANCE, |number| Ok(difference(number)?.as_ref() == Some(&first)))? {
+        true => Err(first),
+        false => Ok(()),
+    }
+}
+
+/// The scenario with its task as a step. `None` if it has steps, or uses a key that steps exclude or interpret otherwise.
+fn wrapped(mut file: ScenarioFile, scenario: &Scenario) -> Option<ScenarioFile> {
+    let workload = &mut file.workload;
+    let needs_tasks = workload.correlation.round.is_some()
+        || workload.tokens.history.is_some()
+        || workload.problems.is_some_and(|problems| problems.specialisation.get() > 0.0)
+        || matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
+    if needs_tasks || workload.workflow.is_some() {
+        return None;
+    }
+    let step = StepFile {
+        holds: std::mem::take(&mut workload.task.holds),
+        holds_for: std::mem::take(&mut workload.task.holds_for),
+        updates: workload.task.updates.take(),
+        ..serde_json::from_value(json!({ "name": "only" })).expect("a step needs only a name")
+    };
+    workload.workflow = Some(WorkflowFile { step: vec![step], ..WorkflowFile::default() });
+    Some(file)
+}
+
+/// Runs both forms with the seed of experiment `number`, and describes how they are classified differently.
+fn difference(forms: [&Scenario; 2], agent_count: u32, number: u32) -> Result<Option<String>, String> {
+    let (task, task_support) = cell_and_support(&reseeded(forms[0], number), agent_count)?;
+    let (step, step_support) = cell_and_support(&reseeded(forms[1], number), agent_count)?;
+    let is_decided = task_support != Support::Unknown && step_support != Support::Unknown;
+    Ok(if !are_alike(&task, &step, &forms[0].ceiling.limits) {
+        None
+    } else if task.status() != step.status() {
+        Some(format!(
+            "the status is {} for a task, and {} for a step",
+            task.status().name(),
+            step.status().name()
+        ))
+    } else {
+        (is_decided && task_support != step_support)
+            .then(|| format!("the size is {task_support:?} for a task, and {step_support:?} for a step"))
+    })
+}
+
+/// Whether both cells have nearly the same figures, on the same side of each limit, and both or neither finish their work.
+fn are_alike(task: &CellResult, step: &CellResult, limits: &[Limit]) -> bool {
+    let means = |metric| [task, step].map(|cell| cell.estimate(metric).map(|estimate| estimate.mean));
+    let is_close = |metric| match means(metric) {
+        [Some(one), Some(other)] => (one - other).abs() <= TOLERANCE * one.abs().max(other.abs()),
+        [one, other] => one == other,
+    };
+    let is_on_one_side = |limit: &Limit| {
+        let [one, other] = limit.figure().map(means).unwrap_or_default();
+        one.map(|mean| limit.holds(mean)) == other.map(|mean| limit.holds(mean))
+    };
+    let is_finished = |cell: &CellResult| cell.runs.iter().all(|run| run.summary.counts.censored == 0);
+    METRICS.into_iter().all(is_close)
+        && limits.iter().all(is_on_one_side)
+        && is_finished(task) == is_finished(step)
+}

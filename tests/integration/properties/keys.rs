@@ -1,0 +1,100 @@
+//! Keys: the fuzzer draws every key and every named value of the JSON Schema, in scenarios that are valid.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
+use coordination_ceiling::scenario::Loaded;
+use coordination_ceiling::scenario::document::Sources;
+use serde_json::Value;
+
+/// Keys that no valid scenario can have, each with the reason.
+const EXEMPT: [(&str, &str); 1] =
+    [("NumberDistribution.empirical.unit", "plain numbers have no unit, so the reader refuses the key")];
+
+/// Collects labels such as `Step.count` and `Reads = "all"`. A label begins with the name of its definition, so a
+/// definition that is used in many places counts once.
+struct Labels<'a> {
+    schema: &'a Value,
+    found: BTreeSet<String>,
+}
+
+fn alternatives(node: &Value) -> impl Iterator<Item = &Value> {
+    ["allOf", "anyOf", "oneOf"].into_iter().filter_map(|key| node[key].as_array()).flatten()
+}
+
+fn named_values(node: &Value) -> impl Iterator<Item = &Value> {
+    node["enum"].as_array().into_iter().flatten().chain(node.get("const"))
+}
+
+fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    object.as_object().into_iter().flatten()
+}
+
+impl Labels<'_> {
+    /// Adds all that `node` allows, without following references.
+    fn add_allowed(&mut self, node: &Value, path: &str) {
+        self.found.extend(named_values(node).map(|value| format!("{path} = {value}")));
+        for (key, inner) in entries(&node["properties"]) {
+            let path = format!("{path}.{key}");
+            self.add_allowed(inner, &path);
+            self.found.insert(path);
+        }
+        for inner in alternatives(node).chain(node.get("items")).chain(node.get("additionalProperties")) {
+            self.add_allowed(inner, path);
+        }
+    }
+
+    /// Adds all that `value` uses of `node`.
+    fn add_used(&mut self, node: &Value, path: &str, value: &Value) {
+        if let Some(name) = node["$ref"].as_str().and_then(|target| target.rsplit('/').next()) {
+            let schema = self.schema;
+            self.add_used(&schema["definitions"][name], name, value);
+        }
+        if named_values(node).any(|named| named == value) {
+            self.found.insert(format!("{path} = {value}"));
+        }
+        for (key, inner) in entries(value) {
+            if let Some(property) = node["properties"].get(key) {
+                let path = format!("{path}.{key}");
+                self.add_used(property, &path, inner);
+                self.found.insert(path);
+            } else if let Some(of_any_key) = node.get("additionalProperties") {
+                self.add_used(of_any_key, path, inner);
+            }
+        }
+        if let (Some(items), Some(elements)) = (node.get("items"), value.as_array()) {
+            elements.iter().for_each(|element| self.add_used(items, path, element));
+        }
+        alternatives(node).for_each(|alternative| self.add_used(alternative, path, value));
+    }
+}
+
+#[test]
+fn every_key_of_the_schema_is_drawn() {
+    let output = Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("schema").output().expect("it starts");
+    let schema: Value = serde_json::from_slice(&output.stdout).expect("the schema is JSON");
+    let mut allowed = Labels { schema: &schema, found: BTreeSet::new() };
+    allowed.add_allowed(&schema, "Scenario");
+    entries(&schema["definitions"]).for_each(|(name, definition)| allowed.add_allowed(definition, name));
+    assert!(allowed.found.contains("NumberDistribution.uniform.lower"), "{:?}", allowed.found);
+    assert!(allowed.found.len() > 500, "the schema has only {} keys and values", allowed.found.len());
+
+    let mut missing = allowed.found;
+    for (key, _reason) in EXEMPT {
+        assert!(missing.remove(key), "the schema has no key {key}");
+    }
+    for text in scenario_texts(1).take(20_000) {
+        let mut used = Labels { schema: &schema, found: BTreeSet::new() };
+        used.add_used(&schema, "Scenario", &toml::from_str(&text).expect("a drawn scenario is TOML"));
+        let is_valid =
+            || Loaded::from_sources(Sources::from_text("drawn", &text), "drawn", &mut DrawnFiles).is_ok();
+        if !missing.is_disjoint(&used.found) && is_valid() {
+            missing.retain(|label| !used.found.contains(label));
+        }
+        if missing.is_empty() {
+            break;
+        }
+    }
+    assert!(missing.is_empty(), "never drawn in a valid scenario: {missing:#?}");
+}

@@ -1,0 +1,79 @@
+//! Metamorphic properties: renaming, reordering and wrapping each report a planted difference.
+//!
+//! A property runs the resolved scenario of a trial and a changed form of its file. A trial whose file belongs to
+//! another scenario therefore looks like a simulator that treats the two forms differently.
+
+use coordination_ceiling::fuzz::{Property, Trial};
+use coordination_ceiling::kernel::{QueueKind, SimTime, TieOrder};
+use coordination_ceiling::scenario::Loaded;
+use coordination_ceiling::simulation::{RunRequest, run};
+
+use crate::sweep::load;
+
+const TASKS: &str = r#"
+agents = [8]
+replicates = 1
+duration = "200 s"
+warm_up = "20 s"
+workload.task.solve = { exponential = { mean = "1 s" } }
+workload.arrivals.poisson.rate = "1 /s"
+topology = [{ name = "hub", coordination.hub = { cores = 1, result = "10 ms" } }]
+"#;
+
+const STEPS: &str = r#"
+role = [{ name = "author", share = 1 }, { name = "critic", share = 1 }]
+workload.workflow.step = [{ name = "write", role = "author" }, { name = "read", role = "critic", after = ["write"] }]
+"#;
+
+/// Checks the property whose name starts with `name`. The trial's file is `text`, its scenario has the `overrides`.
+fn checked(name: &str, text: &str, overrides: &[&str]) -> Result<(), String> {
+    let loaded = Loaded { scenario: load(text, overrides)?.scenario, ..load(text, &[])? };
+    let scenario = &loaded.scenario;
+    let request = RunRequest {
+        scenario,
+        topology: &scenario.topologies[0],
+        agent_count: scenario.agent_counts[0],
+        replicate: 0,
+        opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
+        timeline_bin_count: 0,
+        logs_decisions: false,
+        queue_kind: QueueKind::Auto,
+        tie_order: TieOrder::Schedule,
+    };
+    let summaries = [run(&request).expect("it has a result")];
+    let property = Property::ALL.iter().find(|property| property.name.starts_with(name)).expect("it exists");
+    (property.check)(&Trial { loaded: &loaded, request, summary: &summaries[0], summaries: &summaries })
+}
+
+#[test]
+fn renaming_reports_other_events() {
+    let text = [TASKS, STEPS].concat();
+    assert_eq!(checked("renaming", &text, &[]), Ok(()));
+    assert_eq!(
+        checked("renaming", &text, &["seed=2"]),
+        Err("the run has other events with other names".to_owned())
+    );
+}
+
+#[test]
+fn reordering_reports_another_distribution_but_not_another_seed() {
+    let text = [TASKS, STEPS].concat();
+    for seed in 1..=10 {
+        assert_eq!(checked("reordering", &text, &[&format!("seed={seed}")]), Ok(()));
+    }
+    let message = checked("reordering", &text, &["workload.task.solve.exponential.mean=2 s"]).unwrap_err();
+    assert!(
+        message.contains("falls by a factor") && message.ends_with("roles and steps reversed"),
+        "{message}"
+    );
+}
+
+#[test]
+fn wrapping_reports_another_verdict_on_the_same_figures() {
+    let text = TASKS.replace("200 s", "1000 s") + "ceiling.limits = [\"mean task latency < 5 s\"]\n";
+    assert_eq!(checked("a one-step", &text, &[]), Ok(()));
+    assert_eq!(
+        checked("a one-step", &text, &["ceiling.limits=[\"mean task latency < 0.1 s\"]"]),
+        Err("the size is Unsupported for a task, and Supported for a step".to_owned())
+    );
+}
