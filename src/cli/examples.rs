@@ -31,9 +31,9 @@ const TEMPLATES: [Example; 6] = examples![
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const ALONE: [Example; 39] = examples![
+const ALONE: [Example; 40] = examples![
     "scenarios":
-    "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
+    "coordination_ceiling" "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
     "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees"
     "workflows_across_hubs" "polling_rate" "polling_storm" "fan_out_and_join" "human_gate" "provider_limit" "where_they_cross"
     "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "retry_storm" "rate_limit" "shared_lock"

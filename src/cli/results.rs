@@ -14,7 +14,7 @@ use super::notes::tell_of_empty_cells;
 use super::output::{print, tell};
 use crate::analysis::Precision;
 use crate::experiment::{CellResult, Searched};
-use crate::report::{OutputFolder, SweepStudy, overview_table, run_answers, summary};
+use crate::report::{OutputFolder, SweepStudy, overview, run_answers, summary};
 
 /// Which scenario the results are of, where they go, and what is printed.
 pub(super) struct Target<'a> {
@@ -54,8 +54,9 @@ pub(super) fn write_results(
     let (files, note) = files.map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&match *format {
-        Format::Table if !is_verbose && !study.is_swept() && study.first().has_overview() => overview(&study),
-        Format::Table => answer(&study) + &study.table(),
+        Format::Table => {
+            overview(&study).filter(|_| !is_verbose).unwrap_or_else(|| answer(&study) + &study.table())
+        }
         Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
         Format::Json => study.summary_json(),
     })?;
@@ -79,14 +80,6 @@ pub(super) fn write_results(
 fn answer(study: &SweepStudy<'_>) -> String {
     let answers = run_answers(study);
     if answers.is_empty() { answers } else { answers + "\n" }
-}
-
-/// The answer, the short table, and where the rest is.
-fn overview(study: &SweepStudy<'_>) -> String {
-    let statements =
-        if study.first().loaded.statements.is_empty() { "" } else { ", and the expectations and claims" };
-    let table = overview_table(&study.first());
-    format!("{}{table}`--verbose` prints every size with its intervals{statements}\n", answer(study))
 }
 
 /// Lists the first cells that did not reach the precision, and the number of the others.

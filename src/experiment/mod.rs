@@ -1,4 +1,4 @@
-//! Experiment: many runs. It judges nothing: what the results mean is the analysis's to say.
+//! Experiment: many runs, searches over them, and the judgement whether a size is supported.
 
 mod bytes;
 mod ceiling;

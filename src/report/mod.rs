@@ -80,7 +80,7 @@ pub use groups::groups;
 pub use latency_parts::latency_part_names;
 pub use manifest::{TraceRecord, manifest, with_combination, with_manifest, with_text};
 #[cfg(feature = "cli")]
-pub(crate) use overview::overview_table;
+pub(crate) use overview::overview;
 #[cfg(feature = "charts")]
 pub(crate) use pictures::{ceiling_svg, rendered};
 #[cfg(feature = "charts")]

@@ -1,7 +1,7 @@
 //! Overview: the four measures that compare topologies over their sizes, and the short table of them.
 
-use super::Study;
 use super::table::{Notation, aligned, count};
+use super::{Study, SweepStudy, run_answers};
 use crate::analysis::Estimate;
 use crate::experiment::CellResult;
 use crate::experiment::judgement::Support;
@@ -18,7 +18,7 @@ impl Study<'_> {
     }
 
     /// Whether the four measures answer its question: it asks for the ceilings of a few topologies that learn.
-    pub(crate) fn has_overview(&self) -> bool {
+    pub(super) fn has_overview(&self) -> bool {
         self.is_comparison()
             && self.loaded.file.ceiling.is_some()
             && self.has_problems()
@@ -37,8 +37,17 @@ pub(super) fn busiest_cpu(cell: &CellResult) -> Option<Estimate> {
     Estimate::of(&busiest.collect::<Option<Vec<f64>>>()?)
 }
 
+/// One screen for a comparison: the answer and the short table. `None` unless the four measures answer the question.
+pub(crate) fn overview(study: &SweepStudy<'_>) -> Option<String> {
+    let first = Some(study.first()).filter(|first| !study.is_swept() && first.has_overview())?;
+    let statements =
+        if first.loaded.statements.is_empty() { "" } else { ", and the expectations and claims" };
+    let (answer, table) = (run_answers(study), overview_table(&first));
+    Some(format!("{answer}\n{table}`--verbose` prints every size with its intervals{statements}\n"))
+}
+
 /// The four measures of each topology at a few sizes.
-pub(crate) fn overview_table(study: &Study<'_>) -> String {
+fn overview_table(study: &Study<'_>) -> String {
     let heading = [
         "topology",
         "agents",

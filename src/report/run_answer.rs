@@ -11,7 +11,7 @@ use super::headline_metric::HeadlineMetric;
 use super::table::Notation;
 use super::verdict_words::{agents, defaults, measured, percent, reason, resource, verdict};
 use super::{Study, SweepStudy};
-use crate::experiment::judgement::{SizeJudgement, Support, SupportedSizes};
+use crate::experiment::judgement::{SizeJudgement, Support, SupportedSizes, Violation};
 use crate::metrics::{Metric, ResourceKind, ResourceLoad};
 
 /// The default limit on utilization, which an answer does not repeat.
@@ -92,16 +92,16 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Strin
         text +=
             &format!(" {} would be too {count}: {}.", agents(size.agent_count()), reason(&size.judgement));
     }
-    let deciding = boundary.filter(|size| size.judgement.bottleneck.is_some()).unwrap_or(named);
-    let decides =
-        |load: &&ResourceLoad| load.kind != ResourceKind::Inbox || load.busy_ratio >= INBOX_UTILIZATION_MIN;
-    let is_overload = deciding.judgement.violations.iter().all(|one| one.is_overload());
-    if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
-        text += &defaults(&swept.loaded.defaults(loaded, named.cell.cell.topology, bottleneck));
-    }
     if supported.is_some() && named.judgement.checks.iter().any(|check| check.limit.limited.is_busy_share()) {
         let closes_s = loaded.scenario.closes_at(named.agent_count()).as_s();
         text += &caveats(&loaded.scenario, closes_s, &named.cell.runs);
+    }
+    let deciding = boundary.filter(|size| size.judgement.bottleneck.is_some()).unwrap_or(named);
+    let decides =
+        |load: &&ResourceLoad| load.kind != ResourceKind::Inbox || load.busy_ratio >= INBOX_UTILIZATION_MIN;
+    let is_overload = deciding.judgement.violations.iter().all(Violation::is_overload);
+    if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
+        text += &defaults("\n  ", &swept.loaded.defaults(loaded, named.cell.cell.topology, bottleneck));
     }
     Some(text)
 }

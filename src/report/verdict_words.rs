@@ -194,11 +194,11 @@ pub(super) fn failing(place: &str, violations: &str) -> String {
     format!("the work does not succeed with {place}: {violations}")
 }
 
-/// A sentence after a space on the defaults that decide a result; empty without any.
-pub(super) fn defaults(defaults: &[DefaultValue]) -> String {
+/// A sentence on the defaults that decide a result, after a `separator`; empty without any.
+pub(super) fn defaults(separator: &str, defaults: &[DefaultValue]) -> String {
     if defaults.is_empty() {
         return String::new();
     }
     let values: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
-    format!(" Defaults decide this result; set your own values of {}.", values.join(", "))
+    format!("{separator}Defaults decide this: set {}.", values.join(", "))
 }

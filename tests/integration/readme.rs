@@ -20,13 +20,10 @@ fn printed(arguments: &[&str]) -> String {
 
 #[test]
 fn their_tables_are_those_of_the_results() {
-    let shown = [
-        ("README.md", "results/hub_ceiling/table.txt"),
-        ("docs/ceilings.md", "results/hub_ceiling_ceilings/table.txt"),
-    ];
-    for (page, table) in shown {
-        assert!(text(page).contains(&text(table)), "{page} shows {table}");
-    }
+    assert!(text("docs/ceilings.md").contains(&text("results/hub_ceiling_ceilings/table.txt")));
+    let printed = text("results/coordination_ceiling/table.txt");
+    let (screen, _) = printed.split_once("`--verbose`").expect("the short output comes first");
+    assert!(text("README.md").contains(screen), "README.md shows\n{screen}");
 }
 
 #[test]
@@ -52,16 +49,19 @@ fn mistakes_are_told_as_shown() {
 #[test]
 fn the_commands_name_what_is_there() {
     let readme = text("README.md");
-    for command in ["cargo run --release -- run scenarios/hub_ceiling.toml", "bash tests/all"] {
+    for command in ["\ncargo run --release -- run scenarios/coordination_ceiling.toml ", "\ncargo test "] {
         assert!(readme.contains(command), "{command}");
     }
-    for path in
-        ["scenarios/hub_ceiling.toml", "scenarios/azure_replay.toml", "tests/all", "scenarios/oracles"]
-    {
+    for path in [
+        "scenarios/coordination_ceiling.toml",
+        "scenarios/azure_replay.toml",
+        "tests/all",
+        "scenarios/oracles",
+    ] {
         assert!(of_package(path).exists(), "{path}");
     }
     assert!(text("docs/traces.md").contains("ceiling run scenarios/azure_replay.toml --trace "));
-    assert!(text(".ci/run").contains("bash tests/all"));
+    assert!(text(".ci/run").contains("\ncargo test\n"));
 }
 
 #[test]

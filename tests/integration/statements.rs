@@ -6,7 +6,7 @@ use std::fs;
 use coordination_ceiling::analysis::Verdict;
 use coordination_ceiling::experiment::{Cell, CellResult, RunResult};
 use coordination_ceiling::metrics::{Figures, Metric, RunCounts, RunStatus, RunSummary};
-use coordination_ceiling::report::{Judged, SweepStudy, run_answers};
+use coordination_ceiling::report::{Judged, SweepStudy};
 use coordination_ceiling::scenario::document::Sources;
 use coordination_ceiling::scenario::{FilesIn, LoadedSweep, StatementKind};
 
@@ -179,13 +179,4 @@ fn all_statements_are_about_what_was_run_and_few_are_undecided() {
     let open: Vec<&str> = all.iter().filter(is_open).map(|told| told.line.as_str()).collect();
     assert!(open.len() * 10 <= all.len(), "{} of {}:\n{}", open.len(), all.len(), open.join("\n"));
     assert!(!all.iter().any(|told| told.verdict == Verdict::NotRun), "{}", open.join("\n"));
-}
-
-#[test]
-fn readme_shows_the_answer_of_its_first_command() {
-    let loaded = load("hub_ceiling");
-    let results = results("hub_ceiling", &loaded).expect("its results are committed");
-    let answer = run_answers(&SweepStudy { loaded: &loaded, results: &results, searched: None });
-    let readme = fs::read_to_string(of_package("README.md")).expect("there is one");
-    assert!(answer.lines().count() == 2 && readme.contains(&format!("```text\n{answer}\n")), "{answer}");
 }

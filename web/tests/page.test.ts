@@ -46,12 +46,22 @@ const address = page("hub.html", results("hub_ceiling"), results("hub_ceiling_ce
 
 test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
-  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 200/);
+  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
   const charts = shown.locator(".chart");
   assert.equal(await charts.count(), 3);
   for (const chart of await charts.all()) {
     assert.ok((await chart.locator("svg path").count()) > 5, await chart.getAttribute("aria-label") ?? "");
   }
+});
+
+test("the page opens with the figure of the ceilings, and names overrides", async () => {
+  const scenario = join(ROOT, "scenarios/hub_ceiling.toml");
+  ceiling("run", scenario, "--agents", "10,30", "--set", "agent.send=1ms", "--out", "changed");
+  const shown = await opened(page("changed.html", "changed"));
+  const figure = shown.locator("header img");
+  assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
+  assert.ok(((await figure.boundingBox())?.y ?? Infinity) < 300);
+  assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
 });
 
 test("a topology can be left out, and another metric be chosen", async () => {
@@ -72,7 +82,7 @@ test("a slider gives new results, and the stored ones come back", async () => {
   await shown.getByText("Just simulated in this page.").waitFor({ timeout: 120_000 });
   assert.match((await shown.locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
   await shown.getByRole("button", { name: "Back to the stored results" }).click();
-  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub can carry 200/);
+  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
 });
 
 test("a sweep is drawn against any of its dimensions", async () => {
@@ -88,7 +98,7 @@ test("a sweep is drawn against any of its dimensions", async () => {
 test("a backlog is not judged by how busy agents are", async () => {
   ceiling("run", join(ROOT, "scenarios/questions/03_gone_by_nine.toml"), "--out", "backlog");
   const shown = await opened(page("backlog.html", "backlog"));
-  assert.match((await shown.locator(".answer").textContent()) ?? "", /^With workers, 90 agents are enough for a deadline of 1 h/);
+  assert.match((await shown.locator(".answer").textContent()) ?? "", /^workers: 90 agents are enough for a deadline of 1 h/);
 });
 
 test("a swarm is replayed", async () => {

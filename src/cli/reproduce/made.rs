@@ -9,7 +9,7 @@ use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
 use crate::experiment::Execution;
-use crate::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
+use crate::report::{OutputFile, SweepStudy, ceiling_table, coverage_table, overview};
 
 /// The name of the file with what was printed.
 const TABLE: &str = "table.txt";
@@ -33,7 +33,8 @@ pub(super) fn files(
             let searched = search(&input.loaded, &plan, execution)?;
             let study = SweepStudy { loaded: &input.loaded, results: &results, searched: Some(&searched) };
             let files = input.run_files(&study, None, memory_bytes_max()).map_err(Failure::internal)?;
-            (files.0, study.table())
+            let overview = overview(&study).map(|overview| overview + "\n");
+            (files.0, overview.unwrap_or_default() + &study.table())
         }
         Kind::Ceilings => {
             let topologies = 0..input.first().scenario.topologies.len();

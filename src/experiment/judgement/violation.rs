@@ -9,6 +9,7 @@ use crate::analysis::Estimate;
 use crate::experiment::FailedWork;
 use crate::kernel::SimDuration;
 use crate::metrics::Metric;
+use crate::random::Sampler;
 use crate::simulation::is_stuck;
 use crate::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use crate::workload::{ArrivalPlan, PhaseOverload};
@@ -113,8 +114,7 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     let workload = &sample.scenario.workload;
     let workflow_s = think_s(sample) + work_s(sample);
     let timeout = sample.scenario.provider.as_ref().and_then(|provider| provider.mishaps.timeout.as_ref());
-    let timeout_s =
-        timeout.map(|timeout| timeout.mean()).filter(|timeout_s| *timeout_s <= workload.step_s_max());
+    let timeout_s = timeout.map(Sampler::mean).filter(|timeout_s| *timeout_s <= workload.step_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
     let waited_s = if has_none { closes_s } else { closes_s - opens_s };

@@ -6,7 +6,7 @@ use super::{Trial, file_of, resolved, run_like};
 use crate::metrics::{Figures, Metric};
 use crate::scenario::ScenarioFile;
 
-/// The treatment of `choose` and `holds_for`, whose entries are taken in the alphabetical order of their names.
+/// The treatment of `choose`, whose entries are taken in the alphabetical order of their names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Maps {
     /// The new names keep the order of those entries, so that the run has the same events.
@@ -42,20 +42,18 @@ fn same_figures(before: &Figures, after: &Figures) -> Result<(), String> {
     }
 }
 
-/// Whether any `choose` has several entries, and whether any `holds_for` has.
-pub(super) fn ordered_maps(file: &ScenarioFile) -> (bool, bool) {
-    let steps = || file.workload.workflow.iter().flat_map(|workflow| &workflow.step);
-    let mut parts = steps().map(|step| &step.holds_for).chain([&file.workload.task.holds_for]);
-    (steps().any(|step| step.choose.len() > 1), parts.any(|parts| parts.len() > 1))
+/// Whether any `choose` has several entries.
+pub(super) fn has_choices(file: &ScenarioFile) -> bool {
+    file.workload.workflow.iter().flat_map(|workflow| &workflow.step).any(|step| step.choose.len() > 1)
 }
 
 /// Gives all roles, steps, kinds and resources new names, in the opposite alphabetical order where `maps` allows it.
 pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
-    let (has_choices, has_parts) = ordered_maps(file);
+    let has_choices = has_choices(file);
     let keeps = maps == Maps::KeepOrder;
     let ScenarioFile { role, resource, workload, .. } = file;
     let roles = Names::replace(role.iter_mut().map(|role| &mut role.name), false);
-    let resources = Names::replace(resource.iter_mut().map(|one| &mut one.name), keeps && has_parts);
+    let resources = Names::replace(resource.iter_mut().map(|one| &mut one.name), false);
     Names::replace(workload.kind.iter_mut().map(|kind| &mut kind.name), false);
     resources.update(&mut workload.task.holds);
     resources.update_keys(&mut workload.task.holds_for);

@@ -4,7 +4,7 @@
 //! and pairs with fresh, independent seeds confirm or dismiss that difference.
 
 use super::confirmation::is_confirmed;
-use super::renaming::{Maps, ordered_maps, rename};
+use super::renaming::{Maps, has_choices, rename};
 use super::{Trial, file_of, resolved, run_like};
 use crate::coordination::CoordinationChoice;
 use crate::metrics::{Metric, RunSummary};
@@ -82,7 +82,7 @@ fn reverse(file: &mut ScenarioFile, trial: &Trial<'_>) -> Vec<&'static str> {
         workflow.step.reverse();
         lists.push("steps");
     }
-    if ordered_maps(file) != (false, false) {
+    if has_choices(file) {
         rename(file, Maps::ReverseOrder);
         lists.push("alphabetical order of names");
     }
@@ -115,9 +115,13 @@ fn order_of_roles_matters(trial: &Trial<'_>) -> bool {
 
 /// Work that holds several resources acquires them in the order of their definitions.
 fn order_of_resources_matters(file: &ScenarioFile) -> bool {
+    let task = &file.workload.task;
     match &file.workload.workflow {
-        Some(workflow) => workflow.step.iter().any(|step| workflow.holds.len() + step.holds.len() > 1),
-        None => file.workload.task.holds.len() > 1,
+        Some(workflow) => workflow
+            .step
+            .iter()
+            .any(|step| workflow.holds.len() + step.holds.len() > 1 || step.holds_for.len() > 1),
+        None => task.holds.len() > 1 || task.holds_for.len() > 1,
     }
 }
 

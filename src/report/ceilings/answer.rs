@@ -39,7 +39,7 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     };
     let is_cut_off = found.ending == Ending::BudgetSpent && found.estimate.is_none();
     format!("{name}: {answer}")
-        + &found.check().map(|check| defaults(&check.defaults)).unwrap_or_default()
+        + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
         + &assumptions(&study.loaded.scenario)
         + &caveats_at_ceiling(study, found)
         + if is_cut_off { CUT_OFF } else { "" }

@@ -158,6 +158,8 @@ pub(in crate::scenario) fn needs(
             for_parts.push((resource, time));
         }
     }
+    // In the order of the definitions, so that the names do not decide.
+    for_parts.sort_by_key(|(resource, _)| *resource);
     let updates = written.updates.and_then(|name| record(file, name, &format!("{path}.updates"), findings));
     Needs { throughout, for_parts, updates }
 }

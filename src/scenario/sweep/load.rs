@@ -158,12 +158,19 @@ impl LoadedSweep {
         defaults(&document, loaded, topology, bottleneck)
     }
 
-    /// The `--set` overrides of the model, such as `agent.send=1ms`. Paths of files are left out, since results must
-    /// not depend on where files are.
+    /// The `--set` overrides, such as `agent.send=1ms`. Sizes, seed and replicates are left out, since charts show them
+    /// anyway. So are the paths of files, on which results must not depend.
     #[cfg(feature = "cli")]
     pub(crate) fn overrides(&self) -> Vec<&str> {
-        let changes = self.document.sources().changes().filter(|(flag, _)| *flag == "--set");
-        changes.map(|(_, assignment)| assignment).filter(|assignment| !assignment.contains("file")).collect()
+        let changes = self.document.sources().changes().filter(|(flag, _)| flag.trim() == "--set");
+        let shown = changes.filter_map(|(_, assignment)| {
+            let (key, value) = assignment.split_once('=')?;
+            let key = key.trim();
+            let is_left_out = matches!(key, "agents" | "seed" | "replicates") || key.ends_with(".trace.file");
+            let names_file = key.ends_with(".file") || value.contains("file");
+            (!is_left_out).then_some(if names_file { key } else { assignment })
+        });
+        shown.collect()
     }
 
     /// The scenario's name with these overrides, as charts show it.

@@ -53,13 +53,13 @@ impl ActivityLog {
             let (mut totals, mut from): (Vec<(Part, SimDuration)>, _) = (Vec::new(), at);
             for &(part, until) in block {
                 match totals.iter_mut().find(|(known, _)| *known == part) {
-                    Some((_, total)) => *total = *total + (until - from),
+                    Some((_, total)) => *total += until - from,
                     None => totals.push((part, until - from)),
                 }
                 from = until;
             }
             for (part, total) in totals {
-                at = at + total;
+                at += total;
                 self.segments.push_back((part, at));
             }
         }

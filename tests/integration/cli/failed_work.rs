@@ -22,7 +22,7 @@ fn work_that_is_given_up_is_part_of_the_answer() {
     let sandbox = Sandbox::with(SHEDDING);
     let over = ["--over", "workload.arrivals.rate", "--precision", "5%"];
     for answer in [answer(&sandbox, "run", &[]), answer(&sandbox, "find", &over)] {
-        assert!(answer.contains("% of the work is given up") && !answer.contains("full at"), "{answer}");
+        assert!(answer.contains("% of the work is given up") && !answer.contains("saturates at"), "{answer}");
     }
 }
 
@@ -39,7 +39,7 @@ fn a_backlog_that_is_lost_is_not_done_in_time() {
         "#,
     );
     let answer = answer(&sandbox, "run", &["--out", "out"]);
-    assert!(answer.contains("no size is done") && answer.contains("92 % of the work is lost"), "{answer}");
+    assert!(answer.contains("does not succeed") && answer.contains("92 % of the work is lost"), "{answer}");
     let summary = String::from_utf8_lossy(&sandbox.contents("out")["summary.csv"]).into_owned();
     let late = summary.lines().find(|row| row.contains("backlog_late_ratio")).expect("it has a deadline");
     assert!(
@@ -64,7 +64,10 @@ fn agents_that_are_often_down_are_not_enough() {
         "#,
     );
     let answer = answer(&sandbox, "run", &[]);
-    assert!(answer.contains("14 agents are enough") && answer.contains("8 are not"), "{answer}");
+    assert!(
+        answer.contains("14 agents are enough") && answer.contains("8 agents are not enough"),
+        "{answer}"
+    );
 }
 
 #[test]
@@ -90,7 +93,7 @@ fn a_backlog_within_the_burst_does_not_fill_the_provider() {
         "#,
     );
     let usual = answer(&sandbox, "run", &[]);
-    assert!(usual.contains("are done after") && !usual.contains("is full"), "{usual}");
+    assert!(usual.contains("are done after") && !usual.contains("Bottleneck"), "{usual}");
     let limited = answer(&sandbox, "run", &["--set", "ceiling.limits=['late starts <= 5 %']"]);
-    assert!(limited.contains("enough for late starts"), "{limited}");
+    assert!(limited.contains("are enough (late starts"), "{limited}");
 }

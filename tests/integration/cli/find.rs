@@ -24,7 +24,7 @@ fn the_table_says_how_many_and_why() {
     let told = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--quiet"]);
     let table = told.data();
     let answer = table.lines().next().unwrap_or_default();
-    assert!(answer.starts_with("hub can carry ") && answer.contains("the hub is 80 % busy"), "{table}");
+    assert!(answer.starts_with("hub: supports ") && answer.contains("hub CPU (80 % utilization"), "{table}");
     let row = table.lines().skip_while(|line| !line.starts_with("topology ")).nth(1).unwrap_or_default();
     assert!(row.starts_with("hub ") && row.contains(" ±"), "{table}");
     assert!(row.contains("busiest resource <= 80 %  hub ") && row.ends_with("precise"), "{table}");
@@ -37,7 +37,7 @@ fn the_table_says_how_many_and_why() {
 #[test]
 fn the_size_that_is_asked_for_is_carried_or_not() {
     let sandbox = Sandbox::with(GOOD);
-    for (agents, verdict) in [("1", " 1 agent is carried."), ("500", " 500 agents are too many.")] {
+    for (agents, verdict) in [("1", " 1 agent is within the limits."), ("500", " 500 agents are too many.")] {
         let told = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--agents", agents]);
         let answer = told.data().lines().next().unwrap_or_default();
         assert!(answer.contains(verdict), "{}", told.stdout);
@@ -51,7 +51,7 @@ fn work_that_one_agent_can_do_needs_one() {
     let search =
         ["find", "scenario.toml", "--agents", "8", "--set", rate, "--set", "duration=600 s", "--quiet"];
     let told = Sandbox::with(GOOD).ceiling(&search);
-    assert!(told.data().starts_with("With hub, 1 agent is enough for this work."), "{}", told.stdout);
+    assert!(told.data().starts_with("hub: 1 agent is enough for this work."), "{}", told.stdout);
     assert!(told.stdout.contains("  1 at most"), "{}", told.stdout);
 }
 

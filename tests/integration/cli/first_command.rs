@@ -22,6 +22,8 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     let short = sandbox.ceiling(&RUN).stdout;
     assert!(short.lines().count() <= 24 && short.lines().all(|line| line.chars().count() <= 120), "{short}");
     assert!(short.starts_with("central hub: supports about 200 agents. Bottleneck: hub CPU"), "{short}");
+    let readme = fs::read_to_string(of_package("README.md")).expect("there is one");
+    assert!(short.lines().take(2).all(|verdict| readme.contains(verdict)), "README.md shows\n{short}");
     let figure = text(&sandbox, "out/ceiling.svg");
     for words in
         ["Latency", "CPU", "Redundant work", "Synthesis paths", "central hub: ceiling ≈ 200", "300 or more"]

@@ -48,7 +48,7 @@ name = "alone"
 #[test]
 fn the_table_is_data_and_the_progress_is_for_people() {
     let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--jobs", "1"]);
-    assert!(told.data().starts_with("hub can carry 10 agents: "), "{}", told.stdout);
+    assert!(told.data().starts_with("hub: supports 10 agents"), "{}", told.stdout);
     assert!(told.data().contains("\n\ntopology "), "{}", told.stdout);
     let lines: Vec<&str> = told.stderr.lines().collect();
     assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", told.stderr);
@@ -185,5 +185,10 @@ fn a_backlog_that_is_never_done_is_told() {
     let text = "agents = [1]\nworkload.backlog.jobs = 4\nfault = [{ of = 'hub', at = '0 s' }]\nbudget.events = 10000\n\
                 topology = [{ name = 'hub', coordination.hub = {} }]";
     let told = Sandbox::with(text).ceiling(&["run", "scenario.toml", "--quiet"]);
-    assert!(told.data().starts_with("With hub, 1 agent is not done: work is stuck"), "{told:?}");
+    assert!(told.data().starts_with("hub: unknown for 1 agent: a run takes more events"), "{told:?}");
+    let told = Sandbox::with(text.replace("budget.events = 10000", "")).ceiling(&["run", "scenario.toml"]);
+    assert!(
+        told.data().starts_with("hub: the work does not succeed with 1 agent: work is stuck"),
+        "{told:?}"
+    );
 }

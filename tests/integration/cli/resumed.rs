@@ -19,8 +19,8 @@ pub(super) fn results(sandbox: &Sandbox, folder: &str) -> BTreeMap<String, Vec<u
 fn told_of(sandbox: &Sandbox, arguments: &[&str]) -> String {
     let told = sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out"], arguments].concat());
     assert_eq!(told.code, Some(0), "{}", told.stderr);
-    let lines =
-        told.stderr.lines().filter(|line| !line.contains(" runs done, ") && !line.contains(" files in "));
+    let others = [" runs done, ", " files in ", "this replaces the results"];
+    let lines = told.stderr.lines().filter(|line| !others.iter().any(|other| line.contains(other)));
     lines.collect::<Vec<_>>().join("\n")
 }
 

@@ -13,11 +13,11 @@ fn sandbox(case: &str) -> Sandbox {
     Sandbox::with(fs::read(of_package(&format!("tests/data/{case}.toml"))).expect("the case is there"))
 }
 
-/// The first line that a command prints. Its results are in the folder of the command's name.
+/// The answer that a command prints above its table. Its results are in the folder of the command's name.
 fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
     let told = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet", "--out", command], options].concat());
     assert_eq!(told.code, Some(0), "{}", told.stderr);
-    told.stdout.lines().next().unwrap_or_default().to_owned()
+    told.stdout.split("\n\n").next().unwrap_or_default().to_owned()
 }
 
 fn first_sentence(answer: &str) -> &str {

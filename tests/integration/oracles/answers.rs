@@ -74,7 +74,7 @@ coordination.hub = { cores = 8, result = "5 ms" }
 "#;
     let answer = answer(text, &[]);
     assert_is_full(&answer, "agents", 8.0 * 3.0 / 0.8);
-    assert!(answer.sentence.starts_with("With hub, this work needs 3"), "{}", answer.sentence);
+    assert!(answer.sentence.starts_with("hub: this work needs 3"), "{}", answer.sentence);
 }
 
 #[test]
@@ -98,11 +98,7 @@ coordination.hub = { cores = 2, result = "5 ms" }
 "#;
     let answer = answer(text, &[]);
     assert_is_full(&answer, "gate (editors)", 0.8 * 2.0 / (0.002 * 10.0));
-    assert!(
-        answer.sentence.contains("the people at the gate (editors) are 80 % busy"),
-        "{}",
-        answer.sentence
-    );
+    assert!(answer.sentence.contains("gate (editors) (80 % utilization"), "{}", answer.sentence);
 }
 
 #[test]
@@ -247,7 +243,7 @@ name = "workers"
 coordination.work_queue = {}
 "#;
     let Answer { sentence, found, station, .. } = answer(text, &[]);
-    assert!(sentence.starts_with("With workers, no number of agents is enough for this work"), "{sentence}");
+    assert!(sentence.starts_with("workers: no number of agents is enough for this work"), "{sentence}");
     assert!(found.is_nan() && station == "gate (reviewers)", "{found}, {station}");
 }
 

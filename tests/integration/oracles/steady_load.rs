@@ -42,7 +42,7 @@ fn runs_that_are_short_for_their_tasks_are_lengthened() {
 fn runs_that_must_keep_their_length_are_told_to_be_short() {
     let limits = ["--limit", "busiest resource <= 80 %", "--limit", "mean task latency < 1 h"];
     let sentence = of_tasks("'100 s'", &limits).sentence;
-    assert!(sentence.contains("busy shares may be off by 5."), "{sentence}");
+    assert!(sentence.contains("utilization may be off by 5."), "{sentence}");
 }
 
 /// Each agent is an M/M/1 queue, which takes a hundred tasks to fill.
