@@ -35,7 +35,7 @@ pub fn is_overloaded<'r>(
         return is_overloaded;
     }
     let closes_at = scenario.closes_at(agent_count);
-    let work_s = scenario.workload.step_s_max() * scenario.workload.steps.len().max(1) as f64;
+    let work_s = scenario.workload.workflow_s_max();
     let observed: Vec<ObservedLoad> =
         runs.into_iter().filter_map(|run| ObservedLoad::of(run, closes_at, work_s)).collect();
     is_beyond_cores(&observed) || (!observed.is_empty() && observed.iter().all(ObservedLoad::is_growing))

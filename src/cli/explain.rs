@@ -81,7 +81,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let interrupt = Interrupt::listen()?;
     let plan = Plan::new(&loaded.scenario, &options.topology).map_err(|error| unknown_topology(&error))?;
     interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    warn_of_replacement(&folder, &loaded, &options.topology);
+    warn_of_replacement(&folder, &input, &loaded, &options.topology);
     let store =
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());

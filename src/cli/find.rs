@@ -153,7 +153,7 @@ fn search(
         let mut loaded = input.loaded.variant(combination);
         let job_count = memory::fit(&input, &mut loaded, &searched, options)?;
         let folder = combination_folder(&input, combination, &folder);
-        warn_of_replacement(&folder, &loaded, &options.question.topology);
+        warn_of_replacement(&folder, &input, &loaded, &options.question.topology);
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
         interrupt.set_work(&progress, folder.path());
         let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });

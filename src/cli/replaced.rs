@@ -4,26 +4,31 @@ use std::fs;
 
 use serde_json::Value;
 
+use super::input::Input;
 use super::output::tell;
 use crate::report::OutputFolder;
 use crate::scenario::Loaded;
 
-/// Warns if `folder` holds results of a scenario that differs from `loaded`, or that may have more topologies than
-/// those `chosen`.
-pub(super) fn warn_of_replacement(folder: &OutputFolder, loaded: &Loaded, chosen: &[String]) {
+/// Warns if `folder` holds results of other values than those of `loaded`, of another trace, or perhaps of other
+/// topologies than those `chosen`.
+pub(super) fn warn_of_replacement(folder: &OutputFolder, input: &Input, loaded: &Loaded, chosen: &[String]) {
     let manifest = fs::read(folder.path().join("manifest.json")).ok();
-    let manifest: Option<Value> = manifest.and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let Some(before) = manifest.as_ref().and_then(|manifest| manifest["resolved_scenario"].as_str()) else {
+    let Some(manifest) = manifest.and_then(|bytes| serde_json::from_slice::<Value>(&bytes).ok()) else {
         return;
     };
-    let is_subset = !chosen.is_empty() && chosen.len() < loaded.scenario.topologies.len();
-    let what = match before == loaded.as_toml() {
-        true if is_subset => " with those of fewer topologies",
-        true => return,
-        false => ", which are of the scenario with other values",
+    let Some(before) = manifest["resolved_scenario"].as_str() else { return };
+    let traces = manifest["trace"].to_string();
+    let difference = if before != loaded.as_toml() {
+        "which are of the scenario with other values"
+    } else if !input.traces.iter().all(|trace| traces.contains(&trace.blake3)) {
+        "which are of another trace"
+    } else if !chosen.is_empty() && chosen.len() < loaded.scenario.topologies.len() {
+        "also those of any other topologies"
+    } else {
+        return;
     };
+    let folder = folder.path().display();
     tell(format_args!(
-        "warning: this replaces the results in {}{what}; `--out DIR` keeps both",
-        folder.path().display()
+        "warning: this replaces the results in {folder}, {difference}; `--out DIR` keeps both"
     ));
 }

@@ -50,7 +50,7 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
         Capacity::for_plan(input, &plan(&input.loaded, &options.topology)?)?;
         check_folder(input, folder.path())?;
         interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
-        warn_of_replacement(folder, input.first(), &options.topology);
+        warn_of_replacement(folder, input, input.first(), &options.topology);
     }
     let mut stores = Vec::new();
     let mut expectations = Expectations::default();

@@ -21,6 +21,9 @@ use utilization::SteadyLoad;
 /// A latency is no more than a lower bound if this fraction of the workflows did not finish.
 const CENSORED_RATIO_MAX: f64 = 0.02;
 
+/// A backlog of up to this fraction of all work does not distort utilization.
+const BACKLOG_RATIO_MAX: f64 = 0.05;
+
 /// The runs of one topology at one size.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sample<'a> {
@@ -45,6 +48,8 @@ pub(crate) enum Support {
 pub(crate) enum Doubt {
     /// A run exceeded its budget, and has no metrics.
     OverBudget,
+    /// A search has no events left to run the scenario as written.
+    SearchBudgetSpent,
     /// No work arrived.
     NoArrivals,
     /// Nothing completed, but the run is too short to expect it.
@@ -57,14 +62,18 @@ pub(crate) enum Doubt {
     NoSmallestSwarm,
     /// The work is a backlog without a deadline, which any number of agents finishes.
     NoDeadline,
+    /// The runs measure a mean utilization, from which that at the peak or after a fault does not follow.
+    MeanOnly,
 }
 
 /// The position of a metric relative to its limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Standing {
     Holds,
-    /// The mean breaks the limit, but chance or an extrapolation may explain that.
+    /// The mean breaks the limit, but chance may explain that.
     Borderline,
+    /// Only an upper bound of a utilization breaks the limit.
+    Unknown,
     Broken,
 }
 
@@ -100,14 +109,19 @@ pub(crate) fn judge(sample: Sample<'_>) -> Judgement {
         return Judgement { violations, doubt, ..Judgement::default() };
     }
     // While a backlog lasts, something is busy all the time at any size.
-    let has_backlog = sample.scenario.workload.backlog.is_some();
+    let has_backlog = sample.has_large_backlog();
     let limits = sample.scenario.ceiling.limits.iter();
     let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
     let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| check(sample, &steady, limit)).collect();
+    let is_mean_only = |check: &LimitCheck| {
+        check.standing == Standing::Unknown
+            || (check.limit.limited.is_busy_share() && steady.has_hidden_load())
+    };
     let doubt = match () {
         () if has_backlog && limits.is_empty() => Some(Doubt::NoDeadline),
         () if sample.lacks_smallest_swarm() => Some(Doubt::NoSmallestSwarm),
         () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Some(Doubt::Censored),
+        () if checks.iter().any(is_mean_only) => Some(Doubt::MeanOnly),
         () => None,
     };
     Judgement { violations, doubt, checks, bottleneck: steady.bottleneck(Metric::BusiestResource) }
@@ -143,7 +157,14 @@ impl Judgement {
 fn check(sample: Sample<'_>, steady: &SteadyLoad<'_>, limit: &Limit) -> Option<LimitCheck> {
     let (value, resource) = match limit.limited {
         Limited::Metric(metric) if limit.limited.is_busy_share() => {
-            (steady.utilization(metric)?, steady.bottleneck(metric))
+            let (scaled, resource) = (steady.utilization(metric)?, steady.bottleneck(metric));
+            if !limit.holds(scaled.mean) && resource.as_ref().is_some_and(|load| !steady.is_linear(load)) {
+                let value = steady.measured(metric)?;
+                let is_broken = standing(limit, value) == Standing::Broken;
+                let standing = if is_broken { Standing::Broken } else { Standing::Unknown };
+                return Some(LimitCheck { limit: limit.clone(), value, standing, resource });
+            }
+            (scaled, resource)
         }
         Limited::Metric(metric) => (sample.estimate(metric)?, None),
         Limited::Efficiency => {
@@ -153,16 +174,17 @@ fn check(sample: Sample<'_>, steady: &SteadyLoad<'_>, limit: &Limit) -> Option<L
             (Estimate { mean: mean / ideal_hz, half_width, count }, None)
         }
     };
+    Some(LimitCheck { limit: limit.clone(), value, standing: standing(limit, value), resource })
+}
+
+fn standing(limit: &Limit, value: Estimate) -> Standing {
     let half_width = value.half_width.unwrap_or(0.0);
-    let may_hold = limit.holds(value.mean - half_width)
-        || limit.holds(value.mean + half_width)
-        || resource.as_ref().is_some_and(|load| steady.may_be_as_low_as(load, limit.level));
-    let standing = match limit.holds(value.mean) {
+    let may_hold = limit.holds(value.mean - half_width) || limit.holds(value.mean + half_width);
+    match limit.holds(value.mean) {
         true => Standing::Holds,
         false if may_hold => Standing::Borderline,
         false => Standing::Broken,
-    };
-    Some(LimitCheck { limit: limit.clone(), value, standing, resource })
+    }
 }
 
 impl Sample<'_> {
@@ -195,6 +217,13 @@ impl Sample<'_> {
         let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
         let latency_s = self.mean(Metric::TaskLatencyMax).filter(|_| is_drained);
         Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
+    }
+
+    /// Whether a backlog is so much of the work that the measured utilization is not that of the arrivals.
+    fn has_large_backlog(&self) -> bool {
+        let Some(backlog) = self.scenario.workload.backlog else { return false };
+        let released = self.runs.iter().map(|run| run.summary.counts.released).min().unwrap_or(0);
+        f64::from(backlog.job_count) > BACKLOG_RATIO_MAX * released as f64
     }
 
     fn lacks_smallest_swarm(&self) -> bool {

@@ -87,7 +87,10 @@ fn both(one: &Evidence, other: &Evidence, value: impl Fn(f64, f64) -> f64) -> Ev
 /// chance. Without figures for a limit nothing is known.
 fn of_ceiling(found: &FoundCeiling, question: &CeilingQuestion) -> Evidence {
     // If the work does not succeed at the size that the limits allow, the ceiling is lower.
-    let fails = !found.is_need && found.violation().is_some();
+    let fails = found.violation().is_some();
+    if fails && found.is_need {
+        return Evidence { agent_counts: Vec::new(), values: Vec::new(), side: Side::Unknown };
+    }
     // If more agents bring no more work, the ceiling is the size at which there are too many.
     let found = found.too_many.as_deref().unwrap_or(found);
     let (values, side) = match (&found.estimate, found.ending) {

@@ -51,9 +51,8 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
             Some(metric) => HeadlineMetric { metric, ..asked },
             None => asked,
         });
-        return asked
-            .and_then(|asked| headline::ends(swept, topology, &asked))
-            .or_else(|| supported(swept, &sizes));
+        let of_first = || Some(format!("at {}: {}", swept.loaded.words(0), supported(swept, &sizes)?));
+        return asked.and_then(|asked| headline::ends(swept, topology, &asked)).or_else(of_first);
     }
     if let Some(metric) = backlog.filter(|metric| !backlog::has_other_limit(loaded, *metric)) {
         return backlog::time_of_backlog(study, &sizes, metric);
@@ -101,7 +100,9 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Strin
         |load: &&ResourceLoad| load.kind != ResourceKind::Inbox || load.busy_ratio >= INBOX_UTILIZATION_MIN;
     let is_overload = deciding.judgement.violations.iter().all(Violation::is_overload);
     if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
-        text += &defaults("\n  ", &swept.loaded.defaults(loaded, named.cell.cell.topology, bottleneck));
+        let cpu_s = named.cell.estimate(Metric::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
+        text +=
+            &defaults("\n  ", &swept.loaded.defaults(loaded, named.cell.cell.topology, (bottleneck, cpu_s)));
     }
     Some(text)
 }
@@ -115,7 +116,7 @@ fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &Size
     match (sizes.ceiling(), bottleneck, above.judgement.support()) {
         (Some(ceiling), Some((load, low, high)), _) => format!(
             "supports about {}. Bottleneck: {} ({} utilization with {lower}, {} with {upper}{}).",
-            agents(ceiling.floor()),
+            agents(ceiling),
             resource(load),
             percent(low.value.mean),
             percent(high.value.mean),

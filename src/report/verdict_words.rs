@@ -55,11 +55,12 @@ pub(super) fn violations(all: &[Violation]) -> String {
 fn violation(violation: &Violation) -> String {
     let brief = |ratio: f64| Notation::Percent.number(ratio, 2);
     match violation {
-        Violation::Outage { target, from, stopped_ratio } => {
+        Violation::Outage { target, is_down, from, stopped_ratio } => {
             let stopped = stopped_ratio.map(|ratio| format!(", and {} of the work stops", brief(ratio)));
             format!(
-                "{} down from {} on{}",
+                "{} {} from {} on{}",
                 component_is(target),
+                if *is_down { "down" } else { "faulty" },
                 duration(from.as_s()),
                 stopped.unwrap_or_default()
             )
@@ -156,9 +157,13 @@ pub(super) fn reason(judgement: &Judgement) -> String {
     }
 }
 
-fn doubt(doubt: Doubt) -> String {
+/// Why the runs do not decide, as a clause.
+pub(super) fn doubt(doubt: Doubt) -> String {
     match doubt {
         Doubt::OverBudget => "a run takes more events or messages than `[budget]` allows".to_owned(),
+        Doubt::SearchBudgetSpent => {
+            "`--events-max` leaves no events to run the scenario as written".to_owned()
+        }
         Doubt::NoArrivals => "no work arrives in a run; set a longer `duration`".to_owned(),
         Doubt::TooShort => "the runs end before any work completes; set a longer `duration`".to_owned(),
         Doubt::DoneAfterWindow(latency_s) => {
@@ -169,6 +174,10 @@ fn doubt(doubt: Doubt) -> String {
         }
         Doubt::Censored => "unfinished work makes latencies lower bounds; set a longer `drain`".to_owned(),
         Doubt::NoSmallestSwarm => "a limit on efficiency needs the smallest swarm among `agents`".to_owned(),
+        Doubt::MeanOnly => {
+            "the runs measure only a mean utilization; `ceiling find` simulates the peak, and the time after a fault"
+                .to_owned()
+        }
         Doubt::NoDeadline => "the backlog has no `deadline`".to_owned(),
     }
 }

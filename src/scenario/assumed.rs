@@ -3,14 +3,18 @@
 use super::document::Document;
 use super::file::workload::SOLVE_MEAN;
 use super::{Loaded, Parameter};
+use crate::kernel::SimDuration;
 use crate::metrics::{ResourceKind, ResourceLoad};
 use crate::workload::ArrivalPlan;
 
-/// Keys of a coordinator or a store that set its capacity or its demand per task.
-const CAPACITY_KEYS: [&str; 7] = ["cores", "result", "shards", "fan_out", "levels", "request", "partitions"];
+/// Keys of a coordinator or a store that set its capacity, or the number of its messages.
+const CAPACITY_KEYS: [&str; 7] = ["cores", "shards", "fan_out", "levels", "quota", "partitions", "interval"];
 
-/// Keys that give a coordinator a demand of its own, beyond the cost of its messages.
-const DEMAND_KEYS: [&str; 5] = ["result", "put", "take", "done", "supervisor"];
+/// Keys of a coordinator or a store that set its CPU per message.
+const DEMAND_KEYS: [&str; 4] = ["result", "request", "look_up", "base"];
+
+/// A demand below this fraction of the CPU per task decides nothing.
+const DEMAND_RATIO_MIN: f64 = 0.05;
 
 /// The key of the duration of a task.
 const SOLVE: &str = "workload.task.solve";
@@ -23,32 +27,26 @@ pub(crate) struct DefaultValue {
     pub(crate) value: String,
 }
 
-/// The defaults that decide the utilization of `bottleneck` under a topology. `document` is the scenario as written.
+/// The defaults that decide the utilization of `bottleneck` under a topology. `document` is the scenario as written,
+/// and `cpu_s` the measured CPU per task.
 pub(super) fn defaults(
     document: &Document,
     loaded: &Loaded,
     topology: usize,
-    bottleneck: &ResourceLoad,
+    (bottleneck, cpu_s): (&ResourceLoad, f64),
 ) -> Vec<DefaultValue> {
     let parameters = loaded.file.parameters(topology);
+    let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");
     let is_in = |parameter: &Parameter, table: &str| {
         let key = parameter.label.rsplit('.').next().unwrap_or_default();
-        parameter.label.starts_with(table) && CAPACITY_KEYS.contains(&key)
+        let is_own = parameter.label.starts_with(table);
+        let is_demand = is_message_cost(parameter) || (is_own && DEMAND_KEYS.contains(&key));
+        let is_large = |demand: SimDuration| demand.as_s() >= DEMAND_RATIO_MIN * cpu_s;
+        (is_own && CAPACITY_KEYS.contains(&key)) || (is_demand && parameter.text.parse().is_ok_and(is_large))
     };
-    let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");
-    // A coordinator without a demand of its own is busy with messages alone.
-    let has_key = |keys: &[&str]| {
-        let of_plane = parameters.iter().filter(|one| one.label.starts_with("coordination."));
-        of_plane.flat_map(|one| one.label.split('.')).any(|key| keys.contains(&key))
-    };
-    let has_demand = has_key(&DEMAND_KEYS);
-    // The calls of a supervisor take far longer than the default CPU per result.
-    if bottleneck.kind == ResourceKind::Coordinator && has_key(&["supervisor"]) {
-        return task_time(document, loaded, bottleneck.kind).into_iter().collect();
-    }
     let decides = |parameter: &&Parameter| match bottleneck.kind {
         ResourceKind::Coordinator => {
-            is_in(parameter, "coordination.") || (!has_demand && is_message_cost(parameter))
+            is_in(parameter, "coordination.") || is_in(parameter, "learning.hub_memory.")
         }
         ResourceKind::Store => is_in(parameter, "learning."),
         ResourceKind::Inbox => is_message_cost(parameter),

@@ -3,7 +3,7 @@
 use super::Study;
 use crate::experiment::{
     Execution, ExperimentError, VariedScenario, find_ceiling_and_law, find_crossover, find_enough_agents,
-    find_load, find_need, fullest_resource,
+    find_load, find_need, fullest_resource, pooled_estimate,
 };
 use crate::metrics::Metric;
 use crate::report::{CeilingRow, CrossoverRow, Searched};
@@ -51,8 +51,10 @@ impl Study {
         };
         let mut found = found?;
         let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
-        if let Some(bottleneck) = nearest.and_then(|nearest| fullest_resource(&nearest.runs)) {
-            let mut defaults = self.loaded.defaults(loaded, topology, &bottleneck);
+        let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);
+        if let Some(bottleneck) = fullest_resource(runs) {
+            let cpu_s = pooled_estimate(runs, Metric::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
+            let mut defaults = self.loaded.defaults(loaded, topology, (&bottleneck, cpu_s));
             if let Searched::Load(varied) | Searched::Need(varied, _) = searched {
                 let name = |key: &str| key.rsplit('.').next().map(str::to_owned);
                 defaults.retain(|default| name(&default.key) != name(&varied.key));

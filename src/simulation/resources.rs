@@ -32,6 +32,7 @@ impl Findings<'_, '_> {
             wait_s: None,
         });
         let all = stations.chain(self.agents()).chain(self.gates()).chain(self.held());
+        let all = all.chain(self.serial_part());
         all.chain(self.contested_records()).chain(self.rates()).map(|load| self.while_up(load)).collect()
     }
 
@@ -113,6 +114,16 @@ impl Findings<'_, '_> {
             name: law.name.clone(),
             busy_ratio: account.utilisation(self.window),
             wait_s: self.remains.recorder.units.get(index).and_then(GateVisits::wait_s_mean),
+        })
+    }
+
+    /// The serial work of a hub. It saturates however many cores are idle.
+    fn serial_part(&self) -> Option<ResourceLoad> {
+        Some(ResourceLoad {
+            kind: ResourceKind::Held,
+            name: "hub (serial part)".to_owned(),
+            busy_ratio: (self.remains.serial_ns? as f64 / self.window.length().as_ns() as f64).min(1.0),
+            wait_s: None,
         })
     }
 

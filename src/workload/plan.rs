@@ -172,6 +172,12 @@ impl WorkloadPlan {
         of_steps.filter(|_| !self.blueprint.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
     }
 
+    /// An upper bound on the mean time that a workflow of any kind takes without waiting, in seconds.
+    pub(crate) fn workflow_s_max(&self) -> f64 {
+        let step_s = self.decided().map(TaskLaw::solve_s_mean).fold(self.step_s_max(), f64::max);
+        step_s * self.steps.len().max(1) as f64
+    }
+
     /// The mean of a figure over all tasks, each kind by its share.
     fn mean_of_tasks(&self, of_law: impl Fn(&TaskLaw) -> f64) -> f64 {
         let shares: f64 = self.kinds.0.iter().map(|kind| kind.share).sum();

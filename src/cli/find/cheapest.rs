@@ -61,13 +61,14 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
     let name = options.scenario.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let usual = || PathBuf::from("results").join(format!("{name}_{}", suffix(options)));
     let folder = options.out.clone().unwrap_or_else(usual);
-    let mut needs: Vec<Need> = Vec::new();
+    let (mut needs, mut failures): (Vec<Need>, _) = (Vec::new(), String::new());
     for (number, knob) in (1..).zip(&knobs) {
         let out = Some(folder.join(number.to_string()));
         let own = FindOptions { knob: vec![knob.text.clone()], out, ..options.clone() };
         search(&own, interrupt, |study, input, folder, combination| {
             for row in &study.ceilings {
                 let topology = study.loaded.scenario.topologies[row.topology].name.clone();
+                failures.extend(study.failure(row).map(|failure| format!("{topology}: {failure}\n")));
                 needs.push(need(study.loaded, &row.found, knob, topology)?);
             }
             write_files(study, input, (folder, combination), interrupt).map(drop)
@@ -77,7 +78,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
         let cost = |need: &Need| need.cost().unwrap_or(f64::INFINITY);
         one.topology.cmp(&other.topology).then(cost(one).total_cmp(&cost(other)))
     });
-    print(&told(&needs))?;
+    print(&(failures + &told(&needs)))?;
     if !options.quiet {
         tell(format_args!("a folder for each knob in {}", folder.display()));
     }
@@ -131,7 +132,7 @@ fn told(needs: &[Need]) -> String {
                     number(need.now),
                     number(cost)
                 ),
-                None => format!("With {}, none of these is enough.\n", need.topology),
+                None => format!("With {}, no setting was found that is enough.\n", need.topology),
             };
         }
         let or_none = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), number);
@@ -164,7 +165,7 @@ mod tests {
             told.starts_with("With hub, the cheapest is cores = 10 in place of 8, which costs 80.\n"),
             "{told}"
         );
-        assert!(super::told(&needs[1..]).starts_with("With hub, none of these is enough.\n"));
+        assert!(super::told(&needs[1..]).starts_with("With hub, no setting was found that is enough.\n"));
     }
 
     #[test]

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use super::evaluations::{Evaluation, runs_of_cell};
 use super::found::{Criterion, FoundCeiling};
-use crate::experiment::judgement::{Sample, Violation, judge};
+use crate::experiment::judgement::{Doubt, Judgement, Sample, Violation, judge};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 use crate::scenario::{CeilingQuestion, DefaultValue, Scenario};
 use crate::workload::ArrivalPlan;
@@ -21,6 +21,8 @@ pub(crate) struct Check {
     /// The number of agents, or the value of the searched key.
     pub(crate) value: f64,
     pub(crate) violations: Vec<Violation>,
+    /// Why the check could not show that the work succeeds, in a scenario in which it can fail.
+    pub(crate) doubt: Option<Doubt>,
     /// The default values that decide the result.
     pub(crate) defaults: Vec<DefaultValue>,
 }
@@ -29,7 +31,8 @@ pub(crate) struct Check {
 pub(super) type Written<'a> = &'a dyn Fn(f64) -> Option<(Scenario, u32)>;
 
 impl FoundCeiling {
-    /// The findings about the reported value. They are stored in an evaluation, since this type cannot gain a field.
+    /// The findings about the reported value. They are stored in an evaluation: a new field here would break
+    /// programs that build this type by a literal.
     pub(crate) fn check(&self) -> Option<&Check> {
         self.evaluations.first()?.check.as_deref()
     }
@@ -70,28 +73,29 @@ impl FoundCeiling {
             return Ok(self);
         };
         let mut scenario = Scenario { ceiling: question.clone(), ..scenario };
-        let violations_of = |scenario: &Scenario, agent_count, runs: &[RunResult]| {
-            judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None }).violations
+        let judged = |scenario: &Scenario, agent_count, runs: &[RunResult]| {
+            judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
         };
         let replicate_count = self.affordable_count(nearest, question).min(scenario.replicate_count);
-        let mut violations = if reported.is_some() && replicate_count > 0 && can_fail(&scenario) {
+        let is_needed = reported.is_some() && can_fail(&scenario);
+        let (mut violations, doubt) = if is_needed && replicate_count > 0 {
             scenario.replicate_count = replicate_count;
             let runs =
                 runs_of_cell(&scenario, Cell { topology, agent_count }, 0..replicate_count, execution)?;
             self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-            let mut violations = violations_of(&scenario, agent_count, &runs);
+            let Judgement { mut violations, doubt, .. } = judged(&scenario, agent_count, &runs);
             // At the edge of stability, chance decides whether a queue grows.
             violations.retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
-            violations
+            (violations, doubt.filter(|doubt| matches!(doubt, Doubt::OverBudget | Doubt::TooShort)))
         } else {
             let searched = nearest.length.applied(Cow::Owned(scenario.as_searched(question).into_owned()));
-            let mut violations = violations_of(&searched, nearest.agent_count, &nearest.runs);
+            let mut violations = judged(&searched, nearest.agent_count, &nearest.runs).violations;
             violations.retain(|one| !one.is_overload());
-            violations
+            (violations, is_needed.then_some(Doubt::SearchBudgetSpent))
         };
         // Where no value holds, late work is a consequence of the broken limit.
         violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
-        self.evaluations[0].check = Some(Box::new(Check { value, violations, defaults: Vec::new() }));
+        self.evaluations[0].check = Some(Box::new(Check { value, violations, doubt, defaults: Vec::new() }));
         Ok(self)
     }
 

@@ -75,7 +75,15 @@ impl<'a> SupportedSizes<'a> {
     }
 
     /// The number of agents at which a utilization reaches its limit, if the sizes around it are close enough to say.
+    /// It has two significant digits, since a few replicates give no more.
     pub(crate) fn ceiling(&self) -> Option<f64> {
+        let exact = self.interpolated()?;
+        let step = libm::pow(10.0, libm::floor(libm::log10(exact)) - 1.0).max(1.0);
+        let rounded = if step > 1.0 { libm::round(exact / step) * step } else { libm::floor(exact) };
+        Some(rounded.clamp(self.largest()?.agent_count().into(), self.above()?.agent_count().into()))
+    }
+
+    fn interpolated(&self) -> Option<f64> {
         let (lower, upper) = (self.largest()?, self.above()?);
         let exceeded = upper.judgement.exceeded()?;
         let limit = &exceeded.limit;

@@ -11,10 +11,14 @@ use crate::experiment::results::mean_resources;
 use crate::kernel::{SimDuration, SimTime};
 use crate::metrics::{Metric, ResourceKind, ResourceLoad};
 use crate::scenario::Persistence;
-use crate::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use crate::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use crate::workload::ArrivalPlan;
 
 /// Kinds of messages that timers cause, so that their CPU does not grow with the arrivals.
 const PERIODIC_KINDS: [&str; 6] = ["heartbeat", "summary", "fetch", "empty", "poll", "news"];
+
+/// The relative error up to which a scaled utilization counts as exact.
+const ERROR_MAX: f64 = 0.05;
 
 /// The utilization of the busiest resource that limits the size of the swarm, in one run.
 pub(in crate::experiment) fn busiest_limit(run: &RunResult) -> Option<f64> {
@@ -49,14 +53,19 @@ impl<'a> SteadyLoad<'a> {
         self.peak_ratio > 1.0
     }
 
-    /// A utilization metric with its interval. Above 1, more work arrives than the resource can do.
-    pub(super) fn utilization(&self, metric: Metric) -> Option<Estimate> {
+    /// A utilization metric as the runs measure it.
+    pub(super) fn measured(&self, metric: Metric) -> Option<Estimate> {
         let measured = |run: &RunResult| match metric {
             Metric::BusiestResource => busiest_limit(run),
             _ => run.summary.figures.get(metric),
         };
         let values: Vec<f64> = self.sample.runs.iter().map(measured).collect::<Option<_>>()?;
-        let Estimate { mean, half_width, count } = Estimate::of(&values)?;
+        Estimate::of(&values)
+    }
+
+    /// The same at the steady load. Above 1, more work arrives than the resource can do.
+    pub(super) fn utilization(&self, metric: Metric) -> Option<Estimate> {
+        let Estimate { mean, half_width, count } = self.measured(metric)?;
         let resources = self.covered(metric);
         let highest = |factor: &dyn Fn(&ResourceLoad) -> f64| {
             resources.iter().map(|load| load.busy_ratio * factor(load)).fold(0.0, f64::max)
@@ -74,21 +83,46 @@ impl<'a> SteadyLoad<'a> {
         ResourceLoad::fullest(&loads).cloned()
     }
 
-    /// Whether the true utilization of a scaled resource may be as low as `level`. Periodic messages are scaled to the
-    /// peak with the rest, although they do not grow with the arrivals.
-    pub(super) fn may_be_as_low_as(&self, load: &ResourceLoad, level: f64) -> bool {
-        let traffic = self.sample.runs.iter().flat_map(|run| &run.summary.traffic);
-        let (mut periodic_s, mut all_s) = (0.0, 0.0);
-        for kind in traffic {
-            let cpu_s = kind.cpu_s_per_task.unwrap_or(0.0);
-            all_s += cpu_s;
-            periodic_s += if PERIODIC_KINDS.contains(&kind.kind) { cpu_s } else { 0.0 };
+    /// Whether the utilization of a resource grows in proportion to its scaling, so that the scaled value is the true
+    /// one. Otherwise the true value is somewhere between the measured mean and the scaled value.
+    pub(super) fn is_linear(&self, load: &ResourceLoad) -> bool {
+        let (scenario, workload) = (self.sample.scenario, &self.sample.scenario.workload);
+        let has_fault = self.lasting_faults().any(|fault| self.fault_factor(fault, load) > 1.0);
+        if !self.has_peak() && !has_fault {
+            return true;
+        }
+        // Closed clients slow down as a resource fills. A peak may come before a fault.
+        if matches!(workload.arrivals, ArrivalPlan::Closed { .. }) || (self.has_peak() && has_fault) {
+            return false;
         }
         let is_cpu =
             matches!(load.kind, ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox);
-        let periodic_ratio = if is_cpu && all_s > 0.0 { periodic_s / all_s } else { 0.0 };
-        let lowest = load.busy_ratio * (1.0 - periodic_ratio + periodic_ratio / self.peak_ratio);
-        lowest < load.busy_ratio && lowest <= level
+        // A short spike adds little to a resource that long steps hold.
+        let sustained = workload.phases.load_max(SimDuration::from_s(workload.step_s_max()));
+        let is_short =
+            sustained.zip(scenario.peak_load()).is_some_and(|(low, peak)| low < (1.0 - ERROR_MAX) * peak);
+        has_fault || if is_cpu { self.periodic_ratio() <= ERROR_MAX } else { !is_short }
+    }
+
+    /// Whether a lasting fault adds load in a way that no scaling covers, such as retries of failing calls.
+    pub(super) fn has_hidden_load(&self) -> bool {
+        let scenario = self.sample.scenario;
+        let are_agents_pooled = scenario.roles.len() == 1
+            && scenario.topologies[self.sample.topology].assignment == Assignment::AnyIdle;
+        self.lasting_faults().any(|fault| match (&fault.target, &fault.effect) {
+            (FaultTarget::Agent(_) | FaultTarget::Agents(_), _) => !are_agents_pooled,
+            (_, FaultEffect::Slow(_)) => false,
+            _ => self.ratio_before(fault) > ERROR_MAX,
+        })
+    }
+
+    /// The fraction of all CPU that periodic messages take.
+    fn periodic_ratio(&self) -> f64 {
+        let traffic = || self.sample.runs.iter().flat_map(|run| &run.summary.traffic);
+        let periodic = traffic().filter(|kind| PERIODIC_KINDS.contains(&kind.kind));
+        let periodic_s: f64 = periodic.filter_map(|kind| kind.cpu_s_per_task).sum();
+        let all_s: f64 = traffic().filter_map(|kind| kind.cpu_s_per_task).sum();
+        if all_s > 0.0 { periodic_s / all_s } else { 0.0 }
     }
 
     /// The mean utilizations of the resources that a metric covers.
@@ -111,15 +145,24 @@ impl<'a> SteadyLoad<'a> {
 
     /// The utilization of a resource at the steady load ÷ its measured mean.
     fn factor(&self, load: &ResourceLoad) -> f64 {
-        let scenario = self.sample.scenario;
-        let is_lasting = |fault: &&FaultLaw| {
-            !scenario.is_steady_load && scenario.persistence(fault) == Persistence::Lasting
-        };
-        let of_faults = scenario.faults.iter().filter(is_lasting).map(|fault| self.fault_factor(fault, load));
-        self.peak_ratio * of_faults.product::<f64>()
+        self.peak_ratio * self.lasting_faults().map(|fault| self.fault_factor(fault, load)).product::<f64>()
     }
 
-    /// The same for one fault that lasts to the end of the run.
+    /// The faults that begin within a run and last to its end.
+    fn lasting_faults(&self) -> impl Iterator<Item = &FaultLaw> {
+        let scenario = self.sample.scenario;
+        let faults = scenario.faults.iter();
+        faults.filter(|fault| !scenario.is_steady_load && scenario.persistence(fault) == Persistence::Lasting)
+    }
+
+    /// The fraction of the window that passes before a fault begins.
+    fn ratio_before(&self, fault: &FaultLaw) -> f64 {
+        let FaultSchedule::Once { at, .. } = fault.schedule else { return 0.0 };
+        let (opens_s, closes_s) = self.sample.window_s();
+        ((at.as_s() - opens_s) / (closes_s - opens_s)).clamp(0.0, 1.0)
+    }
+
+    /// The part of [`Self::factor`] that one lasting fault causes.
     fn fault_factor(&self, fault: &FaultLaw, load: &ResourceLoad) -> f64 {
         let hit_ratio = match (&fault.target, load.kind) {
             (FaultTarget::Agents(ratio), ResourceKind::Agents) => *ratio,
@@ -132,12 +175,9 @@ impl<'a> SteadyLoad<'a> {
             | (FaultTarget::Provider, ResourceKind::ProviderCalls) => 1.0,
             _ => 0.0,
         };
-        let FaultSchedule::Once { at, .. } = fault.schedule else { return 1.0 };
-        let (opens_s, closes_s) = self.sample.window_s();
-        let before_ratio = ((at.as_s() - opens_s) / (closes_s - opens_s)).clamp(0.0, 1.0);
         match fault.effect {
             // The measured mean already has the longer service times after the fault.
-            FaultEffect::Slow(speed) => 1.0 / (1.0 - before_ratio * hit_ratio * (1.0 - speed)),
+            FaultEffect::Slow(speed) => 1.0 / (1.0 - self.ratio_before(fault) * hit_ratio * (1.0 - speed)),
             _ if fault.effect.is_outage() && hit_ratio < 1.0 => 1.0 / (1.0 - hit_ratio),
             _ => 1.0,
         }

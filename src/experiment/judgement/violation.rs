@@ -11,7 +11,7 @@ use crate::kernel::SimDuration;
 use crate::metrics::Metric;
 use crate::random::Sampler;
 use crate::simulation::is_stuck;
-use crate::swarm::{FaultLaw, FaultSchedule, FaultTarget};
+use crate::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use crate::workload::{ArrivalPlan, PhaseOverload};
 
 /// The fraction of the work that may be late or stand still. Random times always have a tail.
@@ -19,6 +19,9 @@ const TOLERANCE: f64 = 0.01;
 
 /// The same for the stopped work of a single run, which has no interval.
 const SINGLE_RUN_TOLERANCE: f64 = 0.05;
+
+/// Failing calls or lost messages count as an outage if they stop this fraction of the work.
+const FAULTY_STOPPED_RATIO_MIN: f64 = 0.5;
 
 /// Work has to complete in a run that lasts this many times as long as a workflow without any wait.
 const WORKFLOW_TIMES_MIN: f64 = 10.0;
@@ -32,8 +35,8 @@ const HUNG_CLIENT_TOLERANCE: f64 = 0.1;
 /// A demand that is not met.
 #[derive(Clone, Debug)]
 pub(crate) enum Violation {
-    /// A component fails and never comes back, which stops this fraction of the work, if that is known.
-    Outage { target: FaultTarget, from: SimDuration, stopped_ratio: Option<f64> },
+    /// A component is down or faulty for good, which stops this fraction of the work, if that is known.
+    Outage { target: FaultTarget, is_down: bool, from: SimDuration, stopped_ratio: Option<f64> },
     /// A backlog can never finish; this many workflows are left in the mean.
     Stuck { left_count: u64 },
     /// Work is released, and none completes. A model call may always exceed this timeout, in seconds.
@@ -86,14 +89,19 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
     let failed = FailedWork::of(sample.runs);
     let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
-    let outage = scenario.faults.iter().find_map(|fault| outage(sample, fault));
+    // The runs do not say which of several outages stops the work. A shared component is the likelier cause.
+    let is_of_agents =
+        |fault: &&FaultLaw| matches!(fault.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
+    let (of_agents, shared): (Vec<&FaultLaw>, Vec<&FaultLaw>) =
+        scenario.faults.iter().partition(is_of_agents);
+    let outage = shared.into_iter().chain(of_agents).find_map(|fault| outage(sample, fault));
     let all = [
         stuck(sample),
         failed.is_none().then(|| nothing_completes(sample)).flatten(),
         outage.or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
         failed.and_then(|failed| failed.beside(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
-        phase_overload(sample, steady),
+        (!is_growing).then(|| phase_overload(sample, steady)).flatten(),
         late(Metric::LateRatio, "deadline", scenario.workload.blueprint.deadline),
         late(Metric::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
         late(Metric::LateStarts, "start_within", scenario.workload.start_within),
@@ -112,15 +120,16 @@ fn stuck(sample: Sample<'_>) -> Option<Violation> {
 fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
     let workload = &sample.scenario.workload;
-    let workflow_s = think_s(sample) + work_s(sample);
+    let workflow_s = think_s(sample) + workload.workflow_s_max();
     let timeout = sample.scenario.provider.as_ref().and_then(|provider| provider.mishaps.timeout.as_ref());
     let timeout_s = timeout.map(Sampler::mean).filter(|timeout_s| *timeout_s <= workload.step_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
     let waited_s = if has_none { closes_s } else { closes_s - opens_s };
     let is_waiting = sample.runs.iter().any(|run| run.summary.counts.in_progress > 0);
-    (is_waiting && waited_s >= WORKFLOW_TIMES_MIN * workflow_s)
-        .then_some(Violation::NothingCompletes { timeout_s })
+    // A timeout below the time of a call explains it without a long run.
+    let times_min = if timeout_s.is_some() { 2.0 } else { WORKFLOW_TIMES_MIN };
+    (is_waiting && waited_s >= times_min * workflow_s).then_some(Violation::NothingCompletes { timeout_s })
 }
 
 /// The mean pause of closed clients, in seconds.
@@ -131,17 +140,18 @@ fn think_s(sample: Sample<'_>) -> f64 {
     }
 }
 
-/// An upper bound on the mean time of a workflow without any wait, in seconds.
-fn work_s(sample: Sample<'_>) -> f64 {
-    let workload = &sample.scenario.workload;
-    workload.step_s_max() * workload.steps.len().max(1) as f64
-}
-
 /// Work that hangs while other work completes, such as calls that are never answered. Closed clients hide it: they
 /// bring no more work while they wait, so no queue grows.
 fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let scenario = sample.scenario;
-    let hung_s = HUNG_TIMES_MIN * sample.mean(Metric::TaskLatencyP50)?.max(work_s(sample));
+    let has_mishaps = scenario.provider.as_ref().is_some_and(|provider| provider.mishaps.are_possible());
+    let has_priorities = scenario.workload.kinds.0.iter().any(|kind| kind.priority != 0);
+    // Without a cause, work that takes long is only in the tail of its distribution.
+    if scenario.faults.is_empty() && !has_mishaps && !has_priorities {
+        return None;
+    }
+    let hung_s =
+        HUNG_TIMES_MIN * sample.mean(Metric::TaskLatencyP50)?.max(scenario.workload.workflow_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
     let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
@@ -168,14 +178,17 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
 /// The fault as a violation, if it lasts to the end of the run and work stops because of it.
 fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
-    let (_, closes_s) = sample.window_s();
+    let (opens_s, closes_s) = sample.window_s();
+    let ends_s = closes_s + sample.scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s);
     let is_permanent =
-        at.as_s() < closes_s && lasts.as_ref().is_none_or(|lasts| at.as_s() + lasts.mean() >= closes_s);
-    if !is_permanent || !fault.effect.is_outage() {
+        at.as_s() < closes_s && lasts.as_ref().is_none_or(|lasts| at.as_s() + lasts.mean() >= ends_s);
+    if !is_permanent || matches!(fault.effect, FaultEffect::Slow(_)) {
         return None;
     }
+    let is_down = fault.effect.is_outage();
     let stopped = sample.estimate(Metric::Halted);
     let stops_work = match (stopped, &fault.target) {
+        _ if !is_down => stopped.is_some_and(|stopped| stopped.mean >= FAULTY_STOPPED_RATIO_MIN),
         (Some(stopped), _) => stopped.mean - stopped.half_width.unwrap_or(SINGLE_RUN_TOLERANCE) > TOLERANCE,
         // A backlog may be done before the fault begins.
         _ if sample.scenario.lasts_until_done() => stuck(sample).is_some(),
@@ -185,21 +198,19 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
         (None, target) => matches!(target, FaultTarget::Provider | FaultTarget::Gate(_)),
     };
     let stopped_ratio = stopped.map(|stopped| stopped.mean.min(1.0));
-    stops_work.then(|| Violation::Outage { target: fault.target.clone(), from: *at, stopped_ratio })
+    stops_work.then(|| Violation::Outage { target: fault.target.clone(), is_down, from: *at, stopped_ratio })
 }
 
 /// Overload at the peak of the phases. With limits on latency alone, these decide whether a queue that drains is fine.
 fn phase_overload(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Option<Violation> {
     let scenario = sample.scenario;
     let is_asked = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
-    if !is_asked || !steady.has_peak() || scenario.workload.backlog.is_some() {
+    if !is_asked || !steady.has_peak() || sample.has_large_backlog() {
         return None;
     }
     let bottleneck = steady.bottleneck(Metric::BusiestResource)?;
     let utilization = steady.utilization(Metric::BusiestResource)?;
-    if utilization.mean - utilization.half_width.unwrap_or(0.0) <= 1.0
-        || steady.may_be_as_low_as(&bottleneck, 1.0)
-    {
+    if utilization.mean - utilization.half_width.unwrap_or(0.0) <= 1.0 || !steady.is_linear(&bottleneck) {
         return None;
     }
     scenario.workload.phases.overload(scenario.peak_load()? / utilization.mean).map(Violation::Overload)

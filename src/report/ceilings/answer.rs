@@ -7,7 +7,7 @@ use crate::experiment::judgement::Violation;
 use crate::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict, fullest_resource};
 use crate::metrics::{Metric, ResourceLoad};
 use crate::report::caveats::{assumptions, caveats};
-use crate::report::verdict_words::{agents, agents_are, defaults, failing, resource, violations};
+use crate::report::verdict_words::{agents, agents_are, defaults, doubt, failing, resource, violations};
 use crate::scenario::Limit;
 
 /// Agents that limit nothing are mentioned if they are busier than this.
@@ -38,7 +38,10 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         Searched::Need(key, _) => enough(study, &key.key, found),
     };
     let is_cut_off = found.ending == Ending::BudgetSpent && found.estimate.is_none();
-    format!("{name}: {answer}")
+    let doubt = found.check().and_then(|check| check.doubt).map(doubt);
+    let doubt =
+        doubt.map(|doubt| format!("it is unknown whether the work succeeds: {doubt}. By the limits alone: "));
+    format!("{name}: {}{answer}", doubt.unwrap_or_default())
         + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
         + &assumptions(&study.loaded.scenario)
         + &caveats_at_ceiling(study, found)
@@ -51,7 +54,7 @@ pub(super) fn violation(found: &FoundCeiling) -> String {
 }
 
 /// The answer if the work does not succeed at the reported value, with the limit that would size for it.
-fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
+pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
     let check = found.check().filter(|check| !check.violations.is_empty())?;
     let place = match &study.searched {
         Searched::Agents => agents(check.value),
@@ -60,6 +63,7 @@ fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
         }
     };
     let origin = match (&found.broke_first, found.holds_at) {
+        _ if found.ending == Ending::BudgetSpent && found.estimate.is_none() => CUT_OFF.to_owned(),
         (_, None) => " No value meets the limits.".to_owned(),
         (Some(criterion), _) => format!(" The search arrived there by the limit {criterion} alone."),
         (None, _) => " The search ended there because no limit broke.".to_owned(),
@@ -161,7 +165,10 @@ fn needed(found: &FoundCeiling) -> String {
             format!(" More than {estimate} are too many. {}", cause(too_many, " agents"))
         }
         (None, Ending::HoldsThroughout) if too_many.failed_work().is_none() => {
-            format!(" The limits hold up to {}.", agents(too_many.holds_at.unwrap_or_default()))
+            format!(
+                " The search found no upper bound up to {}.",
+                agents(too_many.holds_at.unwrap_or_default())
+            )
         }
         _ => String::new(),
     });

@@ -69,6 +69,12 @@ pub struct CrossoverRow {
 }
 
 impl CeilingStudy<'_> {
+    /// The answer for a topology if the work does not succeed at the reported value.
+    #[cfg(feature = "cli")]
+    pub(crate) fn failure(&self, row: &CeilingRow) -> Option<String> {
+        answer::failure(self, &row.found)
+    }
+
     /// The scenario as it was searched.
     fn scenario(&self) -> Cow<'_, Scenario> {
         self.loaded.scenario.as_searched(&self.loaded.scenario.ceiling)

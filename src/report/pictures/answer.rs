@@ -24,7 +24,11 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     if study.has_overview() {
         return super::ceiling::ceiling(study);
     }
-    if asks_for_ceilings && topology_count > CEILING_LINE_COUNT_MAX {
+    // Lines of utilization look healthy where the work fails.
+    let fails = |topology| study.supported_sizes(topology).all.iter().any(super::supported::fails);
+    if asks_for_ceilings
+        && (topology_count > CEILING_LINE_COUNT_MAX || study.topologies().into_iter().any(fails))
+    {
         let chart = super::supported::supported(study);
         return Some(Chart { heading: asked(chart.heading), ..chart });
     }

@@ -11,8 +11,11 @@ use crate::report::charts::{Axis, Chart, Colour, Guide, Heading, Panel, Point, S
 use crate::report::headline_chart::limits;
 use crate::report::overview::busiest_cpu;
 
-/// The most topologies whose ceilings the subtitle states.
+/// The most topologies of which the subtitle states all ceilings.
 const STATED_COUNT_MAX: usize = 4;
+
+/// The longest list of names at a line.
+const LABEL_LENGTH_MAX: usize = 40;
 
 /// More agents than any scenario can have.
 const BEYOND_ANY_SIZE: f64 = 1e12;
@@ -29,7 +32,7 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
         panel.guides.extend(marks(study, &findings, index == 0));
     }
     let panel_px = 190.max(40 + 18 * findings.len() as u32);
-    let size = Size { width_px: 1_000, height_px: 210 + panel_px * lines.panels.len().max(2) as u32 };
+    let size = Size { width_px: 1_000, height_px: 210 + panel_px * lines.panels.len().max(3) as u32 };
     let title = match study.loaded.scenario.grows_with_agents() {
         true => "How many agents does each topology support?",
         false => "How many agents does each topology need?",
@@ -38,34 +41,46 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(Heading::new(title, subtitle(study, &findings), source), lines).with_size(size))
 }
 
-/// The ceiling of each topology, if they are few, and the limits that define it.
+/// The findings and the limits that define them. Of many topologies it states only those that no line marks.
 fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
-    let stated = findings.iter().map(|finding| format!("{}: {}", finding.name, finding.words));
-    let stated: Vec<String> = stated.filter(|_| findings.len() <= STATED_COUNT_MAX).collect();
+    let are_few = findings.len() <= STATED_COUNT_MAX;
+    let stated: Vec<&Finding> = findings.iter().filter(|finding| are_few || !finding.is_bounded).collect();
     let limits: Vec<&str> = study.loaded.scenario.ceiling.limits.iter().map(|limit| &*limit.text).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
-    let stated =
-        if stated.is_empty() { "Dashed lines mark the ceilings".to_owned() } else { stated.join("  ·  ") };
-    format!("{stated}  ·  limit: {limits}")
+    let groups =
+        groups(&stated).into_iter().map(|same| format!("{}: {}", names(&same, usize::MAX), same[0].words));
+    groups.chain([format!("limit: {limits}")]).collect::<Vec<_>>().join("  ·  ")
+}
+
+/// The findings, with those that are the same in one group.
+fn groups<'a>(findings: &[&'a Finding]) -> Vec<Vec<&'a Finding>> {
+    let mut groups: Vec<Vec<&Finding>> = Vec::new();
+    for finding in findings {
+        match groups.iter_mut().find(|group| group[0].words == finding.words) {
+            Some(group) => group.push(finding),
+            None => groups.push(vec![finding]),
+        }
+    }
+    groups
+}
+
+/// The names of a group, or their number if several take more than `length_max` bytes.
+fn names(group: &[&Finding], length_max: usize) -> String {
+    let names = group.iter().map(|finding| &*finding.name).collect::<Vec<_>>().join(", ");
+    if group.len() == 1 || names.len() <= length_max { names } else { format!("{} topologies", group.len()) }
 }
 
 /// A vertical line at each ceiling. Topologies with the same ceiling share one.
 fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
-    let marked = findings.iter().filter(|finding| finding.is_bounded);
-    let mut guides = Vec::new();
-    for (index, finding) in marked.clone().enumerate() {
-        let same = |other: &&Finding| other.words == finding.words;
-        let (Some(at), false) = (finding.at, marked.clone().take(index).any(|other| same(&other))) else {
-            continue;
-        };
-        let (names, colour) = match marked.clone().filter(same).count() {
-            1 => (finding.name.clone(), finding.colour),
-            count => (format!("{count} topologies"), Colour::Guide),
-        };
-        let label = if is_labelled { format!("{names}: {noun} {}", finding.words) } else { String::new() };
-        guides.push(Guide::vertical(at, label, colour));
-    }
+    let marked: Vec<&Finding> = findings.iter().filter(|finding| finding.is_bounded).collect();
+    let mark = |same: Vec<&Finding>| {
+        let colour = if same.len() == 1 { same[0].colour } else { Colour::Guide };
+        let label =
+            is_labelled.then(|| format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].words));
+        Some(Guide::vertical(same[0].at?, label.unwrap_or_default(), colour))
+    };
+    let mut guides: Vec<Guide> = groups(&marked).into_iter().filter_map(mark).collect();
     if is_labelled && study.loaded.scenario.grows_with_agents() && findings.len() <= STATED_COUNT_MAX {
         // A guide beyond the axis is drawn as an arrow at its edge.
         let unbounded = findings.iter().filter(|finding| !finding.is_bounded && finding.at.is_some());

@@ -28,7 +28,7 @@ impl Finding {
         let grows = scenario.grows_with_agents();
         let (last, next) =
             if grows { (sizes.largest(), sizes.above()) } else { (sizes.smallest(), sizes.below()) };
-        let estimate = sizes.ceiling().filter(|_| grows).map(f64::floor);
+        let estimate = sizes.ceiling().filter(|_| grows);
         let bound = next.filter(|next| next.judgement.support() == Support::Unsupported);
         let [last, until] = [last, bound].map(|size| size.map(|size| f64::from(size.agent_count())));
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
@@ -37,7 +37,7 @@ impl Finding {
             (None, Some(last), Some(until)) => format!("{} to {}", last.min(until), last.max(until)),
             (None, Some(last), None) => format!("{last} or {}", if grows { "more" } else { "fewer" }),
             (None, None, _) if is_unknown => "unknown".to_owned(),
-            (None, None, _) => "no size is supported".to_owned(),
+            (None, None, _) => none_supported(&sizes.all, grows),
         };
         Finding {
             name: scenario.topologies[topology].name.clone(),
@@ -62,10 +62,25 @@ impl Finding {
     }
 }
 
+/// The finding if no size is supported: `fewer than 10`, `none`.
+fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool) -> String {
+    match if grows { sizes.first() } else { sizes.last() } {
+        Some(size) if !fails(size) && size.agent_count() > 1 => {
+            format!("{} than {}", if grows { "fewer" } else { "more" }, size.agent_count())
+        }
+        _ => "none".to_owned(),
+    }
+}
+
+/// Whether the work fails at a size for another reason than overload.
+pub(super) fn fails(size: &SizeJudgement<'_>) -> bool {
+    size.judgement.violations.iter().any(|violation| !violation.is_overload())
+}
+
 /// Why a size is not supported, in a few words.
 fn cause(size: &SizeJudgement<'_>) -> Option<String> {
     let judgement = &size.judgement;
-    if judgement.violations.iter().any(|violation| !violation.is_overload()) {
+    if fails(size) {
         return Some("the work fails".to_owned());
     }
     match judgement.exceeded() {

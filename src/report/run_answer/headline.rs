@@ -15,7 +15,7 @@ struct Point {
 }
 
 /// The metric at the first and the last size, or at the largest size at the first and the last value of a sweep. Of
-/// several axes only the first varies, unless all vary together. A violation at either end comes first.
+/// several axes only the first varies, unless all vary together. The first violation comes before that.
 pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, asked: &HeadlineMetric) -> Option<String> {
     let first = swept.first();
     let points = match swept.is_swept() {
@@ -25,7 +25,7 @@ pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, asked: &HeadlineMetr
             sizes.all.iter().map(|size| point(size, asked, "with", &agents(size.agent_count()))).collect()
         }
     };
-    let failure = [points.first()?, points.last()?].into_iter().find_map(|point| point.failure.as_ref());
+    let failure = points.iter().find_map(|point| point.failure.as_ref());
     let values: Vec<&str> = points.iter().filter_map(|point| point.value.as_deref()).collect();
     let (from, to) = (values.first()?, values.last()?);
     let values = if from == to { (*from).to_owned() } else { format!("{from}; {to}") };

@@ -154,7 +154,7 @@ fn footnotes(judged: &[Judged<'_>]) -> String {
             "≥ a lower bound, since some tasks were not done at the end of the drain: it proves no upper bound",
         ),
         (is_bounded(true, &[Side::AtLeast]), "≥ nothing breaks up to there, and nothing larger was tried"),
-        (is_bounded(true, &[Side::AtMost]), "≤ not even that many agents are carried"),
+        (is_bounded(true, &[Side::AtMost]), "≤ not even that many agents are supported"),
     ];
     let text: String =
         notes.iter().filter(|(is_there, _)| *is_there).map(|(_, note)| format!("{note}\n")).collect();

@@ -143,13 +143,13 @@ impl LoadedSweep {
         }
     }
 
-    /// The default values that decide the utilization of `bottleneck` under a topology of `loaded`, which is one of the
+    /// The default values that decide a `bottleneck`, given with the CPU per task, in a topology of `loaded`, one of the
     /// combinations. A swept key is no default.
     pub(crate) fn defaults(
         &self,
         loaded: &Loaded,
         topology: usize,
-        bottleneck: &ResourceLoad,
+        bottleneck: (&ResourceLoad, f64),
     ) -> Vec<DefaultValue> {
         let Some(swept) = &self.checked.swept else {
             return defaults(&self.document, loaded, topology, bottleneck);

@@ -37,6 +37,8 @@ pub(crate) struct Remains<R> {
     pub(crate) model_server_ratio: Option<f64>,
     /// By kind of record: the time of the updates that were written.
     pub(crate) updating_ns: Vec<u128>,
+    /// The time for which the busiest lock of a hub is taken, if hubs have serial work.
+    pub(crate) serial_ns: Option<u64>,
 }
 
 impl<P: Ports> Fabric<P> {
@@ -67,6 +69,7 @@ impl<P: Ports> Fabric<P> {
         Ok(Remains {
             model_server_ratio: self.close_batch(),
             updating_ns: self.records.map_or_else(Vec::new, |records| records.updating_ns),
+            serial_ns: self.serial.and_then(|serial| serial.busy_ns_max()),
             busiest: self.plant.busiest(&plant, self.provider.as_ref().is_some_and(Provider::limits_calls)),
             plant,
             recorder: self.recorder,

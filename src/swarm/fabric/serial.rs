@@ -23,6 +23,8 @@ pub(super) struct SerialWork {
     parts: Vec<Option<SerialPart>>,
     /// By station: when its lock is free again.
     free_at: BTreeMap<StationId, SimTime>,
+    /// By station: the time in the window for which its lock is taken.
+    busy_ns: BTreeMap<StationId, u64>,
     /// By station that has stopped and keeps its work: since when, and its speed then.
     stopped: BTreeMap<StationId, (SimTime, f64)>,
 }
@@ -52,6 +54,11 @@ impl Shift {
 }
 
 impl SerialWork {
+    /// The time in the window for which the busiest lock is taken.
+    pub(super) fn busy_ns_max(&self) -> Option<u64> {
+        self.busy_ns.values().copied().max()
+    }
+
     fn part(&mut self, job: JobId) -> &mut Option<SerialPart> {
         if self.parts.len() <= job.index() {
             self.parts.resize(job.index() + 1, None);
@@ -109,6 +116,7 @@ impl<P: Ports> Fabric<P> {
         let begins_at = serial.free_at.get(&station).map_or(now, |free_at| now.max(*free_at));
         let ends_at = begins_at + demand;
         serial.free_at.insert(station, ends_at);
+        *serial.busy_ns.entry(station).or_default() += self.settings.window.overlap_ns(begins_at, ends_at);
         *serial.part(job) = Some(SerialPart { begins_at: Some(begins_at), ..part });
         self.plant.jobs.visit_mut(job).demand = ends_at - came_at;
         self.calendar.schedule(ends_at, Event::Served { station, job });

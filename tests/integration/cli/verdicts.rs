@@ -55,6 +55,7 @@ fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
         ("answers/deadline_missed", "100 % of the work misses its `deadline`"),
         ("answers/backlog_dead_hub", "work is stuck"),
         ("troubled/provider_dies", "the provider is down from 500 s on"),
+        ("troubled/most_calls_fail", "the provider is faulty from 60 s on"),
         ("troubled/shard_dies", "(shard 1) is down from 100 s on, and 2"),
         ("troubled/updates_are_lost", "of the updates are lost"),
         ("troubled/calls_fail", "25 % of the work is given up"),
@@ -155,6 +156,19 @@ fn stuck_work_is_unstable_long_before_the_budget_is_spent() {
 }
 
 #[test]
+fn rare_long_tasks_and_a_repaired_outage_are_no_violations() {
+    let hub = "agents = [20]\nduration = '600 s'\nwarm_up = '0 s'\ntopology = [{ name = 'hub', coordination.hub = {} }]\n";
+    let healthy = [
+        "workload.kind = [{ name = 'a', share = 99, solve = '1 s' }, { name = 'b', share = 1, solve = '1000 s' }]",
+        "workload.task.solve = '5 s'\nfault = [{ of = 'hub', at = '500 s', lasts = '100 s', keeps_work = true }]",
+    ];
+    for rest in healthy {
+        let answer = answer(&Sandbox::with(format!("{hub}{rest}")), "run", &[]);
+        assert!(answer.starts_with("hub: supports 20 agents"), "{rest}: {answer}");
+    }
+}
+
+#[test]
 fn a_run_that_is_too_short_gives_no_verdict() {
     assert!(answer(&sandbox("troubled/run_too_short"), "run", &[]).starts_with("hub: unknown for 10 agents"));
 }
@@ -168,6 +182,22 @@ fn work_that_completes_after_the_window_is_done() {
         "{}",
         told.stdout
     );
+}
+
+#[test]
+fn a_utilization_that_does_not_follow_from_the_mean_is_unknown() {
+    for case in ["peak_with_heartbeats", "spike_before_long_step", "calls_fail_late"] {
+        let answer = answer(&sandbox(&format!("troubled/{case}")), "run", &[]);
+        assert!(answer.contains(": unknown for") && answer.contains("only a mean"), "{case}: {answer}");
+    }
+}
+
+#[test]
+fn the_serial_part_of_a_hub_is_a_bottleneck_although_cores_are_idle() {
+    let sandbox = sandbox("troubled/serial_part_saturates");
+    let answer = answer(&sandbox, "run", &[]);
+    assert!(answer.contains("does not support 50 agents: hub (serial part) at 100 %"), "{answer}");
+    assert!((mean(&sandbox, "throughput_hz") - 20.0).abs() < 0.1);
 }
 
 #[test]

@@ -72,5 +72,10 @@ fn workers_catch_up_while_more_work_comes() {
         "workload.workflow.gate=[{name='people',staff=2,service='45 s'}]",
         "agents=[50]",
     ];
-    assert_agrees(&Sweep::of_text(text, &gate), "workers", 50, &[(CaughtUp, 4950.0 / (50.0 / 9.0 - 3.0))]);
+    // The workers catch up at the same time, although the queue at an overloaded gate grows.
+    let gated = Sweep::of_text(text, &gate);
+    let cell = gated.cell("workers", 50);
+    assert_eq!(cell.status(), RunStatus::NoSteadyState);
+    let mean_s = cell.estimate(CaughtUp).expect("the workers catch up").mean;
+    assert!((mean_s / (4950.0 / (50.0 / 9.0 - 3.0)) - 1.0).abs() < 0.015, "{mean_s} s");
 }
