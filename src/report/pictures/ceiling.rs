@@ -11,11 +11,11 @@ use crate::report::charts::{Axis, Chart, Colour, Guide, Heading, Panel, Point, S
 use crate::report::headline_chart::limits;
 use crate::report::overview::busiest_cpu;
 
-/// The most topologies of which the subtitle states all ceilings.
-const STATED_COUNT_MAX: usize = 4;
+/// The most topologies among which arrows point to ceilings beyond the axis.
+const ARROW_COUNT_MAX: usize = 4;
 
 /// The longest list of names at a line.
-const LABEL_LENGTH_MAX: usize = 40;
+const LABEL_LENGTH_MAX: usize = 24;
 
 /// More agents than any scenario can have.
 const BEYOND_ANY_SIZE: f64 = 1e12;
@@ -27,6 +27,7 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     let findings: Vec<Finding> =
         study.topologies().into_iter().map(|topology| Finding::of(study, topology)).collect();
     let panels = [latency(study), cpu(study), redundant_work(study), synthesis_paths(study)];
+    let panels = panels.into_iter().filter(Panel::shows_something);
     let mut lines = lines_over(Axis::log("agents", Unit::Count), panels)?.with_keys(run_keys(study));
     for (index, panel) in lines.panels.iter_mut().enumerate() {
         panel.guides.extend(marks(study, &findings, index == 0));
@@ -41,10 +42,9 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(Heading::new(title, subtitle(study, &findings), source), lines).with_size(size))
 }
 
-/// The findings and the limits that define them. Of many topologies it states only those that no line marks.
+/// The findings and the limits that define them.
 fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
-    let are_few = findings.len() <= STATED_COUNT_MAX;
-    let stated: Vec<&Finding> = findings.iter().filter(|finding| are_few || !finding.is_bounded).collect();
+    let stated: Vec<&Finding> = findings.iter().collect();
     let limits: Vec<&str> = study.loaded.scenario.ceiling.limits.iter().map(|limit| &*limit.text).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
     let groups =
@@ -74,21 +74,20 @@ fn names(group: &[&Finding], length_max: usize) -> String {
 fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
     let marked: Vec<&Finding> = findings.iter().filter(|finding| finding.is_bounded).collect();
+    let colour = |same: &[&Finding]| if same.len() == 1 { same[0].colour } else { Colour::Guide };
     let mark = |same: Vec<&Finding>| {
-        let colour = if same.len() == 1 { same[0].colour } else { Colour::Guide };
         let label =
             is_labelled.then(|| format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].words));
-        Some(Guide::vertical(same[0].at?, label.unwrap_or_default(), colour))
+        Some(Guide::vertical(same[0].at?, label.unwrap_or_default(), colour(&same)))
     };
     let mut guides: Vec<Guide> = groups(&marked).into_iter().filter_map(mark).collect();
-    if is_labelled && study.loaded.scenario.grows_with_agents() && findings.len() <= STATED_COUNT_MAX {
+    if is_labelled && study.loaded.scenario.grows_with_agents() && findings.len() <= ARROW_COUNT_MAX {
         // A guide beyond the axis is drawn as an arrow at its edge.
         let unbounded = findings.iter().filter(|finding| !finding.is_bounded && finding.at.is_some());
-        guides.extend(
-            unbounded.map(|one| {
-                Guide::vertical(BEYOND_ANY_SIZE, format!("{}: {}", one.name, one.words), one.colour)
-            }),
-        );
+        guides.extend(groups(&unbounded.collect::<Vec<_>>()).into_iter().map(|same| {
+            let label = format!("{}: {}", names(&same, LABEL_LENGTH_MAX), same[0].words);
+            Guide::vertical(BEYOND_ANY_SIZE, label, colour(&same))
+        }));
     }
     guides
 }

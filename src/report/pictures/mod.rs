@@ -170,8 +170,17 @@ mod tests {
 
     #[test]
     fn what_problems_bring_is_drawn_where_tasks_have_problems() {
-        let always =
-            ["answer", "latency", "hub_cpu", "resources", "throughput", "links", "time_parts", "timeline"];
+        let always = [
+            "ceiling",
+            "answer",
+            "latency",
+            "hub_cpu",
+            "resources",
+            "throughput",
+            "links",
+            "time_parts",
+            "timeline",
+        ];
         assert_eq!(names(&Sample::without_problems()), always);
         let more = ["redundant_work", "synthesis_paths", "load", "traffic", "propagation"];
         assert_eq!(names(&Sample::with_problems()), [&always[..], &more].concat());
