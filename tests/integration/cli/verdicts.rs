@@ -60,7 +60,7 @@ fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
         ("troubled/updates_are_lost", "of the updates are lost"),
         ("troubled/calls_fail", "25 % of the work is given up"),
         ("troubled/backlog_times_out", "work is stuck, and 20 of the jobs"),
-        ("troubled/network_fails", "of the clients wait for work that hangs"),
+        ("troubled/network_fails", "the network is faulty from 100 s on, and 100 %"),
         ("troubled/calls_hang", "of the clients wait for work that hangs"),
     ];
     for (case, violation) in cases {
