@@ -9,7 +9,7 @@ mod utilization;
 mod violation;
 
 pub(crate) use sizes::{SizeJudgement, SupportedSizes};
-pub(super) use utilization::busiest_limit;
+pub(crate) use utilization::busiest_limit;
 pub(crate) use violation::Violation;
 
 use super::{RunResult, pooled_estimate};

@@ -2,6 +2,7 @@
 
 use super::metric_words::phrase;
 use crate::experiment::CellResult;
+use crate::experiment::judgement::busiest_limit;
 use crate::metrics::Metric;
 use crate::scenario::{Limited, Loaded};
 
@@ -44,12 +45,18 @@ impl HeadlineMetric {
         })
     }
 
-    /// The cells of the kind or phase that is asked about.
+    /// The cells of the kind or phase that is asked about. As in verdicts, their busiest resource leaves out agents
+    /// that are busy at any size.
     pub(super) fn cells(&self, cells: &[CellResult]) -> Vec<CellResult> {
+        let of_group =
+            |cell: &CellResult| self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group));
+        let mut cells: Vec<CellResult> = cells.iter().map(of_group).collect();
+        for run in cells.iter_mut().flat_map(|cell| &mut cell.runs) {
+            if let Some(utilization) = busiest_limit(run) {
+                run.summary.figures.set(Metric::BusiestResource, utilization);
+            }
+        }
         cells
-            .iter()
-            .map(|cell| self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group)))
-            .collect()
     }
 
     /// The metric in words.

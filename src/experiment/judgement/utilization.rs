@@ -21,7 +21,7 @@ const PERIODIC_KINDS: [&str; 6] = ["heartbeat", "summary", "fetch", "empty", "po
 const ERROR_MAX: f64 = 0.05;
 
 /// The utilization of the busiest resource that limits the size of the swarm, in one run.
-pub(in crate::experiment) fn busiest_limit(run: &RunResult) -> Option<f64> {
+pub(crate) fn busiest_limit(run: &RunResult) -> Option<f64> {
     let limits = run.summary.figures.resources().iter().filter(|load| load.is_limit());
     limits.map(|load| load.busy_ratio).reduce(f64::max)
 }

@@ -47,16 +47,22 @@ fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
     let stated: Vec<&Finding> = findings.iter().collect();
     let limits: Vec<&str> = study.loaded.scenario.ceiling.limits.iter().map(|limit| &*limit.text).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
-    let groups =
-        groups(&stated).into_iter().map(|same| format!("{}: {}", names(&same, usize::MAX), same[0].words));
+    let words = |finding: &Finding| match &finding.cause {
+        // The CPU panel shows such a bottleneck.
+        Some(cause) if !cause.ends_with(" CPU") => format!("{} ({cause})", finding.words),
+        _ => finding.words.clone(),
+    };
+    let groups = groups(&stated, words)
+        .into_iter()
+        .map(|same| format!("{}: {}", names(&same, usize::MAX), words(same[0])));
     groups.chain([format!("limit: {limits}")]).collect::<Vec<_>>().join("  ·  ")
 }
 
-/// The findings, with those that are the same in one group.
-fn groups<'a>(findings: &[&'a Finding]) -> Vec<Vec<&'a Finding>> {
+/// The findings, with those that have the same `words` in one group.
+fn groups<'a>(findings: &[&'a Finding], words: impl Fn(&Finding) -> String) -> Vec<Vec<&'a Finding>> {
     let mut groups: Vec<Vec<&Finding>> = Vec::new();
     for finding in findings {
-        match groups.iter_mut().find(|group| group[0].words == finding.words) {
+        match groups.iter_mut().find(|group| words(group[0]) == words(finding)) {
             Some(group) => group.push(finding),
             None => groups.push(vec![finding]),
         }
@@ -74,17 +80,18 @@ fn names(group: &[&Finding], length_max: usize) -> String {
 fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
     let marked: Vec<&Finding> = findings.iter().filter(|finding| finding.is_bounded).collect();
+    let words = |finding: &Finding| finding.words.clone();
     let colour = |same: &[&Finding]| if same.len() == 1 { same[0].colour } else { Colour::Guide };
     let mark = |same: Vec<&Finding>| {
         let label =
             is_labelled.then(|| format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].words));
         Some(Guide::vertical(same[0].at?, label.unwrap_or_default(), colour(&same)))
     };
-    let mut guides: Vec<Guide> = groups(&marked).into_iter().filter_map(mark).collect();
+    let mut guides: Vec<Guide> = groups(&marked, words).into_iter().filter_map(mark).collect();
     if is_labelled && study.loaded.scenario.grows_with_agents() && findings.len() <= ARROW_COUNT_MAX {
         // A guide beyond the axis is drawn as an arrow at its edge.
         let unbounded = findings.iter().filter(|finding| !finding.is_bounded && finding.at.is_some());
-        guides.extend(groups(&unbounded.collect::<Vec<_>>()).into_iter().map(|same| {
+        guides.extend(groups(&unbounded.collect::<Vec<_>>(), words).into_iter().map(|same| {
             let label = format!("{}: {}", names(&same, LABEL_LENGTH_MAX), same[0].words);
             Guide::vertical(BEYOND_ANY_SIZE, label, colour(&same))
         }));

@@ -19,7 +19,7 @@ pub(super) struct Finding {
     /// `≈ 200`, `1000 to 3000`, `3000 or more`.
     pub(super) words: String,
     /// What breaks first.
-    cause: Option<String>,
+    pub(super) cause: Option<String>,
 }
 
 impl Finding {
