@@ -55,8 +55,11 @@ test("all charts are drawn, and the answer comes first", async () => {
 });
 
 test("the page opens with the figure of the ceilings, and names overrides", async () => {
-  const scenario = join(ROOT, "scenarios/hub_ceiling.toml");
-  ceiling("run", scenario, "--agents", "10,30", "--set", "agent.send=1ms", "--out", "changed");
+  const scenario = `agents = [10, 30]
+duration = "200 s"
+topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]
+`;
+  ceiling("run", write("changed.toml", scenario), "--set", "agent.send=1ms", "--out", "changed");
   const shown = await opened(page("changed.html", "changed"));
   const figure = shown.locator("header img");
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
