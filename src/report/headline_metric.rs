@@ -18,8 +18,8 @@ pub(super) struct HeadlineMetric {
 
 impl HeadlineMetric {
     /// The first of these that `is_there`: the metric that `[ceiling]` limits, if the scenario has it; the metric of
-    /// the first expectation, or else of the first claim; wrong answers, where agents mislead others; the busy share of the
-    /// busiest resource.
+    /// the first expectation, or else of the first claim; wrong answers, if agents mislead others; the utilization
+    /// of the busiest resource.
     pub(super) fn of(loaded: &Loaded, is_there: impl Fn(Metric) -> bool) -> Option<Self> {
         let limited = loaded.scenario.ceiling.limits.iter().filter_map(|limit| match limit.limited {
             Limited::Metric(metric) => Some(metric),

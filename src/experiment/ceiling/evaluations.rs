@@ -24,7 +24,7 @@ pub struct Evaluation {
     /// Its runs, by replicate, from zero without a gap.
     pub runs: Vec<RunResult>,
     pub(super) length: Length,
-    /// Of the first evaluation of a search: the findings about its result.
+    /// The check of the search's result. Only the first evaluation of a search has it.
     pub(super) check: Option<Box<Check>>,
 }
 

@@ -18,7 +18,7 @@ const METRICS: [Metric; 4] =
 /// small systematic effects.
 const FACTOR_MIN: f64 = 1.2;
 
-/// Of two independent runs from the same distribution, a given one has the larger figure at most this often.
+/// The highest probability that one run has a larger value than an independent run of the same distribution.
 const CHANCE: f64 = 0.5;
 
 pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
