@@ -20,10 +20,9 @@ mod work;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use coordination_ceiling::kernel::{BucketQueue, Heap, Key};
-
 use bare::Bare;
 use comparison::{Entrant, Plan, print_table, run_rounds};
+use coordination_ceiling::kernel::{BucketQueue, Heap, Key};
 use desque_phold::DesquePhold;
 use ours::Ours;
 use work::DELAY_NS_MEAN;

@@ -15,31 +15,21 @@
 //! `ARCHITECTURE.md`'s list. Start with [`scenario::Scenario`] (what is asked), [`swarm::Fabric`] (what a
 //! plane may do), [`simulation::run`] (one run) and [`metrics::Metric`] (what is measured).
 
-pub mod analysis;
 #[cfg(feature = "cli")]
 pub mod cli;
-pub mod coordination;
-#[cfg(feature = "search")]
-pub mod experiment;
 #[cfg(feature = "cli")]
 pub mod fuzz;
+
+pub use ceiling_core::{kernel, metrics, quantities, random, stations};
 #[cfg(feature = "cli")]
-pub mod import;
-pub mod kernel;
-pub mod learning;
-pub mod metrics;
-pub mod outcome;
+pub use ceiling_import as import;
+pub use ceiling_model::{coordination, learning, swarm, workload};
+pub use ceiling_outcome as outcome;
 #[cfg(feature = "search")]
-pub mod page;
-pub mod quantities;
-pub mod random;
+pub use ceiling_report::{page, report, session};
+pub use ceiling_scenario as scenario;
+pub use ceiling_sim as simulation;
+pub use ceiling_study::analysis;
 #[cfg(feature = "search")]
-pub mod report;
-pub mod scenario;
-#[cfg(feature = "search")]
-pub mod session;
-pub mod simulation;
-pub mod stations;
-pub mod swarm;
-pub mod tables;
-pub mod workload;
+pub use ceiling_study::experiment;
+pub use ceiling_tables as tables;

@@ -4,6 +4,7 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_study::internal::each_on_threads;
 use clap::Args;
 
 use super::arguments::{Changes, job_count, one_or_more};
@@ -16,7 +17,7 @@ use super::output::{print, tell};
 use super::progress::Progress;
 use super::run_cache;
 use crate::analysis::closed_form_ceiling;
-use crate::experiment::{Execution, Keeping, each_on_threads, find_ceiling};
+use crate::experiment::{Execution, Keeping, find_ceiling};
 use crate::report::{
     Coverage, OutputFile, OutputFolder, Study, Trial, coverage_csv, coverage_table, with_manifest,
 };

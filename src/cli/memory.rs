@@ -2,6 +2,7 @@
 
 use std::num::NonZeroUsize;
 
+use ceiling_scenario::internal::SweepSize;
 use indicatif::HumanBytes;
 
 use super::clock::{address_space_bytes_max, default_job_count, physical_memory_bytes};
@@ -10,8 +11,8 @@ use super::footprint::Footprint;
 use super::input::Input;
 use super::output::tell;
 use crate::experiment::{Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX};
+use crate::scenario::Loaded;
 use crate::scenario::document::Sources;
-use crate::scenario::{Loaded, SweepSize};
 
 /// Memory that the results of a run take until all files are written, including their rows. Measured: 866 MB with
 /// 100,000 runs of two agents.

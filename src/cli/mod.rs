@@ -52,9 +52,8 @@ use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 
-use clap::{CommandFactory, FromArgMatches};
-
 use arguments::{Arguments, Verb};
+use clap::{CommandFactory, FromArgMatches};
 pub use clock::{memory_bytes_max, wall_ns};
 pub use cluster::{Cluster, ClusterWork};
 

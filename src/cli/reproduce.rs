@@ -11,7 +11,9 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use checked::Checked;
 use clap::Args;
+use standing::{Kind, Standing, standing};
 
 use super::arguments::{Changes, job_count};
 use super::exit::{Failure, Outcome};
@@ -28,8 +30,6 @@ use crate::experiment::{Execution, Keeping};
 use crate::report::{
     CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, reason, write_file,
 };
-use checked::Checked;
-use standing::{Kind, Standing, standing};
 
 /// Options of `reproduce`.
 #[derive(Args, Debug)]

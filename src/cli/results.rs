@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use ceiling_report::internal::overview;
+
 use super::arguments::Format;
 use super::clock::memory_bytes_max;
 use super::exit::{Failure, Outcome};
@@ -14,7 +16,7 @@ use super::notes::tell_of_empty_cells;
 use super::output::{print, tell};
 use crate::analysis::Precision;
 use crate::experiment::{CellResult, Searched};
-use crate::report::{OutputFolder, SweepStudy, overview, run_answers, summary};
+use crate::report::{OutputFolder, SweepStudy, run_answers, summary};
 
 /// Which scenario the results are of, where they go, and what is printed.
 pub(super) struct Target<'a> {

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::io;
 
+use ceiling_study::internal::each_on_threads;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
@@ -12,7 +13,7 @@ use super::files::with_files;
 use super::metamorphic::is_statistical;
 use super::trial::{ANY_EVENT_COUNT, Tried, tried};
 use super::{Complaint, DrawnScenario, Extent, Property, drawn_scenario};
-use crate::experiment::{Clock, Observer, Piece, each_on_threads};
+use crate::experiment::{Clock, Observer, Piece};
 use crate::random::{Address, Purpose};
 
 /// What is to be tried.

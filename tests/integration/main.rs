@@ -1,18 +1,11 @@
-//! Integration: what the whole house must hold to, through the path that the command takes.
+//! Tests of the command, the documents, the committed results and the released API.
 //!
-//! One binary, so that the library is linked once. Every module is one kind of promise.
+//! They are one binary, so that the library is linked once.
 
-mod allocation;
 mod cli;
-mod conformance;
-mod coordination;
-mod determinism;
 mod docs;
-mod exact;
-mod fairness;
 mod findings;
 mod import;
-mod learning;
 mod oracles;
 mod ordinary_files;
 mod own_plane;
@@ -21,8 +14,8 @@ mod questions;
 mod readers;
 mod readme;
 mod released;
-mod replay;
 mod statements;
+#[expect(dead_code, reason = "the tests of ceiling-study use the rest")]
+#[path = "../../crates/study/tests/simulation/sweep.rs"]
 mod sweep;
 mod tidy;
-mod workflows;

@@ -28,7 +28,7 @@ fn their_tables_are_those_of_the_results() {
 
 #[test]
 fn the_scenario_is_the_one_that_init_writes() {
-    let starter = text("src/session/starter.toml");
+    let starter = text("crates/report/src/session/starter.toml");
     let shown = starter.split_once("\n\n").expect("a head and a body").1;
     assert!(text("docs/scenarios.md").contains(shown));
 }

@@ -39,7 +39,7 @@ interface Exports {
 
 /** The simulator of the pages, asked as a page asks it. */
 export async function simulator(): Promise<(question: object) => Record<string, unknown>> {
-  const code = gunzipSync(readFileSync(join(ROOT, "src/page/assets/simulator.wasm.gz")));
+  const code = gunzipSync(readFileSync(join(ROOT, "crates/report/src/page/assets/simulator.wasm.gz")));
   const { instance } = await WebAssembly.instantiate(code, {});
   const exports = instance.exports as unknown as Exports;
   return (question) => {

@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use ceiling_report::internal::aligned;
+
 use super::super::arguments::Format;
 use super::super::exit::{Failure, Outcome};
 use super::super::interrupt::Interrupt;
@@ -9,7 +11,6 @@ use super::super::output::{print, tell};
 use super::files::write_files;
 use super::{FindOptions, key, search, suffix};
 use crate::experiment::FoundCeiling;
-use crate::report::aligned;
 use crate::scenario::{Loaded, VariedKey};
 
 /// A knob, and what one more costs.

@@ -1,5 +1,7 @@
 //! Made: the files of a folder of results, as its command leaves them, and the table that it prints if that is kept there.
 
+use ceiling_report::internal::overview;
+
 use super::standing::{Kind, Standing};
 use crate::cli::cells::{execute, plan, search};
 use crate::cli::clock::memory_bytes_max;
@@ -9,7 +11,7 @@ use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
 use crate::experiment::Execution;
-use crate::report::{OutputFile, SweepStudy, ceiling_table, coverage_table, overview};
+use crate::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
 
 /// The name of the file with what was printed.
 const TABLE: &str = "table.txt";

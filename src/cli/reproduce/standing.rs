@@ -3,13 +3,13 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use ceiling_report::internal::is_hash_of;
 use serde_json::Value;
 
 use super::unreadable;
 use crate::cli::exit::Failure;
 use crate::cli::input::Input;
 use crate::cli::output::tell;
-use crate::report::is_hash_of;
 
 /// A folder of results that can be made again.
 pub(super) struct Standing {

@@ -2,9 +2,10 @@
 //!
 //! A search takes as long as dozens of runs, so only scenarios with a `[ceiling]` table are searched.
 
+use ceiling_study::internal::Support;
+
 use super::confirmation::is_confirmed;
 use super::{Trial, cell_and_support, reseeded};
-use crate::experiment::judgement::Support;
 use crate::experiment::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 use crate::fuzz::trial::ON_ONE_THREAD;
 use crate::scenario::Scenario;

@@ -6,10 +6,11 @@ mod renaming;
 mod reordering;
 mod wrapping;
 
+use ceiling_study::internal::{Sample, Support, judge};
+
 use super::files::load;
 use super::trial::{ON_ONE_THREAD, plan_at};
 use super::{Property, Trial};
-use crate::experiment::judgement::{Sample, Support, judge};
 use crate::experiment::{CellResult, execute};
 use crate::metrics::RunSummary;
 use crate::random::mixed;

@@ -4,12 +4,12 @@
 //! That can move a system across a limit. So the property applies where both forms have nearly the same figures, and
 //! demands that these are classified alike.
 
+use ceiling_study::internal::Support;
 use serde_json::json;
 
 use super::confirmation::is_confirmed;
 use super::{Trial, cell_and_support, file_of, reseeded, resolved};
 use crate::experiment::CellResult;
-use crate::experiment::judgement::Support;
 use crate::metrics::Metric;
 use crate::scenario::{Limit, Scenario, ScenarioFile, StepFile, WorkflowFile};
 use crate::workload::ArrivalPlan;

@@ -336,7 +336,7 @@ fn the_mistakes_of_all_files_are_told_at_once() {
 
 #[test]
 fn a_scenario_cut_anywhere_is_read_or_refused_but_never_a_panic() {
-    let starter = include_str!("../../../src/session/starter.toml");
+    let starter = include_str!("../../../crates/report/src/session/starter.toml");
     for cut in (0..starter.len()).step_by(41).filter(|cut| starter.is_char_boundary(*cut)) {
         let told = Sandbox::with(&starter[..cut]).ceiling(&["check", "scenario.toml"]);
         let is_fine = told.code == Some(0) && told.stderr.is_empty();

@@ -1,82 +1,31 @@
-//! Import: what a record says is found again, however it is written.
+//! Import together with the commands that write its input and read its output.
 
-mod correlation;
-mod daily_load;
-mod damaged;
-mod desk;
-mod formats;
+#[expect(dead_code, reason = "the tests of ceiling-import use the rest")]
+#[path = "../../../crates/import/tests/import/generator.rs"]
 mod generator;
-mod job_logs;
+#[expect(dead_code, reason = "the tests of ceiling-import use the rest")]
+#[path = "../../../crates/import/tests/import/helpers.rs"]
+mod helpers;
 mod known_truth;
-mod limits;
-mod runs;
-mod samples;
-mod spans;
-mod stragglers;
+#[path = "../../../crates/import/tests/import/office_log.rs"]
+mod office_log;
 mod teams;
-mod tools;
-mod transcripts;
 
-use std::fs;
-use std::path::PathBuf;
+use std::process::Command;
 
-use coordination_ceiling::import::{Comparison, Import, Imported, Parameter};
-use tempfile::TempDir;
+use self::helpers::{Files, found, imported};
+use self::office_log::{log, office};
 
-/// Files of a record, in a folder of their own.
-struct Files {
-    folder: TempDir,
-    paths: Vec<PathBuf>,
-}
-
-impl Files {
-    fn of(files: &[(&str, &[u8])]) -> Files {
-        let folder = tempfile::tempdir().expect("a temporary folder");
-        let write = |(name, bytes): &(&str, &[u8])| {
-            let path = folder.path().join(name);
-            fs::write(&path, bytes).expect("the folder is ours");
-            path
-        };
-        let paths = files.iter().map(write).collect();
-        Files { folder, paths }
-    }
-
-    /// What comes of them without anything held back.
-    fn imported(&self, import: Import) -> Imported {
-        let imported = import.with_holdout(0.0).run(&self.paths, &[], "times.csv");
-        imported.unwrap_or_else(|error| panic!("{}: {error}", self.folder.path().display()))
-    }
-}
-
-/// What comes of one file.
-fn imported(text: impl AsRef<[u8]>) -> Imported {
-    Files::of(&[("record", text.as_ref())]).imported(Import::default())
-}
-
-/// A parameter that was found.
-fn found<'i>(imported: &'i Imported, key: &str) -> &'i Parameter {
-    let parameters = &imported.scenario.parameters;
-    let parameter = parameters.iter().find(|parameter| parameter.key == key);
-    parameter.unwrap_or_else(|| panic!("no {key} in {parameters:?}"))
-}
-
-/// What comes of one file, with a forecast of its last third that misses nothing.
-fn forecast(text: &str) -> Imported {
-    let files = Files::of(&[("record", text.as_bytes())]);
-    let imported = Import::default().run(&files.paths, &[], "times.csv").expect("it is a record");
-    let compared = &imported.backtest.as_ref().expect("a part was held back").comparisons;
-    assert!(!compared.is_empty() && compared.iter().all(Comparison::is_covered), "{compared:#?}");
-    imported
-}
-
-/// A parameter differs from its true value by no more than this share of it.
-#[track_caller]
-fn assert_near(imported: &Imported, key: &str, truth: f64, ratio: f64) {
-    let own = found(imported, key);
-    assert!((own.mean - truth).abs() <= ratio * truth, "{truth}: {own:?}");
-}
-
-#[track_caller]
-fn assert_lacks(imported: &Imported, words: &str) {
-    assert!(!imported.scenario.text.contains(words), "{}", imported.scenario.text);
+#[test]
+fn workers_are_found_for_the_peak() {
+    let scenario = imported(log(60.0, 1, office)).scenario;
+    let files =
+        Files::of(&[("day.toml", scenario.text.as_bytes()), ("times.csv", scenario.table.as_bytes())]);
+    let output = Command::new(env!("CARGO_BIN_EXE_ceiling"))
+        .args(["find", "day.toml", "--quiet", "--precision", "0.05", "--agents-max", "20"])
+        .current_dir(files.folder.path())
+        .output()
+        .expect("the program starts");
+    // 130 /h × 2 min ÷ 80 % = 5.4 workers; the mean would take 1.5.
+    assert!(String::from_utf8_lossy(&output.stdout).contains("needs 5."), "{output:?}");
 }

@@ -1,0 +1,5 @@
+//! Passes the hash of this crate's sources to the crates above it.
+
+fn main() {
+    ceiling_source_hash::SourceHash::of_dependencies().with_sources("src", &[]).export();
+}

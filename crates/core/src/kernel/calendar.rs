@@ -1,0 +1,248 @@
+//! Calendar: the pending events of a run (the future event list), and its clock.
+//!
+//! Events are popped by time, and simultaneous ones in the order in which they were scheduled. The clock advances only
+//! when an event is popped. Once the calendar has reached its largest size, scheduling and popping allocate nothing.
+
+use std::collections::VecDeque;
+
+use super::buckets::FORESIGHT;
+use super::entry::{Entry, Scheduled};
+use super::key::{Key, SCHEDULED_COUNT_MAX, TieOrder};
+use super::queue::{Queue, QueueKind};
+use super::time::SimTime;
+
+/// Number of pops before an event at which the caller gets the first hint, to prefetch its data,
+const HINT_DISTANCE: usize = 20;
+/// and the second hint, when the data prefetched at the first one has arrived.
+const LAST_HINT_DISTANCE: usize = 12;
+const _: () = assert!(LAST_HINT_DISTANCE < HINT_DISTANCE && HINT_DISTANCE < FORESIGHT);
+
+/// Pending events, each with a payload `E`, and the current simulated time.
+#[derive(Debug)]
+pub struct Calendar<E: Copy> {
+    queue: Queue<Scheduled<E>>,
+    /// Events scheduled for the current instant. They arrive in order, so they need no sorting.
+    immediate: VecDeque<E>,
+    now: SimTime,
+    scheduled_count: u64,
+    tie_order: TieOrder,
+}
+
+impl<E: Copy> Default for Calendar<E> {
+    fn default() -> Self {
+        Self::with_queue(QueueKind::Auto, TieOrder::Schedule)
+    }
+}
+
+impl<E: Copy> Calendar<E> {
+    /// An empty calendar at [`SimTime::ZERO`].
+    pub fn with_queue(queue_kind: QueueKind, tie_order: TieOrder) -> Self {
+        Calendar {
+            queue: Queue::with_kind(queue_kind),
+            immediate: VecDeque::new(),
+            now: SimTime::ZERO,
+            scheduled_count: 0,
+            tie_order,
+        }
+    }
+
+    /// Reserves memory for `pending_count` events.
+    pub fn reserve(&mut self, pending_count: usize) {
+        self.queue.reserve(pending_count);
+    }
+
+    /// The time of the last popped event.
+    #[inline]
+    pub fn now(&self) -> SimTime {
+        self.now
+    }
+
+    /// Number of pending events.
+    #[inline]
+    pub fn len(&self) -> usize {
+        self.queue.len() + self.immediate.len()
+    }
+
+    /// Whether no event is pending.
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Number of events scheduled since the start.
+    #[inline]
+    pub fn scheduled_count(&self) -> u64 {
+        self.scheduled_count
+    }
+
+    /// When the next event is due.
+    #[inline]
+    pub fn peek_time(&self) -> Option<SimTime> {
+        if !self.immediate.is_empty() {
+            return Some(self.now);
+        }
+        let first = self.queue.first();
+        (first != Key::LAST).then(|| first.at())
+    }
+
+    /// Schedules `event` for `at`.
+    ///
+    /// # Panics
+    /// If `at` is in the past, perhaps if 2²⁴ − 1 events are pending already, and if 2⁴⁰ have been scheduled
+    /// since the start: a caller that may reach these limits has to count its events.
+    // Always inlined, so that an event is written from registers. A copy through memory would have to wait for all
+    // earlier writes (store forwarding), 30 ns at a million pending events.
+    #[inline(always)]
+    pub fn schedule(&mut self, at: SimTime, event: E) {
+        assert!(at >= self.now, "an event is scheduled for a time that has passed");
+        let key = self.next_key(at);
+        if at == self.now && self.tie_order == TieOrder::Schedule {
+            self.immediate.push_back(event);
+        } else {
+            self.queue.push(Scheduled::new(key, event));
+        }
+    }
+
+    /// Removes and returns the next event, and advances the clock to its time.
+    #[inline]
+    pub fn pop(&mut self) -> Option<(SimTime, E)> {
+        self.pop_hinted(|_| ())
+    }
+
+    /// Like [`Calendar::pop`]; also calls `hint` with an event due a few pops later, if one is known, so that the
+    /// caller can prefetch the memory that it will use ([`prefetch_read`](super::prefetch_read)). Another event may
+    /// still be scheduled before it, and some events get no hint, so only speed may depend on hints.
+    #[inline]
+    pub fn pop_hinted(&mut self, hint: impl FnOnce(&E)) -> Option<(SimTime, E)> {
+        self.pop_hinted_twice(hint, |_| ())
+    }
+
+    /// Like [`Calendar::pop_hinted`]; also calls `last_hint` with an event that is due sooner. The memory prefetched at
+    /// its first hint has arrived by then and can be followed to more.
+    #[inline(always)]
+    pub fn pop_hinted_twice(
+        &mut self,
+        hint: impl FnOnce(&E),
+        last_hint: impl FnOnce(&E),
+    ) -> Option<(SimTime, E)> {
+        if let Some(event) = self.pop_immediate() {
+            return Some((self.now, event));
+        }
+        let next = self.queue.pop()?;
+        if let Some(coming) = self.queue.foreseen(HINT_DISTANCE) {
+            hint(coming.payload());
+        }
+        if let Some(coming) = self.queue.foreseen(LAST_HINT_DISTANCE) {
+            last_hint(coming.payload());
+        }
+        assert!(next.key().at() >= self.now, "an event is popped after its time");
+        self.now = next.key().at();
+        Some((self.now, *next.payload()))
+    }
+
+    /// The events that are still pending, in no particular order. It is slow, since it visits all buckets: for the end
+    /// of a run.
+    pub fn pending(&self) -> impl Iterator<Item = &E> {
+        self.queue.payloads().chain(&self.immediate)
+    }
+
+    /// When the last pending event before `limit` is due; now if there is none. It visits all pending events.
+    pub fn last_time_before(&self, limit: SimTime) -> SimTime {
+        self.queue.last_before(limit).map_or(self.now, Key::at)
+    }
+
+    /// The next event of the current instant, unless the queue has one of the same instant: that was scheduled before
+    /// the instant came.
+    #[inline(always)]
+    fn pop_immediate(&mut self) -> Option<E> {
+        if self.immediate.is_empty() || self.queue.is_due(self.now) {
+            return None;
+        }
+        self.immediate.pop_front()
+    }
+
+    #[inline]
+    fn next_key(&mut self, at: SimTime) -> Key {
+        assert!(self.scheduled_count < SCHEDULED_COUNT_MAX, "a run schedules more than 2^40 events");
+        let key = Key::new(at, self.tie_order.place(self.scheduled_count), 0);
+        self.scheduled_count += 1;
+        key
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SOON: SimTime = SimTime::from_ns(10);
+
+    fn drained(mut calendar: Calendar<u32>) -> Vec<u32> {
+        std::iter::from_fn(|| calendar.pop()).map(|(_, event)| event).collect()
+    }
+
+    #[test]
+    fn events_of_one_instant_come_in_schedule_order() {
+        let mut calendar = Calendar::default();
+        (0..100).for_each(|event| calendar.schedule(SOON, event));
+        assert_eq!(drained(calendar), (0..100).collect::<Vec<u32>>());
+    }
+
+    #[test]
+    fn an_event_scheduled_for_now_waits_for_those_that_were_pending_before() {
+        let mut calendar = Calendar::default();
+        (0..3).for_each(|event| calendar.schedule(SOON, event));
+        calendar.schedule(SimTime::from_ns(11), 4);
+        calendar.pop();
+        calendar.schedule(calendar.now(), 3);
+        assert_eq!(drained(calendar), [1, 2, 3, 4]);
+    }
+
+    #[test]
+    fn shuffled_ties_lose_no_event_and_stay_within_their_instant() {
+        let mut calendar = Calendar::with_queue(QueueKind::Auto, TieOrder::Shuffled(1));
+        (0..200).for_each(|event| calendar.schedule(SimTime::from_ns(u64::from(event / 100)), event));
+        let order = drained(calendar);
+        let (mut first, mut second) = (order[..100].to_vec(), order[100..].to_vec());
+        assert!(!first.is_sorted() && !second.is_sorted());
+        first.sort_unstable();
+        second.sort_unstable();
+        assert_eq!([first, second].concat(), (0..200).collect::<Vec<u32>>());
+    }
+
+    #[test]
+    fn most_events_are_hinted_before_they_come() {
+        let mut calendar = Calendar::with_queue(QueueKind::Buckets, TieOrder::Schedule);
+        (0..10_000).for_each(|event| calendar.schedule(SimTime::from_ns(1 + u64::from(event)), event));
+        let mut hinted = vec![false; 10_000];
+        let mut foreseen_count = 0;
+        while let Some((_, event)) = calendar.pop_hinted(|&coming: &u32| hinted[coming as usize] = true) {
+            foreseen_count += u32::from(hinted[event as usize]);
+        }
+        assert!(foreseen_count > 9_900, "{foreseen_count} of 10000");
+    }
+
+    #[test]
+    fn the_clock_is_that_of_the_last_popped_event() {
+        let mut calendar = Calendar::default();
+        calendar.schedule(SOON, ());
+        assert_eq!((calendar.now(), calendar.peek_time()), (SimTime::ZERO, Some(SOON)));
+        calendar.pop();
+        assert_eq!((calendar.now(), calendar.peek_time(), calendar.scheduled_count()), (SOON, None, 1));
+    }
+
+    #[test]
+    #[should_panic(expected = "a time that has passed")]
+    fn the_past_cannot_be_scheduled() {
+        let mut calendar = Calendar::default();
+        calendar.schedule(SOON, ());
+        calendar.pop();
+        calendar.schedule(SimTime::ZERO, ());
+    }
+
+    #[test]
+    #[should_panic(expected = "more than 2^40 events")]
+    fn a_run_that_never_ends_is_stopped() {
+        let mut calendar = Calendar { scheduled_count: SCHEDULED_COUNT_MAX, ..Calendar::default() };
+        calendar.schedule(SOON, ());
+    }
+}

@@ -1,0 +1,224 @@
+//! NumberTable: a deterministic hash map from 64-bit keys to 32-bit numbers.
+//!
+//! The standard hash map has a random seed in every run and is banned here, and an ordered map is slower. This one uses
+//! linear probing at a load of at most one half. Keys are never removed, so a search ends at the first empty slot. The
+//! table cannot be iterated, so the order of its slots cannot affect results.
+//!
+//! Measured on 1,000 to 3 million keys (in sequence, random, packed pairs of a star, a ring, a grid and a complete
+//! graph): a hash with one multiplication needs one probe in most of these patterns and three and a half in some, with
+//! two 1.3 to 1.6 in all of them. A load of three quarters triples the cost of searching for a missing key. Two arrays
+//! for keys and numbers are as fast as one array of pairs, take three quarters of the memory, and grow twice as fast.
+
+/// Marks an empty slot.
+const EMPTY: u64 = u64::MAX;
+
+/// The fewest slots: an empty table takes 96 bytes.
+const SLOT_COUNT_MIN: usize = 8;
+
+/// A map from 64-bit keys to numbers, without removal.
+#[derive(Clone, Debug)]
+pub struct NumberTable {
+    /// The keys by slot, or `EMPTY`. The number of slots is a power of two.
+    keys: Vec<u64>,
+    /// The numbers by slot.
+    values: Vec<u32>,
+    len: usize,
+}
+
+impl Default for NumberTable {
+    fn default() -> Self {
+        NumberTable::with_room(0)
+    }
+}
+
+impl NumberTable {
+    /// An empty table with capacity for `count` keys.
+    pub fn with_room(count: usize) -> Self {
+        let slot_count = (count * 2).next_power_of_two().max(SLOT_COUNT_MIN);
+        NumberTable { keys: vec![EMPTY; slot_count], values: vec![0; slot_count], len: 0 }
+    }
+
+    /// Number of keys.
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Whether it has no keys.
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    /// The number of `key`.
+    ///
+    /// # Panics
+    /// If `key` is `u64::MAX`, as in all methods: it marks empty slots.
+    #[inline]
+    pub fn get(&self, key: u64) -> Option<u32> {
+        let slot = self.slot_of(key);
+        (self.keys[slot] == key).then(|| self.values[slot])
+    }
+
+    /// Sets the number of `key`.
+    #[inline]
+    pub fn insert(&mut self, key: u64, value: u32) {
+        let slot = self.slot_of(key);
+        if self.keys[slot] == key {
+            self.values[slot] = value;
+        } else {
+            self.fill(slot, key, value);
+        }
+    }
+
+    /// The number of `key`. If it has none, it is set to `value()`.
+    #[inline]
+    pub fn get_or_insert_with(&mut self, key: u64, value: impl FnOnce() -> u32) -> u32 {
+        let slot = self.slot_of(key);
+        if self.keys[slot] == key {
+            return self.values[slot];
+        }
+        let value = value();
+        self.fill(slot, key, value);
+        value
+    }
+
+    /// The slot of `key`, or the empty slot where it would be inserted.
+    #[inline]
+    fn slot_of(&self, key: u64) -> usize {
+        assert!(key != EMPTY, "the largest word is no key");
+        let mask = self.keys.len() - 1;
+        // The slot is given by the upper bits of the hash.
+        let mut slot = (hash(key) >> (u64::BITS - self.keys.len().ilog2())) as usize;
+        while self.keys[slot] != EMPTY && self.keys[slot] != key {
+            slot = (slot + 1) & mask;
+        }
+        slot
+    }
+
+    /// Inserts a new key into its empty slot.
+    fn fill(&mut self, slot: usize, key: u64, value: u32) {
+        assert!(self.keys[slot] == EMPTY, "a slot is filled once");
+        self.keys[slot] = key;
+        self.values[slot] = value;
+        self.len += 1;
+        if self.len * 2 > self.keys.len() {
+            self.grow();
+        }
+    }
+
+    #[cold]
+    fn grow(&mut self) {
+        let slot_count = self.keys.len() * 2;
+        let keys = std::mem::replace(&mut self.keys, vec![EMPTY; slot_count]);
+        let values = std::mem::replace(&mut self.values, vec![0; slot_count]);
+        for (key, value) in keys.into_iter().zip(values).filter(|(key, _)| *key != EMPTY) {
+            let slot = self.slot_of(key);
+            self.keys[slot] = key;
+            self.values[slot] = value;
+        }
+    }
+}
+
+/// A hash of `key` without collisions. Its upper bits are the best ones.
+///
+/// A multiplication carries bits upwards only, so the upper half is combined with the lower one by xor, and multiplied
+/// again. One multiplication is not enough for keys that are packed pairs: some of their patterns end up in
+/// neighbouring slots.
+#[inline]
+const fn hash(key: u64) -> u64 {
+    // 2⁶⁴ ÷ the golden ratio, and an odd factor without a pattern.
+    let product = key.wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    (product ^ (product >> 32)).wrapping_mul(0xD6E8_FEB8_6659_FD93)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use proptest::prelude::*;
+
+    use super::*;
+
+    /// Small numbers and packed pairs, so that some come again, and any word that is a key.
+    fn any_key() -> impl Strategy<Value = u64> {
+        let pair = (0..20_u64, 0..20_u64).prop_map(|(one, other)| one << 32 | other);
+        prop_oneof![0..50_u64, pair, 0..EMPTY]
+    }
+
+    proptest! {
+        #[test]
+        fn it_answers_as_an_ordered_map_does(
+            room in 0..100_usize,
+            steps in prop::collection::vec((any_key(), any::<u32>(), 0..3_u8), 0..600),
+        ) {
+            let mut table = NumberTable::with_room(room);
+            let mut reference = BTreeMap::new();
+            for (key, value, step) in steps {
+                match step {
+                    0 => prop_assert_eq!(table.get(key), reference.get(&key).copied()),
+                    1 => {
+                        table.insert(key, value);
+                        reference.insert(key, value);
+                    }
+                    _ => {
+                        let known = *reference.entry(key).or_insert(value);
+                        prop_assert_eq!(table.get_or_insert_with(key, || value), known);
+                    }
+                }
+                prop_assert_eq!((table.len(), table.is_empty()), (reference.len(), reference.is_empty()));
+            }
+            prop_assert!(reference.iter().all(|(key, value)| table.get(*key) == Some(*value)));
+        }
+    }
+
+    #[test]
+    fn a_table_with_room_does_not_grow_within_it() {
+        for count in 0..100 {
+            let mut table = NumberTable::with_room(count);
+            let slot_count = table.keys.len();
+            (0..count as u64).for_each(|key| table.insert(key, 7));
+            assert_eq!(table.keys.len(), slot_count, "room for {count}");
+        }
+    }
+
+    #[test]
+    fn a_number_that_is_there_is_not_made_again() {
+        let mut table = NumberTable::default();
+        table.insert(5, u32::MAX);
+        assert_eq!(table.get_or_insert_with(5, || unreachable!("5 has a number")), u32::MAX);
+    }
+
+    #[test]
+    #[should_panic(expected = "the largest word is no key")]
+    fn the_mark_of_the_empty_slots_is_no_key() {
+        NumberTable::default().insert(u64::MAX, 0);
+    }
+
+    /// Knuth: at a load of one half a search that finds needs 1.5 probes in the mean if the hash is as
+    /// good as chance, and the more slots, the closer to it. 2¹⁶ keys in 2¹⁷ slots.
+    #[test]
+    fn no_pattern_of_keys_crowds_the_slots() {
+        const COUNT: u64 = 1 << 16;
+        let patterns: [fn(u64) -> u64; 8] = [
+            |index| index,
+            |index| index << 32,
+            |index| index << 20,
+            |index| index << 32 | COUNT,
+            |index| index << 32 | (index + 1),
+            |index| (index >> 8) << 32 | (index & 0xff),
+            |index| index.reverse_bits() >> 1,
+            |index| index * 0x1_0000_0001,
+        ];
+        for (number, pattern) in patterns.into_iter().enumerate() {
+            let mut table = NumberTable::with_room(COUNT as usize);
+            (0..COUNT).for_each(|index| table.insert(pattern(index), 0));
+            let mask = table.keys.len() - 1;
+            let probe_count = |index| {
+                let key = pattern(index);
+                let home = (hash(key) >> (64 - 17)) as usize;
+                (table.slot_of(key).wrapping_sub(home) & mask) + 1
+            };
+            let mean = (0..COUNT).map(probe_count).sum::<usize>() as f64 / COUNT as f64;
+            assert!(mean < 1.6, "pattern {number}: {mean} probes");
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Enclosing: the shortest span of another program that a span lies in, for many spans at once.
+//!
+//! Spans enter a Fenwick tree in the order of their beginning, at the rank of their end, latest first. Those around a span
+//! are then a prefix of the tree.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::iter::successors;
+
+use super::record::Span;
+
+/// The ID of that span of `trace` by the ID of each of `inner` that has one.
+pub(super) fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
+    inner.sort_by_key(|span| span.start_ns);
+    let mut outer: Vec<&Span> = trace.iter().collect();
+    outer.sort_by_key(|span| Reverse(span.start_ns));
+    let mut ends_ns: Vec<i64> = trace.iter().map(|span| span.end_ns).collect();
+    ends_ns.sort_unstable_by_key(|end_ns| Reverse(*end_ns));
+    let rank = |span: &Span| ends_ns.partition_point(|end_ns| *end_ns >= span.end_ns);
+    let mut tree: Vec<Vec<&Span>> = vec![Vec::new(); trace.len() + 1];
+    let mut found = BTreeMap::new();
+    for span in inner {
+        while let Some(begun) = outer.pop_if(|other| other.start_ns <= span.start_ns) {
+            let places = successors(Some(rank(begun)), |place| Some(place + (1 << place.trailing_zeros())));
+            places.take_while(|place| *place <= trace.len()).for_each(|place| offer(&mut tree[place], begun));
+        }
+        let places = successors(Some(rank(span)), |place| Some(place & place.checked_sub(1)?));
+        let around = places.flat_map(|place| &tree[place]).filter(|other| other.service != span.service);
+        found.extend(around.min_by_key(|other| length(other)).map(|other| (span.id, other.id)));
+    }
+    found
+}
+
+/// Keeps the shortest spans of two programs: whichever program asks, one of them is of another.
+fn offer<'t>(shortest: &mut Vec<&'t Span>, span: &'t Span) {
+    shortest.push(span);
+    shortest.sort_by_key(|span| length(span));
+    shortest.dedup_by_key(|span| span.service);
+    shortest.truncate(2);
+}
+
+fn length(span: &Span) -> (i64, u64) {
+    (span.end_ns - span.start_ns, span.id)
+}
+
+#[cfg(test)]
+mod tests {
+    use ceiling_core::random::mixed;
+
+    use super::*;
+    use crate::record::{Name, SpanKind};
+
+    #[test]
+    fn it_finds_what_a_look_at_all_pairs_finds() {
+        let span = |id: u64| {
+            let [start_ns, length_ns, service] =
+                [1, 2, 3].map(|purpose| (mixed(mixed(7, purpose), id) % 60).cast_signed());
+            Span {
+                trace: 1,
+                id,
+                parent: 0,
+                session: 0,
+                instance: 0,
+                queued_ns: None,
+                start_ns,
+                end_ns: start_ns + length_ns,
+                kind: SpanKind::Other,
+                has_failed: false,
+                agent: Name::NONE,
+                service: Name(service as u32 % 3),
+                name: Name::NONE,
+                step: Name::NONE,
+                tool: Name::NONE,
+                tokens: (0, 0),
+                file: 0,
+            }
+        };
+        let trace: Vec<Span> = (1..400).map(span).collect();
+        let slowly = trace.iter().filter_map(|span| {
+            let others = trace.iter().filter(|other| other.service != span.service);
+            let around =
+                others.filter(|other| other.start_ns <= span.start_ns && span.end_ns <= other.end_ns);
+            Some((span.id, around.map(length).min()?.1))
+        });
+        assert_eq!(enclosing(&trace, trace.iter().collect()), slowly.collect());
+    }
+}

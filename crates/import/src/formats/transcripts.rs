@@ -1,0 +1,336 @@
+//! Transcripts: what coding agents write of their sessions.
+//!
+//! They have no durations: a call of the model lasts from what it was asked with to the last line of its answer, a tool
+//! from its call to its result. What a person asks for is a piece of work of its own, and the time until the next
+//! question is that of the person. Texts, paths and commands are not read.
+
+use std::collections::BTreeMap;
+
+use ceiling_core::random::mixed;
+use serde_json::Value;
+
+use super::fields::{field, number, text};
+use crate::clock::Clock;
+use crate::record::{LeftOut, Name, Record, Span, SpanKind, id_of};
+
+/// The transcripts of a file: several may have been joined.
+#[derive(Clone, Debug)]
+pub(super) struct Transcripts {
+    /// By session and agent.
+    all: BTreeMap<u64, Transcript>,
+    /// The session whose lines follow, where they do not say so.
+    current: u64,
+}
+
+impl Transcripts {
+    /// None yet. A session without an ID has that of its file.
+    pub(super) fn of_file(name: &str) -> Transcripts {
+        Transcripts { all: BTreeMap::new(), current: id_of(name) }
+    }
+
+    fn of_session(&mut self, session: u64, is_of_subagent: bool) -> &mut Transcript {
+        let new = || Transcript { session, is_of_subagent, ..Transcript::default() };
+        self.all.entry(session).or_insert_with(new)
+    }
+
+    /// A line of Claude Code.
+    pub(super) fn claude(&mut self, line: &Value, clock: &Clock, record: &mut Record) {
+        let told = |name: &str| text(line, &[name]).unwrap_or_default();
+        let Some(at) = text(line, &["timestamp"]).and_then(|at| clock.read(&at)) else {
+            return record.leave_out(LeftOut::Aside);
+        };
+        let is_of_subagent = field(line, &["isSidechain"]) == Some(&Value::Bool(true));
+        let agent = if is_of_subagent { format!(" {}", told("agentId")) } else { String::new() };
+        let session = id_of(&format!("{}{agent}", told("sessionId")));
+        self.of_session(session, is_of_subagent).claude(line, at.ns, record);
+    }
+
+    /// A line of Codex.
+    pub(super) fn codex(&mut self, line: &Value, clock: &Clock, record: &mut Record) {
+        let Some(at) = text(line, &["timestamp"]).and_then(|at| clock.read(&at)) else {
+            return record.leave_out(LeftOut::WithoutTime);
+        };
+        if text(line, &["type"]).as_deref() == Some("session_meta") {
+            self.current = id_of(&text(line, &["payload.id"]).unwrap_or_default()).max(1);
+            self.of_session(self.current, field(line, &["payload.parent_thread_id"]).is_some());
+            return record.leave_out(LeftOut::Aside);
+        }
+        self.of_session(self.current, false).codex(line, at.ns, record);
+    }
+
+    /// A whole trajectory.
+    pub(super) fn atif(&mut self, document: &Value, clock: &Clock, record: &mut Record) {
+        self.current = mixed(self.current, 1).max(1);
+        let session = text(document, &["session_id"]).map_or(self.current, |session| id_of(&session));
+        self.of_session(session, false).atif(document, clock, record);
+    }
+
+    /// The file ends.
+    pub(super) fn finish(mut self, record: &mut Record) {
+        self.all.values_mut().for_each(|transcript| transcript.end_turn(record));
+    }
+}
+
+/// A transcript while it is read.
+#[derive(Clone, Debug, Default)]
+struct Transcript {
+    session: u64,
+    /// Whether it is of an agent that another one has asked.
+    is_of_subagent: bool,
+    /// When the present piece of work began, and when it was last worked on.
+    turn: Option<(i64, i64)>,
+    turn_count: u64,
+    /// When the model was last given something.
+    asked_ns: i64,
+    call: Option<Call>,
+    tools: BTreeMap<String, (i64, Name, SpanKind)>,
+    spans: Vec<Span>,
+}
+
+/// An answer of the model while it comes.
+#[derive(Clone, Debug)]
+struct Call {
+    request: u64,
+    from_ns: i64,
+    until_ns: i64,
+    tokens: (u32, u32),
+}
+
+impl Transcript {
+    fn span(&self, (start_ns, end_ns): (i64, i64), kind: SpanKind, agent: Name) -> Span {
+        Span {
+            trace: self.trace(),
+            id: id_of(&format!("{} {} {}", self.session, start_ns, self.spans.len())),
+            parent: self.trace(),
+            session: self.session,
+            instance: 0,
+            queued_ns: None,
+            start_ns,
+            end_ns,
+            kind,
+            has_failed: false,
+            agent,
+            service: Name::NONE,
+            name: Name::NONE,
+            step: Name::NONE,
+            tool: Name::NONE,
+            tokens: (0, 0),
+            file: 0,
+        }
+    }
+
+    fn trace(&self) -> u64 {
+        self.session.wrapping_add(self.turn_count).max(1)
+    }
+
+    /// A person, or the agent that asked, gives it something to do.
+    fn prompt(&mut self, ns: i64, record: &mut Record) {
+        if self.is_of_subagent && self.turn.is_some() {
+            return self.asked(ns);
+        }
+        self.end_turn(record);
+        (self.turn, self.asked_ns) = (Some((ns, ns)), ns);
+    }
+
+    /// The model gets a further message or result.
+    fn asked(&mut self, ns: i64) {
+        self.end_call();
+        self.asked_ns = ns;
+    }
+
+    /// A part of the model's answer.
+    fn answer(&mut self, ns: i64, request: u64, tokens: Option<(u32, u32)>) {
+        if self.call.as_ref().is_some_and(|call| call.request != request) {
+            self.asked(self.call.as_ref().map_or(ns, |call| call.until_ns));
+        }
+        let from_ns = self.asked_ns.min(ns);
+        let call = self.call.get_or_insert(Call { request, from_ns, until_ns: ns, tokens: (0, 0) });
+        call.until_ns = ns;
+        call.tokens = tokens.unwrap_or(call.tokens);
+        self.touch(ns);
+    }
+
+    fn end_call(&mut self) {
+        let Some(call) = self.call.take() else { return };
+        let span = self.span((call.from_ns, call.until_ns), SpanKind::Model, Name::NONE);
+        self.spans.push(Span { tokens: call.tokens, ..span });
+    }
+
+    fn use_tool(&mut self, ns: i64, id: &str, kind: SpanKind, agent: Name) {
+        self.tools.insert(id.to_owned(), (ns, agent, kind));
+    }
+
+    fn tool_result(&mut self, ns: i64, id: &str) {
+        self.end_call();
+        if let Some((from_ns, agent, kind)) = self.tools.remove(id) {
+            let span = self.span((from_ns.min(ns), ns), kind, agent);
+            self.spans.push(span);
+        }
+        self.touch(ns);
+        self.asked_ns = ns;
+    }
+
+    fn touch(&mut self, ns: i64) {
+        if let Some((_, until_ns)) = &mut self.turn {
+            *until_ns = (*until_ns).max(ns);
+        }
+    }
+
+    /// The present piece of work is done.
+    fn end_turn(&mut self, record: &mut Record) {
+        self.end_call();
+        let lead = record.names.of(if self.is_of_subagent { "subagent" } else { "lead" });
+        if let Some(times) = self.turn.take().filter(|(from_ns, until_ns)| until_ns > from_ns) {
+            let root = self.span(times, SpanKind::Workflow, lead);
+            let (parent, kind) =
+                if self.is_of_subagent { (SUBAGENT, SpanKind::Other) } else { (0, SpanKind::Workflow) };
+            record.add(Span { id: self.trace(), parent, kind, ..root });
+            for span in self.spans.drain(..) {
+                let agent = if span.agent == Name::NONE { lead } else { span.agent };
+                record.add(Span { agent, ..span });
+            }
+        }
+        self.spans.clear();
+        self.tools.clear();
+        self.turn_count += 1;
+    }
+
+    fn claude(&mut self, line: &Value, at_ns: i64, record: &mut Record) {
+        let told = |name: &str| text(line, &[name]).unwrap_or_default();
+        let content =
+            field(line, &["message.content"]).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        match &*told("type") {
+            "assistant"
+                if told("message.model") != "<synthetic>"
+                    && field(line, &["isApiErrorMessage"]).is_none() =>
+            {
+                let usage = field(line, &["message.usage"]).map(|usage| {
+                    let count = |name: &str| number(usage, &[name]).unwrap_or(0.0) as u32;
+                    (count("input_tokens") + count("cache_creation_input_tokens"), count("output_tokens"))
+                });
+                let request = text(line, &["requestId", "message.id"]).unwrap_or_default();
+                self.answer(at_ns, id_of(&request), usage);
+                for part in content.iter().filter(|part| field(part, &["type"]) == Some(&"tool_use".into())) {
+                    let is_agent = matches!(&*text(part, &["name"]).unwrap_or_default(), "Task" | "Agent");
+                    let (kind, name) = match is_agent {
+                        true => (
+                            SpanKind::Agent,
+                            text(part, &["input.subagent_type"]).unwrap_or("subagent".into()),
+                        ),
+                        false => (SpanKind::Tool, "".into()),
+                    };
+                    let name = record.names.of(&name);
+                    self.use_tool(at_ns, &text(part, &["id"]).unwrap_or_default(), kind, name);
+                }
+            }
+            "user" => {
+                let results = content.iter().filter_map(|part| text(part, &["tool_use_id"]));
+                let results: Vec<_> = results.collect();
+                // The program adds messages of its own in the middle of a turn.
+                let is_added = ["isMeta", "isCompactSummary"]
+                    .iter()
+                    .any(|name| field(line, &[name]) == Some(&Value::Bool(true)));
+                if results.is_empty() && is_added && self.turn.is_some() && self.call.is_none() {
+                    self.asked(at_ns);
+                } else if results.is_empty() {
+                    self.prompt(at_ns, record);
+                } else {
+                    results.iter().for_each(|id| self.tool_result(at_ns, id));
+                }
+            }
+            _ => record.leave_out(LeftOut::Aside),
+        }
+    }
+
+    fn codex(&mut self, line: &Value, at_ns: i64, record: &mut Record) {
+        let told = |name: &str| text(line, &[name]).unwrap_or_default();
+        match (&*told("type"), &*told("payload.type")) {
+            ("event_msg", "user_message") => self.prompt(at_ns, record),
+            ("event_msg", "token_count") => {
+                let usage = field(line, &["payload.info.last_token_usage"]);
+                let count = |name: &str| usage.and_then(|usage| number(usage, &[name])).unwrap_or(0.0) as u32;
+                if let (Some(call), Some(_)) = (&mut self.call, usage) {
+                    let read = count("input_tokens").saturating_sub(count("cached_input_tokens"));
+                    call.tokens = (read, count("output_tokens"));
+                }
+            }
+            ("response_item", "function_call" | "custom_tool_call" | "local_shell_call") => {
+                self.answer(at_ns, 1, None);
+                self.use_tool(at_ns, &told("payload.call_id"), SpanKind::Tool, Name::NONE);
+            }
+            ("response_item", "function_call_output" | "custom_tool_call_output") => {
+                self.tool_result(at_ns, &told("payload.call_id"));
+            }
+            ("response_item", "reasoning") => self.answer(at_ns, 1, None),
+            ("response_item", "message") if told("payload.role") == "assistant" => {
+                self.answer(at_ns, 1, None);
+            }
+            _ => record.leave_out(LeftOut::Aside),
+        }
+    }
+
+    fn atif(&mut self, document: &Value, clock: &Clock, record: &mut Record) {
+        for step in field(document, &["steps"]).and_then(Value::as_array).into_iter().flatten() {
+            record.read_count += 1;
+            let Some(at) = text(step, &["timestamp"]).and_then(|at| clock.read(&at)) else {
+                record.leave_out(LeftOut::WithoutTime);
+                continue;
+            };
+            if text(step, &["source"]).is_some_and(|source| source == "agent") {
+                let count = |name: &str| number(step, &[name]).unwrap_or(0.0) as u32;
+                let read = count("metrics.prompt_tokens").saturating_sub(count("metrics.cached_tokens"));
+                self.answer(at.ns, at.ns as u64, Some((read, count("metrics.completion_tokens"))));
+            } else {
+                self.prompt(at.ns, record);
+            }
+        }
+    }
+}
+
+/// The parent of what another agent has asked for, until it is known.
+pub(super) const SUBAGENT: u64 = u64::MAX;
+
+/// How many calls are looked at that may have asked for an agent's work.
+const AT_ONCE_MAX: usize = 256;
+
+/// Puts the work of agents below the calls by which others had asked them: those that were under way all the time.
+pub(crate) fn join_subagents(record: &mut Record) {
+    let mut calls: Vec<(i64, i64, u64, u64, u64)> = record
+        .spans
+        .iter()
+        .filter(|span| span.kind == SpanKind::Agent && span.service == Name::NONE)
+        .map(|span| (span.start_ns, span.end_ns, span.id, span.trace, span.session))
+        .collect();
+    calls.sort_unstable();
+    let is_of_subagent = |span: &&Span| span.parent == SUBAGENT;
+    let mut homes: BTreeMap<u64, Option<(u64, u64, u64)>> = BTreeMap::new();
+    for root in record.spans.iter().filter(is_of_subagent) {
+        let began_before = calls.partition_point(|call| call.0 <= root.start_ns + 1_000_000_000);
+        let around = calls[..began_before].iter().rev().filter(|call| call.1 + 1_000_000_000 >= root.end_ns);
+        // Of those that were asked at the same time, each ends with its own call.
+        let apart_ns = |call: &&(i64, i64, u64, u64, u64)| {
+            call.0.abs_diff(root.start_ns).saturating_add(call.1.abs_diff(root.end_ns))
+        };
+        let home = around.take(AT_ONCE_MAX).min_by_key(apart_ns);
+        homes.insert(root.trace, home.map(|call| (call.2, call.3, call.4)));
+    }
+    if homes.is_empty() {
+        return;
+    }
+    let spans = std::mem::take(&mut record.spans);
+    for span in spans {
+        match homes.get(&span.trace) {
+            None => record.spans.push(span),
+            // Without the transcript of who asked, its work is a piece of its own.
+            Some(None) if calls.is_empty() => {
+                let parent = if span.parent == SUBAGENT { 0 } else { span.parent };
+                record.spans.push(Span { parent, ..span });
+            }
+            Some(None) => record.leave_out(LeftOut::Unfinished),
+            Some(Some((call, trace, session))) => {
+                let parent = if span.parent == SUBAGENT { *call } else { span.parent };
+                record.spans.push(Span { parent, trace: *trace, session: *session, ..span });
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Picture: what was forecast beside what was measured.
+
+use ceiling_charts::{
+    Axis, BarRow, Chart, ChartError, Colour, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
+};
+use ceiling_report::internal::rendered;
+use ceiling_report::report::OutputFile;
+
+use super::backtest::{Backtest, Comparison};
+
+/// The chart of a backtest, as SVG and PNG; none if nothing was compared.
+///
+/// # Errors
+/// If it cannot be drawn.
+pub fn backtest_picture(backtest: &Backtest, name: &str) -> Result<Vec<OutputFile>, ChartError> {
+    if backtest.comparisons.is_empty() {
+        return Ok(Vec::new());
+    }
+    let row = |one: &Comparison| {
+        let half = one.half_width / one.measured;
+        let ratio = one.forecast / one.measured;
+        let bar = IntervalBar::to(ratio, Colour::Topology(usize::from(one.is_covered())))
+            .with_interval((ratio - half).max(0.0), ratio + half)
+            .with_note(format!("{:+.1} %", 100.0 * one.error()))
+            .with_marks([1.0]);
+        BarRow::new(one.what, [bar])
+    };
+    let title = match backtest.comparisons.iter().all(Comparison::is_covered) {
+        true => "The forecast holds for what was held back",
+        false => "What the forecast meets, and what it misses",
+    };
+    let subtitle = format!(
+        "{} agents, {} workflows in {:.0} s",
+        backtest.agent_count, backtest.work_count, backtest.length_s
+    );
+    let source = format!("coordination-ceiling {} · {name}", env!("CARGO_PKG_VERSION"));
+    let keys = [Key::new("95 % interval", Sample::Interval), Key::new("measured", Sample::Stroke)];
+    let bars = IntervalBars::new(Axis::linear("forecast ÷ measured", Unit::Ratio))
+        .with_rows(backtest.comparisons.iter().filter(|one| one.measured > 0.0).map(row))
+        .with_keys(keys);
+    Ok(rendered("backtest", Chart::intervals(Heading::new(title, subtitle, source), bars))?.into())
+}

@@ -1,0 +1,281 @@
+//! Profile: how the rate of arrivals changes over a day, over a week, or along a record that repeats neither.
+//!
+//! Arrivals are counted in bins, and neighbours become one phase unless they differ by more than chance: the partition
+//! with the highest Poisson likelihood, less a penalty for each phase. Bursts raise the penalty, so they make no phases.
+
+use std::collections::BTreeMap;
+
+use ceiling_study::analysis::Estimate;
+
+use super::recording::Recording;
+
+const MINUTE_NS: i64 = 60_000_000_000;
+const HOUR_NS: i64 = 60 * MINUTE_NS;
+const DAY_NS: i64 = 24 * HOUR_NS;
+const WEEK_NS: i64 = 7 * DAY_NS;
+
+/// Fewer arrivals, or fewer bins, show no change.
+const ARRIVALS_MIN: usize = 100;
+const BINS_MIN: usize = 6;
+const BINS_MAX: i64 = 168;
+/// Log-likelihood that a phase has to gain to prove a change, and to be told apart once that is proven.
+const PROOF_PENALTY: f64 = 10.0;
+const PHASE_PENALTY: f64 = 4.0;
+/// A load whose peak is less than so many times its mean is even.
+const PEAK_RATIO_MIN: f64 = 1.2;
+/// A shorter period is taken if it explains this share of what the best one does.
+const EXPLAINED_MIN: f64 = 0.85;
+
+/// A stretch of time with a rate of its own.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Phase {
+    /// When it begins, in any one period.
+    from_ns: i64,
+    length_ns: i64,
+    pub(super) count: usize,
+    /// For how long it was recorded, in all periods together.
+    watched_s: f64,
+}
+
+impl Phase {
+    pub(super) fn rate_hz(&self) -> f64 {
+        self.count as f64 / self.watched_s
+    }
+
+    pub(super) fn seconds(&self) -> f64 {
+        self.length_ns as f64 / 1e9
+    }
+
+    fn joined(self, next: Phase) -> Phase {
+        Phase {
+            from_ns: self.from_ns,
+            length_ns: self.length_ns + next.length_ns,
+            count: self.count + next.count,
+            watched_s: self.watched_s + next.watched_s,
+        }
+    }
+
+    fn log_likelihood(&self) -> f64 {
+        if self.count == 0 { 0.0 } else { self.count as f64 * libm::log(self.rate_hz()) }
+    }
+}
+
+/// Phases that follow each other.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Profile {
+    pub(super) phases: Vec<Phase>,
+    /// A day or a week, if the phases were seen to repeat.
+    pub(super) period_ns: Option<i64>,
+    /// Variance ÷ mean of a count at an even load.
+    dispersion: f64,
+    /// Log-likelihood beyond that of an even load, less the penalties.
+    gain: f64,
+    is_proven: bool,
+}
+
+impl Profile {
+    /// The profile of these recordings; `None` if their load is even.
+    pub(super) fn of(recordings: &[Recording]) -> Option<Profile> {
+        let starts: Vec<Vec<i64>> = recordings.iter().map(starts_ns).filter(|own| own.len() > 1).collect();
+        let along = recordings.iter().filter_map(Profile::along).filter(Profile::is_uneven);
+        let along = along.max_by(|one, other| one.peak().rate_hz().total_cmp(&other.peak().rate_hz()));
+        let folded =
+            [DAY_NS, WEEK_NS].into_iter().filter_map(|period_ns| Profile::folded(&starts, period_ns));
+        let all: Vec<Profile> = folded.filter(Profile::is_uneven).chain(along).collect();
+        let best = all.iter().map(|one| one.gain).fold(0.0, f64::max);
+        all.into_iter().find(|one| one.gain >= EXPLAINED_MIN * best)
+    }
+
+    /// The load of a recording from its first arrival to its last, even or not; `None` if no time lies between them.
+    pub(super) fn along(recording: &Recording) -> Option<Profile> {
+        let starts = starts_ns(recording);
+        let (first_ns, last_ns) = (*starts.first()?, *starts.last()?);
+        // What is over within a few pieces of work is a burst, and no load to size for.
+        let pieces = || recording.works.iter().flat_map(|work| &work.pieces);
+        let work_s =
+            pieces().map(|piece| piece.work_ns() as f64 / 1e9).sum::<f64>() / pieces().count() as f64;
+        let least_ns = ((5e9 * work_s) as i64).min(HOUR_NS).max((last_ns - first_ns) / BINS_MAX);
+        let widths_ns = [MINUTE_NS, 5 * MINUTE_NS, 15 * MINUTE_NS, HOUR_NS, 6 * HOUR_NS, DAY_NS];
+        let width_ns = widths_ns.into_iter().find(|width_ns| *width_ns >= least_ns).unwrap_or(least_ns);
+        let mut bins = bins(&starts, width_ns);
+        // The first and the last bin may be slivers around one arrival.
+        for is_last in [false, true] {
+            let Some(last) = bins.len().checked_sub(2) else { break };
+            let place = if is_last { last } else { 0 };
+            if bins[place + usize::from(is_last)].length_ns < width_ns / 2 {
+                let next = bins.remove(place + 1);
+                bins[place] = bins[place].joined(next);
+            }
+        }
+        Profile::fitted(&bins, None, dispersion(starts.iter(), width_ns))
+    }
+
+    /// The hours of all days, or weeks, laid over each other; `None` if one of them was hardly recorded.
+    fn folded(starts: &[Vec<i64>], period_ns: i64) -> Option<Profile> {
+        if starts.iter().map(Vec::len).sum::<usize>() < ARRIVALS_MIN {
+            return None;
+        }
+        let hour = |hour| Phase { from_ns: hour * HOUR_NS, length_ns: HOUR_NS, count: 0, watched_s: 0.0 };
+        let mut hours: Vec<Phase> = (0..period_ns / HOUR_NS).map(hour).collect();
+        for bin in starts.iter().flat_map(|starts| bins(starts, HOUR_NS)) {
+            let hour = &mut hours[(bin.from_ns.rem_euclid(period_ns) / HOUR_NS) as usize];
+            hour.count += bin.count;
+            hour.watched_s += bin.watched_s;
+        }
+        if hours.iter().any(|hour| hour.watched_s < hour.seconds() / 2.0) {
+            return None;
+        }
+        // Runs begin and end where least is under way, and no peak is cut in two.
+        let quietest =
+            (0..hours.len()).min_by(|one, other| hours[*one].rate_hz().total_cmp(&hours[*other].rate_hz()));
+        hours.rotate_left(quietest?);
+        Profile::fitted(&hours, Some(period_ns), dispersion(starts.iter().flatten(), HOUR_NS))
+    }
+
+    fn fitted(bins: &[Phase], period_ns: Option<i64>, dispersion: f64) -> Option<Profile> {
+        let even = bins.iter().copied().reduce(Phase::joined)?;
+        let is_enough = bins.len() >= BINS_MIN && even.count >= ARRIVALS_MIN;
+        let is_proven = is_enough && partition(bins, PROOF_PENALTY * dispersion).len() > 1;
+        let penalty = PHASE_PENALTY * dispersion;
+        let phases = partition(bins, penalty);
+        let score: f64 = phases.iter().map(|phase| phase.log_likelihood() - penalty).sum();
+        Some(Profile {
+            phases,
+            period_ns,
+            dispersion,
+            gain: score - even.log_likelihood() + penalty,
+            is_proven,
+        })
+    }
+
+    pub(super) fn is_uneven(&self) -> bool {
+        self.is_proven && self.peak().rate_hz() >= PEAK_RATIO_MIN * self.mean_hz().mean
+    }
+
+    /// The phase in which most comes.
+    pub(super) fn peak(&self) -> &Phase {
+        let peak = self.phases.iter().max_by(|one, other| one.rate_hz().total_cmp(&other.rate_hz()));
+        peak.expect("a profile has a phase")
+    }
+
+    /// How long all phases last, in seconds.
+    pub(super) fn seconds(&self) -> f64 {
+        self.phases.iter().map(Phase::seconds).sum()
+    }
+
+    /// The rate of all phases together.
+    pub(super) fn mean_hz(&self) -> Estimate {
+        let arrivals: f64 = self.phases.iter().map(|phase| phase.rate_hz() * phase.seconds()).sum();
+        self.estimate(arrivals / self.seconds(), self.phases.iter().map(|phase| phase.count).sum())
+    }
+
+    /// A rate that rests on so many arrivals, with its 95 % interval.
+    pub(super) fn estimate(&self, mean: f64, count: usize) -> Estimate {
+        let half_width = (count > 0).then(|| 1.96 * mean * (self.dispersion / count as f64).sqrt());
+        Estimate { mean, half_width, count }
+    }
+
+    /// What a phase is called: by when it begins.
+    pub(super) fn name(&self, phase: &Phase) -> String {
+        const DAYS_FROM_1970: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
+        let hour = phase.from_ns % DAY_NS / HOUR_NS;
+        match self.period_ns {
+            Some(DAY_NS) => format!("from {hour:02}:00 UTC"),
+            Some(_) => format!("from {} {hour:02}:00 UTC", DAYS_FROM_1970[(phase.from_ns / DAY_NS) as usize]),
+            None => {
+                let minutes = (phase.from_ns - self.phases[0].from_ns + MINUTE_NS - 1) / MINUTE_NS;
+                format!("after {}:{:02} h", minutes / 60, minutes % 60)
+            }
+        }
+    }
+
+    /// Seconds and rates of one period that begins at this instant.
+    pub(super) fn rates_from(&self, at_ns: i64) -> Vec<(f64, f64)> {
+        let (mut later, mut earlier) = (Vec::new(), Vec::new());
+        let mut into_s = self.since_start_s(at_ns).rem_euclid(self.seconds());
+        for phase in &self.phases {
+            let past_s = into_s.clamp(0.0, phase.seconds());
+            earlier.push((past_s, phase.rate_hz()));
+            later.push((phase.seconds() - past_s, phase.rate_hz()));
+            into_s -= phase.seconds();
+        }
+        later.into_iter().chain(earlier).filter(|(seconds, _)| *seconds > 0.0).collect()
+    }
+
+    /// Arrivals that are due up to an instant: by this clock the load is even.
+    pub(super) fn due(&self, at_ns: i64) -> f64 {
+        let (since_s, period_s) = (self.since_start_s(at_ns), self.seconds());
+        let (periods, mut into_s) = (since_s.div_euclid(period_s), since_s.rem_euclid(period_s));
+        let due = self.phases.iter().map(|phase| {
+            let past_s = into_s.clamp(0.0, phase.seconds());
+            into_s -= phase.seconds();
+            phase.rate_hz() * (periods * phase.seconds() + past_s)
+        });
+        due.sum()
+    }
+
+    /// Whether it tells the rate at this instant.
+    pub(super) fn covers(&self, at_ns: i64) -> bool {
+        self.period_ns.is_some() || (0.0..=self.seconds()).contains(&self.since_start_s(at_ns))
+    }
+
+    pub(super) fn since_start_s(&self, at_ns: i64) -> f64 {
+        (at_ns - self.phases[0].from_ns) as f64 / 1e9
+    }
+}
+
+fn starts_ns(recording: &Recording) -> Vec<i64> {
+    recording.settled().map(|work| work.start_ns).filter(|start_ns| *start_ns >= recording.from_ns).collect()
+}
+
+/// Sorted arrivals counted between the multiples of a width. The last one only ends the count.
+fn bins(starts_ns: &[i64], width_ns: i64) -> Vec<Phase> {
+    let (mut from_ns, last_ns) = (starts_ns[0], starts_ns[starts_ns.len() - 1]);
+    let before = |at_ns: i64| starts_ns.partition_point(|start_ns| *start_ns < at_ns);
+    let mut bins = Vec::new();
+    while from_ns < last_ns {
+        let length_ns = (width_ns - from_ns.rem_euclid(width_ns)).min(last_ns - from_ns);
+        let count = before(from_ns + length_ns) - before(from_ns);
+        bins.push(Phase { from_ns, length_ns, count, watched_s: length_ns as f64 / 1e9 });
+        from_ns += length_ns;
+    }
+    bins
+}
+
+/// Variance ÷ mean of counts, and 1 at least. The inner half of each bin is compared with the outer one: a rate that
+/// rises or falls changes both alike.
+fn dispersion<'s>(starts_ns: impl Iterator<Item = &'s i64>, width_ns: i64) -> f64 {
+    let mut differences: BTreeMap<i64, f64> = BTreeMap::new();
+    let mut count = 0.0;
+    for start_ns in starts_ns {
+        let is_inner = (width_ns / 4..width_ns / 4 * 3).contains(&start_ns.rem_euclid(width_ns));
+        *differences.entry(start_ns.div_euclid(width_ns)).or_default() += if is_inner { 1.0 } else { -1.0 };
+        count += 1.0;
+    }
+    // These were recorded in part.
+    differences.pop_first();
+    differences.pop_last();
+    (differences.values().map(|difference| difference * difference).sum::<f64>() / count).max(1.0)
+}
+
+/// The best way to join neighbours, if each phase costs `penalty`.
+fn partition(bins: &[Phase], penalty: f64) -> Vec<Phase> {
+    // For the bins up to each: the best score, and its last phase with the bin at which that begins.
+    let mut best: Vec<(f64, usize, Phase)> = Vec::with_capacity(bins.len());
+    for last in 0..bins.len() {
+        let mut phase = bins[last];
+        let ways = (0..=last).rev().map(|first| {
+            if first < last {
+                phase = bins[first].joined(phase);
+            }
+            let before = first.checked_sub(1).map_or(0.0, |before| best[before].0);
+            (before + phase.log_likelihood() - penalty, first, phase)
+        });
+        let way = ways.max_by(|one, other| one.0.total_cmp(&other.0));
+        best.extend(way);
+    }
+    let backwards = std::iter::successors(best.last(), |(_, first, _)| best.get(first.checked_sub(1)?));
+    let mut phases: Vec<Phase> = backwards.map(|(.., phase)| *phase).collect();
+    phases.reverse();
+    phases
+}

@@ -1,0 +1,105 @@
+//! Sample: observed times of one kind, with what they say of the mean.
+
+use ceiling_study::analysis::Estimate;
+
+/// Values that a scenario's table holds at most of one kind: more tell the same.
+const VALUES_MAX: usize = 2_000;
+
+/// Observed times, in seconds.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Sample {
+    seconds: Vec<f64>,
+}
+
+impl Sample {
+    pub(super) fn push(&mut self, seconds: f64) {
+        self.seconds.push(seconds.max(0.0));
+    }
+
+    pub(super) fn extend(&mut self, other: &Sample) {
+        self.seconds.extend(&other.seconds);
+    }
+
+    /// The values as they were observed.
+    pub(super) fn values(&self) -> &[f64] {
+        &self.seconds
+    }
+
+    /// How many there are.
+    pub fn count(&self) -> usize {
+        self.seconds.len()
+    }
+
+    /// Their mean with its 95 % interval; `None` without any.
+    pub fn mean(&self) -> Option<Estimate> {
+        Estimate::of(&self.seconds)
+    }
+
+    /// Their mean alone; zero without any.
+    pub(super) fn mean_s(&self) -> f64 {
+        self.seconds.iter().sum::<f64>() / self.seconds.len().max(1) as f64
+    }
+
+    /// Standard deviation ÷ mean.
+    pub fn cv(&self) -> f64 {
+        let Some(Estimate { mean, .. }) = self.mean().filter(|estimate| estimate.mean > 0.0) else {
+            return 0.0;
+        };
+        let squares: f64 = self.seconds.iter().map(|seconds| (seconds - mean) * (seconds - mean)).sum();
+        (squares / self.seconds.len() as f64).sqrt() / mean
+    }
+
+    /// What the share `ratio` of them does not exceed.
+    pub fn quantile(&self, ratio: f64) -> f64 {
+        let sorted = self.sorted();
+        let place = (ratio * sorted.len() as f64).ceil() as usize;
+        sorted.get(place.saturating_sub(1)).copied().unwrap_or(0.0)
+    }
+
+    /// Whether they are the same but for a thousandth.
+    pub fn is_constant(&self) -> bool {
+        self.cv() < 1e-3
+    }
+
+    /// The same distribution in few values: of neighbours, their mean.
+    pub(super) fn condensed(&self) -> Vec<f64> {
+        let sorted = self.sorted();
+        let count = sorted.len();
+        if count <= VALUES_MAX {
+            return sorted;
+        }
+        let group = |place: usize| {
+            let group = &sorted[place * count / VALUES_MAX..(place + 1) * count / VALUES_MAX];
+            group.iter().sum::<f64>() / group.len() as f64
+        };
+        (0..VALUES_MAX).map(group).collect()
+    }
+
+    fn sorted(&self) -> Vec<f64> {
+        let mut sorted = self.seconds.clone();
+        sorted.sort_unstable_by(f64::total_cmp);
+        sorted
+    }
+}
+
+impl FromIterator<f64> for Sample {
+    fn from_iter<I: IntoIterator<Item = f64>>(values: I) -> Self {
+        Sample { seconds: values.into_iter().map(|seconds| seconds.max(0.0)).collect() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn few_values_keep_the_mean_and_nearly_the_spread() {
+        let sample: Sample = (1..=30_001).map(|value| f64::from(value) / 100.0).collect();
+        let few: Sample = sample.condensed().into_iter().collect();
+        let mean = |sample: &Sample| sample.mean().expect("there are values").mean;
+        assert_eq!(few.count(), VALUES_MAX);
+        assert!((mean(&few) / mean(&sample) - 1.0).abs() < 1e-4);
+        assert!((few.cv() / sample.cv() - 1.0).abs() < 1e-3);
+        assert_eq!(few.quantile(1.0).round(), 300.0);
+    }
+}

@@ -1,0 +1,18 @@
+//! Import finds the parameters of a recorded system again, in every format.
+
+mod correlation;
+mod daily_load;
+mod damaged;
+mod desk;
+mod formats;
+mod generator;
+mod helpers;
+mod job_logs;
+mod limits;
+mod office_log;
+mod runs;
+mod samples;
+mod spans;
+mod stragglers;
+mod tools;
+mod transcripts;

@@ -1,0 +1,92 @@
+//! Runs: jobs that belong together are workflows, with their order, their kinds and their scheduler.
+
+use ceiling_import::Import;
+
+use crate::generator::{Chance, MIDNIGHT_S, Pool, in_turns, job};
+use crate::helpers::{Files, assert_near, forecast, imported};
+
+type Stages = &'static [&'static [(&'static str, f64)]];
+
+const RELEASE: Stages = &[&[("build", 60.0)], &[("test", 120.0), ("lint", 30.0)], &[("deploy", 20.0)]];
+const BACKUP: Stages = &[&[("dump", 40.0)], &[("upload", 80.0)]];
+
+/// Two pipelines on six workers, as Airflow logs them. A stage is queued 5 s after the one before it.
+fn airflow() -> String {
+    let (mut chance, mut pool) = (Chance(4), Pool::of(6));
+    let mut text = "dag_id,run_id,task_id,queued_dttm,start_date,end_date,hostname\n".to_owned();
+    in_turns(&chance.arrivals(0.02, 30_000.0), |number, stage, at_s| {
+        // A backup has the same ID as the release before it.
+        let (dag, run, stages) =
+            if number % 4 == 3 { ("backup", number - 1, BACKUP) } else { ("release", number, RELEASE) };
+        let ends_s = stages.get(stage)?.iter().map(|(name, mean_s)| {
+            let served = pool.serve(at_s, chance.lognormal(*mean_s, 0.4));
+            text += &format!("{dag},{run},{name},{}\n", job(at_s, served));
+            served.1
+        });
+        Some(ends_s.fold(0.0, f64::max) + 5.0)
+    });
+    text
+}
+
+#[test]
+fn pipelines_share_their_workers() {
+    let imported = forecast(&airflow());
+    for (name, mean_s) in [RELEASE, BACKUP].concat().concat() {
+        assert_near(&imported, &format!("workload.workflow.step.{name}.solve"), mean_s, 0.1);
+    }
+    assert_near(&imported, "workload.kind.kind 2.share", 0.25, 0.05);
+    assert_near(&imported, "workload.workflow.gate.scheduler.service", 5.0, 0.01);
+    assert_eq!(imported.system.agent_counts(), [6]);
+    assert!(imported.scenario.text.contains(r#"after = ["test", "lint"]"#), "{}", imported.scenario.text);
+}
+
+#[test]
+fn a_parent_may_be_a_job_and_a_retry_is_no_step() {
+    let mut text = "id,parent_id,name,state,queued,started,ended,worker\n".to_owned();
+    for run in 0..40 {
+        let times = |from_s: f64| {
+            let at_s = f64::from(run) * 100.0 + from_s;
+            job(at_s, (at_s, at_s + 10.0, 0))
+        };
+        text += &format!("a{run},,fetch,ok,{}\nb{run},a{run},parse,ok,{}\n", times(0.0), times(10.0));
+        text +=
+            &format!("c{run},b{run},store,{},{}\n", if run % 2 == 0 { "failed" } else { "ok" }, times(20.0));
+        if run % 2 == 0 {
+            text += &format!("d{run},b{run},store,ok,{}\n", times(60.0));
+        }
+    }
+    let imported = imported(text);
+    assert!(imported.system.sentence().starts_with("40 runs of 3 jobs"), "{}", imported.system.sentence());
+    assert_near(&imported, "workload.workflow.step.store.solve", 15.0, 0.02);
+}
+
+#[test]
+fn github_has_a_file_for_each_run() {
+    let listed = |run: u32| {
+        let jobs = [(0, "build"), (1, "test")].map(|(place, name)| {
+            let (id, at_s) = (2 * run + place, MIDNIGHT_S + f64::from(600 * run + 60 * place));
+            let end_s = at_s + 60.0;
+            format!(r#"{{"id":{id},"run_id":{run},"name":"{name}","created_at":{at_s},"started_at":{at_s},"completed_at":{end_s},"runner_name":"one"}}"#)
+        });
+        (format!("{run}.json"), format!(r#"{{"jobs":[{}]}}"#, jobs.join(",")))
+    };
+    let runs: Vec<(String, String)> = (1..=20).map(listed).collect();
+    let files: Vec<(&str, &[u8])> =
+        runs.iter().map(|(name, text)| (name.as_str(), text.as_bytes())).collect();
+    let sentence = Files::of(&files).imported(Import::default()).system.sentence();
+    assert_eq!(sentence, "20 runs of 2 jobs from a queue for 1 worker; 6.000 /h come from outside.");
+}
+
+#[test]
+fn runs_that_all_differ_stay_single_jobs() {
+    let row = |number: u32| {
+        let at_s = f64::from(number) * 20.0;
+        format!("{},job {number},{}\n", number / 3, job(at_s, (at_s, at_s + 10.0, 0)))
+    };
+    let imported = imported(format!(
+        "run_id,name,queued,started,ended,worker\n{}",
+        (0..90).map(row).collect::<String>()
+    ));
+    assert!(imported.system.sentence().starts_with("90 jobs"), "{}", imported.system.sentence());
+    assert!(imported.record.notes.iter().any(|note| note.contains("are not put together")));
+}

@@ -1,0 +1,27 @@
+//! Transcripts: how long a lead works, whom it asks, and how long a person thinks.
+
+use crate::helpers::{found, imported};
+
+const LINES: &str = r#"{"type":"user","timestamp":"2026-05-21T08:00:00Z","sessionId":"s","message":{"content":"look into it"}}
+{"type":"assistant","timestamp":"2026-05-21T08:00:05Z","sessionId":"s","requestId":"1","message":{"content":[{"type":"text"}],"usage":{"input_tokens":7,"output_tokens":1}}}
+{"type":"assistant","timestamp":"2026-05-21T08:00:10Z","sessionId":"s","requestId":"1","message":{"content":[{"type":"tool_use","id":"a","name":"Task","input":{"subagent_type":"scout"}},{"type":"tool_use","id":"b","name":"Task","input":{"subagent_type":"scout"}}],"usage":{"input_tokens":7,"output_tokens":80}}}
+{"type":"user","timestamp":"2026-05-21T08:00:40Z","sessionId":"s","message":{"content":[{"type":"tool_result","tool_use_id":"a"}]}}
+{"type":"user","timestamp":"2026-05-21T08:01:10Z","sessionId":"s","message":{"content":[{"type":"tool_result","tool_use_id":"b"}]}}
+{"type":"assistant","timestamp":"2026-05-21T08:01:30Z","sessionId":"s","requestId":"2","message":{"content":[{"type":"text"}]}}
+"#;
+
+#[test]
+fn a_lead_with_two_scouts_is_a_workflow_with_a_join() {
+    // The same again, a quarter of an hour later.
+    let again = LINES.replace("T08:00", "T08:16").replace("T08:01", "T08:17");
+    let imported = imported(format!("{LINES}{}", again.replace("\"requestId\":\"", "\"requestId\":\"2.")));
+    let seconds = |step: &str| found(&imported, &format!("workload.workflow.step.{step}.solve")).mean;
+    assert_eq!((seconds("lead 1"), seconds("lead 2")), (10.0, 20.0));
+    assert_eq!(seconds("scout 1") + seconds("scout 2"), 90.0);
+    assert_eq!(found(&imported, "workload.arrivals.closed.think").mean, 870.0);
+    assert!(
+        imported.scenario.text.contains("after = [\"scout 1\", \"scout 2\"]"),
+        "{}",
+        imported.scenario.text
+    );
+}

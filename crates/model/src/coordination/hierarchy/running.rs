@@ -1,0 +1,210 @@
+//! Running: the handlers of a tree of hubs. What concerns one hub and its agents is left to `Hubs`.
+
+use std::num::NonZeroU32;
+
+use ceiling_core::internal::timer_entity;
+use ceiling_core::kernel::SimDuration;
+
+use super::Hierarchy;
+use super::tree::Tree;
+use crate::coordination::hubs::{HEARTBEAT, Hubs, Layout, SUBMIT};
+use crate::swarm::{
+    AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationShape, Tag, TaskId,
+    Timer,
+};
+
+pub(super) const REQUEST: Kind = Kind(6);
+pub(super) const GRANT: Kind = Kind(7);
+const SUMMARY: Kind = Kind(8);
+
+/// The purpose of the timers of summaries; heartbeats have 0.
+const SUMMARISE: u8 = 1;
+
+impl Hierarchy {
+    /// Whether handling a request, a grant or a summary at a hub costs nothing, ever.
+    pub(super) fn is_handling_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        let costs = fabric.costs();
+        let costs_nothing = self.hubs.handle_bytes(costs, message.bytes).is_zero();
+        let tree = &self.hubs.layout;
+        costs_nothing
+            && self.is_sending_free
+            && match message.kind {
+                REQUEST => self.request.is_zero(),
+                GRANT => {
+                    let hub = self.hubs.hub_at(message.to);
+                    let is_leaf = hub.is_some_and(|hub| tree.is_leaf(hub));
+                    !is_leaf || !self.hubs.is_combined() || self.hubs.instructs_free(costs)
+                }
+                _ => self.summary.is_zero(),
+            }
+    }
+
+    /// Sends a summary to the parent.
+    fn send_summary<P: Ports>(&self, hub: usize, fabric: &mut Fabric<P>) {
+        let parent = self.hubs.layout.parent(hub);
+        let (from, to) = (Party::Station(self.hubs.station(hub)), self.hubs.station(parent));
+        let tag = Tag(self.summary_counts[hub]);
+        fabric.reply(Message { tag, ..Message::new(from, to, TaskId::NONE, self.summary_bytes, SUMMARY) });
+    }
+
+    /// CPU to process a summary.
+    fn summary_demand<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
+        let Party::Station(sender) = message.from else { return SimDuration::ZERO };
+        let hub = self.hubs.hub_at(sender).expect("a summary comes from a hub");
+        fabric.sample_beat(&self.summary, timer_entity::SUMMARY + hub as u32, message.tag.0.into())
+    }
+
+    /// At the beginning all agents are idle, so the root's queue has requests of all leaves, in turn.
+    fn queue_first_requests<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        loop {
+            let before = self.unanswered.len();
+            for leaf in self.hubs.layout.leaves() {
+                if self.needs_request(leaf) {
+                    let request = self.open_request(leaf, None, fabric.now());
+                    self.unanswered.push_back(request);
+                }
+            }
+            if self.unanswered.len() == before {
+                return;
+            }
+        }
+    }
+}
+
+impl Coordination for Hierarchy {
+    const KINDS: &'static [&'static str] = <Hubs<Tree> as Coordination>::KINDS;
+
+    fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {
+        let mut shapes = self.hubs.coordinators(agent_count);
+        for leaf in self.hubs.layout.leaves() {
+            shapes[leaf].name = "leaf";
+        }
+        shapes[0].name = "root";
+        shapes[0].cores = self.parameters.root_cores.map_or(shapes[0].cores, NonZeroU32::get);
+        shapes
+    }
+
+    fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        self.hubs.start(fabric);
+        let is_root_alone = self.hubs.layout.is_root_alone();
+        self.is_pooled = fabric.source() == Source::Open && !fabric.has_steps() && !is_root_alone;
+        let costs = fabric.costs();
+        let sends = |bytes| self.hubs.send_bytes(costs, bytes).is_zero();
+        // If one byte costs nothing, longer messages cost nothing either.
+        self.is_sending_free = is_root_alone || sends(1);
+        self.summary_counts = vec![0; self.hubs.queues.len()];
+        if self.is_pooled {
+            self.queue_first_requests(fabric);
+        }
+        for hub in 1..self.hubs.queues.len() {
+            let phase = fabric.phase(self.parameters.summary_interval, timer_entity::SUMMARY + hub as u32);
+            let timer = Timer { owner: Owner::Coordination, purpose: SUMMARISE, entity: hub as u32 };
+            fabric.set_timer(phase, timer);
+        }
+    }
+
+    fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        self.hubs.on_released(task, fabric);
+        if !self.hubs.is_open && !self.hubs.has_steps {
+            let leaf = self.hubs.layout.hub_of(fabric.home(task));
+            self.use_permits(leaf, fabric);
+        }
+    }
+
+    fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        match message.kind {
+            REQUEST | GRANT | SUMMARY => self.is_handling_free(message, fabric),
+            _ => {
+                let goes_alone = message.kind == HEARTBEAT || self.hubs.hub_at(message.to).is_none();
+                self.hubs.is_free(message, fabric) && (goes_alone || self.is_sending_free)
+            }
+        }
+    }
+
+    fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        let Some(hub) = self.hubs.hub_at(message.to) else { return self.hubs.demand(message, fabric) };
+        let handle = self.hubs.handle_bytes(fabric.costs(), message.bytes);
+        let request = message.tag.0;
+        let send = self.hubs.send_bytes(fabric.costs(), message.bytes);
+        match message.kind {
+            REQUEST if hub == 0 => handle + self.begin_request(request, fabric),
+            GRANT if self.hubs.layout.is_leaf(hub) => {
+                let own = self.begin_grant(request, fabric);
+                handle + own + self.piggyback_request(hub, &grant_visit(request, message), fabric)
+            }
+            REQUEST | GRANT => handle + send,
+            SUMMARY => handle + self.summary_demand(message, fabric),
+            HEARTBEAT => self.hubs.demand(message, fabric),
+            SUBMIT if self.is_pooled => handle + self.begin_submit(message, fabric),
+            _ => {
+                let own = self.hubs.demand(message, fabric);
+                if self.will_be_idle(message) {
+                    self.hubs.layout.leaf_states[hub].idle_soon_count += 1;
+                }
+                own + self.piggyback_request(hub, message, fabric)
+            }
+        }
+    }
+
+    fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        let Some(hub) = self.hubs.hub_at(message.to) else { return self.hubs.on_handled(message, fabric) };
+        let request = message.tag.0;
+        if matches!(message.kind, REQUEST | GRANT) {
+            self.note_hop(&message, fabric);
+        }
+        match message.kind {
+            REQUEST if hub == 0 => self.end_request(request, fabric),
+            GRANT if self.hubs.layout.is_leaf(hub) => {
+                self.end_grant(request, fabric);
+                self.send_piggybacked(&grant_visit(request, &message), fabric);
+                self.use_permits(hub, fabric);
+            }
+            REQUEST | GRANT => self.forward(hub, message, fabric),
+            SUMMARY | HEARTBEAT => (),
+            SUBMIT if self.is_pooled => self.end_submit(message, fabric),
+            _ => {
+                if self.will_be_idle(&message) {
+                    self.hubs.layout.leaf_states[hub].idle_soon_count -= 1;
+                }
+                self.hubs.on_handled(message, fabric);
+                self.send_piggybacked(&message, fabric);
+                self.use_permits(hub, fabric);
+            }
+        }
+    }
+
+    fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
+        let hub = self.hubs.hub_at(job.to).expect("hubs have work of their own, agents send");
+        match job.kind {
+            REQUEST | GRANT => self.on_request_sent(&job, fabric),
+            SUMMARY => self.send_summary(hub, fabric),
+            _ => self.hubs.on_served(job, fabric),
+        }
+    }
+
+    fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        self.hubs.on_decided(agent, task, fabric);
+    }
+
+    fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+        if timer.purpose != SUMMARISE {
+            return self.hubs.on_timer_fired(timer, fabric);
+        }
+        let hub = timer.entity as usize;
+        self.summary_counts[hub] += 1;
+        let demand = self.hubs.send_bytes(fabric.costs(), self.summary_bytes);
+        if demand.is_zero() {
+            self.send_summary(hub, fabric);
+        } else {
+            let from = Party::Station(self.hubs.station(hub));
+            let to = self.hubs.station(hub);
+            fabric.serve(Message::new(from, to, TaskId::NONE, self.summary_bytes, SUMMARY), demand);
+        }
+        fabric.set_timer(self.parameters.summary_interval, timer);
+    }
+}
+
+/// The message of a grant, identified by its request instead of a task: another request may be sent at its end.
+fn grant_visit(request: u32, message: &Message) -> Message {
+    Message { task: TaskId(request), ..*message }
+}

@@ -1,0 +1,392 @@
+//! Hubs: the behaviour of hubs, whether one has all agents or several divide them.
+//!
+//! A plane's [`Layout`] says how many hubs there are, which hub has an agent, and the route from hub to hub. Each hub
+//! has its station, its queue of waiting tasks and its idle agents; no hub sees those of another. A hand-off to a step
+//! of another hub is a *transfer* from hub to hub.
+//!
+//! A *visit* to a hub is the job that handles one message. If `dispatch = "with_result"`, instructions that can leave
+//! then are part of the same job: they are chosen when it begins, and sent when it ends.
+
+mod charges;
+mod layout;
+mod parameters;
+mod queue;
+mod stepping;
+mod supervisor;
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::{Sampler, Samplers};
+
+pub use self::layout::Layout;
+pub(super) use self::layout::Transfer;
+pub use self::parameters::{Dispatch, HubParameters, SupervisorParameters};
+pub(super) use self::queue::HubQueue;
+use self::stepping::Visits;
+use self::supervisor::Supervisor;
+use super::dispatcher::Dispatcher;
+use crate::swarm::{
+    AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationId, StationShape, Tag,
+    TaskId, Timer,
+};
+
+/// The hubs of a run.
+#[derive(Clone, Debug)]
+pub struct Hubs<L> {
+    pub(super) parameters: HubParameters,
+    pub(super) submit: Sampler,
+    result: Sampler,
+    serial: Option<Sampler>,
+    instruction: Sampler,
+    heartbeat: Sampler,
+    /// The language model that decides on results, if there is one.
+    supervisor: Option<Supervisor>,
+    transfer: Sampler,
+    transfer_bytes: u32,
+    pub(super) is_open: bool,
+    agent_count: u32,
+    /// The station of the first hub; those of the others follow.
+    first_station: StationId,
+    free_kinds: [bool; 6],
+    pub(super) layout: L,
+    pub(super) queues: Vec<HubQueue>,
+    heartbeat_counts: Vec<u32>,
+    /// Whether workflows have several steps. Then the dispatcher assigns agents, else the queues do.
+    pub(super) has_steps: bool,
+    /// Whether the client is notified of each end of a workflow, since several hubs may handle them.
+    notifies_each_end: bool,
+    dispatcher: Dispatcher,
+    visits: Visits,
+}
+
+pub(super) const SUBMIT: Kind = Kind(0);
+pub(super) const RESULT: Kind = Kind(1);
+pub(super) const INSTRUCTION: Kind = Kind(2);
+pub(super) const HEARTBEAT: Kind = Kind(3);
+const FINAL: Kind = Kind(4);
+const TRANSFER: Kind = Kind(5);
+
+impl<L: Layout> Hubs<L> {
+    /// Hubs that are ready to run, with parameters found under keys that begin with `prefix`.
+    pub(super) fn new(
+        parameters: &HubParameters,
+        prefix: &str,
+        transfer: &Transfer,
+        layout: L,
+        samplers: &mut Samplers<'_>,
+    ) -> Self {
+        let mut make = |key, law| samplers.make(&format!("{prefix}{key}"), law);
+        Hubs {
+            submit: make("submit", &parameters.submit),
+            result: make("result", &parameters.result),
+            serial: parameters.serial.as_ref().map(|law| make("serial", law)),
+            instruction: make("instruction", &parameters.instruction),
+            heartbeat: make("heartbeat", &parameters.heartbeat),
+            supervisor: parameters
+                .supervisor
+                .as_ref()
+                .map(|written| Supervisor::prepare(written, prefix, samplers)),
+            transfer: samplers.make("transfer", &transfer.demand),
+            transfer_bytes: transfer.bytes,
+            parameters: parameters.clone(),
+            is_open: false,
+            agent_count: 0,
+            first_station: StationId(0),
+            free_kinds: [false; 6],
+            queues: vec![HubQueue::default(); layout.hub_count()],
+            layout,
+            heartbeat_counts: Vec::new(),
+            has_steps: false,
+            notifies_each_end: false,
+            dispatcher: Dispatcher::default(),
+            visits: Visits::default(),
+        }
+    }
+}
+
+impl<L: Layout> Hubs<L> {
+    /// The station of a hub.
+    pub(super) fn station(&self, hub: usize) -> StationId {
+        StationId(self.first_station.0 + hub as u32)
+    }
+
+    /// Which hub a station is, if it is one.
+    pub(super) fn hub_at(&self, station: StationId) -> Option<usize> {
+        let hub = station.index().checked_sub(self.first_station.index())?;
+        (hub < self.queues.len()).then_some(hub)
+    }
+
+    /// The hub of an agent or of a gate.
+    pub(super) fn hub_of_member(&self, member: AgentId) -> usize {
+        match member.0.checked_sub(self.agent_count) {
+            None => self.layout.hub_of(member),
+            Some(gate) => self.layout.hub_of_gate(gate),
+        }
+    }
+
+    /// The hub at whose station a job is.
+    fn hub_of(&self, job: &Message) -> usize {
+        job.to.index() - self.first_station.index()
+    }
+
+    /// A message to a hub about `task`.
+    fn message(&self, from: Party, hub: usize, task: TaskId, kind: Kind) -> Message {
+        Message::new(from, self.station(hub), task, self.length(kind), kind)
+    }
+
+    /// A job of a hub for `task` that no message brings.
+    fn job(&self, hub: usize, task: TaskId, kind: Kind) -> Message {
+        self.message(Party::Station(self.station(hub)), hub, task, kind)
+    }
+
+    /// Sends the instruction to decide `task` to its agent.
+    pub(super) fn instruct<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
+        let agent = fabric.task(task).agent().expect("a task has its agent before its instruction");
+        let from = Party::Station(self.station(self.hub_of_member(agent)));
+        let bytes = self.length(INSTRUCTION).saturating_add(fabric.context_before(task));
+        let bytes = bytes.saturating_add(fabric.brief(task));
+        fabric.reply(Message::new(from, agent.inbox(), task, bytes, INSTRUCTION));
+    }
+
+    /// Instructs the agent of `task` in a job of its own, or holds the task until its hub has a permit.
+    fn instruct_if_permitted<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        let agent = fabric.task(task).agent().expect("a task has its agent before its instruction");
+        let hub = self.hub_of_member(agent);
+        if self.layout.take_permit(hub) {
+            self.dispatch(task, fabric);
+        } else {
+            self.hold(hub, task, fabric);
+        }
+    }
+
+    /// Holds the instruction of `task` until its hub has a permit.
+    fn hold<P: Ports>(&mut self, hub: usize, task: TaskId, fabric: &mut Fabric<P>) {
+        fabric.retain(self.length(INSTRUCTION));
+        self.layout.hold(hub, task);
+    }
+
+    /// Queues the job that sends the instruction of `task`.
+    pub(super) fn dispatch<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
+        let demand = self.instruction_demand(task, fabric);
+        if demand.is_zero() {
+            return self.instruct(task, fabric);
+        }
+        let agent = fabric.task(task).agent().expect("a task has its agent before its instruction");
+        fabric.serve(self.job(self.hub_of_member(agent), task, INSTRUCTION), demand);
+    }
+
+    /// A visit for a submitted task begins: assigns an idle agent, if instructions are part of the visit.
+    fn match_submit<P: Ports>(&mut self, hub: usize, task: TaskId, fabric: &mut Fabric<P>) -> Option<TaskId> {
+        let agent = if self.is_combined() { self.queues[hub].idle.pop_front() } else { None };
+        fabric.assign(task, agent?);
+        Some(task)
+    }
+
+    /// A visit for a result begins: assigns a waiting task to its agent, if instructions are part of the visit.
+    fn match_result<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> Option<TaskId> {
+        let hub = self.hub_of_member(agent);
+        let queue = &mut self.queues[hub];
+        let is_combined = self.parameters.dispatch == Dispatch::WithResult;
+        let task = if is_combined { queue.waiting.pop() } else { None }?;
+        fabric.discard(self.length(SUBMIT));
+        fabric.assign_waiting(task, agent);
+        Some(task)
+    }
+
+    /// Assigns waiting tasks to idle agents. Both can be there at the end of a visit that found no match as it began.
+    pub(super) fn match_waiting<P: Ports>(&mut self, hub: usize, fabric: &mut Fabric<P>) {
+        while !self.queues[hub].waiting.is_empty()
+            && let Some(agent) = self.queues[hub].idle.pop_front()
+        {
+            let task = self.queues[hub].waiting.pop().expect("the list was found not to be empty");
+            fabric.discard(self.length(SUBMIT));
+            fabric.assign_waiting(task, agent);
+            self.dispatch(task, fabric);
+        }
+    }
+
+    fn on_submit_handled<P: Ports>(&mut self, submit: Message, fabric: &mut Fabric<P>) {
+        if submit.tag.get().is_some() {
+            return self.instruct(submit.task, fabric);
+        }
+        let hub = self.hub_of(&submit);
+        fabric.retain(self.length(SUBMIT));
+        self.queues[hub].waiting.push(submit.task, fabric.task(submit.task).work.priority);
+        self.match_waiting(hub, fabric);
+    }
+
+    fn on_result_handled<P: Ports>(&mut self, result: Message, fabric: &mut Fabric<P>) {
+        let agent = fabric.task(result.task).agent().expect("a result comes from an agent");
+        fabric.file_outcome(result.task);
+        if let Some(task) = fabric.complete(result.task) {
+            fabric.assign(task, agent);
+            if result.tag.get().is_some() {
+                self.instruct(task, fabric);
+            } else if self.is_combined() {
+                self.hold(self.hub_of(&result), task, fabric);
+            }
+        } else if let Some(task) = result.tag.get() {
+            fabric.end_visit(TaskId(task));
+            self.instruct(TaskId(task), fabric);
+        } else {
+            let hub = self.hub_of(&result);
+            self.queues[hub].idle.push_back(agent);
+            self.match_waiting(hub, fabric);
+        }
+    }
+}
+
+impl<L: Layout> Coordination for Hubs<L> {
+    const KINDS: &'static [&'static str] = L::KINDS;
+    const WATCHES_AGENTS: bool = true;
+
+    /// A hub alone knows which tasks wait for an agent, and how far workflows of several steps are.
+    fn memory_of<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<StationId> {
+        let is_given = fabric.task(task).agent().is_some();
+        (self.has_steps || !is_given).then(|| self.station(self.hub_of_member(fabric.home(task))))
+    }
+
+    fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
+        let HubParameters { cores, discipline, queue_places: places, send, .. } = self.parameters;
+        let shape = StationShape { name: L::HUB, cores: cores.get(), discipline, places, send };
+        vec![shape; self.queues.len()]
+    }
+
+    fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        self.agent_count = fabric.agent_count();
+        let agents = 0..self.agent_count;
+        self.first_station = fabric.coordinator(0);
+        self.layout.place(fabric);
+        for agent in agents.clone().map(AgentId) {
+            let hub = self.hub_of_member(agent);
+            self.queues[hub].agent_count += 1;
+        }
+        for gate in 0..fabric.member_count() - self.agent_count {
+            self.queues[self.layout.hub_of_gate(gate)].gate_count += 1;
+        }
+        for queue in &mut self.queues {
+            queue.agents_cpu = self.parameters.per_agent.scaled(f64::from(queue.agent_count));
+        }
+        self.is_open = fabric.source() == Source::Open;
+        self.has_steps = fabric.has_steps();
+        self.free_kinds = self.free_kinds(fabric.costs(), fabric.is_archive_free());
+        if self.has_steps {
+            fabric.keep_activities();
+            self.dispatcher =
+                Dispatcher::divided(fabric, self.queues.len(), |agent| self.hub_of_member(agent));
+            self.notifies_each_end = self.queues.len() > 1 && fabric.blueprint().end_count() > 1;
+        } else if self.is_open {
+            fabric.keep_activities();
+            for agent in agents.clone().map(AgentId) {
+                let hub = self.hub_of_member(agent);
+                self.queues[hub].idle.push_back(agent);
+            }
+        }
+        if let Some(interval) = self.parameters.heartbeat_interval {
+            self.heartbeat_counts = vec![0; agents.len()];
+            for agent in agents {
+                let timer = Timer { owner: Owner::Coordination, purpose: 0, entity: agent };
+                fabric.set_timer(fabric.phase(interval, agent), timer);
+            }
+        }
+    }
+
+    #[inline]
+    fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        if self.is_open || fabric.has_steps() {
+            let entry = self.layout.entry(self.hub_of_member(fabric.home(task)));
+            return fabric.submit(self.message(Party::Client, entry, task, SUBMIT));
+        }
+        let state = fabric.task(task);
+        if state.agent().is_none() {
+            // A client's first task: its agent has the instruction from the beginning.
+            fabric.assign(task, fabric.home(task));
+            fabric.decide(task);
+        } else if !self.is_combined() {
+            self.instruct_if_permitted(task, fabric);
+        } else if state.is_instructed {
+            fabric.decide(task);
+        }
+    }
+
+    #[inline]
+    fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        if self.hub_at(message.to).is_some() {
+            return self.free_kinds[message.kind.index()];
+        }
+        fabric.inbox_handling(message.bytes).is_zero()
+    }
+
+    fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        let Some(hub) = self.hub_at(message.to) else { return fabric.inbox_handling(message.bytes) };
+        let handle = self.handle_bytes(fabric.costs(), message.bytes);
+        if fabric.has_steps() && message.kind != HEARTBEAT {
+            let own = match message.kind {
+                SUBMIT => fabric.sample(&self.submit, message.task, SUBMIT),
+                TRANSFER => fabric.sample_hop(&self.transfer, message.task, TRANSFER, hub),
+                _ => self.result_demand(hub, message.task, fabric),
+            };
+            let (tag, along) = self.begin_visit(message, fabric);
+            message.tag = tag;
+            return handle + own + along;
+        }
+        let (own, instructed) = match message.kind {
+            HEARTBEAT => {
+                let Party::Station(inbox) = message.from else { return handle };
+                return handle + fabric.sample_beat(&self.heartbeat, inbox.0, message.tag.0.into());
+            }
+            SUBMIT => {
+                let own = fabric.sample(&self.submit, message.task, SUBMIT);
+                (own, self.match_submit(hub, message.task, fabric))
+            }
+            _ => {
+                let own = self.result_demand(hub, message.task, fabric);
+                let agent = fabric.task(message.task).agent().expect("a result comes from an agent");
+                let is_ahead = !self.is_open && self.is_combined() && self.layout.take_permit(hub);
+                let ahead = is_ahead.then_some(message.task);
+                (own, ahead.or_else(|| self.match_result(agent, fabric)))
+            }
+        };
+        message.tag = instructed.map_or(Tag::NONE, |task| Tag(task.0));
+        handle + own + instructed.map_or(SimDuration::ZERO, |task| self.instruction_demand(task, fabric))
+    }
+
+    #[inline]
+    fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        match message.kind {
+            SUBMIT | RESULT | TRANSFER if fabric.has_steps() => self.end_visit(message, fabric),
+            SUBMIT => self.on_submit_handled(message, fabric),
+            RESULT => self.on_result_handled(message, fabric),
+            INSTRUCTION if fabric.task(message.task).is_released => fabric.decide(message.task),
+            INSTRUCTION => fabric.set_instructed(message.task),
+            _ => (),
+        }
+    }
+
+    fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
+        match job.kind {
+            FINAL => self.notify_client(self.hub_of(&job), job.task, fabric),
+            _ => self.instruct(job.task, fabric),
+        }
+    }
+
+    #[inline]
+    fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        let hub = self.hub_of_member(agent);
+        let result = self.message(Party::Station(agent.inbox()), hub, task, RESULT);
+        let bytes = result.bytes.saturating_add(fabric.carried_bytes(task));
+        let bytes = bytes.saturating_add(fabric.context_of(task));
+        fabric.send(Message { bytes, ..result }, fabric.costs().step_cpu);
+    }
+
+    fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+        let Some(interval) = self.parameters.heartbeat_interval else { return };
+        let heartbeat_counts = &mut self.heartbeat_counts[timer.entity as usize];
+        *heartbeat_counts += 1;
+        let tag = Tag(*heartbeat_counts);
+        let agent = AgentId(timer.entity);
+        let (from, hub) = (Party::Station(agent.inbox()), self.hub_of_member(agent));
+        let heartbeat = self.message(from, hub, TaskId::NONE, HEARTBEAT);
+        fabric.send(Message { tag, ..heartbeat }, SimDuration::ZERO);
+        fabric.set_timer(interval, timer);
+    }
+}

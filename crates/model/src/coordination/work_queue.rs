@@ -1,0 +1,325 @@
+//! Work queue: clients put their work into a queue, and agents fetch it.
+//!
+//! ```text
+//! client ──put──▶ queue                agent ──fetch──▶ queue
+//!                                      agent ◀─deliver── queue        there is work
+//!                                      agent ◀──empty─── queue        there is none
+//!                                      agent ──done───▶ queue ──final──▶ client
+//! ```
+//!
+//! An agent that has done its work asks for more at once. If there is none, it depends on `fetch`: with `poll` it is told
+//! so, and asks again after a while; with `long_poll` the answer waits until there is work, or for a while; with
+//! `notified` it waits as long as it takes. An answer that waits is sent with the visit that brings the work. Agents take
+//! the work of their role, the most urgent first; what follows a step is put into the queue with the visit that tells of it.
+//! Work for people at a gate is delivered at once.
+//!
+//! With a `claim_gap` an agent that asks sees jobs whose claims are not written yet, and does them too. With a `lease` a
+//! job waits again for anybody when its time is over, though its agent may still be at it. The first who has done a job
+//! completes it.
+//!
+//! With `scaling` agents come and go with what waits; the swarm's size is the most that there are.
+//!
+//! A task is completed when the queue has handled that it is done; a workflow of several steps when its client is told.
+//!
+//! *Charged for*: every message at both ends, empty answers too, the wire, the queue's demands for putting, looking and
+//! noting; of a context that is carried, the bytes. *Not charged for*: keeping jobs on disk, writing claims and leases.
+
+mod claims;
+mod fetching;
+mod parameters;
+mod scaling;
+mod serving;
+mod waiting;
+mod workers;
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::random::{Sampler, Samplers};
+
+use self::claims::Claims;
+pub use self::parameters::{Fetch, LongPollParameters, PollParameters, WorkQueueParameters};
+use self::scaling::{SCALES, STARTS, Scaling};
+use self::serving::Visits;
+use self::waiting::Waiting;
+use self::workers::Workers;
+use super::bottleneck::JobDemand;
+use super::{Bottleneck, PlaneParameters};
+use crate::swarm::{
+    AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Part,
+    Party, Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
+};
+
+/// The work queue in a run.
+#[derive(Clone, Debug)]
+pub struct WorkQueue {
+    parameters: WorkQueueParameters,
+    put: Sampler,
+    take: Sampler,
+    done: Sampler,
+    station: StationId,
+    /// By role.
+    queues: Vec<Waiting>,
+    workers: Workers,
+    visits: Visits,
+    claims: Claims,
+    /// If agents come and go.
+    scaling: Option<Scaling>,
+    /// Buffer for the tasks of the steps that follow the one that is done.
+    followers: Vec<TaskId>,
+}
+
+const PUT: Kind = Kind(0);
+const FETCH: Kind = Kind(1);
+const EMPTY: Kind = Kind(2);
+const DELIVER: Kind = Kind(3);
+const DONE: Kind = Kind(4);
+const FINAL: Kind = Kind(5);
+
+/// The purposes of timers: an agent asks again, an answer has waited long enough, a lease is over.
+const ASKS: u8 = 0;
+const GIVES_UP: u8 = 1;
+const RUNS_OUT: u8 = 2;
+
+impl PlaneParameters for WorkQueueParameters {
+    type Plane = WorkQueue;
+    const SUMMARY: &'static str = "clients put work into a queue, and agents fetch it";
+    const EXAMPLE: &'static str =
+        "[topology.coordination.work_queue]\nfetch = { long_poll = { wait = \"20 s\" } }\n";
+    const ASSIGNMENTS: &'static [Assignment] = &[Assignment::AnyIdle];
+    const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
+
+    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+        self.contradiction()
+    }
+
+    fn prepare(&self, samplers: &mut Samplers<'_>) -> WorkQueue {
+        WorkQueue {
+            put: samplers.make("put", &self.put),
+            take: samplers.make("take", &self.take),
+            done: samplers.make("done", &self.done),
+            parameters: self.clone(),
+            station: StationId(0),
+            queues: Vec::new(),
+            workers: Workers::default(),
+            visits: Visits::default(),
+            claims: Claims::default(),
+            scaling: None,
+            followers: Vec::new(),
+        }
+    }
+
+    fn has_history(plane: &Self::Plane) -> bool {
+        plane.parameters.scaling.is_some()
+    }
+
+    /// A task takes three jobs: it is put, fetched and done. How often idle agents ask for nothing depends on how many
+    /// are idle, so with polls there is no closed form, nor where jobs are done twice.
+    fn bottleneck(
+        queue: &WorkQueue,
+        costs: &Costs,
+        _: Source,
+        agent_count: u32,
+        _: u64,
+    ) -> Option<Bottleneck> {
+        let WorkQueueParameters {
+            fetch, batch, claim_gap, lease, job_bytes, fetch_bytes, done_bytes, ..
+        } = &queue.parameters;
+        let is_plain = batch.get() == 1 && claim_gap.is_zero() && lease.is_none();
+        if matches!(fetch, Fetch::Poll(_)) || !is_plain || queue.parameters.scaling.is_some() {
+            return None;
+        }
+        let [job_bytes, fetch_bytes, done_bytes] =
+            [*job_bytes, *fetch_bytes, *done_bytes].map(Message::length);
+        let handle = |bytes| JobDemand::of(queue.handle(costs, bytes));
+        let send_s = queue.send(costs, job_bytes).as_s();
+        let jobs = [
+            handle(job_bytes).and_drawn(&queue.put).and(send_s, 0.0),
+            handle(fetch_bytes).and_drawn(&queue.take),
+            handle(done_bytes).and_drawn(&queue.done),
+        ];
+        let demand_s = jobs.iter().map(JobDemand::mean_s).sum();
+        Some(Bottleneck {
+            cores: queue.parameters.cores.get(),
+            agent_counts: vec![agent_count],
+            demand_s,
+            demand_s_alone: demand_s,
+            wait_factor: JobDemand::wait_factor(&jobs),
+            background_cores_per_agent: 0.0,
+            is_on_path: true,
+            // From the client.
+            further_bytes: vec![job_bytes],
+            further_s: 0.0,
+            result_bytes: done_bytes,
+            instruction_bytes: job_bytes,
+            is_instructed_ahead: false,
+        })
+    }
+}
+
+impl WorkQueue {
+    pub(super) fn is_asked_by_idle_agents(&self) -> bool {
+        self.parameters.fetch != Fetch::Notified
+    }
+
+    /// CPU of the queue to handle a message.
+    fn handle(&self, costs: &Costs, bytes: u32) -> SimDuration {
+        costs.handling(self.parameters.handle.unwrap_or(costs.handle), bytes)
+    }
+
+    /// CPU of the queue to send a message.
+    fn send(&self, costs: &Costs, bytes: u32) -> SimDuration {
+        costs.sending(self.parameters.send.unwrap_or(costs.send), bytes)
+    }
+
+    fn sending<P: Ports>(&self, bytes: u32, fabric: &Fabric<P>) -> SimDuration {
+        self.send(fabric.costs(), bytes)
+    }
+
+    /// The length of the job of `task`, with the context that it carries.
+    fn job_length<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> u32 {
+        Message::length(self.parameters.job_bytes).saturating_add(fabric.context_before(task))
+    }
+}
+
+impl Coordination for WorkQueue {
+    const KINDS: &'static [&'static str] = &["put", "fetch", "empty", "deliver", "done", "final"];
+    const WATCHES_AGENTS: bool = true;
+
+    fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
+        let WorkQueueParameters { cores, send, .. } = self.parameters;
+        let (name, discipline) = ("queue", Discipline::Fifo);
+        vec![StationShape { name, cores: cores.get(), discipline, places: None, send }]
+    }
+
+    fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        self.station = fabric.coordinator(0);
+        self.queues = vec![Waiting::default(); fabric.teams().len()];
+        self.workers = Workers::of(fabric, self.parameters.fetch);
+        fabric.keep_activities();
+        self.scaling = self.parameters.scaling.map(|law| Scaling::begin(law, fabric));
+        for agent in (0..fabric.agent_count()).map(AgentId) {
+            if !self.is_up(agent) {
+                continue;
+            }
+            match self.parameters.fetch {
+                Fetch::Poll(poll) => {
+                    let phase = fabric.phase(poll.interval, agent.inbox().0);
+                    self.ask_after(phase, agent, fabric);
+                }
+                Fetch::LongPoll(poll) => {
+                    let phase = fabric.phase(poll.wait, agent.inbox().0);
+                    fabric.set_timer(phase, timer(GIVES_UP, agent));
+                    self.workers.wait(agent, fabric.now() + phase);
+                }
+                Fetch::Notified => self.workers.wait(agent, SimTime::MAX),
+            }
+        }
+    }
+
+    fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        let bytes = Message::length(self.parameters.job_bytes);
+        fabric.submit(Message::new(Party::Client, self.station, task, bytes, PUT));
+    }
+
+    fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        if message.to != self.station {
+            return fabric.inbox_handling(message.bytes).is_zero();
+        }
+        let costs = fabric.costs();
+        let own = match message.kind {
+            PUT => &self.put,
+            FETCH => &self.take,
+            _ => &self.done,
+        };
+        let puts = message.kind != DONE || self.put.is_zero();
+        let is_sending_free = self.send(costs, message.bytes).is_zero();
+        own.is_zero() && puts && self.handle(costs, message.bytes).is_zero() && is_sending_free
+    }
+
+    fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        if message.to != self.station {
+            return fabric.inbox_handling(message.bytes);
+        }
+        if message.kind == FETCH {
+            return self.begin_fetch(message, fabric);
+        }
+        let own = if message.kind == PUT { &self.put } else { &self.done };
+        let own = fabric.sample(own, message.task, message.kind);
+        let (tag, along) = self.begin_visit(message, fabric);
+        message.tag = tag;
+        self.handle(fabric.costs(), message.bytes) + own + along
+    }
+
+    fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        match message.kind {
+            PUT | DONE => self.end_visit(message, fabric),
+            FETCH => self.on_fetched(sender(&message), fabric),
+            EMPTY => self.on_empty(AgentId(message.to.0 / 2), fabric),
+            _ => self.on_delivered(&message, fabric),
+        }
+    }
+
+    fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
+        match job.kind {
+            FINAL => self.notify_client(job.task, fabric),
+            EMPTY => self.tell_nothing(AgentId(job.tag.0), fabric),
+            _ => {
+                let agent = fabric.task(job.task).agent().expect("a job has its agent before it is sent");
+                self.hand_over(agent, job.task, fabric);
+            }
+        }
+    }
+
+    fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        let bytes = Message::length(self.parameters.done_bytes).saturating_add(fabric.context_of(task));
+        let done = Message::new(Party::Station(agent.inbox()), self.station, task, bytes, DONE);
+        fabric.send(done, fabric.costs().step_cpu);
+        if fabric.is_gate(agent) {
+            return;
+        }
+        let worker = self.workers.get_mut(agent);
+        worker.left_count -= 1;
+        if worker.left_count == 0 {
+            self.ask(agent, fabric);
+        }
+    }
+
+    fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+        match timer.purpose {
+            ASKS => {
+                let agent = AgentId(timer.entity);
+                self.workers.get_mut(agent).asks_later = false;
+                self.ask(agent, fabric);
+            }
+            SCALES => self.scale(timer.entity as u16, fabric),
+            STARTS => self.start_agent(AgentId(timer.entity), fabric),
+            GIVES_UP => {
+                let agent = AgentId(timer.entity);
+                if !self.workers.gives_up(agent, fabric.now()) {
+                    return;
+                }
+                let demand = self.sending(Message::length(self.parameters.fetch_bytes), fabric);
+                if demand.is_zero() {
+                    return self.tell_nothing(agent, fabric);
+                }
+                let job = Message { tag: Tag(agent.0), ..self.own_job(TaskId::NONE, EMPTY) };
+                fabric.serve(job, demand);
+            }
+            _ => {
+                if let Some(task) = self.claims.run_out(timer.entity) {
+                    let copy = self.claims.copy(task, fabric);
+                    fabric.charge_stops(copy, &[(Part::Retry, fabric.now())]);
+                    self.offer(copy, fabric);
+                }
+            }
+        }
+    }
+}
+
+fn sender(message: &Message) -> AgentId {
+    let Party::Station(inbox) = message.from else { panic!("an agent asks for work") };
+    AgentId(inbox.0 / 2)
+}
+
+fn timer(purpose: u8, agent: AgentId) -> Timer {
+    Timer { owner: Owner::Coordination, purpose, entity: agent.0 }
+}

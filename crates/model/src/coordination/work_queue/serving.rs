@@ -1,0 +1,205 @@
+//! Serving: what the queue does with a message, and what it sends in answer.
+//!
+//! A *visit* is the job that handles a new job, or one that is done. What it leads to is chosen as it begins, and is part
+//! of its demand.
+
+use ceiling_core::internal::Pool;
+use ceiling_core::kernel::SimDuration;
+
+use super::claims::Finish;
+use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
+use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
+
+/// All visits that have begun and not ended.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Visits {
+    table: Pool<Visit>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Visit {
+    /// The jobs that follow, each with the agent that gets it at once.
+    offers: Vec<(TaskId, Option<AgentId>)>,
+    /// Whether the answer to the client is sent.
+    notifies_client: bool,
+    /// Whether somebody else had done the same job before.
+    is_again: bool,
+}
+
+impl Visits {
+    fn begin(&mut self) -> u32 {
+        self.table.reuse_or(Visit::default)
+    }
+}
+
+impl WorkQueue {
+    /// A visit begins. Returns its tag, and the CPU for what is sent at its end.
+    pub(super) fn begin_visit<P: Ports>(
+        &mut self,
+        message: &Message,
+        fabric: &mut Fabric<P>,
+    ) -> (Tag, SimDuration) {
+        let number = self.visits.begin();
+        let mut visit = std::mem::take(&mut self.visits.table[number as usize]);
+        (visit.notifies_client, visit.is_again) =
+            (false, message.kind == DONE && self.is_done(message.task, fabric));
+        let mut followers = std::mem::take(&mut self.followers);
+        let has_steps = fabric.has_steps();
+        if !visit.is_again && has_steps {
+            fabric.follow(message.task, &mut followers);
+        } else if message.kind == PUT {
+            followers.push(message.task);
+        }
+        let mut demand = SimDuration::ZERO;
+        for task in followers.drain(..) {
+            if message.kind == DONE {
+                demand += fabric.sample(&self.put, task, PUT);
+            }
+            let begins = !has_steps || fabric.would_begin(task);
+            let agent = if begins { self.workers.take_waiting(fabric.role(task)) } else { None };
+            if let Some(agent) = agent {
+                fabric.assign(task, agent);
+                demand += self.sending(self.job_length(task, fabric), fabric);
+            }
+            visit.offers.push((task, agent));
+        }
+        self.followers = followers;
+        if !visit.is_again && message.kind == DONE && has_steps {
+            visit.notifies_client = fabric.is_end(message.task) && fabric.is_last_end(message.task);
+            if visit.notifies_client {
+                demand += self.sending(Message::length(self.parameters.final_bytes), fabric);
+            }
+        }
+        self.visits.table[number as usize] = visit;
+        (Tag(number), demand)
+    }
+
+    /// Whether somebody else has done the job of `task`; else all others do it for nothing from here on.
+    fn is_done<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        let finish = self.claims.finish(task);
+        let others = if let Finish::First(others) = &finish { others.as_slice() } else { &[] };
+        for queue in &mut self.queues {
+            queue.read.retain(|(read, _)| *read != task && !others.contains(read));
+        }
+        let Finish::First(others) = finish else {
+            fabric.note_done_again();
+            return true;
+        };
+        fabric.take_over(task);
+        for other in others {
+            self.claims.end_lease(other);
+            fabric.step_aside(other);
+
+            let queue = &mut self.queues[usize::from(fabric.role(other))];
+            if queue.waiting.remove(other) {
+                fabric.discard(queue.bytes[other.index()]);
+                self.claims.finish(other);
+                fabric.retire(other);
+            }
+        }
+        false
+    }
+
+    /// A visit ends: what follows is delivered, or waits.
+    pub(super) fn end_visit<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        let number = message.tag.get().expect("a visit has its number");
+        let mut visit = std::mem::take(&mut self.visits.table[number as usize]);
+        let has_steps = fabric.has_steps();
+        if message.kind == DONE {
+            fabric.keep_for_workflow(message.task, fabric.context_of(message.task));
+            fabric.let_go(message.task);
+        }
+        for (task, agent) in visit.offers.drain(..) {
+            if has_steps && !fabric.gather(task) {
+                // Another visit has begun the step meanwhile.
+                agent.into_iter().for_each(|agent| self.wait_for_work(agent, fabric));
+                continue;
+            }
+            if has_steps {
+                fabric.end_visit(task);
+            }
+            match agent {
+                Some(agent) => self.hand_over(agent, task, fabric),
+                None => self.offer(task, fabric),
+            }
+        }
+        if visit.is_again {
+            fabric.retire(message.task);
+        } else if has_steps {
+            self.finish(message.task, visit.notifies_client, fabric);
+        } else if message.kind == DONE {
+            fabric.complete(message.task);
+        }
+        self.visits.table[number as usize] = visit;
+        self.visits.table.release(number);
+    }
+
+    /// The workflow of `task` goes on with others, or its client is told.
+    fn finish<P: Ports>(&self, task: TaskId, notifies_client: bool, fabric: &mut Fabric<P>) {
+        if !fabric.is_end(task) || !fabric.close_end(task) {
+            return fabric.retire(task);
+        }
+        let demand = self.sending(Message::length(self.parameters.final_bytes), fabric);
+        if notifies_client || demand.is_zero() {
+            return self.notify_client(task, fabric);
+        }
+        fabric.serve(self.own_job(task, FINAL), demand);
+    }
+
+    /// A job goes to an agent that waits for one, or waits itself.
+    pub(super) fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        let role = fabric.role(task);
+        let Some(agent) = self.workers.take_waiting(role) else {
+            let bytes = self.job_length(task, fabric);
+            fabric.retain(bytes);
+            let priority = fabric.task(task).work.priority;
+            return self.queues[usize::from(role)].put(task, priority, bytes, fabric.now());
+        };
+        fabric.assign(task, agent);
+        let demand = self.sending(self.job_length(task, fabric), fabric);
+        if demand.is_zero() {
+            return self.hand_over(agent, task, fabric);
+        }
+        fabric.serve(self.own_job(task, DELIVER), demand);
+    }
+
+    /// One job is sent to an agent that has waited for it.
+    pub(super) fn hand_over<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        if fabric.is_gate(agent) {
+            // People take any number of jobs.
+            let bytes = self.job_length(task, fabric);
+            return fabric.reply(Message::new(self.party(), agent.inbox(), task, bytes, DELIVER));
+        }
+        fabric.note_fetched(SimDuration::ZERO);
+        self.begin_lease(task, fabric);
+        self.workers.get_mut(agent).batch.push(task);
+        self.deliver(agent, fabric);
+    }
+
+    /// Sends an agent all that it has taken. The sending was part of the job that has just ended.
+    pub(super) fn deliver<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        let (first, bytes) = (self.workers.get(agent).batch[0], self.batch_length(agent, fabric));
+        fabric.reply(Message::new(self.party(), agent.inbox(), first, bytes, DELIVER));
+    }
+
+    /// Tells an agent that there is no work.
+    pub(super) fn tell_nothing<P: Ports>(&self, agent: AgentId, fabric: &mut Fabric<P>) {
+        fabric.note_empty_fetch();
+        let bytes = Message::length(self.parameters.fetch_bytes);
+        fabric.reply(Message::new(self.party(), agent.inbox(), TaskId::NONE, bytes, EMPTY));
+    }
+
+    pub(super) fn notify_client<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
+        let bytes = Message::length(self.parameters.final_bytes);
+        fabric.reply(Message::new(self.party(), StationId::CLIENT, task, bytes, FINAL));
+    }
+
+    /// A job of the queue that no message brings.
+    pub(super) fn own_job(&self, task: TaskId, kind: crate::swarm::Kind) -> Message {
+        Message::new(self.party(), self.station, task, 0, kind)
+    }
+
+    fn party(&self) -> Party {
+        Party::Station(self.station)
+    }
+}

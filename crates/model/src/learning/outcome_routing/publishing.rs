@@ -1,0 +1,239 @@
+//! Publishing: how outcomes and subscriptions reach rendezvous agents, and outcomes their subscribers.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_outcome::{Absorbed, Outcome, Policy, Signature};
+
+use super::bucket::Bucket;
+use super::payload::{Payload, is_among_holders, payload_and_band, tag};
+use super::{OutcomeRouting, PUBLISH, PUSH, SUBSCRIBE, agent_at};
+use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
+
+impl OutcomeRouting {
+    /// `agent` publishes an outcome to the owners of its buckets.
+    pub(super) fn publish<P: Ports>(&mut self, agent: AgentId, packet: Packet, fabric: &mut Fabric<P>) {
+        self.send_to_owners(agent, packet.problem().signature, Some(packet), fabric);
+    }
+
+    /// `agent` subscribes to problems like `signature`.
+    pub(super) fn subscribe<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        signature: Signature,
+        fabric: &mut Fabric<P>,
+    ) {
+        self.send_to_owners(agent, signature, None, fabric);
+    }
+
+    /// Queues the job that sends an outcome or a subscription to the owners of all bands' buckets. `agent` sends no
+    /// message where it is the owner itself.
+    fn send_to_owners<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        signature: Signature,
+        packet: Option<Packet>,
+        fabric: &mut Fabric<P>,
+    ) {
+        let bytes = packet.as_ref().map_or(self.request_bytes, Packet::bytes);
+        let kind = if packet.is_some() { PUBLISH } else { SUBSCRIBE };
+        let bands = 0..self.directory.band_count;
+        let count = bands.filter(|band| self.first_hop(agent, signature, *band).is_some()).count();
+        let payload = self.payloads.insert(Payload { agent, signature, packet });
+        let job = Message { tag: tag(payload, 0), ..self.message(agent, agent, bytes, kind) };
+        let demand = Self::sending(bytes, count, fabric);
+        if demand.is_zero() {
+            self.send_to_all_bands(agent, job, fabric);
+        } else {
+            fabric.serve(job, demand);
+        }
+    }
+
+    /// That job has ended: the messages to all bands leave.
+    pub(super) fn send_to_all_bands<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        job: Message,
+        fabric: &mut Fabric<P>,
+    ) {
+        let (payload, _) = payload_and_band(job.tag);
+        let signature = self.payloads.get(payload).signature;
+        for band in 0..self.directory.band_count {
+            let message = Message { tag: tag(payload, band), ..job };
+            match self.first_hop(agent, signature, band) {
+                Some(next) => {
+                    self.payloads.add_references(payload, 1);
+                    self.reply_expendable(Message { to: next.inbox(), ..message }, fabric);
+                }
+                None => self.deliver_locally(agent, message, fabric),
+            }
+        }
+        self.payloads.release(payload);
+    }
+
+    /// The owner publishes or subscribes itself: only copies and pushes are sent.
+    fn deliver_locally<P: Ports>(&mut self, agent: AgentId, message: Message, fabric: &mut Fabric<P>) {
+        let (payload, band) = payload_and_band(message.tag);
+        let bucket = self.directory.bucket(self.payloads.get(payload).signature, band);
+        self.payloads.add_references(payload, 1);
+        fabric.note_routed(0);
+        if message.kind == SUBSCRIBE {
+            return self.subscribe_at(bucket, message, fabric);
+        }
+        let Some(packet) = self.store_at(bucket, agent, message, fabric) else { return };
+        self.send_copies(bucket, agent, message, fabric);
+        self.choose_receivers(bucket, &packet, fabric);
+        self.payloads.add_references(payload, self.receivers.agents.len() as u32);
+        for receiver in &self.receivers.agents {
+            let push = self.message(agent, *receiver, packet.bytes(), PUSH);
+            let is_expendable = self.is_at_most_once();
+            fabric.send(Message { tag: message.tag, is_expendable, ..push }, SimDuration::ZERO);
+        }
+        self.payloads.release(payload);
+    }
+
+    /// CPU to send what follows from a publish: copies and pushes at the owner, else the message to its next hop.
+    /// Nothing follows from a copy.
+    pub(super) fn publish_demand<P: Ports>(
+        &mut self,
+        message: &Message,
+        fabric: &mut Fabric<P>,
+    ) -> SimDuration {
+        if is_among_holders(message.tag) {
+            return SimDuration::ZERO;
+        }
+        let (bucket, next) = self.route_of(message, fabric);
+        if next.is_some() {
+            return Self::sending(message.bytes, 1, fabric);
+        }
+        let packet = self.payloads.get(payload_and_band(message.tag).0).packet;
+        self.directory.buckets[bucket].prefetch(agent_at(message));
+        let push_count = self.push_count(bucket, &packet.expect("an outcome is published"), fabric);
+        Self::sending(message.bytes, push_count + self.copy_count(bucket), fabric)
+    }
+
+    /// How many messages the owner of a bucket sends to push a packet.
+    fn push_count<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> usize {
+        let Bucket { subscriptions, holders, .. } = &self.directory.buckets[bucket];
+        // It matters who is chosen only if the owner may be.
+        if !subscriptions.has(holders.owner) {
+            return subscriptions.count(
+                packet,
+                fabric.now(),
+                self.parameters.fanout as usize,
+                &mut self.receivers.agents,
+            );
+        }
+        self.choose_receivers(bucket, packet, fabric);
+        self.receivers.agents.len()
+    }
+
+    pub(super) fn on_publish_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        if is_among_holders(message.tag) {
+            return self.on_copy_handled(message, fabric);
+        }
+        let (bucket, next) = self.route_of(&message, fabric);
+        if let Some(next) = next {
+            return self.forward(message, next, fabric);
+        }
+        fabric.note_routed(message.hop_count + 1);
+        let (payload, _) = payload_and_band(message.tag);
+        if let Some(packet) = self.store_at(bucket, agent_at(&message), message, fabric) {
+            self.send_copies_with_job(bucket, message, fabric);
+            if self.choose_receivers(bucket, &packet, fabric) {
+                fabric.learn(agent_at(&message), &packet);
+            }
+            self.payloads.add_references(payload, self.receivers.agents.len() as u32);
+            for receiver in &self.receivers.agents {
+                let push = self.message(agent_at(&message), *receiver, message.bytes, PUSH);
+                self.reply_expendable(Message { tag: message.tag, ..push }, fabric);
+            }
+        }
+        self.payloads.release(payload);
+    }
+
+    pub(super) fn on_subscribe_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        let (bucket, next) = self.route_of(&message, fabric);
+        if let Some(next) = next {
+            return self.forward(message, next, fabric);
+        }
+        // Only what came over the overlay counts as routed, not what another holder has forwarded.
+        if !is_among_holders(message.tag) {
+            fabric.note_routed(message.hop_count + 1);
+        }
+        self.subscribe_at(bucket, message, fabric);
+    }
+
+    pub(super) fn on_push_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        let (payload, _) = payload_and_band(message.tag);
+        let packet = self.payloads.get(payload).packet.expect("an outcome is pushed");
+        fabric.learn(agent_at(&message), &packet);
+        self.payloads.release(payload);
+    }
+
+    /// Stores an outcome at a holder of a bucket. Returns it unless it was there already.
+    pub(super) fn store_at<P: Ports>(
+        &mut self,
+        bucket: usize,
+        holder: AgentId,
+        message: Message,
+        fabric: &mut Fabric<P>,
+    ) -> Option<Packet> {
+        let packet = self.payloads.get(payload_and_band(message.tag).0).packet?;
+        let law = fabric.knowledge_law()?;
+        let policy = Policy { capacity: self.parameters.bucket_packets as usize, ..law.policy };
+        let bucket = &mut self.directory.buckets[bucket];
+        if !is_among_holders(message.tag) {
+            bucket.load += 1;
+        }
+        let packets = bucket.packets_of_mut(holder)?;
+        if !packets.update(packet.number(), packet.record()).is_empty() {
+            return Some(packet);
+        }
+        match packets.absorb(packet, &policy) {
+            Absorbed::Copy => return None,
+            Absorbed::Refused => (),
+            Absorbed::Kept => fabric.retain(packet.bytes()),
+            Absorbed::Displaced(oldest) => {
+                fabric.discard(oldest.bytes());
+                fabric.retain(packet.bytes());
+            }
+        }
+        Some(packet)
+    }
+
+    fn subscribe_at<P: Ports>(&mut self, bucket: usize, message: Message, fabric: &mut Fabric<P>) {
+        let (payload, _) = payload_and_band(message.tag);
+        let known = *self.payloads.get(payload);
+        self.add_subscription(bucket, known.agent, known.signature, fabric);
+        self.payloads.release(payload);
+    }
+
+    /// Adds a subscription to a bucket, if outcomes are pushed at all.
+    pub(super) fn add_subscription<P: Ports>(
+        &mut self,
+        bucket: usize,
+        agent: AgentId,
+        signature: Signature,
+        fabric: &Fabric<P>,
+    ) {
+        if self.pushes() {
+            let expires_at = fabric.now() + self.parameters.lease;
+            let count_max = self.parameters.bucket_subscribers as usize;
+            self.directory.buckets[bucket].subscriptions.add(agent, signature, expires_at, count_max);
+        }
+    }
+
+    /// Chooses the subscribers to which a bucket's owner pushes a packet. Returns whether the owner is one of them: it
+    /// needs no message.
+    fn choose_receivers<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> bool {
+        self.receivers.agents.clear();
+        if !self.pushes() {
+            return false;
+        }
+        let fanout = self.parameters.fanout as usize;
+        let bucket = &self.directory.buckets[bucket];
+        bucket.subscriptions.choose(packet, bucket.key, fabric.now(), fanout, &mut self.receivers);
+        let chosen_count = self.receivers.agents.len();
+        self.receivers.agents.retain(|receiver| *receiver != bucket.holders.owner);
+        self.receivers.agents.len() < chosen_count
+    }
+}

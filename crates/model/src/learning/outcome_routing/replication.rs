@@ -1,0 +1,160 @@
+//! Replication: several agents hold each bucket, so that they share its load, and it survives a change of its owner.
+//!
+//! A packet reaches the owner of its bucket, which copies it to the other holders; a pull is answered by the first
+//! holder that it reaches. An agent that forwards a pull draws one of the holders that it knows. Only the owner has the
+//! subscriptions: another holder that answers a pull forwards the subscription that comes with it, if outcomes are
+//! pushed at all. A new holder of a bucket gets its packets, one by one, from the first holder that stays; a
+//! subscription that is lost with the owner is renewed with its lease.
+
+use ceiling_core::internal::Stream;
+use ceiling_core::kernel::SimDuration;
+use ceiling_outcome::Signature;
+
+use super::directory::HandOver;
+use super::payload::{Payload, among_holders, payload_and_band, tag};
+use super::{OutcomeRouting, PUBLISH, Route, SUBSCRIBE, agent_at};
+use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
+
+impl OutcomeRouting {
+    /// How many copies of each packet the owner of a bucket sends.
+    pub(super) fn copy_count(&self, bucket: usize) -> usize {
+        match self.parameters.bucket_packets {
+            0 => 0,
+            _ => self.directory.buckets[bucket].holders.others.len(),
+        }
+    }
+
+    /// The owner of a bucket has handled a packet: the copies are sent as part of that job.
+    pub(super) fn send_copies_with_job<P: Ports>(
+        &mut self,
+        bucket: usize,
+        message: Message,
+        fabric: &mut Fabric<P>,
+    ) {
+        let owner = agent_at(&message);
+        for place in 0..self.copy_count(bucket) {
+            let copy = self.copy_to(bucket, place, owner, message);
+            fabric.reply(copy);
+        }
+    }
+
+    /// The owner of a bucket publishes an outcome itself: sending each copy is a job of its own.
+    pub(super) fn send_copies<P: Ports>(
+        &mut self,
+        bucket: usize,
+        owner: AgentId,
+        message: Message,
+        fabric: &mut Fabric<P>,
+    ) {
+        for place in 0..self.copy_count(bucket) {
+            let copy = self.copy_to(bucket, place, owner, message);
+            fabric.send(copy, SimDuration::ZERO);
+        }
+    }
+
+    fn copy_to(&mut self, bucket: usize, place: usize, owner: AgentId, message: Message) -> Message {
+        let other = self.directory.buckets[bucket].holders.others[place];
+        self.payloads.add_references(payload_and_band(message.tag).0, 1);
+        let copy = self.message(owner, other, message.bytes, PUBLISH);
+        Message { tag: among_holders(message.tag), is_expendable: self.is_at_most_once(), ..copy }
+    }
+
+    /// Stores a copy, if its receiver still holds the bucket.
+    pub(super) fn on_copy_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        let (payload, band) = payload_and_band(message.tag);
+        let bucket = self.directory.bucket(self.payloads.get(payload).signature, band);
+        self.store_at(bucket, agent_at(&message), message, fabric);
+        self.payloads.release(payload);
+    }
+
+    /// The first hop of a pull for a signature's bucket, by the task with `key`; `None` if `from` holds the bucket.
+    pub(super) fn first_pull_hop(
+        &mut self,
+        from: AgentId,
+        signature: Signature,
+        band: u32,
+        key: u64,
+    ) -> Option<AgentId> {
+        let bucket = self.directory.bucket(signature, band);
+        let holders = &self.directory.buckets[bucket].holders;
+        if holders.others.is_empty() {
+            return self.first_hop(from, signature, band);
+        }
+        if holders.has(from) {
+            return None;
+        }
+        match self.parameters.route {
+            Route::Dht => Some(self.pull_hop(from, bucket, band, key)),
+            Route::Index => {
+                let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
+                let known = self.directory.holder_known_to(from, signature, band, draw);
+                // Its index may be outdated and name itself; but it knows that it holds the bucket no longer.
+                Some(if known == from { self.directory.buckets[bucket].holders.owner } else { known })
+            }
+        }
+    }
+
+    /// The next hop of a pull by the task with `key` from `at`, which does not hold the bucket.
+    pub(super) fn pull_hop(&mut self, at: AgentId, bucket: usize, band: u32, key: u64) -> AgentId {
+        let bucket = &self.directory.buckets[bucket];
+        if bucket.holders.others.is_empty() || self.parameters.route == Route::Index {
+            return self.hop(at, bucket.holders.owner, bucket.key);
+        }
+        let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
+        self.directory.overlay.hop_to_any(at, bucket.key, &bucket.holders, draw)
+    }
+
+    /// Whether a holder that answers a pull has to forward the asker's subscription to the owner.
+    pub(super) fn forwards_subscription(&self, bucket: usize, holder: AgentId) -> bool {
+        self.pushes() && self.directory.buckets[bucket].holders.owner != holder
+    }
+
+    /// Subscribes an agent that pulls from `holder`. Returns the message to the owner that this takes, if any.
+    pub(super) fn subscribe_asker<P: Ports>(
+        &mut self,
+        bucket: usize,
+        holder: AgentId,
+        asker: AgentId,
+        signature: Signature,
+        fabric: &Fabric<P>,
+    ) -> Option<Message> {
+        if !self.forwards_subscription(bucket, holder) {
+            self.add_subscription(bucket, asker, signature, fabric);
+            return None;
+        }
+        let bucket = &self.directory.buckets[bucket];
+        let (band, owner) = (bucket.band, bucket.holders.owner);
+        let payload = self.payloads.insert(Payload { signature, agent: asker, packet: None });
+        let message = self.message(holder, owner, self.request_bytes, SUBSCRIBE);
+        let is_expendable = self.is_at_most_once();
+        Some(Message { tag: among_holders(tag(payload, band)), is_expendable, ..message })
+    }
+
+    /// Moves the buckets to their new holders after a change of the overlay, and sends them the contents.
+    pub(super) fn move_buckets<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        let mut hand_overs = Vec::new();
+        let lost_bytes = self.directory.move_buckets(&mut hand_overs);
+        fabric.discard(lost_bytes);
+        for hand_over in hand_overs {
+            self.hand_over(hand_over, fabric);
+        }
+    }
+
+    fn hand_over<P: Ports>(&mut self, HandOver { bucket, from, to }: HandOver, fabric: &mut Fabric<P>) {
+        let bucket = &self.directory.buckets[bucket];
+        let band = bucket.band;
+        let packets: Vec<Packet> =
+            bucket.packets_of(from).into_iter().flat_map(|held| held.packets().copied()).collect();
+        for packet in packets {
+            let payload = self.payloads.insert(Payload {
+                signature: packet.problem().signature,
+                agent: from,
+                packet: Some(packet),
+            });
+            let copy = self.message(from, to, packet.bytes(), PUBLISH);
+            let is_expendable = self.is_at_most_once();
+            let tag = among_holders(tag(payload, band));
+            fabric.send(Message { tag, is_expendable, ..copy }, SimDuration::ZERO);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! Upkeep: the messages that keep the overlay and the index up to date.
+//!
+//! An agent that leaves the overlay and rejoins fills its routing table by look-ups over the overlay itself: of each of
+//! its fingers, or of an agent in each of its prefixes, whose answer brings the contacts there. Changes of the index
+//! are collected and sent to all agents in batches, from agent 0 down a tree: N − 1 messages for each batch. Without
+//! churn and splits there is no upkeep.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::quantities::Rate;
+use ceiling_core::random::{Address, Purpose, below, uniform};
+
+use super::{FINGER, INDEX_UPDATE, JOIN, OutcomeRouting, Route, agent_at};
+use crate::swarm::{AgentId, Fabric, Message, Owner, Party, Ports, Tag, Timer};
+
+/// The state of the upkeep.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Upkeep {
+    /// Departures so far, from which the draws of the next one are addressed.
+    departure_count: u64,
+}
+
+/// What a timer is for.
+const LEASE: u8 = 0;
+const CHURN: u8 = 1;
+const INDEX: u8 = 2;
+
+/// How often interests are renewed within a lease.
+const RENEWALS_PER_LEASE: f64 = 2.0;
+
+impl OutcomeRouting {
+    /// Sets the timers of churn and of the index.
+    pub(super) fn start_upkeep<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        if self.parameters.churn.is_some() {
+            self.schedule_departure(fabric);
+        }
+        if self.parameters.route == Route::Index && self.changes() {
+            self.directory.track_versions(fabric.agent_count());
+            fabric.set_timer(self.parameters.index_interval, timer(INDEX, 0));
+        }
+    }
+
+    /// Whether the index changes at all.
+    fn changes(&self) -> bool {
+        self.parameters.churn.is_some() || self.parameters.split
+    }
+
+    /// Every agent subscribes to its clients' interests, and renews its subscriptions before they expire.
+    pub(super) fn start_leases<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        for agent in (0..fabric.agent_count()).map(AgentId) {
+            if fabric.interest(agent, 0).is_some() {
+                self.renew(agent, fabric);
+            }
+        }
+    }
+
+    fn renew<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        for index in 0.. {
+            let Some(centre) = fabric.interest(agent, index) else { break };
+            self.subscribe(agent, centre, fabric);
+        }
+        let after = self.parameters.lease.scaled(1.0 / RENEWALS_PER_LEASE);
+        if !after.is_zero() {
+            fabric.set_timer(after, timer(LEASE, agent.0));
+        }
+    }
+
+    pub(super) fn on_upkeep_due<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+        match timer.purpose {
+            LEASE => self.renew(AgentId(timer.entity), fabric),
+            CHURN => {
+                self.depart(fabric);
+                self.schedule_departure(fabric);
+            }
+            _ => {
+                self.send_index(fabric);
+                fabric.set_timer(self.parameters.index_interval, timer);
+            }
+        }
+    }
+
+    /// Departures of all agents are a Poisson process.
+    fn schedule_departure<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        let rate_hz = self.parameters.churn.map_or(0.0, Rate::as_hz) * f64::from(fabric.agent_count());
+        if rate_hz > 0.0 {
+            let u = uniform(self.departure(fabric).block().draw(0));
+            fabric.set_timer(SimDuration::from_s(-libm::log(u) / rate_hz), timer(CHURN, 0));
+        }
+    }
+
+    fn departure<P: Ports>(&self, fabric: &Fabric<P>) -> Address {
+        let (seed, index) = (fabric.seed(), self.upkeep.departure_count);
+        Address { seed, purpose: Purpose::Churn, entity: 0, index }
+    }
+
+    /// An agent leaves the overlay and rejoins with another ID.
+    fn depart<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        let draw = self.departure(fabric).block().draw(1);
+        self.upkeep.departure_count += 1;
+        let agent = AgentId(below(draw, fabric.agent_count().into()) as u32);
+        self.directory.overlay.ids.rejoin(fabric.seed(), agent, self.upkeep.departure_count);
+        self.move_buckets(fabric);
+        match self.parameters.route {
+            Route::Dht => self.begin_join(agent, fabric),
+            // It gets the index as it is from agent 0.
+            Route::Index => {
+                let entry_count = self.directory.buckets.len();
+                self.send_whole_index(agent, entry_count, fabric);
+            }
+        }
+    }
+
+    /// How many fingers or prefixes an agent looks up: log₂ of the number of agents.
+    fn finger_count<P: Ports>(fabric: &Fabric<P>) -> u32 {
+        fabric.agent_count().ilog2()
+    }
+
+    fn begin_join<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        let count = Self::finger_count(fabric) as usize;
+        let job = self.message(agent, agent, self.request_bytes, JOIN);
+        let demand = Self::sending(self.request_bytes, count, fabric);
+        if demand.is_zero() {
+            self.look_up_contacts(agent, fabric);
+        } else {
+            fabric.serve(job, demand);
+        }
+    }
+
+    /// Sends the look-ups of a joining agent for its fingers or contacts. The tag names the agent and the exponent.
+    pub(super) fn look_up_contacts<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        for exponent in 0..Self::finger_count(fabric) {
+            let key = self.directory.overlay.contact_key(agent, exponent);
+            if self.directory.overlay.owner(key) == agent {
+                continue;
+            }
+            let next = self.directory.overlay.next_hop(agent, key);
+            let look_up = self.message(agent, next, self.request_bytes, JOIN);
+            fabric.reply(Message { tag: look_up_tag(agent, exponent), ..look_up });
+        }
+    }
+
+    /// The next hop of such a look-up; `None` if it has reached the owner of the key.
+    fn join_hop(&mut self, message: &Message) -> Option<AgentId> {
+        let (agent, exponent) = looked_up(message.tag);
+        let (at, key) = (agent_at(message), self.directory.overlay.contact_key(agent, exponent));
+        let is_there = self.directory.overlay.owner(key) == at;
+        (!is_there).then(|| self.directory.overlay.next_hop(at, key))
+    }
+
+    /// Length of the answer to such a look-up: a contact is as long as a change of the index.
+    fn finger_bytes(&self) -> u32 {
+        self.index_bytes(self.directory.overlay.contacts_per_answer())
+    }
+
+    /// CPU to forward such a look-up, or to answer it.
+    pub(super) fn join_demand<P: Ports>(&mut self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
+        let bytes = if self.join_hop(message).is_some() { message.bytes } else { self.finger_bytes() };
+        Self::sending(bytes, 1, fabric)
+    }
+
+    pub(super) fn on_join_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        if let Some(next) = self.join_hop(&message) {
+            return self.forward(message, next, fabric);
+        }
+        let (agent, _) = looked_up(message.tag);
+        let answer = self.message(agent_at(&message), agent, self.finger_bytes(), FINGER);
+        fabric.reply(answer);
+    }
+
+    /// Splits hot buckets, and sends the changes since the last batch to all agents.
+    fn send_index<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        if self.parameters.split {
+            let lost_bytes = self.directory.split_buckets(self.parameters.split_above.get());
+            fabric.discard(lost_bytes);
+        }
+        if self.directory.change_count == 0 {
+            return;
+        }
+        self.directory.batch += 1;
+        let bytes = self.index_bytes(self.directory.change_count as usize);
+        self.directory.change_count = 0;
+        let root = AgentId(0);
+        self.directory.update(root, self.directory.batch);
+        let tag = Tag(self.directory.batch);
+        let count = self.children(root, fabric.agent_count()).count();
+        let demand = Self::sending(bytes, count, fabric);
+        if demand.is_zero() {
+            self.forward_index_update(root, bytes, tag, fabric);
+        } else {
+            fabric.serve(Message { tag, ..self.message(root, root, bytes, INDEX_UPDATE) }, demand);
+        }
+    }
+
+    fn send_whole_index<P: Ports>(&mut self, agent: AgentId, entry_count: usize, fabric: &mut Fabric<P>) {
+        let root = AgentId(0);
+        if agent != root {
+            let update = self.message(root, agent, self.index_bytes(entry_count), INDEX_UPDATE);
+            fabric.send(Message { tag: Tag::NONE, ..update }, SimDuration::ZERO);
+        }
+    }
+
+    fn index_bytes(&self, entry_count: usize) -> u32 {
+        let entries = entry_count as u64 * self.parameters.index_entry_bytes.get();
+        u32::try_from(u64::from(self.request_bytes) + entries).unwrap_or(u32::MAX)
+    }
+
+    /// The agents to which an agent forwards a batch.
+    pub(super) fn children(&self, agent: AgentId, agent_count: u32) -> impl Iterator<Item = AgentId> + use<> {
+        let fanout = u64::from(self.parameters.index_fanout.get());
+        let first = u64::from(agent.0) * fanout + 1;
+        let children = (first..first + fanout).take_while(move |child| *child < u64::from(agent_count));
+        children.map(|child| AgentId(child as u32))
+    }
+
+    pub(super) fn on_index_update_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        let agent = agent_at(&message);
+        match message.tag.get() {
+            // The whole index, which a rejoining agent gets: it is not forwarded.
+            None => self.directory.update(agent, self.directory.batch),
+            Some(batch) => {
+                self.directory.update(agent, batch);
+                self.forward_index_update(agent, message.bytes, message.tag, fabric);
+            }
+        }
+    }
+
+    pub(super) fn forward_index_update<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        bytes: u32,
+        tag: Tag,
+        fabric: &mut Fabric<P>,
+    ) {
+        for child in self.children(agent, fabric.agent_count()) {
+            let from = Party::Station(agent.inbox());
+            let update = self.message(agent, child, bytes, INDEX_UPDATE);
+            fabric.reply(Message { from, tag, ..update });
+        }
+    }
+}
+
+fn timer(purpose: u8, entity: u32) -> Timer {
+    Timer { owner: Owner::Learning, purpose, entity }
+}
+
+const EXPONENT_BITS: u32 = 6;
+
+/// The tag of a look-up: the agent that joins, and the exponent of its finger or prefix.
+fn look_up_tag(agent: AgentId, exponent: u32) -> Tag {
+    Tag((agent.0 << EXPONENT_BITS) | exponent)
+}
+
+fn looked_up(tag: Tag) -> (AgentId, u32) {
+    (AgentId(tag.0 >> EXPONENT_BITS), tag.0 & ((1 << EXPONENT_BITS) - 1))
+}

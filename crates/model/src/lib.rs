@@ -1,0 +1,16 @@
+//! The simulated system: agents and their messages, coordination and learning planes, workloads, and the event loop.
+
+pub mod coordination;
+pub mod learning;
+pub mod swarm;
+pub mod workload;
+
+/// For the other crates of the workspace. These items are not public API and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::swarm::event_loop::{End, Run};
+    pub use crate::swarm::fabric::closing::Remains;
+    pub use crate::swarm::fabric::trace_log::{TraceLog, TraceOrder};
+    pub use crate::swarm::state::busiest::{BusyStation, StationOwner};
+    pub use crate::workload::phases::PhaseOverload;
+}

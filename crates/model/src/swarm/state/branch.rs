@@ -1,0 +1,99 @@
+//! Branch: a question that a task has asked beside others at the same time.
+//!
+//! The task waits for all of them. Each branch keeps an account of its own time; that of the branch
+//! that ends last is the task's, since it lies on the critical path.
+
+use ceiling_core::internal::Pool;
+use ceiling_core::kernel::SimTime;
+
+use crate::swarm::{Part, TaskId};
+
+/// One of several questions that a task waits for.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) struct Branch {
+    /// Whose it is; none: its place in the table is free.
+    parent: TaskId,
+    accounted_until: SimTime,
+    /// Nanoseconds of each part that a message can be in, in the order of [`Branch::PARTS`].
+    parts_ns: [u64; Branch::PARTS.len()],
+}
+
+/// The table of branches. Their ids are those of tasks with the
+/// highest bit set.
+#[derive(Clone, Debug, Default)]
+pub(in crate::swarm) struct Branches {
+    table: Pool<Branch>,
+}
+
+impl Branch {
+    const PARTS: [Part; 4] = [Part::StationWait, Part::StationService, Part::Wire, Part::Retry];
+
+    /// Whose it is.
+    pub(in crate::swarm) fn parent(&self) -> TaskId {
+        self.parent
+    }
+
+    /// Charges the time since the last charge to `part`.
+    pub(in crate::swarm) fn charge(&mut self, until: SimTime, part: Part) {
+        if until > self.accounted_until {
+            let place = Branch::PARTS.iter().position(|own| *own == part);
+            let place = place.expect("a question waits, is served, travels or rests");
+            self.parts_ns[place] += (until - self.accounted_until).as_ns();
+            self.accounted_until = until;
+        }
+    }
+
+    /// Each part with its nanoseconds.
+    pub(in crate::swarm) fn parts(&self) -> impl Iterator<Item = (Part, u64)> {
+        Branch::PARTS.into_iter().zip(self.parts_ns)
+    }
+}
+
+impl TaskId {
+    pub(in crate::swarm) const BRANCH: u32 = 1 << 31;
+
+    /// Whether this names a task itself: not one of its branches, nor the span of a poll, nor nothing.
+    #[inline]
+    pub(in crate::swarm) fn is_task(self) -> bool {
+        self.0 & TaskId::BRANCH == 0
+    }
+
+    /// Whether this names a branch of a task, or the span of a poll.
+    pub(in crate::swarm) fn is_branch(self) -> bool {
+        self.is_some() && self.0 & TaskId::BRANCH != 0
+    }
+
+    fn branch_index(self) -> usize {
+        (self.0 & !TaskId::BRANCH) as usize
+    }
+}
+
+impl Branches {
+    pub(in crate::swarm) fn insert(&mut self, parent: TaskId, now: SimTime) -> TaskId {
+        let branch = Branch { parent, accounted_until: now, parts_ns: [0; Branch::PARTS.len()] };
+        let index = self.table.insert(branch);
+        TaskId(index | TaskId::BRANCH)
+    }
+
+    pub(in crate::swarm) fn remove(&mut self, branch: TaskId) -> Branch {
+        let index = branch.branch_index();
+        let ended = self.table[index];
+        assert!(ended.parent.is_some(), "a branch ends once");
+        self.table[index].parent = TaskId::NONE;
+        self.table.release(index as u32);
+        ended
+    }
+
+    pub(in crate::swarm) fn get(&self, branch: TaskId) -> &Branch {
+        &self.table[branch.branch_index()]
+    }
+
+    pub(in crate::swarm) fn get_mut(&mut self, branch: TaskId) -> &mut Branch {
+        &mut self.table[branch.branch_index()]
+    }
+
+    /// All branches that are there.
+    pub(in crate::swarm) fn iter(&self) -> impl Iterator<Item = &Branch> {
+        self.table.iter().filter(|branch| branch.parent.is_some())
+    }
+}

@@ -1,0 +1,225 @@
+//! Catalogue: the problems of tasks, their popularity, and how they are replaced over time.
+//!
+//! K entries have Zipf popularity by rank. Entry j belongs to family j mod F; its signature is the centre
+//! of the family with each bit flipped with probability `spread`. With turnover each entry is replaced by
+//! a new problem after 1 ÷ turnover steps, at a phase of its own. Nothing is stored: the problem of an
+//! entry at a step is computed from its random draws.
+
+use std::sync::Arc;
+
+use ceiling_core::internal::Stream;
+use ceiling_core::random::distribution::ZipfTable;
+use ceiling_core::random::{Address, Purpose, flips, uniform};
+use ceiling_outcome::Signature;
+
+use super::Interests;
+use crate::swarm::Problem;
+
+/// The catalogue of a scenario. The problems of a run depend on its seed, too.
+#[derive(Clone, Debug)]
+pub struct Catalogue {
+    /// Popularity of the entries by rank.
+    pub popularity: ZipfTable,
+    /// Number of families F, at most as many as entries.
+    pub family_count: u32,
+    /// Probability p that a bit of a member differs from its family's centre, at most one half.
+    pub spread: f64,
+    /// Share of the entries that are replaced at each step.
+    pub turnover: f64,
+    /// The step of the turnover: how often problems are replaced.
+    pub pace: Pace,
+    /// Whether the centres of families are replaced at the same rate.
+    pub renews_families: bool,
+    /// Which families each client prefers.
+    pub interests: Interests,
+    /// Share of tasks with a problem that occurs only once and is similar to no other.
+    pub new_ratio: f64,
+    /// Share of tasks with a problem that occurs only once, but is similar to those of a family.
+    pub similar_ratio: f64,
+}
+
+/// The step of the turnover: how often problems are replaced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pace {
+    /// A task of each client; of an open process, as many arrivals as there are agents.
+    PerClient,
+    /// A task of the swarm.
+    PerSwarm,
+}
+
+/// Largest number of entries: the ID of a problem has 24 bits for them.
+pub const ENTRIES_MAX: u32 = 1 << 24;
+const ENTRY_BITS: u32 = 24;
+
+/// Bit of a problem's ID: it occurs only once and has no family.
+const NO_FAMILY: u64 = 1 << 62;
+
+/// The random draws of a task that determine its problem.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ProblemDraws {
+    pub(super) entry: u64,
+    pub(super) interest: u64,
+    /// The key under which further draws of the task are made.
+    pub(super) key: u64,
+}
+
+impl Catalogue {
+    /// The problem of a task of `client` at `step` of the turnover, in the run with `seed`.
+    pub(super) fn problem(&self, seed: u64, client: u64, step: u64, draws: ProblemDraws) -> Problem {
+        let u = uniform(draws.entry);
+        let entry = match self.interests.field(seed, client, draws.interest) {
+            Some(family) => self.interests.member(family, u),
+            None => self.popularity.index(u) as u32,
+        };
+        let version = self.version(seed, entry, step);
+        if self.new_ratio + self.similar_ratio == 0.0 {
+            return self.entry(seed, entry, version);
+        }
+        let kind = uniform(Stream::PROBLEM_KIND.draw(draws.key));
+        if kind >= self.new_ratio + self.similar_ratio {
+            return self.entry(seed, entry, version);
+        }
+        let own = Stream::UNIQUE_PROBLEM.draw(draws.key);
+        let (bits, mark) = match kind < self.new_ratio {
+            true => (own, Problem::ONCE | NO_FAMILY),
+            false => {
+                let family = entry % self.family_count;
+                (self.centre(seed, family, step as f64).bits() ^ self.flips(own), Problem::ONCE)
+            }
+        };
+        let number = Stream::UNIQUE_PROBLEM.draw(own) >> (ENTRY_BITS + 2) << ENTRY_BITS;
+        Problem { id: mark | number | u64::from(entry), signature: Signature::from_bits(bits) }
+    }
+
+    fn flips(&self, key: u64) -> u64 {
+        if self.spread > 0.0 { flips(key, self.spread) } else { 0 }
+    }
+
+    /// The family of a problem, if it has one.
+    pub(super) fn family(&self, problem: Problem) -> Option<u32> {
+        let has_no_family = problem.comes_once() && problem.id & NO_FAMILY != 0;
+        (!has_no_family).then(|| (problem.id as u32 & (ENTRIES_MAX - 1)) % self.family_count)
+    }
+
+    /// The centre of a family at `step` of the turnover.
+    pub(super) fn centre(&self, seed: u64, family: u32, step: f64) -> Signature {
+        let version = match self.renews_families {
+            true => (step * self.turnover + phase(seed, Purpose::Family, family)) as u64,
+            false => 0,
+        };
+        centre(seed, family, version)
+    }
+
+    /// How often an entry has been replaced at `step`.
+    fn version(&self, seed: u64, entry: u32, step: u64) -> u64 {
+        if self.turnover == 0.0 {
+            return 0;
+        }
+        (step as f64 * self.turnover + phase(seed, Purpose::Catalogue, entry)) as u64
+    }
+
+    fn entry(&self, seed: u64, entry: u32, version: u64) -> Problem {
+        let family = entry % self.family_count;
+        let address = Address { seed, purpose: Purpose::Catalogue, entity: entry.into(), index: version };
+        let centre = centre(seed, family, self.family_version(seed, entry, version));
+        let flips = self.flips(address.block().draw(0));
+        Problem {
+            id: (version << ENTRY_BITS) | u64::from(entry),
+            signature: Signature::from_bits(centre.bits() ^ flips),
+        }
+    }
+
+    /// The version that the family of `entry` had when the entry got its problem `version`.
+    fn family_version(&self, seed: u64, entry: u32, version: u64) -> u64 {
+        if !self.renews_families || version == 0 {
+            return 0;
+        }
+        let entry_phase = phase(seed, Purpose::Catalogue, entry);
+        let family_phase = phase(seed, Purpose::Family, entry % self.family_count);
+        // A float becomes zero where it would be negative.
+        (version as f64 - entry_phase + family_phase) as u64
+    }
+}
+
+/// The share of its first lifetime that is over for an entry or a family when a run begins.
+fn phase(seed: u64, purpose: Purpose, entity: u32) -> f64 {
+    let address = Address { seed, purpose, entity: entity.into(), index: u64::MAX };
+    uniform(address.block().draw(0))
+}
+
+fn centre(seed: u64, family: u32, version: u64) -> Signature {
+    let address = Address { seed, purpose: Purpose::Family, entity: family.into(), index: version };
+    Signature::from_bits(address.block().draw(0))
+}
+
+/// Sums of the popularity of each family's members, and of the families: for [`Interests`].
+pub(super) fn family_sums(popularity: &ZipfTable, family_count: u32) -> (Arc<[f64]>, Vec<Arc<[f64]>>) {
+    let mut total = 0.0;
+    let mut families: Vec<f64> = Vec::with_capacity(family_count as usize);
+    let members = |family: u32| {
+        let mut sum = 0.0;
+        let entries = (family as usize..popularity.item_count()).step_by(family_count as usize);
+        let sums = entries.map(|entry| {
+            sum += popularity.probability(entry);
+            sum
+        });
+        sums.collect::<Arc<[f64]>>()
+    };
+    let members: Vec<Arc<[f64]>> = (0..family_count).map(members).collect();
+    for sums in &members {
+        total += sums.last().copied().unwrap_or(0.0);
+        families.push(total);
+    }
+    (families.into(), members)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn catalogue(spread: f64, turnover: f64) -> Catalogue {
+        let popularity = ZipfTable::new(1_000, 1.0);
+        let interests = Interests::new(&popularity, 10, 0.0, 1);
+        let (pace, renews_families) = (Pace::PerClient, false);
+        let (new_ratio, similar_ratio) = (0.0, 0.0);
+        Catalogue {
+            popularity,
+            family_count: 10,
+            spread,
+            turnover,
+            pace,
+            renews_families,
+            interests,
+            new_ratio,
+            similar_ratio,
+        }
+    }
+
+    #[test]
+    fn without_spread_a_family_has_one_signature() {
+        let catalogue = catalogue(0.0, 0.0);
+        let signatures = [3, 13, 993].map(|entry| catalogue.entry(1, entry, 0).signature);
+        assert_eq!(signatures, [centre(1, 3, 0); 3]);
+    }
+
+    #[test]
+    fn an_entry_is_replaced_once_in_every_lifetime() {
+        let catalogue = catalogue(0.05, 0.01);
+        for entry in [0, 7, 500] {
+            let versions: Vec<u64> = (0..1_000).map(|step| catalogue.version(1, entry, step)).collect();
+            assert!(versions.is_sorted());
+            assert_eq!(versions[999] - versions[0], if versions[0] == versions[99] { 9 } else { 10 });
+        }
+    }
+
+    #[test]
+    fn a_new_problem_stays_in_its_family_unless_families_are_renewed() {
+        let mut catalogue = catalogue(0.0, 0.01);
+        let (old, new) = (catalogue.entry(1, 3, 0), catalogue.entry(1, 3, 5));
+        assert_ne!(old.id, new.id);
+        assert_eq!(old.signature, new.signature);
+        assert_eq!(catalogue.family(new), Some(3));
+        catalogue.renews_families = true;
+        assert_ne!(catalogue.entry(1, 3, 5).signature, old.signature);
+    }
+}

@@ -1,0 +1,343 @@
+//! Generator: generates the tasks of one run on demand.
+//!
+//! The k-th task of a client and the w-th arrival of an open process depend only on the seed and these numbers, so
+//! every topology gets the same work (common random numbers).
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::Propagation;
+use ceiling_core::random::{Address, Block, Purpose, below, mixed};
+use ceiling_outcome::Signature;
+
+use super::catalogue::ProblemDraws;
+use super::task_law::draw;
+use super::trace::{Spread, TraceRow};
+use super::{ArrivalPlan, Pace, Reading, Round, TaskLaw, TracePlan, WorkloadPlan};
+use crate::swarm::{AgentId, Arrival, ClosedTask, Problem, Source, Task, Work, Workload, WorkloadError};
+
+/// The tasks of one run.
+pub struct Generator<'a> {
+    plan: &'a WorkloadPlan,
+    seed: u64,
+    agent_count: u32,
+    /// Number of arrivals of the open process so far.
+    arrival_count: u64,
+    /// Time of the last arrival.
+    arrived_at: SimTime,
+    trace: Option<Spread>,
+    /// Offset of the current repetition of the trace: added to its recorded arrivals.
+    repetition_offset: SimDuration,
+    /// Number of observed agents interested in each family. Empty if all agents have the same interests.
+    interested_counts: Vec<u32>,
+}
+
+impl<'a> Generator<'a> {
+    /// The work of `plan` for a swarm of `agent_count` in the run with `seed`.
+    ///
+    /// # Errors
+    /// If a trace cannot be opened.
+    pub fn new(plan: &'a WorkloadPlan, seed: u64, agent_count: u32) -> Result<Self, WorkloadError> {
+        let trace = match &plan.arrivals {
+            ArrivalPlan::Trace(trace) => Some(open_trace(trace, seed, 0)?),
+            _ => None,
+        };
+        let generator = Generator {
+            plan,
+            seed,
+            agent_count,
+            arrival_count: 0,
+            arrived_at: SimTime::ZERO,
+            trace,
+            repetition_offset: SimDuration::ZERO,
+            interested_counts: Vec::new(),
+        };
+        Ok(Generator { interested_counts: generator.count_interested(), ..generator })
+    }
+
+    /// The random draws of the next arrival, and its index.
+    fn next_arrival_block(&mut self) -> (Block, u64) {
+        let index = self.arrival_count;
+        self.arrival_count += 1;
+        let address = Address { seed: self.seed, purpose: Purpose::Arrival, entity: 0, index };
+        (address.block(), index)
+    }
+
+    /// The round of an arrival: each has one task per agent.
+    fn round(&self, arrival: u64) -> u32 {
+        (arrival / u64::from(self.agent_count)) as u32
+    }
+
+    /// The problem of the `number`-th task of `client`, which is the `swarm_number`-th of all.
+    #[inline(always)]
+    fn problem(&self, block: &Block, client: u64, number: u64, swarm_number: u64) -> Problem {
+        let Some(catalogue) = &self.plan.catalogue else { return Problem::NONE };
+        let step = match catalogue.pace {
+            Pace::PerClient => number,
+            Pace::PerSwarm => swarm_number,
+        };
+        let draws = ProblemDraws {
+            entry: block.draw(draw::PROBLEM),
+            interest: block.draw(draw::INTEREST),
+            key: block.draw(draw::KEY),
+        };
+        catalogue.problem(self.seed, client, step, draws)
+    }
+
+    fn next_in_trace(&mut self, plan: &TracePlan) -> Result<Option<Arrival>, WorkloadError> {
+        let mut row = self.trace.as_mut().and_then(Iterator::next);
+        if row.is_none() && plan.is_repeated {
+            let mut trace = open_trace(plan, self.seed, self.arrival_count)?;
+            row = trace.next();
+            self.trace = Some(trace);
+            self.repetition_offset += plan.period;
+        }
+        let Some(row) = row.transpose().map_err(|error| WorkloadError(error.to_string()))? else {
+            return Ok(None);
+        };
+        let recorded = self.repetition_offset + (row.arrival - SimTime::ZERO);
+        let at = SimTime::ZERO + recorded.scaled(1.0 / plan.speedup(self.agent_count));
+        let kind = self.trace.as_ref().and_then(Spread::kind);
+        Ok(Some(Arrival { at, work: self.traced_work(&row, kind) }))
+    }
+
+    /// The work of a row of a trace. Its duration is as recorded, or else computed from its tokens, or drawn.
+    fn traced_work(&mut self, row: &TraceRow, named: Option<u8>) -> Work {
+        let (block, number) = self.next_arrival_block();
+        let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
+        if row.work.is_none() && row.tokens.is_none() {
+            let problem = self.arrival_problem(&block, number);
+            return Work { problem, ..self.work_of(kind, &block, (self.round(number), 0)) };
+        }
+        let (input_tokens, output_tokens) = row.tokens.unwrap_or((0, 0));
+        let by_tokens = || self.plan.task.trace_law.duration(input_tokens, output_tokens);
+        let solve = row.work.unwrap_or_else(by_tokens);
+        let (key, round) = (block.draw(draw::KEY), self.round(number));
+        let problem = match row.problem {
+            // Without a signature in the trace, the problem is similar to no other.
+            Some(id) => {
+                let id = id & !Problem::ONCE;
+                let signature = row.signature.unwrap_or(Signature::from_bits(mixed(id, 0)));
+                Problem { id, signature }
+            }
+            None => self.arrival_problem(&block, number),
+        };
+        let work = Work { solve, key, input_tokens, output_tokens, round, problem, ..Work::default() };
+        self.plan.kinds.marked(work, kind)
+    }
+
+    /// The problem of an arrival of an open process. The arrival is assigned to one of as many clients as there are
+    /// agents, the client of the agent at which the task starts.
+    fn arrival_problem(&self, block: &Block, number: u64) -> Problem {
+        let client = below(block.draw(draw::KEY), self.agent_count.into());
+        self.problem(block, client, self.round(number).into(), number)
+    }
+
+    /// The problem of the `number`-th task of a client, or of a step of its `number`-th workflow.
+    #[inline(always)]
+    fn client_problem(&self, block: &Block, client: u32, number: u32) -> Problem {
+        let (client, number) = (u64::from(client), u64::from(number));
+        let client_count = self.plan.arrivals.client_count(self.agent_count);
+        self.problem(block, client, number, number * client_count + client)
+    }
+
+    /// Number of clients of each agent.
+    fn clients_per_agent(&self) -> u32 {
+        match &self.plan.arrivals {
+            ArrivalPlan::Closed { clients_per_agent, .. } => *clients_per_agent,
+            _ => 1,
+        }
+    }
+
+    /// A task, or a workflow before its first step, with these draws, of a prompt that is so many tokens longer.
+    #[inline(always)]
+    fn work(&self, block: &Block, (round, read_tokens): (u32, u32)) -> Work {
+        self.work_of(self.plan.kinds.of(block), block, (round, read_tokens))
+    }
+
+    /// The same, of a certain kind.
+    #[inline(always)]
+    fn work_of(&self, kind: u8, block: &Block, (round, read_tokens): (u32, u32)) -> Work {
+        let shared = Round::of_tasks(self.seed, round);
+        self.plan.kinds.marked(self.law(kind).work_beside(shared, block, (round, read_tokens)), kind)
+    }
+
+    /// The law of the tasks of a kind.
+    fn law(&self, kind: u8) -> &TaskLaw {
+        self.plan.kinds.get(kind).map_or(&self.plan.task, |kind| &kind.law)
+    }
+
+    /// Tokens that a step of the workflow at `address`, of a kind, reads of what others have written, and no cache holds.
+    fn read_tokens(&self, (address, kind): (Address, u8), shared: Address, step: u16) -> u32 {
+        let Some(Reading { of, uncached_ratio }) = self.plan.reads.get(usize::from(step)) else { return 0 };
+        if of.is_empty() {
+            return 0;
+        }
+        let taken = self.plan.blueprint.taken_by(address.block().draw(draw::KEY), kind);
+        let written = of.and(taken).iter().map(|other| {
+            let law = self.plan.law_of_step(kind, other);
+            u64::from(law.written_tokens(shared, &address.extended(u32::from(other) + 1)))
+        });
+        (written.sum::<u64>() as f64 * uncached_ratio + 0.5) as u32
+    }
+
+    /// The `index`-th family that the clients of `agent` are interested in.
+    fn field(&self, agent: AgentId, index: u32) -> Option<u32> {
+        let interests = &self.plan.catalogue.as_ref()?.interests;
+        let per_client = interests.field_count();
+        let place = index.checked_div(per_client)?;
+        let client = u64::from(agent.0) + u64::from(place) * u64::from(self.agent_count);
+        (place < self.clients_per_agent()).then(|| interests.family(self.seed, client, index % per_client))
+    }
+
+    /// Number of observed agents: the spread of solutions is measured only among these.
+    fn observed_count(&self) -> u32 {
+        self.agent_count.min(Propagation::OBSERVED_COUNT)
+    }
+
+    fn is_observed(&self, agent: AgentId) -> bool {
+        agent.0 < self.observed_count()
+    }
+
+    fn has_field(&self, agent: AgentId, family: u32) -> bool {
+        (0..).map_while(|index| self.field(agent, index)).any(|own| own == family)
+    }
+
+    /// Counts the observed agents interested in each family. Empty if all agents have the same interests.
+    fn count_interested(&self) -> Vec<u32> {
+        let Some(catalogue) = self.plan.catalogue.as_ref().filter(|it| it.interests.are_specialised()) else {
+            return Vec::new();
+        };
+        let mut counts = vec![0; catalogue.family_count as usize];
+        let mut own: Vec<u32> = Vec::new();
+        for agent in (0..self.observed_count()).map(AgentId) {
+            own.clear();
+            own.extend((0..).map_while(|index| self.field(agent, index)));
+            own.sort_unstable();
+            own.dedup();
+            own.iter().for_each(|family| counts[*family as usize] += 1);
+        }
+        counts
+    }
+}
+
+/// Opens a trace at its beginning and spreads its arrivals over the quantum, differently in each repetition.
+fn open_trace(plan: &TracePlan, seed: u64, repetition: u64) -> Result<Spread, WorkloadError> {
+    let reader = (plan.open)().map_err(|error| WorkloadError(error.to_string()))?;
+    let key = Address { seed, purpose: Purpose::Quantum, entity: 0, index: repetition }.block().draw(0);
+    Ok(Spread::new(reader, plan.quantum, key))
+}
+
+impl Workload for Generator<'_> {
+    fn source(&self) -> Source {
+        self.plan.arrivals.source(self.agent_count)
+    }
+
+    #[inline(always)]
+    fn closed_task(&self, client: u32, number: u32) -> ClosedTask {
+        let ArrivalPlan::Closed { think, .. } = &self.plan.arrivals else {
+            unreachable!("only closed arrivals have clients");
+        };
+        let (entity, index) = (client.into(), number.into());
+        let block = Address { seed: self.seed, purpose: Purpose::Task, entity, index }.block();
+        let problem = self.client_problem(&block, client, number);
+        let read_tokens = self.plan.history.map_or(0, |history| history.tokens(number));
+        let work = Work { problem, ..self.work(&block, (number, read_tokens)) };
+        ClosedTask { think: think.duration(block.draw(draw::GAP)), work }
+    }
+
+    fn step_work(&self, client: u32, number: u32, step: u16) -> Work {
+        self.step_work_of(client, number, (step, 0))
+    }
+
+    fn step_work_of(&self, client: u32, number: u32, (step, kind): (u16, u8)) -> Work {
+        let (purpose, entity) = match client {
+            Task::NO_CLIENT => (Purpose::Arrival, 0),
+            client => (Purpose::Task, u64::from(client)),
+        };
+        let address = Address { seed: self.seed, purpose, entity, index: number.into() };
+        let block = address.extended(u32::from(step) + 1);
+        let law = self.plan.law_of_step(kind, step);
+        if self.plan.blueprint.steps[usize::from(step)].is_human {
+            // Work of people has no problem: no solutions are shared with them.
+            return self.plan.kinds.marked(law.work(self.seed, &block, 0), kind);
+        }
+        // With workflows all clients have the same interests, so it does not matter which client this is.
+        let (problem, round) = match client {
+            Task::NO_CLIENT => (self.arrival_problem(&block, number.into()), self.round(number.into())),
+            client => (self.client_problem(&block, client, number), number),
+        };
+        let shared = Round::of_workflow(self.seed, client, number);
+        let read_tokens = self.read_tokens((address, kind), shared, step);
+        let work = Work { problem, ..law.work_beside(shared, &block, (round, read_tokens)) };
+        self.plan.kinds.marked(work, kind)
+    }
+
+    fn solve_anew(&self, work: &Work, step: Option<u16>, word: u64) -> SimDuration {
+        match step {
+            Some(step) => self.plan.law_of_step(work.kind, step).solve_anew(work, word),
+            None if matches!(self.plan.arrivals, ArrivalPlan::Trace(_)) => work.solve,
+            None => self.law(work.kind).solve_anew(work, word),
+        }
+    }
+
+    fn next_arrival(&mut self) -> Result<Option<Arrival>, WorkloadError> {
+        let plan = self.plan;
+        if let ArrivalPlan::Trace(trace) = &plan.arrivals {
+            return self.next_in_trace(trace);
+        }
+        let waiting_count = plan.backlog.map_or(0, |backlog| u64::from(backlog.job_count));
+        let is_waiting = self.arrival_count < waiting_count;
+        if !is_waiting && plan.arrivals.rate_hz(self.agent_count).is_none_or(|hz| hz <= 0.0) {
+            return Ok(None);
+        }
+        let (block, number) = self.next_arrival_block();
+        match &plan.arrivals {
+            _ if is_waiting => (),
+            ArrivalPlan::Open { gap, rate } => {
+                let gap_s = gap.draw(block.draw(draw::GAP)) / rate.hz(self.agent_count);
+                self.arrived_at = plan.phases.next(self.arrived_at, gap_s);
+            }
+            ArrivalPlan::Bursts { count, every } => {
+                let burst = (number - waiting_count) / u64::from(*count);
+                self.arrived_at = SimTime::ZERO + SimDuration::from_ns(burst * every.as_ns());
+            }
+            ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => unreachable!("they have no rate"),
+        }
+        let problem = self.arrival_problem(&block, number);
+        let work = Work { problem, ..self.work(&block, (self.round(number), 0)) };
+        Ok(Some(Arrival { at: self.arrived_at, work }))
+    }
+
+    fn interest(&self, agent: AgentId, index: u32, progress: u64) -> Option<Signature> {
+        let catalogue = self.plan.catalogue.as_ref()?;
+        let step = match catalogue.pace {
+            Pace::PerClient => progress / u64::from(self.clients_per_agent()),
+            Pace::PerSwarm => progress * u64::from(self.agent_count),
+        };
+        Some(catalogue.centre(self.seed, self.field(agent, index)?, step as f64))
+    }
+
+    fn is_interested(&self, agent: AgentId, problem: Problem) -> bool {
+        match &self.plan.catalogue {
+            Some(catalogue) if !self.interested_counts.is_empty() => {
+                catalogue.family(problem).is_some_and(|family| self.has_field(agent, family))
+            }
+            _ => true,
+        }
+    }
+
+    fn interested_count(&self, originator: AgentId, problem: Problem) -> u32 {
+        match &self.plan.catalogue {
+            Some(catalogue) if !self.interested_counts.is_empty() => {
+                let Some(family) = catalogue.family(problem) else { return 0 };
+                let is_counted = self.is_observed(originator) && self.has_field(originator, family);
+                self.interested_counts[family as usize] - u32::from(is_counted)
+            }
+            _ => self.observed_count() - u32::from(self.is_observed(originator)),
+        }
+    }
+
+    #[inline]
+    fn slowdown(&self, now: SimTime) -> f64 {
+        self.plan.epoch.map_or(1.0, |epoch| epoch.slowdown(self.seed, now))
+    }
+}

@@ -1,0 +1,148 @@
+//! Csv: the project's own trace, for workloads that people write or export themselves.
+//!
+//! ```text
+//! arrival_s,problem,work_s
+//! 0.25,17,6.08
+//! ```
+//!
+//! `arrival_s` is seconds since the start of the run, or since 1970, or a date and time. A row has `work_s` (or
+//! `work`), in seconds, or `input_tokens` and `output_tokens`, or all three, unless the scenario says what work is; `problem`
+//! and `kind` may be left out. Columns come in any order. An unknown column is refused, as in a scenario: otherwise a mistyped `problem` would be read as a trace
+//! without problems. Columns without a name are ignored.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::quantities::closest;
+use ceiling_tables::internal::Lines;
+use ceiling_tables::internal::Table;
+use ceiling_tables::internal::excerpt;
+use ceiling_tables::internal::is_same_name;
+use ceiling_tables::internal::readings;
+
+use super::arrival_unit::ArrivalUnit;
+use super::columns::{Field, open_table};
+use super::defect::TraceDefect;
+use super::format::{Expected, Fields, Origin, RowSyntax};
+
+/// The meaning of a column.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Column {
+    Arrival,
+    Work,
+    Problem,
+    InputTokens,
+    OutputTokens,
+    Kind,
+}
+
+/// The names that a header may use.
+const COLUMNS: [(&str, Column); 7] = [
+    ("arrival_s", Column::Arrival),
+    ("work_s", Column::Work),
+    ("work", Column::Work),
+    ("problem", Column::Problem),
+    ("input_tokens", Column::InputTokens),
+    ("output_tokens", Column::OutputTokens),
+    ("kind", Column::Kind),
+];
+
+/// The largest ID of a problem: the one above it means "no problem".
+const PROBLEM_MAX: u64 = u64::MAX - 1;
+
+/// The positions of the columns, and the unit of arrivals.
+pub(super) struct Csv {
+    table: Table,
+    /// By [`Column`].
+    positions: [Option<usize>; 6],
+    /// Unknown before the first row.
+    arrival_unit: Option<ArrivalUnit>,
+    expected: Expected,
+    /// Of the last row.
+    kind: Option<u8>,
+}
+
+impl RowSyntax for Csv {
+    const NAME: &'static str = "csv";
+    const FIRST_LINE: &'static str = "arrival_s,work_s[,problem][,input_tokens,output_tokens]";
+    const ORIGIN: Origin = Origin::RunStart;
+
+    fn is_meant_by(first_line: &str) -> bool {
+        readings(first_line).any(|names| has_arrivals(&names))
+    }
+
+    fn open(lines: &mut Lines<'static>) -> Result<Option<Self>, TraceDefect> {
+        let named = |names: &[String]| (0..names.len()).filter(|index| !names[*index].is_empty()).collect();
+        let numbers_of = |names: &[String]| has_arrivals(names).then(|| named(names));
+        let Some(table) = open_table(lines, numbers_of)? else { return Ok(None) };
+        let positions = positions(table.names())?;
+        Ok(Some(Csv { table, positions, arrival_unit: None, expected: Expected::default(), kind: None }))
+    }
+
+    fn expect(&mut self, expected: Expected) {
+        self.expected = expected;
+    }
+
+    fn kind(&self) -> Option<u8> {
+        self.kind
+    }
+
+    fn read<'row>(
+        &'row mut self,
+        lines: &'row mut Lines<'static>,
+    ) -> Result<Option<Fields<'row>>, TraceDefect> {
+        let has_work = [Column::Work, Column::InputTokens].map(|column| self.positions[column as usize]);
+        if self.expected.needs_work && has_work == [None; 2] {
+            return Err(TraceDefect::MissingColumn { column: "work_s" });
+        }
+        if !self.table.advance(lines)? {
+            return Ok(None);
+        }
+        let field = |name, column: Column| Field::of(&self.table, name, self.positions[column as usize]);
+        let arrival = field("arrival_s", Column::Arrival);
+        let instant_ns =
+            self.arrival_unit.get_or_insert_with(|| ArrivalUnit::of(arrival.text)).instant_ns(arrival)?;
+        let work = field("work_s", Column::Work).optional(Field::seconds_ns)?.map(SimDuration::from_ns);
+        let problem = field("problem", Column::Problem).optional(|problem| problem.whole(PROBLEM_MAX))?;
+        let input = field("input_tokens", Column::InputTokens);
+        let output = field("output_tokens", Column::OutputTokens);
+        let tokens = match (input.text, output.text) {
+            ("", "") => None,
+            _ => Some((input.tokens()?, output.tokens()?)),
+        };
+        if self.expected.needs_work && work.is_none() && tokens.is_none() {
+            return Err(TraceDefect::NothingToDo);
+        }
+        self.kind = self.expected.kind_named(field("kind", Column::Kind).text)?;
+        let (line, stamp) = (lines.line(), arrival.text);
+        Ok(Some(Fields { line, stamp, instant_ns, tokens, work, problem, signature: None }))
+    }
+}
+
+fn has_arrivals(names: &[String]) -> bool {
+    names.iter().any(|name| is_same_name(name, "arrival_s"))
+}
+
+/// The positions of the columns. Fails if a required one is missing.
+fn positions(names: &[String]) -> Result<[Option<usize>; 6], TraceDefect> {
+    let mut positions = [None; 6];
+    for (index, name) in names.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
+        let position = &mut positions[column_named(name)? as usize];
+        if position.replace(index).is_some() {
+            return Err(TraceDefect::RepeatedColumn { column: excerpt(name) });
+        }
+    }
+    let has = |column: Column| positions[column as usize].is_some();
+    match (has(Column::InputTokens), has(Column::OutputTokens)) {
+        (true, false) => Err(TraceDefect::MissingColumn { column: "output_tokens" }),
+        (false, true) => Err(TraceDefect::MissingColumn { column: "input_tokens" }),
+        _ => Ok(positions),
+    }
+}
+
+/// The meaning of the column `name`.
+fn column_named(name: &str) -> Result<Column, TraceDefect> {
+    let known = COLUMNS.iter().find(|(known, _)| is_same_name(name, known));
+    known.map(|(_, column)| *column).ok_or_else(|| TraceDefect::UnknownColumn {
+        column: excerpt(name),
+        nearest: closest(name, COLUMNS.iter().map(|(known, _)| *known)),
+    })
+}

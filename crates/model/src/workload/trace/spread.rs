@@ -1,0 +1,264 @@
+//! Spread: spreads the arrivals of a trace with coarse timestamps over the resolution of these (the quantum).
+//!
+//! The timestamps of the published Mooncake conversation trace are quantised to about 3 s: nine of ten gaps are zero,
+//! the others 3 s. Replayed as recorded, ten tasks would arrive at once, which did not happen in reality. Nothing finer
+//! is known, so every arrival gets a uniform and independent time in the quantum that begins with its timestamp. Counts
+//! over many quanta stay as recorded; within a few quanta arrivals become those of a Poisson process.
+
+use std::cmp::{Ordering, Reverse};
+use std::collections::BinaryHeap;
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::random::{below, mixed};
+
+use super::{TraceError, TraceReader, TraceRow};
+
+/// The rows of a trace, each at a random time in the quantum after its timestamp, sorted by the new arrivals.
+///
+/// A row is pending until the reader has passed its new arrival, so at most the rows of one quantum are in memory. An
+/// error is returned after all rows before it.
+pub struct Spread {
+    rows: TraceReader,
+    quantum: SimDuration,
+    key: u64,
+    /// Number of rows read so far.
+    row_count: u64,
+    /// All rows with recorded arrivals before this have been read.
+    read_until: SimTime,
+    pending: BinaryHeap<Reverse<PendingRow>>,
+    /// The error that ended the reading, until it is returned.
+    error: Option<TraceError>,
+    is_exhausted: bool,
+    /// Of the last row.
+    kind: Option<u8>,
+}
+
+impl Spread {
+    /// Delays each row by a random time below `quantum`, drawn with `key`. With a quantum of zero, rows are unchanged.
+    pub fn new(rows: TraceReader, quantum: SimDuration, key: u64) -> Spread {
+        Spread {
+            rows,
+            quantum,
+            key,
+            row_count: 0,
+            read_until: SimTime::ZERO,
+            pending: BinaryHeap::new(),
+            error: None,
+            is_exhausted: false,
+            kind: None,
+        }
+    }
+
+    /// The kind of work that the last row names, as a place among those that the reader expects.
+    pub fn kind(&self) -> Option<u8> {
+        self.kind
+    }
+
+    /// Whether the first pending row is the next in order: no unread row can arrive before it.
+    fn is_first_due(&self) -> bool {
+        // An unread row with the same arrival comes after it, since its line is later.
+        let is_reached = |first: &Reverse<PendingRow>| first.0.0.arrival <= self.read_until;
+        self.is_exhausted || self.pending.peek().is_some_and(is_reached)
+    }
+
+    /// Reads the next row, an error or the end.
+    fn read_next(&mut self) {
+        match self.rows.next() {
+            Some(Ok(row)) => {
+                self.read_until = row.arrival;
+                let arrival = (row.arrival + self.delay()).min(SimTime::MAX);
+                self.row_count += 1;
+                self.pending.push(Reverse(PendingRow(TraceRow { arrival, ..row }, self.rows.kind())));
+            }
+            end => {
+                self.error = end.and_then(Result::err);
+                self.is_exhausted = true;
+            }
+        }
+    }
+
+    /// The delay of the next row, in whole nanoseconds below the quantum. Floating-point numbers might round up to it.
+    fn delay(&self) -> SimDuration {
+        SimDuration::from_ns(below(mixed(self.key, self.row_count), self.quantum.as_ns()))
+    }
+}
+
+impl Iterator for Spread {
+    type Item = Result<TraceRow, TraceError>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        while !self.is_first_due() {
+            self.read_next();
+        }
+        match self.pending.pop() {
+            Some(Reverse(PendingRow(row, kind))) => {
+                self.kind = kind;
+                Some(Ok(row))
+            }
+            None => self.error.take().map(Err),
+        }
+    }
+}
+
+/// A row with its new arrival, and its kind. Sorted by arrival, then by line.
+struct PendingRow(TraceRow, Option<u8>);
+
+impl PendingRow {
+    fn sort_key(&self) -> (SimTime, u64) {
+        (self.0.arrival, self.0.line)
+    }
+}
+
+impl Ord for PendingRow {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.sort_key().cmp(&other.sort_key())
+    }
+}
+
+impl PartialOrd for PendingRow {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for PendingRow {
+    fn eq(&self, other: &Self) -> bool {
+        self.sort_key() == other.sort_key()
+    }
+}
+
+impl Eq for PendingRow {}
+
+#[cfg(test)]
+mod tests {
+    use std::fmt::Write as _;
+    use std::io::Cursor;
+
+    use super::*;
+    use crate::workload::trace::TraceFormat;
+
+    const QUANTUM: SimDuration = SimDuration::from_ms(3_000);
+
+    fn reader(text: &str) -> TraceReader {
+        TraceReader::from_reader("t", Cursor::new(text.to_owned()), TraceFormat::Csv).unwrap()
+    }
+
+    fn spread(text: &str, key: u64) -> Vec<TraceRow> {
+        Spread::new(reader(text), QUANTUM, key).map(Result::unwrap).collect()
+    }
+
+    /// Ten rows at each of a hundred stamps, 3 s apart.
+    fn coarse() -> String {
+        let mut text = "arrival_s,work".to_string();
+        (0..1_000).for_each(|row| write!(text, "\n{},1", row / 10 * 3).unwrap());
+        text
+    }
+
+    #[test]
+    fn every_row_comes_once_in_order_within_its_quantum() {
+        let text = coarse();
+        let stamps: Vec<SimTime> = reader(&text).map(|row| row.unwrap().arrival).collect();
+        let rows = spread(&text, 7);
+        assert!(rows.is_sorted_by_key(|row| row.arrival));
+        let mut lines: Vec<u64> = rows.iter().map(|row| row.line).collect();
+        lines.sort_unstable();
+        assert!(lines.into_iter().eq(2..1_002));
+        for row in rows {
+            let stamp = stamps[row.line as usize - 2];
+            assert!((stamp..stamp + QUANTUM).contains(&row.arrival), "{row:?} from {stamp}");
+        }
+    }
+
+    #[test]
+    fn delays_are_uniform_and_depend_on_the_key_and_the_row_alone() {
+        let (once, again, otherwise) = (spread(&coarse(), 7), spread(&coarse(), 7), spread(&coarse(), 8));
+        assert!(once == again && once != otherwise);
+        let phase_ms = |row: &TraceRow| row.arrival.as_ns() / 1_000_000 % 3_000;
+        let mean_ms = once.iter().map(phase_ms).sum::<u64>() as f64 / 1_000.0;
+        // 3,000 / √12 / √1000 is 27 ms.
+        assert!((mean_ms - 1_500.0).abs() < 3.0 * 27.4, "{mean_ms}");
+    }
+
+    #[test]
+    fn without_a_quantum_nothing_moves() {
+        let text = "arrival_s,work\n0,1\n0,2\n0.5,3\n0.5,4\n9,5\n";
+        let moved: Vec<TraceRow> =
+            Spread::new(reader(text), SimDuration::ZERO, 7).map(Result::unwrap).collect();
+        let recorded: Vec<TraceRow> = reader(text).map(Result::unwrap).collect();
+        assert_eq!(moved, recorded);
+    }
+
+    #[test]
+    fn rows_that_meet_stand_in_the_order_of_their_lines() {
+        // One nanosecond has one place.
+        let moved = Spread::new(reader(&coarse()), SimDuration::from_ns(1), 7).map(Result::unwrap);
+        assert!(moved.is_sorted_by_key(|row| row.line));
+    }
+
+    #[test]
+    fn an_error_comes_behind_the_rows_above_it_and_ends_the_trace() {
+        let mut moved = Spread::new(reader("arrival_s,work\n0,1\n1,1\n2,x\n3,1\n"), QUANTUM, 7);
+        assert!(moved.by_ref().take(2).all(|row| row.is_ok()));
+        assert_eq!(moved.next().unwrap().unwrap_err().line, 4);
+        assert!(moved.next().is_none() && moved.next().is_none());
+    }
+
+    #[test]
+    fn arrivals_stay_within_the_clock() {
+        let rows = spread("arrival_s,work\n9223372036.854775807,1\n", 7);
+        assert_eq!(rows[0].arrival, SimTime::MAX);
+    }
+
+    #[test]
+    fn a_trace_however_long_holds_the_rows_of_a_quantum() {
+        let mut moved = Spread::new(reader(&coarse()), QUANTUM, 7);
+        let capacity = |moved: &mut Spread| {
+            assert_eq!(moved.by_ref().take(100).count(), 100);
+            moved.pending.capacity()
+        };
+        let warm = capacity(&mut moved);
+        assert!(warm <= 32, "{warm} rows waited");
+        assert!((0..8).all(|_| capacity(&mut moved) == warm));
+    }
+
+    /// Variance ÷ mean of the arrivals in each whole bin of so many seconds; 1 is Poisson.
+    fn dispersion(arrivals: &[SimTime], bin_s: u64) -> f64 {
+        let bin = |arrival: &SimTime| (arrival.as_ns() / (bin_s * ceiling_core::kernel::NS_PER_S)) as usize;
+        // The last bin is not whole.
+        let mut counts = vec![0_u32; arrivals.last().map_or(0, bin)];
+        for arrival in arrivals {
+            if let Some(count) = counts.get_mut(bin(arrival)) {
+                *count += 1;
+            }
+        }
+        let mean = f64::from(counts.iter().sum::<u32>()) / counts.len() as f64;
+        let square = |count: &u32| (f64::from(*count) - mean) * (f64::from(*count) - mean);
+        counts.iter().map(square).sum::<f64>() / counts.len() as f64 / mean
+    }
+
+    /// As recorded, bins of 3 s hold none, one or two stamps (index of dispersion 5.8), while bins of
+    /// minutes hold what was measured.
+    #[test]
+    #[ignore = "needs public data in ../shared/traces"]
+    fn the_published_conversations_become_poisson_like_within_quanta_and_stay_themselves_beyond_with_public_data()
+     {
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../../shared/traces/mooncake_conversation_trace.jsonl.gz"
+        );
+        assert!(std::path::Path::new(path).exists(), "{path} is missing");
+        let open = || TraceReader::open(path, TraceFormat::Mooncake).unwrap();
+        let recorded: Vec<SimTime> = open().map(|row| row.unwrap().arrival).collect();
+        let moved: Vec<SimTime> = Spread::new(open(), QUANTUM, 7).map(|row| row.unwrap().arrival).collect();
+        assert_eq!(moved.len(), recorded.len());
+        for bin_s in [3, 10, 30, 60, 120] {
+            let both = (dispersion(&recorded, bin_s), dispersion(&moved, bin_s));
+            println!("bins of {bin_s} s: {:.2} as recorded, {:.2} as spread", both.0, both.1);
+            match bin_s {
+                3 => assert!(both.1 > 0.9 && both.1 < 1.3),
+                10 => assert!(both.1 < both.0),
+                _ => assert!((both.1 / both.0 - 1.0).abs() < 0.1),
+            }
+        }
+    }
+}

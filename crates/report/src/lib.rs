@@ -1,0 +1,16 @@
+//! The results of a study for people and programs: tables, result folders, figures and the HTML page.
+
+pub mod page;
+pub mod report;
+pub mod session;
+
+/// For the other crates of the workspace. These items are not public API and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    #[cfg(feature = "files")]
+    pub use crate::report::overview::overview;
+    #[cfg(feature = "charts")]
+    pub use crate::report::pictures::rendered;
+    pub use crate::report::recorded::is_hash_of;
+    pub use crate::report::table::aligned;
+}

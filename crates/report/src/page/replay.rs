@@ -1,0 +1,96 @@
+//! Replay: what every station of a small swarm does during a run, for a moving picture.
+
+use std::collections::BTreeMap;
+
+use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
+use ceiling_model::swarm::{Kind, Occupation, ServedJob, StationId};
+use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
+use serde_json::{Value, json};
+
+use crate::session::Study;
+
+/// The most jobs that are shown.
+const JOB_COUNT_MAX: usize = 6_000;
+
+/// The replay covers this many times what a task takes on average.
+const TASK_COUNT: f64 = 6.0;
+
+/// The jobs at the beginning of the first run of the scenario's smallest swarm, with the stations that did them.
+///
+/// # Errors
+/// If there is no such topology, or nothing was completed.
+pub(super) fn replay(study: &Study, topology: usize) -> Result<Value, String> {
+    let scenario = &study.first().scenario;
+    let topology = scenario.topologies.get(topology).ok_or("there is no such topology")?;
+    let length_s = TASK_COUNT * scenario.workload.task.solve_s_mean().max(0.01);
+    let run = RunRequest {
+        scenario,
+        topology,
+        agent_count: scenario.agent_counts[0],
+        replicate: 0,
+        opens_at: SimTime::ZERO,
+        timeline_bin_count: 0,
+        logs_decisions: false,
+        queue_kind: QueueKind::Auto,
+        tie_order: TieOrder::Schedule,
+    };
+    let until = Some(SimTime::ZERO + SimDuration::from_s(length_s));
+    let request = TraceRequest {
+        run,
+        task: None,
+        finds_lost: false,
+        from: Some(SimTime::ZERO),
+        until,
+        job_count_max: JOB_COUNT_MAX,
+    };
+    let trace = trace(&request).map_err(|error| error.to_string())?;
+    let trace = trace.ok_or("no task of this swarm is completed")?;
+    Ok(told(&trace, run.agent_count, length_s))
+}
+
+/// Stations and kinds of jobs are named once, and jobs refer to their places.
+fn told(trace: &Trace, agent_count: u32, length_s: f64) -> Value {
+    let mut stations = Places::default();
+    let mut kinds = Places::default();
+    let jobs = trace.jobs.iter().map(|job| {
+        let station = stations.of(station_name(trace, job.station));
+        let sent = job.sent.map(|(sender, at)| json!([stations.of(station_name(trace, sender)), at.as_s()]));
+        let kind = kinds.of((trace.occupation(job.occupation), is_learning(job)));
+        json!([station, kind, job.arrived_at.as_s(), job.began_at.as_s(), job.ended_at.as_s(), sent])
+    });
+    let jobs: Vec<Value> = jobs.collect();
+    let kinds: Vec<Value> =
+        kinds.names().into_iter().map(|(name, learns)| json!({ "name": name, "learns": learns })).collect();
+    json!({ "seconds": length_s, "agents": agent_count, "stations": stations.names(), "kinds": kinds, "jobs": jobs })
+}
+
+fn station_name(trace: &Trace, station: StationId) -> String {
+    trace.station(station).to_owned()
+}
+
+/// Whether a job is about what another agent has found out.
+fn is_learning(job: &ServedJob) -> bool {
+    matches!(job.occupation, Occupation::Handling(kind) | Occupation::Sending(kind) if kind.0 >= Kind::LEARNING)
+}
+
+/// Names with their places, in the order in which they came.
+struct Places<Name>(BTreeMap<Name, usize>);
+
+impl<Name> Default for Places<Name> {
+    fn default() -> Self {
+        Places(BTreeMap::new())
+    }
+}
+
+impl<Name: Ord> Places<Name> {
+    fn of(&mut self, name: Name) -> usize {
+        let next = self.0.len();
+        *self.0.entry(name).or_insert(next)
+    }
+
+    fn names(self) -> Vec<Name> {
+        let mut names: Vec<(usize, Name)> = self.0.into_iter().map(|(name, place)| (place, name)).collect();
+        names.sort_by_key(|(place, _)| *place);
+        names.into_iter().map(|(_, name)| name).collect()
+    }
+}

@@ -1,0 +1,95 @@
+//! Shown: the results of a scenario as a page gets them.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use serde_json::Value;
+use toml::Table;
+
+use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, manifest};
+use crate::session::Results;
+
+/// The manifest and the tables of a scenario's results.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Shown {
+    name: String,
+    question: String,
+    manifest: Value,
+    tables: BTreeMap<String, String>,
+    /// `ceiling.svg`, with which the page opens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    figure: Option<String>,
+}
+
+impl Shown {
+    fn new(manifest: Value, tables: BTreeMap<String, String>) -> Shown {
+        let scenario: Option<Table> =
+            manifest["resolved_scenario"].as_str().and_then(|text| text.parse().ok());
+        let question = scenario.as_ref().and_then(|scenario| scenario.get("question")?.as_str());
+        // Searches at several values of a sweep have a folder each.
+        let place = manifest["combination"].as_str().map(|words| format!(" ({words})")).unwrap_or_default();
+        let name = manifest["scenario"].as_str().unwrap_or("results");
+        Shown {
+            name: format!("{name}{place}"),
+            question: question.map(|question| format!("{question}{place}")).unwrap_or_default(),
+            manifest,
+            tables,
+            figure: None,
+        }
+    }
+
+    /// What the scenario asks, or its name.
+    #[cfg(feature = "files")]
+    pub(super) fn title(&self) -> &str {
+        if self.question.is_empty() { &self.name } else { &self.question }
+    }
+
+    /// Whether others are of the same scenario, and tell nothing else of what is here.
+    #[cfg(feature = "files")]
+    pub(super) fn goes_with(&self, other: &Shown) -> bool {
+        let hash = |shown: &Shown| shown.manifest["scenario_blake3"].as_str().map(str::to_owned);
+        let is_same = |(name, table)| self.tables.get(name).is_none_or(|known| known == table);
+        hash(self).is_some() && hash(self) == hash(other) && other.tables.iter().all(is_same)
+    }
+
+    /// Puts the tables of another command about the same scenario beside these.
+    #[cfg(feature = "files")]
+    pub(super) fn join(&mut self, other: Shown) {
+        self.tables.extend(other.tables);
+        self.figure = self.figure.take().or(other.figure);
+        if let Some(answer) = other.manifest.get("answer") {
+            self.manifest["answer"] = answer.clone();
+        }
+    }
+
+    /// The results that a command has left in a folder.
+    pub fn of_folder(folder: ResultFolder) -> Shown {
+        Shown { figure: folder.figure, ..Shown::new(folder.manifest, folder.tables) }
+    }
+
+    /// The results of runs.
+    pub fn of_runs(results: &Results<'_>) -> Shown {
+        let summary = ("summary.csv", results.summary().to_csv());
+        let verdicts = results.verdicts().map(|verdicts| ("verdicts.csv", verdicts.to_csv()));
+        let mut shown = Shown::of_study(&results.first(), [summary].into_iter().chain(verdicts));
+        shown.manifest["answer"] = results.answer().trim_end().into();
+        #[cfg(feature = "charts")]
+        if results.cells().len() == 1 {
+            shown.figure = crate::report::ceiling_svg(&results.first());
+        }
+        shown
+    }
+
+    /// The results of searches.
+    pub fn of_ceilings(study: &CeilingStudy<'_>) -> Shown {
+        let runs = Study { loaded: study.loaded, cells: &[] };
+        Shown::of_study(&runs, [("ceilings.csv", ceilings_csv(study))])
+    }
+
+    fn of_study(study: &Study<'_>, tables: impl IntoIterator<Item = (&'static str, Vec<u8>)>) -> Shown {
+        let manifest = manifest(study, &[], None, &[]);
+        let manifest = serde_json::from_slice(&manifest).expect("a manifest is JSON");
+        let text = |bytes: Vec<u8>| String::from_utf8(bytes).expect("tables are written as UTF-8");
+        Shown::new(manifest, tables.into_iter().map(|(name, csv)| (name.to_owned(), text(csv))).collect())
+    }
+}

@@ -1,0 +1,183 @@
+//! Manifest: the inputs of the results, so that they can be reproduced, and the list of their files.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ceiling_study::analysis::Precision;
+use serde_json::{Map, Value, json};
+
+use super::{OutputFile, Study};
+
+/// The name of its file.
+pub(super) const MANIFEST: &str = "manifest.json";
+
+/// Where the manifest of `ceiling run` is kept if another command writes to the same folder.
+pub(super) const RUNS_MANIFEST: &str = "runs_manifest.json";
+
+/// The table that only `ceiling run` writes.
+pub(super) const RUNS: &str = "runs.csv";
+
+/// Files with their hashes.
+pub(super) const HASHED: &str = "files_blake3";
+
+/// Names of files without a hash: charts, and files that depend on the machine.
+pub(super) const OTHERS: &str = "other_files";
+
+/// The file with the times of runs, which has no hash.
+const TIMING: &str = "timing.csv";
+
+/// The text in all charts that names their source.
+const SOURCE_OF_CHARTS: &[u8] = b"coordination-ceiling ";
+
+/// A trace that was replayed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TraceRecord {
+    /// The name of its file, without the folder.
+    pub file: String,
+    /// Hash of its bytes.
+    pub blake3: String,
+}
+
+/// `manifest.json`: version, hash and text of the resolved scenario, seed, and the hashes of the files
+/// that the results are in. Where several traces are swept, all are listed.
+pub fn manifest(
+    study: &Study<'_>,
+    traces: &[TraceRecord],
+    precision: Option<&Precision>,
+    files: &[(&str, &[u8])],
+) -> Vec<u8> {
+    bytes(&whole(study, traces, precision, files))
+}
+
+fn whole(
+    study: &Study<'_>,
+    traces: &[TraceRecord],
+    precision: Option<&Precision>,
+    files: &[(&str, &[u8])],
+) -> Value {
+    let resolved = study.loaded.as_toml();
+    let hashes =
+        files.iter().map(|(name, bytes)| ((*name).to_owned(), json!(blake3::hash(bytes).to_hex().as_str())));
+    let mut whole = json!({
+        "program": "coordination-ceiling",
+        "version": env!("CARGO_PKG_VERSION"),
+        "scenario": study.loaded.scenario.name,
+        "scenario_blake3": blake3::hash(resolved.as_bytes()).to_hex().as_str(),
+        "seed": study.loaded.scenario.seed,
+        "trace": match traces {
+            [] => Value::Null,
+            [trace] => record(trace),
+            traces => traces.iter().map(record).collect(),
+        },
+        HASHED: hashes.collect::<Map<_, _>>(),
+        "resolved_scenario": resolved,
+    });
+    if let Some(precision) = precision {
+        whole["precision"] = json!({
+            "half_width_ratio_max": precision.half_width_ratio_max,
+            "replicates_max": precision.replicate_count_max,
+        });
+    }
+    whole
+}
+
+/// Adds the manifest to `files`: with the hashes of all tables, which are the same on every machine, and the names of
+/// the other files.
+pub fn with_manifest(
+    study: &Study<'_>,
+    traces: &[TraceRecord],
+    precision: Option<&Precision>,
+    mut files: Vec<OutputFile>,
+) -> Vec<OutputFile> {
+    let is_table = |file: &&OutputFile| file.name.ends_with(".csv") && file.name != TIMING;
+    let (tables, others): (Vec<&OutputFile>, Vec<&OutputFile>) = files.iter().partition(is_table);
+    let hashed: Vec<(&str, &[u8])> =
+        tables.iter().map(|file| (file.name.as_str(), file.bytes.as_slice())).collect();
+    let names: Vec<&str> = others.iter().map(|file| file.name.as_str()).collect();
+    let mut whole = whole(study, traces, precision, &hashed);
+    whole[OTHERS] = json!(names);
+    files.push(OutputFile { name: MANIFEST.to_owned(), bytes: bytes(&whole) });
+    files
+}
+
+/// Adds to the manifest among `files` at which values of a sweep they are, if at any.
+pub fn with_combination(files: Vec<OutputFile>, words: &str) -> Vec<OutputFile> {
+    with_text(files, "combination", words)
+}
+
+/// Adds a text to the manifest among `files`, unless it is empty.
+pub fn with_text(mut files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFile> {
+    let manifest = files.iter_mut().find(|file| file.name == MANIFEST && !text.is_empty());
+    if let Some(file) = manifest
+        && let Ok(mut whole) = serde_json::from_slice::<Value>(&file.bytes)
+    {
+        whole[key] = json!(text);
+        file.bytes = bytes(&whole);
+    }
+    files
+}
+
+/// The files that the same command has written to `folder` before, and that are not among the new `files`.
+pub(super) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
+    let new = files.iter().find(|file| file.name == MANIFEST).and_then(|file| ListedFiles::of(&file.bytes));
+    let is_displaced = files.iter().any(|file| file.name == RUNS) && folder.join(RUNS_MANIFEST).is_file();
+    let old_name = if is_displaced { RUNS_MANIFEST } else { MANIFEST };
+    let old = fs::read(folder.join(old_name)).ok().and_then(|bytes| ListedFiles::of(&bytes));
+    let (Some(new), Some(old)) = (new, old) else { return Vec::new() };
+    if old.hashed.first() != new.hashed.first() {
+        return Vec::new();
+    }
+    let others = old.others.unwrap_or_else(|| others_in(folder));
+    let is_stale = |name: &String| files.iter().all(|file| file.name != *name);
+    // An edited manifest must not name files outside of the folder.
+    let is_here = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
+    let names =
+        old.hashed.into_iter().chain(others).chain([old_name.to_owned()]).filter(is_stale).filter(is_here);
+    names.map(PathBuf::from).collect()
+}
+
+/// The manifest of the runs in `folder` under its other name, if `files` would replace it and leave the runs.
+pub(super) fn displaced_manifest(folder: &Path, files: &[OutputFile]) -> Option<OutputFile> {
+    let has = |name: &str| files.iter().any(|file| file.name == name);
+    let bytes = fs::read(folder.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
+    let is_of_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
+    is_of_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
+}
+
+/// The files that a manifest lists. Each command has a table of its own, which comes first.
+struct ListedFiles {
+    hashed: Vec<String>,
+    /// Earlier versions did not list them.
+    others: Option<Vec<String>>,
+}
+
+impl ListedFiles {
+    fn of(manifest: &[u8]) -> Option<ListedFiles> {
+        let whole: Value = serde_json::from_slice(manifest).ok()?;
+        let hashed = whole[HASHED].as_object()?.keys().cloned().collect();
+        let names =
+            |list: &Vec<Value>| list.iter().filter_map(|name| Some(name.as_str()?.to_owned())).collect();
+        Some(ListedFiles { hashed, others: whole[OTHERS].as_array().map(names) })
+    }
+}
+
+/// The charts in a folder, recognised by the text that names their source, and the file with the times of runs.
+fn others_in(folder: &Path) -> Vec<String> {
+    let paths = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let is_chart = |path: &PathBuf| {
+        path.extension().is_some_and(|extension| extension == "svg")
+            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, SOURCE_OF_CHARTS).is_some())
+    };
+    let charts = paths.filter(is_chart).flat_map(|path| [path.with_extension("png"), path]);
+    let names = charts.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));
+    names.chain([TIMING.to_owned()]).collect()
+}
+
+fn record(trace: &TraceRecord) -> Value {
+    json!({ "file": trace.file, "blake3": trace.blake3 })
+}
+
+fn bytes(manifest: &Value) -> Vec<u8> {
+    let text = serde_json::to_string_pretty(manifest).expect("text can be written as JSON") + "\n";
+    text.into_bytes()
+}

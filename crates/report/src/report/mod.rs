@@ -1,0 +1,105 @@
+//! Report: tables, CSV, charts and the manifest, for people and other programs; and files that are written completely
+//! or not at all. It computes no results.
+
+mod annotation;
+mod caveats;
+mod ceilings;
+mod cell_list;
+#[cfg(feature = "charts")]
+pub use ceiling_charts as charts;
+mod claims;
+mod comparison;
+mod dataset;
+mod decisions;
+mod explanation;
+mod file;
+mod folder;
+mod groups;
+#[cfg(feature = "charts")]
+mod headline_chart;
+mod headline_metric;
+mod latency_parts;
+mod manifest;
+mod markdown_text;
+mod metric_words;
+#[cfg(feature = "files")]
+pub(crate) mod overview;
+#[cfg(feature = "charts")]
+mod panel_bars;
+#[cfg(feature = "charts")]
+pub(crate) mod pictures;
+pub(crate) mod recorded;
+mod records;
+#[cfg(feature = "charts")]
+mod replicates;
+mod resource_sorts;
+mod result_folder;
+mod run_answer;
+mod run_cache;
+#[cfg(test)]
+mod samples;
+mod sensitivity;
+mod spreadsheet_text;
+mod study;
+#[cfg(feature = "charts")]
+mod sweep_axis;
+#[cfg(feature = "charts")]
+mod sweep_map;
+#[cfg(feature = "charts")]
+mod sweep_panels;
+#[cfg(feature = "charts")]
+mod sweep_pictures;
+mod sweep_study;
+pub(crate) mod table;
+mod trace;
+#[cfg(feature = "charts")]
+mod turnover;
+mod verdict_words;
+mod verdicts;
+
+pub use annotation::{Annotation, Severity};
+#[cfg(feature = "charts")]
+pub use ceilings::ceiling_pictures;
+pub use ceilings::{
+    CeilingRow, CeilingStudy, Coverage, CrossoverRow, Searched, Trial, ceiling_table, ceilings, ceilings_csv,
+    ceilings_json, coverage_csv, coverage_table, crossings, crossings_csv, crossovers, crossovers_csv,
+    evaluations, evaluations_csv,
+};
+pub use cell_list::CellList;
+pub use claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
+pub use comparison::{
+    comparison_annotations, comparison_json, comparison_junit, comparison_lacking, comparison_markdown,
+    comparison_table,
+};
+pub use dataset::{Column, Dataset, Sort, Values};
+pub use decisions::{decisions, decisions_csv};
+pub use explanation::{explanation, explanation_csv, explanation_json, explanation_table};
+pub use file::{append_to_file, byte_count, write_file};
+pub use folder::{OutputError, OutputFile, OutputFolder, new_file_in, reason};
+pub use groups::groups;
+pub use latency_parts::latency_part_names;
+pub use manifest::{TraceRecord, manifest, with_combination, with_manifest, with_text};
+#[cfg(feature = "charts")]
+pub(crate) use pictures::ceiling_svg;
+#[cfg(feature = "charts")]
+pub use pictures::{pictures, sensitivity_pictures, time_parts_pictures};
+pub use recorded::{ResultsError, recorded_studies};
+pub use records::{
+    propagation, propagation_csv, runs, runs_csv, summary, summary_csv, summary_json, synthesis_paths,
+    synthesis_paths_csv, timeline, timeline_csv, timing, timing_csv,
+};
+pub use result_folder::{ResultFolder, result_folders};
+pub use run_answer::run_answers;
+pub use run_cache::{ForeignFile, OpenedStore, Opening, Origin, Program, ReadStore, RunStore, StoreError};
+pub use sensitivity::{sensitivity, sensitivity_csv, sensitivity_json, sensitivity_table};
+pub use study::{Derived, Study};
+#[cfg(feature = "charts")]
+pub use sweep_pictures::sweep_pictures;
+pub use sweep_study::{DatasetOf, RecordsOf, SweepStudy};
+pub use table::table;
+pub use trace::{SpanNames, perfetto_json, spans_jsonl, trace_entries, trace_table};
+pub use verdicts::{Judged, verdicts, verdicts_csv};
+
+/// The former name of [`ForeignFile`].
+#[deprecated(note = "it is called `ForeignFile`")]
+pub type Stranger = ForeignFile;

@@ -1,0 +1,111 @@
+//! Overview: the four measures that compare topologies over their sizes, and the short table of them.
+
+use ceiling_core::metrics::{Metric, ResourceKind, ResourceLoad};
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::CellResult;
+use ceiling_study::internal::Support;
+
+use super::table::{Notation, aligned, count};
+use super::{Study, SweepStudy, run_answers};
+
+/// The most topologies that the short table shows, and the most rows.
+const TOPOLOGY_COUNT_MAX: usize = 4;
+const ROW_COUNT_MAX: usize = 12;
+
+impl Study<'_> {
+    /// Whether it has several topologies and several sizes.
+    pub(super) fn is_comparison(&self) -> bool {
+        self.topologies().len() > 1 && self.loaded.scenario.agent_counts.len() > 1
+    }
+
+    /// Whether the four measures answer its question: it asks for the ceilings of a few topologies that learn.
+    pub(super) fn has_overview(&self) -> bool {
+        self.is_comparison()
+            && self.loaded.file.ceiling.is_some()
+            && self.has_problems()
+            && self.topologies().len() <= TOPOLOGY_COUNT_MAX
+    }
+}
+
+/// The CPU utilization of the busiest hub, store or agent.
+pub(super) fn busiest_cpu(cell: &CellResult) -> Option<Estimate> {
+    let is_cpu = |load: &&ResourceLoad| {
+        matches!(load.kind, ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox)
+    };
+    let busiest = cell.runs.iter().map(|run| {
+        run.summary.figures.resources().iter().filter(is_cpu).map(|load| load.busy_ratio).reduce(f64::max)
+    });
+    Estimate::of(&busiest.collect::<Option<Vec<f64>>>()?)
+}
+
+/// One screen for a comparison: the answer and the short table. `None` unless the four measures answer the question.
+pub fn overview(study: &SweepStudy<'_>) -> Option<String> {
+    let first = Some(study.first()).filter(|first| !study.is_swept() && first.has_overview())?;
+    let statements =
+        if first.loaded.statements.is_empty() { "" } else { ", and the expectations and claims" };
+    let (answer, table) = (run_answers(study), overview_table(&first));
+    Some(format!("{answer}\n{table}`--verbose` prints every size with its intervals{statements}\n"))
+}
+
+/// The four measures of each topology at a few sizes.
+fn overview_table(study: &Study<'_>) -> String {
+    let heading = [
+        "topology",
+        "agents",
+        "latency",
+        "busiest CPU",
+        "redundant work",
+        "paths realised",
+        "of potential",
+        "",
+    ];
+    let mut rows = vec![heading.map(str::to_owned).to_vec()];
+    let shown = shown_sizes(study);
+    for topology in study.topologies() {
+        let sizes = study.supported_sizes(topology);
+        for size in sizes.all.iter().filter(|size| shown.contains(&size.agent_count())) {
+            let cell = size.cell;
+            let mean = |metric| cell.estimate(metric).map(|estimate| estimate.mean);
+            let measures = [
+                mean(Metric::TaskLatencyMean).map(|latency_s| Notation::Seconds.number(latency_s, 3)),
+                busiest_cpu(cell).map(|cpu| format!("{:.1} %", 100.0 * cpu.mean)),
+                mean(Metric::RedundantSolves).map(|ratio| format!("{:.1} %", 100.0 * ratio)),
+                mean(Metric::PathsRealised).map(pairs),
+                mean(Metric::PathsPotential).map(pairs),
+            ];
+            let status = match size.judgement.support() {
+                Support::Supported => "",
+                Support::Unsupported => "not supported",
+                Support::Unknown => "undecided",
+            };
+            let mut row = vec![study.topology_name(cell).to_owned(), size.agent_count().to_string()];
+            row.extend(measures.map(|field| field.unwrap_or_else(|| "–".to_owned())));
+            row.push(status.to_owned());
+            rows.push(row);
+        }
+    }
+    aligned(&rows, &[true])
+        + "\nredundant work: tasks that solve a solved problem again; paths: pairs of agents that share an outcome\n"
+}
+
+fn pairs(pair_count: f64) -> String {
+    if pair_count < 1e3 { format!("{pair_count:.0}") } else { count(pair_count) }
+}
+
+/// The sizes that fit the table: both ends, the largest that any topology supports below its ceiling, then the largest others.
+fn shown_sizes(study: &Study<'_>) -> Vec<u32> {
+    let all = &study.loaded.scenario.agent_counts;
+    let topologies = study.topologies();
+    let below_ceiling = topologies.iter().filter_map(|topology| {
+        let sizes = study.supported_sizes(*topology);
+        Some(sizes.above().and(sizes.largest())?.agent_count())
+    });
+    let wanted = all.first().into_iter().chain(all.last()).copied().chain(below_ceiling.max());
+    let mut shown = Vec::new();
+    for size in wanted.chain(all.iter().rev().copied()) {
+        if shown.len() < ROW_COUNT_MAX / topologies.len() && !shown.contains(&size) {
+            shown.push(size);
+        }
+    }
+    shown
+}

@@ -1,0 +1,135 @@
+//! Against size: common parts of the charts over the number of agents.
+
+use ceiling_charts::{Axis, Colour, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
+use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::CellResult;
+
+use crate::report::Study;
+
+/// The x axis.
+pub(super) fn agents() -> Axis {
+    Axis::log("agents N", Unit::Count)
+}
+
+/// The keys for strokes and bands with their usual meaning.
+pub(super) fn keys(study: &Study<'_>, has_closed_form: bool) -> Vec<Key> {
+    let closed_form = has_closed_form.then(|| Key::new("closed form", Sample::Line(Stroke::Dashed)));
+    closed_form.into_iter().chain(run_keys(study)).collect()
+}
+
+/// The keys for the band around a line and for hollow markers, if there are any.
+pub(super) fn run_keys(study: &Study<'_>) -> Vec<Key> {
+    interval_key(study).into_iter().chain(unsettled_key(&study.cells)).collect()
+}
+
+/// The key for hollow markers, if there are any.
+pub(in crate::report) fn unsettled_key<'a>(
+    cells: &(impl IntoIterator<Item = &'a CellResult> + Clone),
+) -> Option<Key> {
+    let has = |status: RunStatus| cells.clone().into_iter().any(|cell| shown_status(cell) == status);
+    let words = match (has(RunStatus::NoSteadyState), has(RunStatus::Censored)) {
+        (true, true) => "no steady state, or tasks not done at the end",
+        (true, false) => "no steady state",
+        (false, true) => "tasks not done at the end",
+        (false, false) => return None,
+    };
+    Some(Key::new(words, Sample::UnsettledLine))
+}
+
+/// The status of a cell, unless it is censored by so few workflows that no chart would show the difference.
+fn shown_status(cell: &CellResult) -> RunStatus {
+    const ONE_IN: u64 = 200;
+    let counts = || cell.runs.iter().map(|run| run.summary.counts);
+    let censored: u64 = counts().map(|counts| counts.censored).sum();
+    let is_negligible = censored > 0 && censored * ONE_IN < counts().map(|counts| counts.released).sum();
+    if cell.status() == RunStatus::Censored && is_negligible { RunStatus::Complete } else { cell.status() }
+}
+
+/// The same point, with a hollow marker if the cell has no steady state or is censored.
+pub(in crate::report) fn marked(point: Point, cell: &CellResult) -> Point {
+    match shown_status(cell) {
+        RunStatus::Complete | RunStatus::Unstable => point,
+        RunStatus::Censored | RunStatus::NoSteadyState => point.unsettled(),
+    }
+}
+
+/// The key for the band around a line, if there is one.
+pub(super) fn interval_key(study: &Study<'_>) -> Option<Key> {
+    let has_intervals = study.cells.iter().any(|cell| cell.runs.len() > 1);
+    has_intervals.then(|| Key::new("95 % interval", Sample::Band))
+}
+
+/// A metric of every topology that has it, against N.
+pub(super) fn of_topologies(study: &Study<'_>, metric: Metric) -> Vec<Series> {
+    // What no run with figures has is no line, however the others ended.
+    let mut measured = study.cells.iter().filter(|cell| cell.status() != RunStatus::Unstable).peekable();
+    if measured.peek().is_some() && measured.all(|cell| study.estimate(cell, metric).is_none()) {
+        return Vec::new();
+    }
+    let topologies = study.topologies().into_iter();
+    let lines = topologies.map(|index| {
+        let name = study.loaded.scenario.topologies[index].name.clone();
+        Series::new(name, Colour::Topology(index)).with_points(points(study, index, metric))
+    });
+    lines.filter(is_shown).collect()
+}
+
+/// Whether a line has anything to draw.
+pub(super) fn is_shown(series: &Series) -> bool {
+    series.points.iter().any(|point| point.reading != Reading::Missing)
+}
+
+/// A metric of one topology against N.
+pub(super) fn points(study: &Study<'_>, topology: usize, metric: Metric) -> Vec<Point> {
+    let cells = study.of_topology(topology);
+    cells.map(|cell| point(cell, study.estimate(cell, metric))).collect()
+}
+
+/// The estimate of a cell, at its size.
+pub(super) fn point(cell: &CellResult, estimate: Option<Estimate>) -> Point {
+    let agent_count = f64::from(cell.cell.agent_count);
+    match estimate {
+        Some(estimate) => marked(with_estimate(agent_count, estimate), cell),
+        None if cell.status() == RunStatus::Unstable => Point::absent(agent_count, "unstable"),
+        None => Point::missing(agent_count),
+    }
+}
+
+/// The same points without the reasons for missing values, which another line shows already.
+pub(super) fn without_reasons(points: Vec<Point>) -> Vec<Point> {
+    let told = |point: Point| match point.reading {
+        Reading::Absent(_) => Point::missing(point.x),
+        _ => point,
+    };
+    points.into_iter().map(told).collect()
+}
+
+/// A mean with its interval, where it has one.
+pub(super) fn with_estimate(x: f64, estimate: Estimate) -> Point {
+    match estimate.half_width {
+        Some(half_width) => Point::at(x, estimate.mean).with_half_width(half_width),
+        None => Point::at(x, estimate.mean),
+    }
+}
+
+/// The same lines, with intervals cut at 0 and 1.
+pub(super) fn within_shares(lines: Vec<Series>) -> Vec<Series> {
+    let cut =
+        |series: Series| Series { points: series.points.into_iter().map(within_share).collect(), ..series };
+    lines.into_iter().map(cut).collect()
+}
+
+/// The same point, with its interval cut at 0 and 1.
+pub(super) fn within_share(point: Point) -> Point {
+    Point { interval: point.interval.map(|(lower, upper)| (lower.max(0.0), upper.min(1.0))), ..point }
+}
+
+/// A chart of those panels that have lines; none if there is no such panel. Panels of zeros are left out beside others.
+pub(super) fn lines_over(x: Axis, panels: impl IntoIterator<Item = Panel>) -> Option<LineChart> {
+    let mut panels: Vec<Panel> = panels.into_iter().filter(|panel| !panel.series.is_empty()).collect();
+    if panels.iter().any(Panel::shows_something) {
+        panels.retain(Panel::shows_something);
+    }
+    (!panels.is_empty()).then(|| LineChart::new(x).with_panels(panels))
+}

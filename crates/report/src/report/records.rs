@@ -1,0 +1,377 @@
+//! Records: the results of a study as tables for other programs.
+
+use ceiling_core::metrics::{Metric, Propagation, RunCounts, RunStatus, TimelineBin};
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::{CellResult, RunResult};
+use serde_json::{Value, json};
+
+use super::dataset::{Dataset, Rows};
+use super::verdicts::verdicts_json;
+use super::{Derived, Judged, Study};
+
+/// An item that belongs to a cell.
+pub(super) trait OfCell {
+    fn cell(&self) -> &CellResult;
+}
+
+impl OfCell for &CellResult {
+    fn cell(&self) -> &CellResult {
+        self
+    }
+}
+
+/// A run with its cell.
+pub(super) type CellRun<'a> = (&'a CellResult, &'a RunResult);
+
+impl<R> OfCell for (&CellResult, R) {
+    fn cell(&self) -> &CellResult {
+        self.0
+    }
+}
+
+/// Begins a table with the columns for topology and size.
+pub(super) fn of_cells<R: OfCell>(study: &Study<'_>, rows: impl IntoIterator<Item = R>) -> Rows<R> {
+    Rows::new(rows).text("topology", "The topology's name.", |row| study.topology_name(row.cell())).count(
+        "agents",
+        "How many agents there are.",
+        |row| row.cell().cell.agent_count.into(),
+    )
+}
+
+/// Begins a table with the columns for topology, size and replicate.
+pub(super) fn of_runs<'a, R>(
+    study: &Study<'_>,
+    rows: impl IntoIterator<Item = (&'a CellResult, R)>,
+    run: impl Fn(&R) -> &'a RunResult,
+) -> Rows<(&'a CellResult, R)> {
+    let meaning = "Which repetition it is, with random numbers of its own.";
+    of_cells(study, rows).count("replicate", meaning, |row| run(&row.1).replicate.into())
+}
+
+pub(super) fn all_runs<'a>(study: &Study<'a>) -> impl Iterator<Item = CellRun<'a>> {
+    study.cells.iter().flat_map(|cell| cell.runs.iter().map(move |run| (cell, run)))
+}
+
+/// A column of `runs.csv` with a count: its name, its meaning and its value.
+type CountColumn = (&'static str, &'static str, fn(&RunCounts) -> u64);
+
+const COUNTS: [CountColumn; 10] = [
+    ("released_count", "Workflows released.", |counts| counts.released),
+    ("completed_count", "Workflows completed.", |counts| counts.completed),
+    ("lost_count", "Workflows lost.", |counts| counts.lost),
+    ("in_progress_count", "Workflows under way at the end.", |counts| counts.in_progress),
+    ("censored_count", "Of these, those released in the window.", |counts| counts.censored),
+    ("sent_count", "Messages sent, attempts counted each.", |counts| counts.sent),
+    ("delivered_count", "Messages that reached their receiver.", |counts| counts.delivered),
+    ("dropped_count", "Messages lost or refused.", |counts| counts.dropped),
+    ("in_flight_count", "Messages on the wire at the end.", |counts| counts.in_flight),
+    ("events_count", "Events simulated.", |counts| counts.events),
+];
+
+/// A row per run, with columns for the messages of `kinds`.
+pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
+    let mut rows = of_runs(study, all_runs(study), |run| run)
+        .text("status", "How the run ended.", |(_, run)| run.summary.status.name())
+        .number("warm_up_s", "s", "Simulated time before the window.", |(_, run)| Some(run.summary.warm_up_s))
+        .text("digest", "A hash of the course of the run.", |(_, run)| {
+            format!("{:016x}", run.summary.digest)
+        });
+    for (name, meaning, count) in COUNTS {
+        rows = rows.count(name, meaning, |(_, run)| count(&run.summary.counts));
+    }
+    rows = rows.metrics(|(_, run), metric| run.summary.figures.get(metric)).text(
+        "hottest_station",
+        "The busiest station of any kind.",
+        |(_, run)| &run.summary.hottest_station,
+    );
+    for kind in kinds {
+        let traffic =
+            |run: &RunResult| run.summary.traffic.iter().find(|traffic| traffic.kind == *kind).copied();
+        rows = rows
+            .number(format!("{kind}_messages_per_task"), "1", "Messages of this kind.", |(_, run)| {
+                traffic(run)?.messages_per_task
+            })
+            .number(format!("{kind}_bytes_per_task"), "B", "Bytes of such messages.", |(_, run)| {
+                traffic(run)?.bytes_per_task
+            })
+            .number(format!("{kind}_cpu_s_per_task"), "s", "CPU spent on such messages.", |(_, run)| {
+                traffic(run)?.cpu_s_per_task
+            });
+    }
+    rows.finish()
+}
+
+/// `runs.csv`: a row per run, with columns for the messages of `kinds`.
+pub fn runs_csv(study: &Study<'_>, kinds: &[&'static str]) -> Vec<u8> {
+    runs(study, kinds).to_csv()
+}
+
+/// A row per cell and metric, with the half-width of its 95 % interval.
+pub fn summary(study: &Study<'_>) -> Dataset {
+    let rows =
+        study.cells.iter().flat_map(|cell| cell_figures(study, cell).into_iter().map(move |one| (cell, one)));
+    of_cells(study, rows)
+        .text("status", "How the runs ended, the worst of them.", |(cell, _)| cell.status().name())
+        .text("metric", "What is measured.", |(_, one)| one.name)
+        .text("unit", "Its unit.", |(_, one)| one.unit)
+        .estimate(|(_, one)| one.estimate)
+        .count("replicates", "Runs that it is made of.", |(cell, _)| cell.runs.len() as u64)
+        .finish()
+}
+
+/// `summary.csv`: a row per cell and metric, with the half-width of its 95 % interval.
+pub fn summary_csv(study: &Study<'_>) -> Vec<u8> {
+    summary(study).to_csv()
+}
+
+/// A figure of a cell over its replicates.
+struct CellFigure {
+    name: &'static str,
+    unit: &'static str,
+    estimate: Option<Estimate>,
+}
+
+/// Every metric of a cell, and the figures that are derived from several cells.
+fn cell_figures(study: &Study<'_>, cell: &CellResult) -> Vec<CellFigure> {
+    let metrics = Metric::ALL.iter().filter_map(|metric| {
+        let estimate = study.estimate(cell, *metric);
+        let is_told = estimate.is_some() || metric.is_always_written();
+        is_told.then(|| CellFigure { name: metric.name(), unit: metric.unit(), estimate })
+    });
+    let derived = [
+        (Derived::WAIT_DUE_TO_BINDING, "s", study.wait_due_to_binding(cell)),
+        (Derived::ERROR_AMPLIFICATION, "1", study.error_amplification(cell)),
+    ];
+    let derived = derived
+        .into_iter()
+        .filter_map(|(name, unit, derived)| Some(CellFigure { name, unit, estimate: derived?.estimate }));
+    metrics.chain(derived).collect()
+}
+
+/// The same as JSON: an array of cells, each with its metrics by name, and with the verdicts on statements, if there
+/// are any.
+pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
+    let cells: Vec<Value> = study
+        .cells
+        .iter()
+        .map(|cell| {
+            let metrics = cell_figures(study, cell).into_iter().map(|CellFigure { name, unit, estimate }| {
+                let figure = estimate.map(|Estimate { mean, half_width, .. }| {
+                    json!({ "mean": mean, "half_width": half_width, "unit": unit })
+                });
+                (name.to_owned(), figure.unwrap_or(Value::Null))
+            });
+            json!({
+                "topology": study.topology_name(cell),
+                "agents": cell.cell.agent_count,
+                "status": cell.status().name(),
+                "replicates": cell.runs.len(),
+                "metrics": metrics.collect::<serde_json::Map<String, Value>>(),
+            })
+        })
+        .collect();
+    let scenario = &study.loaded.scenario;
+    let mut whole = json!({ "scenario": scenario.name, "seed": scenario.seed, "cells": cells });
+    if !judged.is_empty() {
+        whole["statements"] = verdicts_json(judged, &study.topology_names());
+    }
+    serde_json::to_string_pretty(&whole).expect("numbers and names can be written as JSON") + "\n"
+}
+
+/// The largest swarm of each topology over simulated time, with 95 % half-widths. Of a sweep of more than 100
+/// combinations there are no timelines: the table has no rows.
+pub fn timeline(study: &Study<'_>) -> Dataset {
+    let bins = study.cells.iter().flat_map(|cell| (0..timeline_bin_count(cell)).map(move |bin| (cell, bin)));
+    let bins: Vec<(&CellResult, usize)> = bins.collect();
+    let of_runs = |(cell, bin): &(&CellResult, usize), value: fn(&TimelineBin) -> Option<f64>| {
+        let values: Option<Vec<f64>> =
+            cell.runs.iter().map(|run| value(&run.summary.timeline[*bin])).collect();
+        values.and_then(|values| Estimate::of(&values))
+    };
+    let mut rows = of_cells(study, bins).number("time_s", "s", "Simulated time.", |(cell, bin)| {
+        Some(cell.runs.first()?.summary.timeline[*bin].at_s)
+    });
+    for (name, value) in TIMELINE {
+        let unit = if name.ends_with("_hz") { "1/s" } else { "1" };
+        rows = rows
+            .number(format!("{name}_mean"), unit, "Mean over the replicates.", |row| {
+                Some(of_runs(row, value)?.mean)
+            })
+            .number(format!("{name}_half_width"), unit, "Half-width of its 95 % interval.", |row| {
+                of_runs(row, value)?.half_width
+            });
+    }
+    rows.finish()
+}
+
+/// `timeline.csv`: the largest swarm of each topology over simulated time.
+pub fn timeline_csv(study: &Study<'_>) -> Vec<u8> {
+    timeline(study).to_csv()
+}
+
+/// For each run in which agents were interested in outcomes, the share of them that an outcome had reached, by the time
+/// since its emission.
+pub fn propagation(study: &Study<'_>) -> Dataset {
+    let runs = measured_runs(study).filter(|(_, run)| run.summary.figures.get(Metric::Coverage).is_some());
+    let shares = runs.flat_map(|(cell, run)| {
+        let ratios = run.summary.spread.iter().flat_map(|spread| &spread.reached_ratios);
+        Propagation::BOUNDS_S.iter().zip(ratios).map(move |(after_s, ratio)| (cell, (run, *after_s, *ratio)))
+    });
+    of_runs(study, shares, |(run, ..)| run)
+        .number("after_s", "s", "Time since the emission of an outcome.", |(_, (_, after_s, _))| {
+            Some(*after_s)
+        })
+        .number("reached_ratio", "1", "Share of the interested agents reached.", |(_, (.., ratio))| {
+            Some(*ratio)
+        })
+        .finish()
+}
+
+/// `propagation.csv`: the share of interested agents that outcomes had reached, by the time since their emission.
+pub fn propagation_csv(study: &Study<'_>) -> Vec<u8> {
+    propagation(study).to_csv()
+}
+
+/// The paths realised in each run, each time that the number of tasks per agent had doubled, so that topologies can be
+/// compared at equal amounts of work.
+pub fn synthesis_paths(study: &Study<'_>) -> Dataset {
+    let counts = measured_runs(study).flat_map(|(cell, run)| {
+        let paths = run.summary.spread.iter().flat_map(|spread| &spread.paths);
+        paths.map(move |count| (cell, (run, count)))
+    });
+    of_runs(study, counts, |(run, _)| run)
+        .count("tasks_per_agent", "Tasks completed per agent by then.", |(_, (_, count))| {
+            count.tasks_per_agent
+        })
+        .count(
+            "realised_count",
+            "Pairs of agents, one of which had decided by an outcome of the other.",
+            |(_, (_, count))| count.realised,
+        )
+        .finish()
+}
+
+/// `synthesis_paths.csv`: the paths realised in each run, at equal amounts of work.
+pub fn synthesis_paths_csv(study: &Study<'_>) -> Vec<u8> {
+    synthesis_paths(study).to_csv()
+}
+
+/// The runs that have figures, with their cells.
+fn measured_runs<'a>(study: &Study<'a>) -> impl Iterator<Item = CellRun<'a>> {
+    all_runs(study).filter(|(_, run)| run.summary.status != RunStatus::Unstable)
+}
+
+/// A column of a timeline: its name, and its value in a bin.
+pub(super) type TimelineColumn = (&'static str, fn(&TimelineBin) -> Option<f64>);
+
+/// The columns of a timeline.
+pub(super) const TIMELINE: [TimelineColumn; 5] = [
+    ("hub_cpu_ratio", |bin| bin.hub_cpu_ratio),
+    ("hub_queue_count", |bin| bin.hub_queue_count),
+    ("in_progress_count", |bin| Some(bin.in_progress_count)),
+    ("agents_busy_ratio", |bin| Some(bin.agents_busy_ratio)),
+    ("throughput_hz", |bin| Some(bin.throughput_hz)),
+];
+
+/// How many bins all runs of a cell have; none if it is unstable.
+pub(super) fn timeline_bin_count(cell: &CellResult) -> usize {
+    if cell.status() == RunStatus::Unstable {
+        return 0;
+    }
+    cell.runs.iter().map(|run| run.summary.timeline.len()).min().unwrap_or(0)
+}
+
+/// The time and the memory that runs took on this machine. It has no hash.
+pub fn timing(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Dataset {
+    let wall_s = |run: &RunResult| run.wall_ns as f64 / 1e9;
+    of_runs(study, all_runs(study), |run| run)
+        .count("events_count", "Events simulated.", |(_, run)| run.summary.counts.events)
+        .number("wall_s", "s", "Time that the run took.", |(_, run)| Some(wall_s(run)))
+        .number("events_hz", "1/s", "Events simulated in a second.", |(_, run)| {
+            Some(run.summary.counts.events as f64 / wall_s(run)).filter(|rate| rate.is_finite())
+        })
+        .number("process_memory_bytes_max", "B", "The most memory that the process had.", |_| {
+            memory_bytes_max.map(|bytes| bytes as f64)
+        })
+        .finish()
+}
+
+/// `timing.csv`: the time and the memory that runs took on this machine. It has no hash.
+pub fn timing_csv(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Vec<u8> {
+    timing(study, memory_bytes_max).to_csv()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::report::samples::Sample;
+
+    fn rows(bytes: Vec<u8>) -> Vec<String> {
+        String::from_utf8(bytes).expect("records are text").lines().map(str::to_owned).collect()
+    }
+
+    #[test]
+    fn every_kind_has_its_messages_its_bytes_and_its_cpu() {
+        let rows = rows(runs_csv(&Sample::with_problems().study(), &["publish"]));
+        let of_publish: Vec<&str> = rows[0].split(',').filter(|name| name.starts_with("publish_")).collect();
+        let expected = ["publish_messages_per_task", "publish_bytes_per_task", "publish_cpu_s_per_task"];
+        assert_eq!(of_publish, expected);
+    }
+
+    #[test]
+    fn wait_due_to_binding_is_paired_by_replicate_and_told_where_there_is_a_reference() {
+        let rows_of = |sample: &Sample| {
+            let rows = rows(summary_csv(&sample.study())).into_iter();
+            rows.filter(|row| row.contains(Derived::WAIT_DUE_TO_BINDING)).collect::<Vec<String>>()
+        };
+        // Peers are no hub, and nobody is uncoordinated: there is nothing to compare them with.
+        let expected = [10, 100, 1000]
+            .map(|n| format!("\"hub, early\",{n},complete,wait_due_to_binding_s_mean,s,5,0,2"));
+        assert_eq!(rows_of(&Sample::with_steps()), expected);
+        assert_eq!(rows_of(&Sample::without_problems()), [""; 0]);
+        assert!(
+            summary_json(&Sample::with_steps().study(), &[]).contains("\"wait_due_to_binding_s_mean\": {")
+        );
+    }
+
+    #[test]
+    fn an_unstable_reference_leaves_no_wait_due_to_binding() {
+        let mut sample = Sample::with_steps();
+        for cell in sample.cells.iter_mut().filter(|cell| cell.cell.topology == 1) {
+            cell.runs[0].summary.status = RunStatus::Unstable;
+        }
+        let rows = rows(summary_csv(&sample.study()));
+        let row = rows.iter().find(|row| row.contains(Derived::WAIT_DUE_TO_BINDING));
+        assert_eq!(
+            row.map(String::as_str),
+            Some("\"hub, early\",10,complete,wait_due_to_binding_s_mean,s,,,2")
+        );
+    }
+
+    #[test]
+    fn propagation_has_the_runs_in_which_anybody_was_interested() {
+        let rows = rows(propagation_csv(&Sample::with_problems().study()));
+        assert_eq!(rows.len(), 1 + 2 * 3 * 2 * Propagation::BOUNDS_S.len());
+        assert_eq!(rows[0], "topology,agents,replicate,after_s,reached_ratio");
+        assert_eq!(rows[1], "hub that remembers,10,0,0.001,0");
+        assert_eq!(rows.last().map(String::as_str), Some("\"routing, dht\",1000,1,100000,0.6"));
+    }
+
+    #[test]
+    fn paths_are_told_each_time_that_the_work_has_doubled() {
+        let rows = rows(synthesis_paths_csv(&Sample::with_problems().study()));
+        let of_run: Vec<&String> =
+            rows.iter().filter(|row| row.starts_with("hub that remembers,100,1,")).collect();
+        assert_eq!(of_run, ["hub that remembers,100,1,1,100", "hub that remembers,100,1,2,200"]);
+    }
+
+    #[test]
+    fn an_unstable_run_has_no_rows() {
+        let mut sample = Sample::with_problems();
+        for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
+            run.summary.status = RunStatus::Unstable;
+        }
+        assert_eq!(rows(propagation_csv(&sample.study())).len(), 1);
+        assert_eq!(rows(synthesis_paths_csv(&sample.study())).len(), 1);
+    }
+}

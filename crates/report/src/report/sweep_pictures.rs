@@ -1,0 +1,370 @@
+//! Sweep pictures: the charts of a sweep: metrics of its topologies against the swept value.
+//!
+//! One file for each subject, one panel for each of its measures, at the largest size. With two or three
+//! sizes each measure is a file of its own, with a panel for each size. A map over sizes and values is drawn
+//! besides, if the scenario asks for one. Of several axes one is x; then each measure is a file of its own, with a
+//! panel for each combination of the others, at the largest size.
+
+use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_scenario::{Axis as SweptAxis, Loaded};
+use ceiling_study::analysis::Estimate;
+
+use super::charts::{
+    Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
+    Series, Size, Unit,
+};
+use super::headline_metric::HeadlineMetric;
+use super::panel_bars::sweep_bars;
+use super::pictures::{asked, marked, rendered, unsettled_key};
+use super::replicates::replicates;
+use super::sweep_axis::SweepAxis;
+use super::sweep_map::sweep_map;
+use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
+use super::turnover::turnover;
+use super::{OutputFile, Study, SweepStudy};
+
+/// More sizes than this are too many panels.
+const SIZES_MAX: usize = 3;
+
+/// The measures of one file.
+struct Subject {
+    name: &'static str,
+    title: &'static str,
+    /// Whether the measures can be compared, so that their axes are one.
+    shares_y: bool,
+    measures: &'static [Measure],
+}
+
+/// The metric of one panel.
+struct Measure {
+    name: &'static str,
+    title: &'static str,
+    metric: Metric,
+    axis: fn() -> Axis,
+    /// A horizontal line at this share.
+    line: Option<f64>,
+}
+
+const SUBJECTS: [Subject; 6] = [
+    Subject {
+        name: "latency",
+        title: "Task latency",
+        shares_y: true,
+        measures: &[
+            Measure::new("mean", "mean", Metric::TaskLatencyMean, task_latency),
+            Measure::new("p99", "p99", Metric::TaskLatencyP99, task_latency),
+        ],
+    },
+    Subject {
+        name: "throughput",
+        title: "Throughput",
+        shares_y: true,
+        measures: &[Measure::new("tasks", "tasks completed", Metric::Throughput, || {
+            Axis::linear("tasks completed", Unit::Named("tasks/s".to_owned()))
+        })],
+    },
+    Subject {
+        name: "provider",
+        title: "What of the provider's limits is taken",
+        shares_y: true,
+        measures: &[
+            Measure::new("calls", "calls", Metric::ProviderBusy, allowed),
+            Measure::new("tokens", "tokens", Metric::ProviderTokens, allowed),
+            Measure::new("requests", "requests", Metric::ProviderRequests, allowed),
+        ],
+    },
+    Subject {
+        name: "redundant_work",
+        title: "Work that was done before",
+        shares_y: false,
+        measures: &[
+            Measure::new("solves", "redundant solves", Metric::RedundantSolves, per_task),
+            Measure::new("reuse", "reuse", Metric::Reuse, || {
+                Axis::linear("share of decisions", Unit::Ratio).covering(0.0, 1.0)
+            }),
+        ],
+    },
+    Subject {
+        name: "coordination",
+        title: "What coordination takes",
+        shares_y: false,
+        measures: &[
+            Measure::new("cpu", "CPU per task", Metric::CoordinationCpu, || {
+                Axis::log("core time", Unit::Seconds)
+            }),
+            Measure {
+                line: Some(0.8),
+                ..Measure::new("hottest", "hottest station", Metric::HottestStation, || {
+                    Axis::linear("busy share of its cores", Unit::Ratio).covering(0.0, 1.0)
+                })
+            },
+        ],
+    },
+    Subject {
+        name: "cost",
+        title: "Tokens and their cost",
+        shares_y: false,
+        measures: &[
+            Measure::new("input", "tokens read", Metric::InputTokens, per_task),
+            Measure::new("output", "tokens written", Metric::OutputTokens, per_task),
+            Measure::new("price", "cost", Metric::Cost, per_task),
+        ],
+    },
+];
+
+fn task_latency() -> Axis {
+    Axis::log("task latency", Unit::Seconds)
+}
+
+fn allowed() -> Axis {
+    Axis::linear("of those allowed", Unit::Ratio).covering(0.0, 1.0)
+}
+
+fn per_task() -> Axis {
+    Axis::linear("per task", Unit::Count)
+}
+
+impl Subject {
+    /// The title of a measure's panel; empty if there is only one.
+    fn panel_title(&self, measure: &Measure) -> String {
+        if self.measures.len() > 1 { measure.title.to_owned() } else { String::new() }
+    }
+
+    /// The name of a measure's file, if it has one of its own.
+    fn file_name(&self, measure: &Measure) -> String {
+        match self.measures.len() {
+            1 => self.name.to_owned(),
+            _ => format!("{}_{}", self.name, measure.name),
+        }
+    }
+}
+
+impl Measure {
+    const fn new(name: &'static str, title: &'static str, metric: Metric, axis: fn() -> Axis) -> Self {
+        Measure { name, title, metric, axis, line: None }
+    }
+}
+
+/// The charts of a sweep, each as SVG and PNG, or why there are none; neither where nothing is swept.
+///
+/// # Errors
+/// If one cannot be drawn.
+pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>), ChartError> {
+    let axes = study.loaded.axes();
+    let sweep_panels = match sweep_panels(study.loaded) {
+        Ok(sweep_panels) => sweep_panels,
+        Err(note) => return Ok((Vec::new(), note)),
+    };
+    let variants: Vec<Loaded> = (0..study.results.len()).map(|index| study.loaded.variant(index)).collect();
+    let studies = variants.iter().zip(study.results).map(|(loaded, cells)| Study { loaded, cells }).collect();
+    let x = &axes[x_of(axes)];
+    let charts = SweepCharts {
+        first: study.loaded.first(),
+        name: study.loaded.name_with_overrides(),
+        axes,
+        x: SweepAxis::of(x),
+        studies,
+        sweep_panels,
+    };
+    let written = study.loaded.sweep().and_then(|sweep| sweep.map.as_ref());
+    let studies = || charts.studies_of(&charts.sweep_panels[0]);
+    let map = written.and_then(|written| sweep_map(&studies(), x, written, |title| charts.heading(title)));
+    let answer = map.clone().map(|map| Chart { heading: asked(map.heading), ..map });
+    let mut files = Vec::new();
+    if let Some(answer) = answer.or_else(|| charts.answer()) {
+        files.extend(rendered("answer", answer)?);
+    }
+    for (name, chart) in SUBJECTS.iter().flat_map(|subject| charts.charts(subject)) {
+        if !matches!(&chart.body, Body::Lines(lines) if !lines.panels.iter().any(Panel::shows_something)) {
+            files.extend(rendered(&name, chart)?);
+        }
+    }
+    if let Some(map) = map {
+        files.extend(rendered("map", map)?);
+    }
+    Ok((files, None))
+}
+
+/// What all charts of a sweep have in common.
+struct SweepCharts<'a> {
+    /// The scenario at its first combination, with the statements about all of them.
+    first: &'a Loaded,
+    /// Its name with its overrides.
+    name: String,
+    axes: &'a [SweptAxis],
+    x: SweepAxis,
+    studies: Vec<Study<'a>>,
+    sweep_panels: Vec<SweepPanel>,
+}
+
+impl<'a> SweepCharts<'a> {
+    /// The charts of a subject, with their names.
+    fn charts(&self, subject: &Subject) -> Vec<(String, Chart)> {
+        let sizes = &self.studies[0].loaded.scenario.agent_counts;
+        let Some(largest) = sizes.last() else { return Vec::new() };
+        if self.sweep_panels.len() > 1 || !self.x.names.is_empty() {
+            let of_measure = |measure: &Measure| {
+                let panels = self
+                    .sweep_panels
+                    .iter()
+                    .map(|sweep_panel| self.panel(measure, sweep_panel, *largest, sweep_panel.title.clone()));
+                let panels: Vec<Panel> = panels.filter(has_a_figure).collect();
+                let title = format!("{}: {}, {largest} agents", subject.title, measure.title);
+                Some((subject.file_name(measure), self.chart(&title, panels, true)?))
+            };
+            return subject.measures.iter().filter_map(of_measure).collect();
+        }
+        let sweep_panel = &self.sweep_panels[0];
+        if sizes.len() == 1 || sizes.len() > SIZES_MAX {
+            let panels = subject
+                .measures
+                .iter()
+                .map(|measure| self.panel(measure, sweep_panel, *largest, subject.panel_title(measure)));
+            let panels: Vec<Panel> = panels.filter(has_a_figure).collect();
+            let title = format!("{}, {largest} agents", subject.title);
+            let chart = self.chart(&title, panels, subject.shares_y);
+            return chart.map(|chart| (subject.name.to_owned(), chart)).into_iter().collect();
+        }
+        let of_measure = |measure: &Measure| {
+            let panels =
+                sizes.iter().map(|size| self.panel(measure, sweep_panel, *size, format!("N = {size}")));
+            let panels: Vec<Panel> = panels.filter(has_a_figure).collect();
+            let chart = self.chart(&format!("{}: {}", subject.title, measure.title), panels, true)?;
+            Some((subject.file_name(measure), chart))
+        };
+        subject.measures.iter().filter_map(of_measure).collect()
+    }
+
+    /// The chart of the headline metric, at the largest size.
+    fn answer(&self) -> Option<Chart> {
+        let largest = *self.studies[0].loaded.scenario.agent_counts.last()?;
+        let cells = || self.studies.iter().flat_map(|study| study.cells);
+        let figures = |metric: Metric| cells().flat_map(move |cell| cell.figures(metric));
+        let has_figure = |metric: Metric| figures(metric).any(|figure| figure != 0.0);
+        let subject = HeadlineMetric::of(self.first, has_figure)?.of_all_work();
+        let axis = subject.axis(figures(subject.metric));
+        let panels = self.sweep_panels.iter().map(|sweep_panel| {
+            let panel = Panel::new(sweep_panel.title.clone(), axis.clone());
+            self.filled(panel, subject.metric, subject.limits.clone(), (sweep_panel, largest))
+        });
+        let title = format!("{}, {largest} agents", subject.caption());
+        let chart = self.chart(&title, panels.filter(has_a_figure).collect(), true)?;
+        Some(Chart { heading: asked(chart.heading), ..chart })
+    }
+
+    /// The studies of a panel, as far as they were run.
+    fn studies_of(&self, sweep_panel: &SweepPanel) -> Vec<Option<Study<'a>>> {
+        let of_place = |combination: &Option<usize>| combination.map(|combination| self.studies[combination]);
+        sweep_panel.combinations.iter().map(of_place).collect()
+    }
+
+    fn chart(&self, title: &str, panels: Vec<Panel>, shares_y: bool) -> Option<Chart> {
+        if panels.is_empty() {
+            return None;
+        }
+        if !self.x.names.is_empty() {
+            let bars = sweep_bars(&panels, &self.x.names)?.with_keys(self.interval_key());
+            return Some(Chart::intervals(self.heading(title), bars));
+        }
+        let size = if panels.len() == 1 { Size::SLIDE } else { Size::WIDE };
+        let lines =
+            LineChart::new(self.x.axis.clone()).with_panels(panels).side_by_side().with_keys(self.keys());
+        let lines = if shares_y { lines } else { lines.with_own_ranges() };
+        Some(Chart::lines(self.heading(title), lines).with_size(size))
+    }
+
+    fn heading(&self, title: &str) -> Heading {
+        let scenario = &self.studies[0].loaded.scenario;
+        let replicates = replicates(self.studies.iter().flat_map(|study| study.cells), "point");
+        // If the turnover itself is swept, the axis shows it.
+        let tells =
+            |key: &String| matches!(key.as_str(), "workload.problems.turnover" | "workload.problems.per");
+        let is_swept = self.axes.iter().flat_map(|axis| axis.keys.all()).any(tells);
+        let turnover = if is_swept { String::new() } else { turnover(scenario) };
+        let names: Vec<String> = self.axes.iter().map(SweptAxis::name).collect();
+        let source = format!(
+            "coordination-ceiling {} · {} · {} · seed {} · {replicates}{turnover}",
+            env!("CARGO_PKG_VERSION"),
+            self.name,
+            names.join(", "),
+            scenario.seed
+        );
+        Heading::new(title, scenario.question.clone(), source)
+    }
+
+    fn keys(&self) -> impl Iterator<Item = Key> {
+        let cells = self.studies.iter().flat_map(|study| study.cells);
+        let interval = self.has_intervals().then(|| Key::new("95 % interval", Sample::Band));
+        interval.into_iter().chain(unsettled_key(&cells))
+    }
+
+    /// What the whiskers of bars mean.
+    fn interval_key(&self) -> Option<Key> {
+        self.has_intervals().then(|| Key::new("95 % interval", Sample::Interval))
+    }
+
+    fn has_intervals(&self) -> bool {
+        self.studies.iter().flat_map(|study| study.cells).any(|cell| cell.runs.len() > 1)
+    }
+
+    /// A measure of every topology that has it, at one size.
+    fn panel(&self, measure: &Measure, sweep_panel: &SweepPanel, agent_count: u32, title: String) -> Panel {
+        let line = measure.line.map(|at| Guide::horizontal(at, format!("{:.0} %", at * 100.0)));
+        let panel = Panel::new(title, (measure.axis)());
+        self.filled(panel, measure.metric, line, (sweep_panel, agent_count))
+    }
+
+    /// The panel with a metric of every topology that has it, and with guides.
+    fn filled(
+        &self,
+        panel: Panel,
+        metric: Metric,
+        guides: impl IntoIterator<Item = Guide>,
+        (sweep_panel, agent_count): (&SweepPanel, u32),
+    ) -> Panel {
+        let topologies = self.studies[0].topologies().into_iter();
+        let series = topologies
+            .map(|topology| self.series(metric, &panel.y, sweep_panel, (topology, agent_count)))
+            .filter(|series| series.points.iter().any(|point| point.reading != Reading::Missing));
+        let series: Vec<Series> = series.collect();
+        panel.with_series(series).with_guides(guides)
+    }
+
+    fn series(&self, metric: Metric, axis: &Axis, sweep_panel: &SweepPanel, of: (usize, u32)) -> Series {
+        let studies = self.studies_of(sweep_panel);
+        let places = self.x.places.iter().zip(&studies);
+        let points = places.map(|(place, study)| match study {
+            Some(study) => point(study, metric, of, *place),
+            None => Point::missing(*place),
+        });
+        let mut points: Vec<Point> = points.map(|point| within(point, axis.covers)).collect();
+        points.sort_by(|one, other| one.x.total_cmp(&other.x));
+        let name = &self.studies[0].loaded.scenario.topologies[of.0].name;
+        Series::new(name, Colour::Topology(of.0)).with_points(points)
+    }
+}
+
+/// Whether any point has a figure.
+fn has_a_figure(panel: &Panel) -> bool {
+    let mut points = panel.series.iter().flat_map(|series| &series.points);
+    points.any(|point| point.value().is_some())
+}
+
+fn point(study: &Study<'_>, metric: Metric, (topology, agent_count): (usize, u32), place: f64) -> Point {
+    let Some(cell) = study.cell_of(topology, agent_count) else { return Point::missing(place) };
+    match study.estimate(cell, metric) {
+        Some(Estimate { mean, half_width: Some(half_width), .. }) => {
+            marked(Point::at(place, mean).with_half_width(half_width), cell)
+        }
+        Some(Estimate { mean, .. }) => marked(Point::at(place, mean), cell),
+        None if cell.status() == RunStatus::Unstable => Point::absent(place, "unstable"),
+        None => Point::missing(place),
+    }
+}
+
+/// The same point, with its interval cut at the ends of the axis.
+fn within(point: Point, covers: Option<(f64, f64)>) -> Point {
+    let (lowest, highest) = covers.unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
+    let interval = point.interval.map(|(lower, upper)| (lower.max(lowest), upper.min(highest)));
+    Point { interval, ..point }
+}

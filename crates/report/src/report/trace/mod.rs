@@ -1,0 +1,31 @@
+//! Trace: the timeline of one task as a table, and all jobs at the same time in the formats of trace viewers.
+
+mod perfetto;
+mod spans;
+mod table;
+
+use ceiling_core::kernel::SimTime;
+use ceiling_model::swarm::{CompletedTask, TaskAddress, TraceEntry};
+use ceiling_sim::Trace;
+pub use perfetto::perfetto_json;
+pub use spans::{SpanNames, spans_jsonl};
+pub use table::{trace_entries, trace_table};
+
+/// The parts of the task's latency, each with the time at which it began.
+fn parts(trace: &Trace) -> impl Iterator<Item = (SimTime, &TraceEntry)> {
+    let mut from = trace.task.released_at;
+    trace.entries.iter().map(move |entry| (std::mem::replace(&mut from, entry.until), entry))
+}
+
+/// The name of a task: `task 12 of client 37`, or `arrival 1234`.
+pub(super) fn address(TaskAddress { client, number }: TaskAddress) -> String {
+    match client {
+        Some(client) => format!("task {number} of client {client}"),
+        None => format!("arrival {number}"),
+    }
+}
+
+/// The latency of a task.
+pub(super) fn latency_s(task: &CompletedTask) -> f64 {
+    (task.completed_at - task.released_at).as_s()
+}

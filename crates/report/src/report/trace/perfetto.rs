@@ -1,0 +1,142 @@
+//! Perfetto: a part of a run in the Trace Event Format (JSON), for ui.perfetto.dev and similar viewers: a track for
+//! each station, arrows for messages, and counters for queues.
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use ceiling_core::kernel::SimTime;
+use ceiling_model::swarm::{ServedJob, StationId};
+use ceiling_sim::Trace;
+use serde_json::{Value, json};
+
+use super::super::latency_parts::label;
+use super::{address, parts};
+
+/// The process ID of the traced task.
+const TASK: u32 = 0;
+
+/// The trace as one JSON document.
+pub fn perfetto_json(trace: &Trace) -> String {
+    let mut jobs: Vec<&ServedJob> = trace.jobs.iter().collect();
+    jobs.sort_by_key(|job| (job.began_at, job.ended_at, job.station));
+    let cores = cores(&jobs);
+    let slices = jobs.iter().zip(&cores).map(|(job, core)| slice(trace, job, *core));
+    let events = task(trace).into_iter().chain(stations(trace, &jobs)).chain(slices);
+    // Event by event: as one JSON value they would take thirty times the memory of their text.
+    let first = named("process_name", TASK, 0, &address(trace.task.task));
+    let mut text = format!(r#"{{"displayTimeUnit":"ms","traceEvents":[{first}"#);
+    for event in events.chain(arrows(trace, &jobs, &cores)).chain(queues(&jobs)) {
+        let _ = write!(text, ",{event}");
+    }
+    text + "]}\n"
+}
+
+/// A time in microseconds, the unit of the format.
+fn microseconds(at: SimTime) -> f64 {
+    at.as_ns() as f64 / 1e3
+}
+
+/// The process ID of a station: each station is shown as a process, with a thread for each core.
+fn process(station: StationId) -> u32 {
+    station.0 + 1
+}
+
+fn named(what: &str, process: u32, thread: u32, name: &str) -> Value {
+    json!({ "ph": "M", "name": what, "pid": process, "tid": thread, "args": { "name": name } })
+}
+
+/// The parts of the task's latency, as slices.
+fn task(trace: &Trace) -> Vec<Value> {
+    let entries = parts(trace).map(|(began, entry)| {
+        json!({
+            "ph": "X", "pid": TASK, "tid": 0, "name": label(entry.part),
+            "ts": microseconds(began), "dur": (entry.until - began).as_ns() as f64 / 1e3,
+        })
+    });
+    entries.collect()
+}
+
+/// The names of all stations, and their order: coordinators first, then agents.
+fn stations(trace: &Trace, jobs: &[&ServedJob]) -> impl Iterator<Item = Value> {
+    let stations: BTreeMap<u32, StationId> = jobs.iter().map(|job| (job.station.0, job.station)).collect();
+    let of_agents = |name: &str| name.starts_with("inbox ") || name.starts_with("mind ");
+    stations.into_values().flat_map(move |station| {
+        let name = trace.station(station);
+        let place = if of_agents(name) { 2 } else { 1 };
+        let order = json!({
+            "ph": "M", "name": "process_sort_index", "pid": process(station), "tid": 0,
+            "args": { "sort_index": place },
+        });
+        [named("process_name", process(station), 0, name), order]
+    })
+}
+
+/// Assigns each job to a core, so that the slices of one track do not overlap.
+fn cores(jobs: &[&ServedJob]) -> Vec<u32> {
+    let mut free_from: BTreeMap<u32, Vec<SimTime>> = BTreeMap::new();
+    let core = |job: &&ServedJob| {
+        let cores = free_from.entry(job.station.0).or_default();
+        let free = cores.iter().position(|free_from| *free_from <= job.began_at);
+        let core = free.unwrap_or(cores.len());
+        match cores.get_mut(core) {
+            Some(free_from) => *free_from = job.ended_at,
+            None => cores.push(job.ended_at),
+        }
+        core as u32
+    };
+    jobs.iter().map(core).collect()
+}
+
+fn slice(trace: &Trace, job: &ServedJob, core: u32) -> Value {
+    json!({
+        "ph": "X", "pid": process(job.station), "tid": core, "name": trace.occupation(job.occupation),
+        "ts": microseconds(job.began_at), "dur": (job.ended_at - job.began_at).as_ns() as f64 / 1e3,
+        "args": {
+            "task": job.task.map(address),
+            "step": job.step,
+            "waited_s": (job.began_at - job.arrived_at).as_s(),
+        },
+    })
+}
+
+/// An arrow for each message, from the job that sent it to the job that handled it, if both are in the trace.
+fn arrows(trace: &Trace, jobs: &[&ServedJob], cores: &[u32]) -> impl Iterator<Item = Value> {
+    // An arrow begins and ends within a job.
+    let senders = jobs.iter().zip(cores).filter(|(job, _)| job.began_at < job.ended_at);
+    let senders = senders.map(|(job, core)| ((job.station.0, job.ended_at), (*job, *core)));
+    let senders: BTreeMap<(u32, SimTime), (&ServedJob, u32)> = senders.collect();
+    let arrows = jobs.iter().zip(cores).enumerate().filter_map(move |(number, (job, core))| {
+        let (sender, sender_core) = job.sent.and_then(|(station, at)| senders.get(&(station.0, at)))?;
+        let name = trace.occupation(job.occupation);
+        let end = |phase: &str, station, core: u32, at: f64| {
+            json!({
+                "ph": phase, "bp": "e", "cat": "message", "name": name, "id": number,
+                "pid": process(station), "tid": core, "ts": at,
+            })
+        };
+        Some([
+            end("s", sender.station, *sender_core, microseconds(sender.ended_at) - 0.001),
+            end("f", job.station, *core, microseconds(job.began_at)),
+        ])
+    });
+    arrows.flatten()
+}
+
+/// A counter of waiting jobs for each station with a queue.
+fn queues(jobs: &[&ServedJob]) -> impl Iterator<Item = Value> {
+    let mut changes: BTreeMap<(u32, SimTime), i64> = BTreeMap::new();
+    for job in jobs.iter().filter(|job| job.began_at > job.arrived_at) {
+        *changes.entry((job.station.0, job.arrived_at)).or_default() += 1;
+        *changes.entry((job.station.0, job.began_at)).or_default() -= 1;
+    }
+    let mut waiting: BTreeMap<u32, i64> = BTreeMap::new();
+    let counter = move |((station, at), change): ((u32, SimTime), i64)| {
+        let waiting = waiting.entry(station).or_default();
+        *waiting += change;
+        json!({
+            "ph": "C", "pid": process(StationId(station)), "name": "waiting jobs", "ts": microseconds(at),
+            "args": { "jobs": *waiting },
+        })
+    };
+    changes.into_iter().map(counter)
+}

@@ -1,0 +1,29 @@
+//! Session: what every front end does with a scenario: open it, run it, and read typed results. It prints nothing.
+//!
+//! ```no_run
+//! use ceiling_report::session::Study;
+//!
+//! let summary = Study::from_path("scenarios/hub_ceiling.toml")?.run()?.summary();
+//! println!("{}", String::from_utf8_lossy(&summary.to_csv()));
+//! # Ok::<(), ceiling_report::session::StudyError>(())
+//! ```
+
+#[cfg(feature = "files")]
+mod files;
+#[cfg(feature = "files")]
+mod program;
+mod results;
+mod search;
+mod study;
+
+#[cfg(feature = "files")]
+pub use files::{NamedTable, ceiling_tables, explanation_tables, run_tables};
+#[cfg(feature = "files")]
+pub use program::this_program;
+pub use results::Results;
+pub use search::crossovers;
+pub use study::{Study, StudyError, execution};
+
+/// A commented scenario to start from, which runs in two seconds: `ceiling init` writes it.
+#[cfg(feature = "files")]
+pub const STARTER: &str = include_str!("starter.toml");

@@ -1,0 +1,32 @@
+//! Program: which version of the simulator this is, and how this machine computes. Finished runs of others are not used.
+
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{LoadedSweep, NoFiles};
+use ceiling_study::experiment::{Execution, Plan, SOURCES_BLAKE3, execute};
+
+use super::{STARTER, execution};
+use crate::report::{Program, SweepStudy};
+
+/// Identifies this program on this machine.
+///
+/// # Errors
+/// If its self-test fails, which is a bug.
+pub fn this_program() -> Result<Program, String> {
+    let sources = blake3::Hash::from_hex(SOURCES_BLAKE3);
+    let sources = sources.map_err(|error| format!("the hash of the sources: {error}"))?;
+    let self_test = self_test().map_err(|what| format!("the self-test: {what}"))?;
+    Ok(Program { sources: *sources.as_bytes(), self_test })
+}
+
+/// Hash of the results of the starter scenario at its smallest size. If it differs between two machines, they compute
+/// different results.
+fn self_test() -> Result<[u8; 32], String> {
+    let sources = Sources::from_text("starter.toml", STARTER).with_overrides(["agents=[10]", "replicates=1"]);
+    let loaded =
+        LoadedSweep::from_sources(sources, "starter", NoFiles).map_err(|mistakes| mistakes.render(false))?;
+    let plan = Plan::new(&loaded.first().scenario, &[]).map_err(|error| error.to_string())?;
+    let on_one_thread = Execution { job_count: 1, ..execution() };
+    let results = [execute(&plan, &on_one_thread).map_err(|error| error.to_string())?];
+    let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
+    Ok(*blake3::hash(&study.runs_csv()).as_bytes())
+}

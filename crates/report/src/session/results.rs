@@ -1,0 +1,55 @@
+//! Results: what a study has found, as typed tables.
+
+use ceiling_scenario::LoadedSweep;
+use ceiling_study::experiment::CellResult;
+
+use crate::report::{Dataset, Study, SweepStudy, run_answers, runs, summary, verdicts};
+
+/// The finished cells of a study.
+pub struct Results<'a> {
+    loaded: &'a LoadedSweep,
+    cells: Vec<Vec<CellResult>>,
+}
+
+impl<'a> Results<'a> {
+    pub(super) fn new(loaded: &'a LoadedSweep, cells: Vec<Vec<CellResult>>) -> Self {
+        Results { loaded, cells }
+    }
+
+    /// The cells of each combination of what is swept.
+    pub fn cells(&self) -> &[Vec<CellResult>] {
+        &self.cells
+    }
+
+    /// A row for each cell: means over its runs, with their 95 % intervals.
+    pub fn summary(&self) -> Dataset {
+        self.study().dataset(&summary)
+    }
+
+    /// A row for each statement of the scenario, if it has any that runs can decide.
+    pub fn verdicts(&self) -> Option<Dataset> {
+        let judged = self.study().judged();
+        (!judged.is_empty()).then(|| verdicts(&judged, &self.first().topology_names()))
+    }
+
+    /// The first combination of what is swept, with its cells.
+    pub fn first(&self) -> Study<'_> {
+        self.study().first()
+    }
+
+    /// What the runs say about the question: a line for each topology, as `ceiling run` prints it.
+    pub fn answer(&self) -> String {
+        run_answers(&self.study())
+    }
+
+    /// A row for each run.
+    pub fn runs(&self) -> Dataset {
+        let study = self.study();
+        let kinds = study.kinds();
+        study.dataset(&|one| runs(one, &kinds))
+    }
+
+    fn study(&self) -> SweepStudy<'_> {
+        SweepStudy { loaded: self.loaded, results: &self.cells, searched: None }
+    }
+}

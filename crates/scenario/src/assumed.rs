@@ -1,0 +1,79 @@
+//! Assumed: the parameters of a bottleneck that the scenario leaves at their defaults, so that an answer can name them.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_model::workload::ArrivalPlan;
+
+use super::document::Document;
+use super::file::workload::SOLVE_MEAN;
+use super::{Loaded, Parameter};
+
+/// Keys of a coordinator or a store that set its capacity, or the number of its messages.
+const CAPACITY_KEYS: [&str; 7] = ["cores", "shards", "fan_out", "levels", "quota", "partitions", "interval"];
+
+/// Keys of a coordinator or a store that set its CPU per message.
+const DEMAND_KEYS: [&str; 4] = ["result", "request", "look_up", "base"];
+
+/// A demand below this fraction of the CPU per task decides nothing.
+const DEMAND_RATIO_MIN: f64 = 0.05;
+
+/// The key of the duration of a task.
+const SOLVE: &str = "workload.task.solve";
+
+/// A parameter that has its default value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DefaultValue {
+    /// The key, as `--set` takes it.
+    pub key: String,
+    pub value: String,
+}
+
+/// The defaults that decide the utilization of `bottleneck` under a topology. `document` is the scenario as written,
+/// and `cpu_s` the measured CPU per task.
+pub(super) fn defaults(
+    document: &Document,
+    loaded: &Loaded,
+    topology: usize,
+    (bottleneck, cpu_s): (&ResourceLoad, f64),
+) -> Vec<DefaultValue> {
+    let parameters = loaded.file.parameters(topology);
+    let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");
+    let is_in = |parameter: &Parameter, table: &str| {
+        let key = parameter.label.rsplit('.').next().unwrap_or_default();
+        let is_own = parameter.label.starts_with(table);
+        let is_demand = is_message_cost(parameter) || (is_own && DEMAND_KEYS.contains(&key));
+        let is_large = |demand: SimDuration| demand.as_s() >= DEMAND_RATIO_MIN * cpu_s;
+        (is_own && CAPACITY_KEYS.contains(&key)) || (is_demand && parameter.text.parse().is_ok_and(is_large))
+    };
+    let decides = |parameter: &&Parameter| match bottleneck.kind {
+        ResourceKind::Coordinator => {
+            is_in(parameter, "coordination.") || is_in(parameter, "learning.hub_memory.")
+        }
+        ResourceKind::Store => is_in(parameter, "learning."),
+        ResourceKind::Inbox => is_message_cost(parameter),
+        ResourceKind::Held => parameter.label == format!("resource.{}.units", bottleneck.name),
+        _ => false,
+    };
+    let unset = parameters.iter().filter(decides).filter(|parameter| !document.has(&parameter.path));
+    let default = |parameter: &Parameter| {
+        let table = if parameter.path.starts_with("topology") { "topology." } else { "" };
+        DefaultValue { key: format!("{table}{}", parameter.label), value: parameter.text.clone() }
+    };
+    unset.map(default).chain(task_time(document, loaded, bottleneck.kind)).collect()
+}
+
+/// The default duration of a task, if it is in use and decides. It sets the pace of closed clients, and the demand on
+/// every resource that a task holds while it runs.
+fn task_time(document: &Document, loaded: &Loaded, kind: ResourceKind) -> Option<DefaultValue> {
+    let workload = &loaded.scenario.workload;
+    let decides = matches!(workload.arrivals, ArrivalPlan::Closed { .. })
+        || matches!(kind, ResourceKind::Agents | ResourceKind::ProviderCalls | ResourceKind::Held);
+    let mean = SOLVE_MEAN;
+    let is_default = |mean_s: f64| (mean_s / mean.as_s() - 1.0).abs() < 1e-6;
+    let is_used = match workload.blueprint.is_a_task_alone() {
+        true => is_default(workload.solve_s_mean()),
+        false => workload.steps.iter().any(|law| is_default(law.solve_s_mean())),
+    };
+    (decides && is_used && !document.has(SOLVE))
+        .then(|| DefaultValue { key: SOLVE.to_owned(), value: mean.to_string() })
+}

@@ -1,0 +1,69 @@
+//! Scenario: from a file as written to a question that can be simulated.
+//!
+//! ```text
+//! text ──▶ ScenarioFile (as written) ──▶ Scenario (valid by construction)
+//! ```
+
+mod assumed;
+mod defaults;
+pub mod document;
+mod file;
+mod files;
+mod limit;
+mod load;
+mod parameters;
+mod resolve;
+#[expect(clippy::module_inception, reason = "the folder is named after what it makes")]
+mod scenario;
+mod statement;
+mod steady;
+mod sweep;
+mod topology_lines;
+mod varied_key;
+
+pub use file::axis::AxisFile;
+pub use file::backlog::{BacklogFile, PhaseFile};
+pub use file::ceiling::{CeilingFile, CeilingQuestion};
+pub use file::elections::{
+    AggregateFile, DefinitionFile, MisleadingFile, NetworkFile, NetworksFile, SimilarityFile,
+};
+pub use file::fault::FaultFile;
+pub use file::kind::WorkKindFile;
+pub use file::knowledge::{EmitFile, KnowledgeFile, PaceFile, ProblemsFile, VerifyFile};
+pub use file::level::LevelFile;
+pub use file::provider::{CallRetryFile, ProviderFile};
+pub use file::range::{RangeFile, RangeScale};
+pub use file::record::{OnConflict, RecordFile};
+pub use file::resource::ResourceFile;
+pub use file::stated_sizes::{SizeRange, StatedSizes};
+pub use file::statement::{Aggregation, StatementFile};
+pub use file::sweep::{Combine, SweepFile};
+pub use file::sweep_map::{SweepMap, SweepMapFile};
+pub use file::warm_up::WarmUp;
+pub use file::workflow::{GateFile, MeetsFile, ReadsFile, ReworkFile, RoleFile, StepFile, WorkflowFile};
+pub use file::workload::{
+    ArrivalsFile, BurstsFile, ClosedFile, CorrelationFile, EpochFile, GammaFile, HistoryFile, PoissonFile,
+    PricesFile, TaskFile, TokensFile, TraceFile, WorkloadFile,
+};
+pub use file::{AgentClassFile, AgentFile, BudgetFile, RetryFile, ScenarioFile, TopologyFile, TransportFile};
+pub use files::{CallsFailed, FilesIn, TablesRead};
+pub use files::{NoFiles, ScenarioFiles, TraceOpener};
+pub use limit::{Limit, Limited, Relation};
+pub use load::Loaded;
+pub use parameters::{Parameter, VARIATION_RATIO, Variation};
+pub use scenario::{Horizon, Scenario, Topology};
+pub use statement::{Bound, Bounds, Measure, Sizes, Statement, StatementKind, Subject};
+pub use steady::Persistence;
+pub use sweep::axes::Axis;
+pub use sweep::keys::SweptKeys;
+pub use sweep::load::LoadedSweep;
+pub use sweep::value::SweptValue;
+pub use topology_lines::TopologyLines;
+pub use varied_key::{VariedKey, number_and_unit};
+
+/// For the other crates of the workspace. These items are not public API and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::assumed::DefaultValue;
+    pub use crate::sweep::size::SweepSize;
+}

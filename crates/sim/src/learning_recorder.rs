@@ -1,0 +1,271 @@
+//! Learning recorder: what is measured of problems, where tasks have any.
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::{
+    DecisionRecord, ErrorTrails, Figures, Manner, Mastery, Metric, Novelty, OutcomeSpread, PairCounter,
+    PathCount, Propagation, SolvedProblems,
+};
+use ceiling_core::stations::Window;
+use ceiling_model::swarm::{AgentId, Decision, Packet, Task};
+use ceiling_outcome::Outcome;
+
+use super::election_record::ElectionRecord;
+
+/// The recorder of decisions and outcomes.
+pub(super) struct LearningRecorder {
+    window: Window,
+    /// Up to when it counts whom outcomes have reached and who has used them.
+    spreads_until: SimTime,
+    agent_count: u32,
+    solved_problems: SolvedProblems,
+    tally: Tally,
+    propagation: Propagation,
+    /// Pairs of which one has decided by an outcome of the other.
+    paths: PairCounter,
+    path_counts: Vec<PathCount>,
+    completed_count: u64,
+    /// What becomes of wrong outcomes, where agents mislead others.
+    pub(super) errors: Option<ErrorTrails>,
+    /// How far the swarm is with each problem, if that is asked for.
+    pub(super) mastery: Option<Mastery>,
+    elections: ElectionRecord,
+    /// Every decision, if they are asked for.
+    pub(super) decisions: Option<Vec<DecisionRecord>>,
+}
+
+/// Counts of the window.
+#[derive(Default)]
+struct Tally {
+    decided: u64,
+    solves: u64,
+    redundant_by_itself: u64,
+    redundant_by_others: u64,
+    redundant_after_failed_reuse: u64,
+    redundant_mind_ns: u128,
+    concurrent: u64,
+    reuses: u64,
+    failed_reuses: u64,
+    wrong: u64,
+    wrong_by_reuse: u64,
+    /// Decisions of agents that mislead others by mistake, and those of them that are wrong.
+    mistaken: u64,
+    wrong_of_mistaken: u64,
+    copies: u64,
+    routed: u64,
+    hops: u64,
+}
+
+impl LearningRecorder {
+    pub(super) fn new(window: Window, spreads_until: SimTime, agent_count: u32) -> Self {
+        LearningRecorder {
+            window,
+            spreads_until,
+            agent_count,
+            solved_problems: SolvedProblems::new(agent_count),
+            tally: Tally::default(),
+            propagation: Propagation::new(),
+            paths: PairCounter::with_room(agent_count as usize),
+            // As many as a count can double: nothing is allocated while the run is under way.
+            path_counts: Vec::with_capacity(64),
+            completed_count: 0,
+            errors: None,
+            mastery: None,
+            elections: ElectionRecord::default(),
+            decisions: None,
+        }
+    }
+
+    pub(super) fn on_decided(&mut self, now: SimTime, agent: AgentId, task: &Task, decision: &Decision) {
+        let is_measured = self.window.contains(now);
+        if let Some(began_at) = decision.solve_began_at {
+            let problem = task.work.problem.id;
+            if is_measured {
+                let novelty = self.solved_problems.novelty(agent.0, problem, began_at);
+                self.tally.count_solve(novelty, decision.has_failed, (now - began_at).as_ns());
+            }
+            // Of what nobody meets twice nothing need be remembered.
+            if decision.is_right() && !task.work.problem.comes_once() {
+                self.solved_problems.note(agent.0, problem, now);
+            }
+        }
+        if let Some(packet) = decision.reused.filter(|_| !decision.has_failed)
+            && packet.originator() != agent
+            && now < self.spreads_until
+        {
+            self.paths.insert(agent.0, packet.originator().0);
+        }
+        if is_measured {
+            self.tally.count_decision(decision);
+            self.elections.decided_count += 1;
+            self.elections.by_first_count += u64::from(task.view().definition == 1);
+        }
+        self.follow_errors(now, agent, decision);
+        if let Some(mastery) = &mut self.mastery
+            && !task.work.problem.comes_once()
+        {
+            let is_right_reuse = decision.solve_began_at.is_none() && decision.is_right();
+            mastery.note(task.work.problem.id, task.released_at, now, is_right_reuse);
+        }
+        if let Some(decisions) = &mut self.decisions {
+            decisions.push(record(now, agent, task, decision));
+        }
+    }
+
+    /// A wrong outcome that was reused has reached one more decision, and one that is told begins a trail or goes on with
+    /// that of its source.
+    fn follow_errors(&mut self, now: SimTime, agent: AgentId, decision: &Decision) {
+        let Some(errors) = &mut self.errors else { return };
+        let reused = decision.reused.filter(|_| !decision.has_failed && !decision.is_right());
+        let source = reused.map(|packet| packet.number());
+        if let Some(source) = source {
+            errors.note_reused(source, now);
+        }
+        if let Some((answer, _)) = decision.told.filter(|(answer, _)| !answer.is_right()) {
+            let source = source.filter(|_| answer == decision.answer);
+            errors.note_told(Packet::number_of(agent, now), source, now);
+        }
+    }
+
+    pub(super) fn on_similarity_judged(&mut self, now: SimTime, preferring_first_count: u32) {
+        self.elections.on_similarity_judged(now, preferring_first_count, self.agent_count);
+    }
+
+    pub(super) fn on_networks_compared(&mut self, now: SimTime, first_count: u32, has_moved: bool) {
+        self.elections.on_networks_compared(now, (first_count, has_moved), self.window);
+    }
+
+    pub(super) fn on_completed(&mut self, now: SimTime) {
+        if now >= self.spreads_until {
+            return;
+        }
+        self.completed_count += 1;
+        let agent_count = u64::from(self.agent_count);
+        let tasks_per_agent = self.completed_count / agent_count;
+        if self.completed_count == tasks_per_agent * agent_count && tasks_per_agent.is_power_of_two() {
+            self.path_counts.push(PathCount { tasks_per_agent, realised: self.paths.count() });
+        }
+    }
+
+    pub(super) fn on_emitted(&mut self, now: SimTime, interested_count: u32) {
+        if self.window.contains(now) {
+            self.propagation.count_interested(interested_count);
+        }
+    }
+
+    pub(super) fn on_usable(&mut self, now: SimTime, agent: AgentId, packet: &Packet, is_interested: bool) {
+        if is_interested && now < self.spreads_until && self.window.contains(packet.emitted_at()) {
+            let delay_ns = now.as_ns() - packet.emitted_at_ns();
+            self.propagation.record(packet.number(), agent.0, delay_ns);
+        }
+    }
+
+    pub(super) fn on_copy(&mut self, now: SimTime) {
+        self.tally.copies += u64::from(self.window.contains(now));
+    }
+
+    pub(super) fn on_routed(&mut self, now: SimTime, hop_count: u8) {
+        if self.window.contains(now) {
+            self.tally.routed += 1;
+            self.tally.hops += u64::from(hop_count);
+        }
+    }
+
+    /// The figures of a run with so many tasks completed in the window and so much time of minds.
+    pub(super) fn figures(&mut self, completed_count: u64, minds_s: f64, figures: &mut Figures) {
+        use Metric::*;
+        let tally = &self.tally;
+        let per_task = |count: u64| Some(count as f64 / completed_count as f64);
+        let per_decision = |count: u64| Some(count as f64 / tally.decided as f64);
+        let redundant =
+            tally.redundant_by_itself + tally.redundant_by_others + tally.redundant_after_failed_reuse;
+        figures.set(Solves, per_task(tally.solves));
+        figures.set(RedundantSolves, per_task(redundant));
+        figures.set(RedundantByItself, per_task(tally.redundant_by_itself));
+        figures.set(RedundantByOthers, per_task(tally.redundant_by_others));
+        figures.set(RedundantAfterFailedReuse, per_task(tally.redundant_after_failed_reuse));
+        figures.set(RedundantMind, tally.redundant_mind_ns as f64 / 1e9 / completed_count as f64);
+        figures.set(ConcurrentDuplicates, per_task(tally.concurrent));
+        figures.set(Reuse, per_decision(tally.reuses));
+        figures.set(FailedReuse, per_task(tally.failed_reuses));
+        figures.set(WrongAnswers, per_decision(tally.wrong));
+        figures.set(WrongSpread, per_decision(tally.wrong_by_reuse));
+        if tally.mistaken > 0 {
+            let others = (tally.decided - tally.mistaken) as f64;
+            figures.set(WrongOfOthers, (tally.wrong - tally.wrong_of_mistaken) as f64 / others);
+        }
+        figures.set(RightPerMind, (tally.decided - tally.wrong) as f64 / minds_s);
+        figures.set(Copies, per_task(tally.copies));
+        figures.set(RoutingHops, tally.hops as f64 / tally.routed as f64);
+        figures.set(PathsRealised, self.paths.count() as f64);
+        figures.set(PathsRealisedError, self.paths.error_ratio());
+        let delays = &mut self.propagation.delays;
+        figures.set(PropagationMean, delays.mean_s());
+        figures.observe([PropagationP50, PropagationP90, PropagationP99], delays);
+        figures.set(Coverage, self.propagation.coverage_ratio());
+        if let Some(spread) = self.errors.as_ref().and_then(|errors| errors.spread(self.window)) {
+            figures.set(ErrorReachMean, spread.reached_mean);
+            figures.set(ErrorReachMax, spread.reached_max);
+            figures.set(ErrorLifeMean, spread.life_s_mean);
+        }
+        if let Some((mastered_ratio, mastered_s)) = self.mastery.as_ref().map(|all| all.figures(self.window))
+        {
+            figures.set(ProblemsMastered, mastered_ratio);
+            figures.set(MasteredMean, mastered_s);
+        }
+        self.elections.figures((self.window, self.agent_count), completed_count, figures);
+    }
+
+    /// How outcomes spread.
+    pub(super) fn spread(&self) -> OutcomeSpread {
+        OutcomeSpread { reached_ratios: self.propagation.reached_ratios(), paths: self.path_counts.clone() }
+    }
+}
+
+fn record(now: SimTime, agent: AgentId, task: &Task, decision: &Decision) -> DecisionRecord {
+    DecisionRecord {
+        client: (task.client() != Task::NO_CLIENT).then(|| task.client()),
+        number: task.number(),
+        step: task.step(),
+        agent: agent.0,
+        problem: task.work.problem.id,
+        signature: task.work.problem.signature.bits(),
+        solve: task.work.solve,
+        confidence: decision.confidence_from_scratch,
+        released_at: task.released_at,
+        decided_at: now,
+        manner: match (decision.reused.is_some(), decision.has_failed) {
+            (false, _) => Manner::Solved,
+            (true, false) => Manner::Reused,
+            (true, true) => Manner::SolvedAfterReuse,
+        },
+        is_right: decision.is_right(),
+    }
+}
+
+impl Tally {
+    fn count_solve(&mut self, novelty: Novelty, is_after_failed_reuse: bool, mind_ns: u64) {
+        self.solves += 1;
+        match novelty {
+            Novelty::New => return,
+            Novelty::Concurrent => {
+                self.concurrent += 1;
+                return;
+            }
+            _ if is_after_failed_reuse => self.redundant_after_failed_reuse += 1,
+            Novelty::KnownToItself => self.redundant_by_itself += 1,
+            Novelty::KnownToOthers => self.redundant_by_others += 1,
+        }
+        self.redundant_mind_ns += u128::from(mind_ns);
+    }
+
+    fn count_decision(&mut self, decision: &Decision) {
+        let is_reuse = decision.reused.is_some() && !decision.has_failed;
+        self.decided += 1;
+        self.reuses += u64::from(is_reuse);
+        self.failed_reuses += u64::from(decision.has_failed);
+        self.wrong += u64::from(!decision.is_right());
+        self.wrong_by_reuse += u64::from(is_reuse && !decision.is_right());
+        self.mistaken += u64::from(decision.is_mistaken);
+        self.wrong_of_mistaken += u64::from(decision.is_mistaken && !decision.is_right());
+    }
+}

@@ -1,0 +1,41 @@
+//! Pilot: a run of which only the latencies are wanted, to see where its warm-up ends.
+
+use ceiling_core::metrics::LatencyBatches;
+use ceiling_model::swarm::{Coordination, Learning, RunSettings};
+
+use super::planes::{PlanesVisitor, with_fastest_loop};
+use super::recorder::StandardRecorder;
+use super::request::{RunError, RunRequest};
+
+/// The latencies of one run up to the end of its window, in the order of completion. A run that
+/// exceeds its budget is followed until it does.
+///
+/// # Errors
+/// If the work cannot be read.
+pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
+    with_fastest_loop(request, Start { request })
+}
+
+struct Start<'r, 'a> {
+    request: &'r RunRequest<'a>,
+}
+
+impl PlanesVisitor for Start<'_, '_> {
+    type Outcome = Result<LatencyBatches, RunError>;
+
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+        self,
+        coordination: &C,
+        learning: &L,
+    ) -> Self::Outcome {
+        let settings = self.request.settings();
+        let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
+        let recorder = StandardRecorder::of_pilot(settings.window);
+        let mut run = self.request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
+        run.finish();
+        if let Some(error) = run.fabric.workload_error() {
+            return Err(error.clone().into());
+        }
+        Ok(run.fabric.into_recorder().pilot.unwrap_or_default())
+    }
+}

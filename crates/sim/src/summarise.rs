@@ -1,0 +1,193 @@
+//! Summarise: runs a request to its end and sums it up.
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
+use ceiling_model::internal::End;
+use ceiling_model::swarm::{Coordination, Learning, RunSettings, Source};
+use ceiling_scenario::Scenario;
+
+use super::availability::Completions;
+use super::backlog_record::BacklogRecord;
+use super::figures::Findings;
+use super::latency_record::LatencyRecord;
+use super::learning_recorder::LearningRecorder;
+use super::planes::{PlanesVisitor, with_fastest_loop};
+use super::record_updates::RecordUpdates;
+use super::recorder::StandardRecorder;
+use super::request::{RunError, RunRequest};
+use super::until_done::until_done;
+
+/// Growth of the backlog, in proportion to the tasks released, beyond which an open system is said
+/// to have no steady state, if it is beyond chance as well; and growth of the polls under way, in proportion
+/// to those sent.
+const GROWTH_RATIO_MAX: f64 = 0.05;
+
+/// Runs a request to its end.
+///
+/// # Errors
+/// If its books do not close or its work cannot be read.
+pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
+    with_fastest_loop(request, Start { request })
+}
+
+/// Runs a request with planes of the caller's own in the place of those of its topology, whose transport, assignment
+/// and flow of context hold for them. `examples/own_plane.rs` has one.
+///
+/// # Errors
+/// If its books do not close or its work cannot be read.
+pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
+    request: &RunRequest<'_>,
+    coordination: &C,
+    learning: &L,
+) -> Result<RunSummary, RunError> {
+    Start { request }.visit::<C, L, false>(coordination, learning)
+}
+
+struct Start<'r, 'a> {
+    request: &'r RunRequest<'a>,
+}
+
+impl PlanesVisitor for Start<'_, '_> {
+    type Outcome = Result<RunSummary, RunError>;
+
+    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+        self,
+        coordination: &C,
+        learning: &L,
+    ) -> Self::Outcome {
+        let request = self.request;
+        if request.scenario.lasts_until_done() {
+            let (scenario, stuck) = until_done::<C, L, IS_PLAIN>(request, (coordination, learning))?;
+            // Runs of one cell differ in length: they have no common axis of time.
+            let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
+            let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
+            return Ok(RunSummary { counts: stuck.unwrap_or(summary.counts), ..summary });
+        }
+        let settings = request.settings();
+        let shapes = coordination.coordinators(request.agent_count);
+        let cores_count = shapes.iter().map(|shape| shape.cores).sum();
+        let recorder = standard_recorder(request, shapes.len());
+        let mut run = request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
+        let has_problems = request.scenario.knowledge.is_some();
+        let paths_potential = has_problems.then(|| run.learning.synthesis_paths(request.agent_count));
+        if paths_potential.is_some_and(|count| count > 0) {
+            run.go_on_until(request.spreads_until());
+        }
+        let end = run.finish();
+        if let Some(error) = run.fabric.workload_error() {
+            return Err(error.clone().into());
+        }
+        let (digest, ended_at) = (run.digest.value(), run.fabric.now());
+        let mut remains = run.fabric.close()?;
+        let completions = remains.recorder.completions.take();
+        let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
+        let timeline = remains.recorder.timeline.take();
+        let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, request.agent_count));
+        let mut findings = Findings {
+            request,
+            ended_at,
+            window: settings.window,
+            kinds: (C::KINDS, run.learning.kinds()),
+            paths_potential,
+            remains,
+        };
+        let (mut figures, status) = judged(end, &mut findings);
+        if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
+            let calm = without_faults::<C, L, IS_PLAIN>(request, (coordination, learning))?;
+            completions.compare(&calm, &mut figures);
+        }
+        Ok(RunSummary {
+            status,
+            is_growing: status == RunStatus::NoSteadyState,
+            figures,
+            traffic: if status == RunStatus::Unstable { Vec::new() } else { findings.traffic() },
+            hottest_station: findings.hottest().name.clone(),
+            counts: findings.remains.counts,
+            warm_up_s: settings.window.opens_at().as_s(),
+            digest,
+            spread: findings.remains.recorder.learning.as_ref().map(LearningRecorder::spread),
+            decisions: decisions.unwrap_or_default(),
+            timeline: timeline.unwrap_or_default(),
+            groups: if status == RunStatus::Unstable { Vec::new() } else { findings.groups() },
+        })
+    }
+}
+
+/// When workflows are completed in the same run without faults.
+fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+    request: &RunRequest<'_>,
+    planes: (&C, &L),
+) -> Result<Completions, RunError> {
+    let scenario = Scenario { faults: Vec::new(), ..request.scenario.clone() };
+    let request = RunRequest { scenario: &scenario, ..*request };
+    let settings = request.settings();
+    let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
+    let mut recorder = StandardRecorder::new(settings.window, 0, false);
+    recorder.completions = Some(Completions::new(settings.window));
+    let mut run = request.begin::<C, L, IS_PLAIN>(planes, recorder, &settings)?;
+    run.finish();
+    if let Some(error) = run.fabric.workload_error() {
+        return Err(error.clone().into());
+    }
+    let completions = run.fabric.into_recorder().completions;
+    Ok(completions.expect("it was asked for"))
+}
+
+fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> StandardRecorder {
+    let window = request.window();
+    let are_alike = request.scenario.workload.task.round.is_some();
+    let mut recorder = StandardRecorder::new(window, coordinator_count, are_alike);
+    recorder.deadline = request.scenario.workload.blueprint.deadline;
+    recorder.repetitions = request.scenario.workload.blueprint.repetitions();
+    if let Some(knowledge) = &request.scenario.knowledge {
+        let mut learning = LearningRecorder::new(window, request.spreads_until(), request.agent_count);
+        learning.decisions = request.logs_decisions.then(Vec::new);
+        learning.errors = knowledge.misleading.as_ref().map(|_| ErrorTrails::default());
+        learning.mastery = knowledge.mastery.map(Mastery::new);
+        recorder.learning = Some(learning);
+    }
+    let workload = &request.scenario.workload;
+    let start_within = workload.start_within;
+    recorder.whole = LatencyRecord::new(start_within);
+    recorder.groups = LatencyRecord::of_groups(workload.groups().len(), start_within);
+    (recorder.kind_count, recorder.phases) = (workload.kinds.0.len(), workload.phases.clone());
+    let backlog = workload.backlog;
+    recorder.backlog =
+        backlog.map(|backlog| BacklogRecord::new(backlog, request.agent_count, window.closes_at()));
+    let has_records = !request.scenario.workload.records.is_empty();
+    recorder.records = has_records.then(|| RecordUpdates::new(window));
+    let is_compared = !request.scenario.is_steady_load && !request.scenario.faults.is_empty();
+    recorder.completions = is_compared.then(|| Completions::new(window));
+    if request.timeline_bin_count > 0 {
+        let length = window.closes_at() - SimTime::ZERO;
+        recorder.timeline = Some(Timeline::new(length, request.timeline_bin_count));
+    }
+    recorder
+}
+
+/// Whether what is under way has grown over the window, in which so many came, by more than a steady state allows.
+fn is_growing(growth: f64, count: f64) -> bool {
+    growth > GROWTH_RATIO_MAX * count && growth > 5.0 * count.sqrt()
+}
+
+/// What a run's figures say about how it ended. One that exceeded its budget has none.
+fn judged(end: End, findings: &mut Findings<'_, '_>) -> (Figures, RunStatus) {
+    if end == End::OverBudget {
+        return (Figures::default(), RunStatus::Unstable);
+    }
+    let figures = findings.figures();
+    let (growth, released) = findings.growth();
+    let is_behind = findings.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
+    let agent_count = findings.request.agent_count;
+    let is_open = findings.request.scenario.workload.arrivals.source(agent_count) == Source::Open;
+    // Polls pile up even where no more than so many clients wait.
+    let (poll_growth, poll_count) = findings.remains.poll_growth;
+    let status = if (is_open && is_growing(growth, released)) || is_growing(poll_growth, poll_count) {
+        RunStatus::NoSteadyState
+    } else if findings.remains.counts.censored > 0 || is_behind {
+        RunStatus::Censored
+    } else {
+        RunStatus::Complete
+    };
+    (figures, status)
+}

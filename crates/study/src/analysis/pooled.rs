@@ -1,0 +1,312 @@
+//! Pooled: a percentile of the observations of several runs together, with its confidence interval.
+//!
+//! The mean of the percentiles of single runs is biased: few runs of an M/M/1 at 90 % load that last 300 s see the
+//! long queue that makes its 99th percentile, so that the mean is 3.5 s in the place of 4.6 s. So all observations
+//! are taken together.
+//!
+//! Runs are independent but their observations are not, so the interval is based on whole runs. For a duration, each
+//! run has an excess: how many more of its observations are below it than the percentile's share. The interval has all
+//! durations for which the true mean of the excesses over the runs can be zero (Woodruff, Confidence intervals for
+//! medians and other position measures, JASA 47, 1952). How many standard errors from zero the mean can be is found by
+//! resampling whole runs. With fewer than ten runs, which have too few different samples, the quantile of Student's t
+//! is used instead. An [`Estimate`] has one half-width: that of the longer side.
+//!
+//! Of 95 % intervals of the 99th percentile of an M/M/1, 92 to 97 in 100 hold the true one, with three runs as with
+//! thirty, if runs are long. In those of 300 s at 90 % load it is 80 to 88: most of them have not seen its tail.
+
+use ceiling_core::metrics::Observations;
+use ceiling_core::random::special::student_quantile;
+use ceiling_core::random::{Address, Purpose};
+use rand::RngExt;
+
+use super::Estimate;
+
+/// The smallest number of runs that are resampled.
+const RESAMPLED_COUNT_MIN: usize = 10;
+/// How often they are resampled.
+const SAMPLE_COUNT: usize = 400;
+/// The share outside of a 95 % interval at either end.
+const TAIL: f64 = 0.025;
+
+/// A run of a pooled percentile.
+#[derive(Clone, Copy, Debug)]
+pub struct Part<'a> {
+    /// Its observations.
+    pub observed: &'a Observations,
+    /// The percentile of these alone, in seconds.
+    pub own_s: f64,
+}
+
+/// A percentile of the observations of several runs together.
+#[derive(Debug)]
+pub struct Pooled<'a> {
+    parts: &'a [Part<'a>],
+    ratio: f64,
+    /// The values that any of the runs has kept, ascending.
+    values_s: Vec<f32>,
+    /// The excesses at the values at which they were computed.
+    excesses: Vec<Option<Excesses>>,
+}
+
+/// For each run, how many more of its observations are below a value than the percentile's share.
+#[derive(Clone, Debug)]
+struct Excesses {
+    /// With observations equal to the value.
+    through: Vec<f64>,
+    /// Without observations equal to the value.
+    before: Vec<f64>,
+}
+
+impl<'a> Pooled<'a> {
+    /// The percentile that the share `ratio` of all observations does not exceed; `None` without observations.
+    pub fn new(parts: &'a [Part<'a>], ratio: f64) -> Option<Self> {
+        let kept = parts.iter().flat_map(|part| part.observed.values_s());
+        let mut values_s: Vec<f32> = kept.copied().collect();
+        values_s.sort_unstable_by(f32::total_cmp);
+        values_s.dedup();
+        let excesses = vec![None; values_s.len()];
+        (!values_s.is_empty()).then_some(Pooled { parts, ratio, values_s, excesses })
+    }
+
+    /// The percentile in seconds.
+    pub fn percentile_s(&mut self) -> f64 {
+        self.percentile_without(None)
+    }
+
+    /// The percentile with its 95 % interval; from a single run there is none.
+    pub fn estimate(&mut self, seed: u64) -> Estimate {
+        let mean = self.percentile_s();
+        let half_width = (self.parts.len() > 1).then(|| self.half_width(mean, seed));
+        Estimate { mean, half_width, count: self.parts.len() }
+    }
+
+    /// A value for each run, whose mean is the percentile: the pseudo-values of the jackknife, from the percentiles
+    /// without each run. They may be below zero.
+    pub fn pseudo_values(&mut self) -> Vec<f64> {
+        let (whole, count) = (self.percentile_s(), self.parts.len());
+        if count < 2 {
+            return vec![whole; count];
+        }
+        let without: Vec<f64> = (0..count).map(|run| self.percentile_without(Some(run))).collect();
+        let mean = without.iter().sum::<f64>() / count as f64;
+        without.into_iter().map(|one| whole + (count - 1) as f64 * (mean - one)).collect()
+    }
+
+    /// The pseudo-values, scaled around their mean until its Student-t interval is that of the estimate: so intervals
+    /// of figures that are derived from them run by run are right.
+    pub fn values(&mut self, seed: u64) -> Vec<f64> {
+        let (values, estimate) = (self.pseudo_values(), self.estimate(seed));
+        let of_values = Estimate::of(&values).and_then(|estimate| estimate.half_width);
+        let widening = match (estimate.half_width, of_values) {
+            (Some(half_width), Some(of_values)) if of_values > 0.0 => half_width / of_values,
+            _ => 1.0,
+        };
+        values.into_iter().map(|value| estimate.mean + widening * (value - estimate.mean)).collect()
+    }
+
+    /// The percentile of all runs but one.
+    fn percentile_without(&mut self, left_out: Option<usize>) -> f64 {
+        let is_in = |run: &usize| Some(*run) != left_out;
+        let runs = || (0..self.parts.len()).filter(is_in);
+        // It lies between the percentiles of the runs, which are exact.
+        let own_s = runs().map(|run| self.parts[run].own_s);
+        let (least_s, most_s) =
+            own_s.fold((f64::MAX, 0.0_f64), |(least, most), own| (least.min(own), most.max(own)));
+        let count = self.parts.len();
+        let percentile_s =
+            self.crossing(|excesses| (0..count).filter(is_in).map(|run| excesses[run]).sum::<f64>());
+        percentile_s.max(least_s).min(most_s)
+    }
+
+    /// The longer side of the interval.
+    fn half_width(&mut self, percentile_s: f64, seed: u64) -> f64 {
+        let at = self.values_s.partition_point(|value_s| f64::from(*value_s) < percentile_s);
+        let there = &self.excesses_at(at.min(self.values_s.len() - 1)).through;
+        let [least, most] = errors_from_zero(there, seed);
+        let [lower_s, upper_s] = [least, most].map(|errors| {
+            self.crossing(|excesses| {
+                let (mean, error) = mean_and_error(excesses);
+                mean - errors * error
+            })
+        });
+        (percentile_s - lower_s).max(upper_s - percentile_s).max(0.0)
+    }
+
+    /// The duration in seconds at which a rising function of the excesses is zero.
+    fn crossing(&mut self, score: impl Fn(&[f64]) -> f64) -> f64 {
+        let (mut from, mut to) = (0, self.values_s.len() - 1);
+        while from < to {
+            let middle = from.midpoint(to);
+            let is_reached = score(&self.excesses_at(middle).through) > -ROUNDING;
+            if is_reached { to = middle } else { from = middle + 1 }
+        }
+        let value_s = f64::from(self.values_s[from]);
+        let before = score(&self.excesses_at(from).before);
+        if before <= ROUNDING || from == 0 {
+            return decimal(value_s);
+        }
+        let last = score(&self.excesses_at(from - 1).through);
+        let last_s = f64::from(self.values_s[from - 1]);
+        decimal(last_s + (value_s - last_s) * -last / (before - last))
+    }
+
+    fn excesses_at(&mut self, index: usize) -> &Excesses {
+        let value_s = self.values_s[index];
+        let excess = |part: &Part<'_>| {
+            let share = self.ratio * part.observed.count() as f64;
+            let [through, before] = part.observed.ranks_of(value_s);
+            (through - share, before - share)
+        };
+        self.excesses[index].get_or_insert_with(|| {
+            let (through, before) = self.parts.iter().map(excess).unzip();
+            Excesses { through, before }
+        })
+    }
+}
+
+/// Excesses closer to zero than this are zero: they are differences of whole numbers and products.
+const ROUNDING: f64 = 1e-6;
+
+/// The value rounded to seven digits.
+fn decimal(value: f64) -> f64 {
+    (value as f32).to_string().parse().unwrap_or(value)
+}
+
+/// The mean of values, and its standard error.
+fn mean_and_error(values: &[f64]) -> (f64, f64) {
+    let count = values.len() as f64;
+    let (sum, squares) =
+        values.iter().fold((0.0, 0.0), |(sum, squares), value| (sum + value, squares + value * value));
+    let mean = sum / count;
+    (mean, ((squares / count - mean * mean).max(0.0) / (count - 1.0)).sqrt())
+}
+
+/// The 95 % range, in standard errors, of the mean of values whose true mean is zero.
+fn errors_from_zero(values: &[f64], seed: u64) -> [f64; 2] {
+    let count = values.len();
+    let student = student_quantile((count - 1) as f64, 1.0 - TAIL);
+    if count < RESAMPLED_COUNT_MIN {
+        return [-student, student];
+    }
+    let (mean, _) = mean_and_error(values);
+    let centred: Vec<f64> = values.iter().map(|value| value - mean).collect();
+    let mut random = Address { seed, purpose: Purpose::Resampling, entity: 0, index: 0 }.generator();
+    let mut sample = vec![0.0; count];
+    let mut draw = || {
+        sample.fill_with(|| centred[random.random_range(0..count as u32) as usize]);
+        let (mean, error) = mean_and_error(&sample);
+        mean / error
+    };
+    let mut drawn: Vec<f64> = (0..SAMPLE_COUNT).map(|_| draw()).filter(|errors| errors.is_finite()).collect();
+    drawn.sort_unstable_by(f64::total_cmp);
+    let outside = (TAIL * drawn.len() as f64) as usize;
+    match drawn.as_slice() {
+        [] => [-student, student],
+        drawn => [drawn[outside], drawn[drawn.len() - 1 - outside]],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn percentile_s(pooled: &mut Pooled<'_>) -> f64 {
+        pooled.percentile_s()
+    }
+
+    /// What so many M/M/1 queues at 90 % load see in 300 s: sojourn times with a 99th percentile of 4.605 s in steady
+    /// state, by Lindley's recursion.
+    fn queues(count: u64, seed: u64) -> Vec<Vec<f64>> {
+        let exponential = |random: &mut rand_chacha::ChaCha8Rng, mean_s: f64| {
+            -libm::log(1.0 - random.random::<f64>()) * mean_s
+        };
+        let of_queue = |entity| {
+            let mut random = Address { seed, purpose: Purpose::Own, entity, index: 0 }.generator();
+            let (mut now_s, mut stay_s, mut stays_s) = (0.0, 0.0_f64, Vec::new());
+            while now_s < 350.0 {
+                let gap_s = exponential(&mut random, 1.0 / 9.0);
+                stay_s = (stay_s - gap_s).max(0.0) + exponential(&mut random, 0.1);
+                now_s += gap_s;
+                if now_s > 50.0 {
+                    stays_s.push(stay_s);
+                }
+            }
+            stays_s.sort_unstable_by(f64::total_cmp);
+            stays_s
+        };
+        (0..count).map(of_queue).collect()
+    }
+
+    fn percentile(sorted: &[f64], ratio: f64) -> f64 {
+        sorted[(ratio * sorted.len() as f64).ceil() as usize - 1]
+    }
+
+    /// Does something with the 99th percentile of runs that observed these values.
+    fn pooled<T>(runs: &[Vec<f64>], ask: impl FnOnce(&mut Pooled<'_>) -> T) -> T {
+        let observed = |run: &Vec<f64>| Observations::of(run.len() as u64, |rank| run[rank as usize - 1]);
+        let observations: Vec<Observations> = runs.iter().map(observed).collect();
+        let part = |(observed, run): (_, &Vec<f64>)| Part { observed, own_s: percentile(run, 0.99) };
+        let parts: Vec<Part<'_>> = observations.iter().zip(runs).map(part).collect();
+        ask(&mut Pooled::new(&parts, 0.99).expect("something was observed"))
+    }
+
+    #[test]
+    fn runs_are_taken_together_by_what_they_observed() {
+        let (mut pooled_s, mut averaged_s) = (0.0, 0.0);
+        for seed in 0..20 {
+            let runs = queues(10, seed);
+            let found_s = pooled(&runs, percentile_s);
+            let mut all: Vec<f64> = runs.iter().flatten().copied().collect();
+            all.sort_unstable_by(f64::total_cmp);
+            let expected_s = percentile(&all, 0.99);
+            assert!((found_s / expected_s - 1.0).abs() < 0.01, "{found_s} and {expected_s}");
+            pooled_s += found_s / 20.0;
+            averaged_s += runs.iter().map(|run| percentile(run, 0.99)).sum::<f64>() / 200.0;
+        }
+        assert!((pooled_s - 4.4).abs() < 0.4 && averaged_s < 3.8, "{pooled_s} and {averaged_s}");
+    }
+
+    #[test]
+    fn few_values_are_pooled_exactly() {
+        let runs = [vec![1.1, 1.2, 6.1], vec![0.1; 57]];
+        assert_eq!(pooled(&runs, percentile_s), 6.1);
+        assert_eq!(
+            pooled(&runs[..1], |pooled| pooled.estimate(1)),
+            Estimate { mean: 6.1, half_width: None, count: 1 }
+        );
+    }
+
+    #[test]
+    fn what_always_takes_as_long_is_known_exactly() {
+        let runs = vec![vec![6.1; 1_000]; 12];
+        let estimate = pooled(&runs, |pooled| pooled.estimate(1));
+        assert_eq!(estimate, Estimate { mean: 6.1, half_width: Some(0.0), count: 12 });
+    }
+
+    #[test]
+    fn a_value_for_each_run_says_the_same_as_the_estimate() {
+        for count in [3, 12] {
+            let runs = queues(count, 5);
+            let (estimate, values) = pooled(&runs, |pooled| (pooled.estimate(1), pooled.values(1)));
+            let of_values = Estimate::of(&values).expect("there are values");
+            assert!((of_values.mean - estimate.mean).abs() < 1e-9);
+            let [found, expected] = [of_values, estimate].map(|one| one.half_width.expect("several runs"));
+            assert!((found - expected).abs() < 1e-9, "{found} and {expected}");
+        }
+    }
+
+    /// Of 95 % intervals; no more, as few runs see the longest queues. The interval of the mean of the runs' own
+    /// percentiles holds it in 25 % with ten runs.
+    #[test]
+    fn intervals_hold_what_theory_says_most_of_the_time() {
+        for (count, ratio_min) in [(3, 0.75), (10, 0.75)] {
+            let holds = |seed: &u64| {
+                let Estimate { mean, half_width, .. } =
+                    pooled(&queues(count, 100 + seed), |pooled| pooled.estimate(*seed));
+                half_width.is_some_and(|half| (mean - 4.605).abs() <= half)
+            };
+            let held = (0..200).filter(holds).count() as f64 / 200.0;
+            assert!(held > ratio_min, "{held} with {count} runs");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! Check: whether the work succeeds at the value that a search reports.
+//!
+//! A search may leave out phases, brief faults and a backlog, and it shortens its runs. So the scenario is run once more
+//! as written, at the reported value, and judged as `ceiling run` would judge it.
+
+use std::borrow::Cow;
+
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::internal::DefaultValue;
+use ceiling_scenario::{CeilingQuestion, Scenario};
+
+use super::evaluations::{Evaluation, runs_of_cell};
+use super::found::{Criterion, FoundCeiling};
+use crate::experiment::judgement::{Doubt, Judgement, Sample, Violation, judge};
+use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
+
+/// Events that a check may always take. Beyond them, it takes no more than the search did.
+const EVENT_COUNT_MIN: f64 = 30e6;
+
+/// The findings about the reported value of a search.
+#[derive(Clone, Debug, Default)]
+pub struct Check {
+    /// The number of agents, or the value of the searched key.
+    pub value: f64,
+    pub violations: Vec<Violation>,
+    /// Why the check could not show that the work succeeds, in a scenario in which it can fail.
+    pub doubt: Option<Doubt>,
+    /// The default values that decide the result.
+    pub defaults: Vec<DefaultValue>,
+}
+
+/// The scenario as written and its number of agents, at a value of the searched variable.
+pub(super) type Written<'a> = &'a dyn Fn(f64) -> Option<(Scenario, u32)>;
+
+impl FoundCeiling {
+    /// The findings about the reported value. They are stored in an evaluation: a new field here would break
+    /// programs that build this type by a literal.
+    pub fn check(&self) -> Option<&Check> {
+        self.evaluations.first()?.check.as_deref()
+    }
+
+    /// The most serious violation at the reported value.
+    pub fn violation(&self) -> Option<&Violation> {
+        self.check()?.violations.first()
+    }
+
+    /// Records the default values that decide the result.
+    pub fn set_defaults(&mut self, defaults: Vec<DefaultValue>) {
+        if let Some(check) = self.evaluations.first_mut().and_then(|first| first.check.as_mut()) {
+            check.defaults = defaults;
+        }
+    }
+
+    /// The evaluation nearest to the ceiling.
+    pub fn nearest_evaluation(&self) -> Option<&Evaluation> {
+        self.nearest_to(self.estimate.map(|estimate| estimate.mean).or(self.breaks_at).or(self.holds_at)?)
+    }
+
+    fn nearest_to(&self, value: f64) -> Option<&Evaluation> {
+        let distance = |one: &&Evaluation| (one.value - value).abs();
+        self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))
+    }
+
+    /// Checks the `reported` value, or the last value that broke a limit if none held.
+    pub(super) fn checked(
+        mut self,
+        reported: Option<f64>,
+        topology: usize,
+        question: &CeilingQuestion,
+        execution: &Execution<'_>,
+        written: Written<'_>,
+    ) -> Result<Self, ExperimentError> {
+        let Some(value) = reported.or(self.breaks_at) else { return Ok(self) };
+        let (Some(nearest), Some((scenario, agent_count))) = (self.nearest_to(value), written(value)) else {
+            return Ok(self);
+        };
+        let mut scenario = Scenario { ceiling: question.clone(), ..scenario };
+        let judged = |scenario: &Scenario, agent_count, runs: &[RunResult]| {
+            judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
+        };
+        let replicate_count = self.affordable_count(nearest, question).min(scenario.replicate_count);
+        let is_needed = reported.is_some() && can_fail(&scenario);
+        let (mut violations, doubt) = if is_needed && replicate_count > 0 {
+            scenario.replicate_count = replicate_count;
+            let runs =
+                runs_of_cell(&scenario, Cell { topology, agent_count }, 0..replicate_count, execution)?;
+            self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+            let Judgement { mut violations, doubt, .. } = judged(&scenario, agent_count, &runs);
+            // At the edge of stability, chance decides whether a queue grows.
+            violations.retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
+            (violations, doubt.filter(|doubt| matches!(doubt, Doubt::OverBudget | Doubt::TooShort)))
+        } else {
+            let searched = nearest.length.applied(Cow::Owned(scenario.as_searched(question).into_owned()));
+            let mut violations = judged(&searched, nearest.agent_count, &nearest.runs).violations;
+            violations.retain(|one| !one.is_overload());
+            (violations, is_needed.then_some(Doubt::SearchBudgetSpent))
+        };
+        // Where no value holds, late work is a consequence of the broken limit.
+        violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
+        self.evaluations[0].check = Some(Box::new(Check { value, violations, doubt, defaults: Vec::new() }));
+        Ok(self)
+    }
+
+    /// The number of whole runs next to `nearest` that a check may take.
+    fn affordable_count(&self, nearest: &Evaluation, question: &CeilingQuestion) -> u32 {
+        let run_event_count = nearest.volume().event_count.max(1.0);
+        let left = question.event_count_max.saturating_sub(self.event_count) as f64;
+        let wanted = (self.event_count as f64).max(EVENT_COUNT_MIN).max(run_event_count);
+        (wanted.min(left) / run_event_count) as u32
+    }
+}
+
+/// Whether a scenario has a demand, or a way to fail, that the runs of a search may not show.
+fn can_fail(scenario: &Scenario) -> bool {
+    let workload = &scenario.workload;
+    !scenario.is_undisturbed()
+        || workload.blueprint.deadline.is_some()
+        || workload.start_within.is_some()
+        || !workload.records.is_empty()
+        || matches!(workload.arrivals, ArrivalPlan::Trace(_))
+}

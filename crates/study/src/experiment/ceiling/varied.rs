@@ -1,0 +1,97 @@
+//! Varied: searches over a value of the scenario instead of the size: for the largest load, or for what a swarm needs.
+
+use std::borrow::Cow;
+
+use ceiling_scenario::{CeilingQuestion, Scenario};
+
+use super::super::{Execution, ExperimentError};
+use super::bracket::{bracket_at_ends, bracket_both_ways};
+use super::evaluations::Halt;
+use super::find::search;
+use super::found::{Ending, FoundCeiling};
+use super::search::Search;
+use super::variable::{Range, Variable};
+
+/// The largest factor by which a value may differ from that of the scenario.
+const FACTOR_MAX: f64 = 65_536.0;
+
+/// A scenario at any value of one of its keys.
+#[derive(Clone, Copy)]
+pub struct VariedScenario<'a> {
+    /// The scenario at a value; `None` if the value is not allowed.
+    pub read: &'a dyn Fn(f64) -> Option<Scenario>,
+    /// Whether only whole numbers are allowed.
+    pub is_whole: bool,
+    /// Size of the swarm.
+    pub agent_count: u32,
+    /// Index of the topology.
+    pub topology: usize,
+}
+
+impl VariedScenario<'_> {
+    /// Searches the scenarios as `question` has them searched.
+    fn search(
+        self,
+        question: &CeilingQuestion,
+        range: Range,
+        execution: &Execution<'_>,
+        reported: fn(&FoundCeiling) -> Option<f64>,
+        begin: impl FnOnce(&mut Search<'_>) -> Result<Ending, Halt>,
+    ) -> Result<FoundCeiling, ExperimentError> {
+        let read = |value| Some((self.read)(value)?.as_searched(question).into_owned());
+        let searched = VariedScenario { read: &read, ..self };
+        let found = search(&searched, self.topology, question, range, execution, begin)?;
+        let reported = reported(&found).map(|value| range.nearest(value));
+        let written = |value| Some(((self.read)(value)?, self.agent_count));
+        found.checked(reported, self.topology, question, execution, &written)
+    }
+}
+
+impl Variable for VariedScenario<'_> {
+    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
+        Some((Cow::Owned((self.read)(value)?), self.agent_count))
+    }
+
+    fn of_smallest(&self, value: f64) -> Option<(f64, u32)> {
+        Some((value, (self.read)(value)?.agent_count_min()))
+    }
+}
+
+/// Searches for the value up to which, or down to which, all criteria hold, from `start` by doubling and halving in
+/// turn.
+///
+/// # Errors
+/// If a run has no result.
+pub fn find_load(
+    varied: VariedScenario<'_>,
+    start: f64,
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Result<FoundCeiling, ExperimentError> {
+    let min = if varied.is_whole { 1.0 } else { start / FACTOR_MAX };
+    let range = Range { min, max: start * FACTOR_MAX, is_whole: varied.is_whole };
+    let reported = |found: &FoundCeiling| found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
+    varied.search(question, range, execution, reported, |search| {
+        let bracket = search
+            .bracket(|objective, range, _| bracket_both_ways(objective, range, range.nearest(start)))?;
+        search.refine(&bracket)
+    })
+}
+
+/// Searches between two values for the one from which on all criteria hold, upwards or downwards. If only whole numbers
+/// are allowed, it is decided by the mean of a block of replicates: [`FoundCeiling::holds_at`].
+///
+/// # Errors
+/// If a run has no result.
+pub fn find_need(
+    varied: VariedScenario<'_>,
+    (min, max): (f64, f64),
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Result<FoundCeiling, ExperimentError> {
+    let range = Range { min, max, is_whole: varied.is_whole };
+    varied.search(question, range, execution, FoundCeiling::reported_setting, |search| {
+        let bracket = search.bracket(bracket_at_ends)?;
+        if varied.is_whole { search.decide(&bracket) } else { search.refine(&bracket) }
+    })
+}

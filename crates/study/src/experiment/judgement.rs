@@ -1,0 +1,250 @@
+//! Judgement: whether a topology supports a number of agents, decided from the runs at that size.
+//!
+//! Every answer takes its verdict from [`judge`]: `run`, `explain`, charts, the page and Python apply it to the cells
+//! that they ran, and a search applies it to the size that it reports. A size is supported if the work succeeds there
+//! and every limit holds.
+
+mod sizes;
+mod utilization;
+mod violation;
+
+use ceiling_core::metrics::{Metric, ResourceLoad, RunStatus};
+use ceiling_scenario::{Limit, Limited, Scenario};
+pub use sizes::{SizeJudgement, SupportedSizes};
+use utilization::SteadyLoad;
+pub use utilization::busiest_limit;
+pub use violation::Violation;
+
+use super::{RunResult, pooled_estimate};
+use crate::analysis::Estimate;
+
+/// A latency is no more than a lower bound if this fraction of the workflows did not finish.
+const CENSORED_RATIO_MAX: f64 = 0.02;
+
+/// A backlog of up to this fraction of all work does not distort utilization.
+const BACKLOG_RATIO_MAX: f64 = 0.05;
+
+/// The runs of one topology at one size.
+#[derive(Clone, Copy, Debug)]
+pub struct Sample<'a> {
+    pub scenario: &'a Scenario,
+    pub topology: usize,
+    pub agent_count: u32,
+    pub runs: &'a [RunResult],
+    /// The throughput per agent of the smallest swarm, if it was run. A limit on efficiency needs it.
+    pub solo_throughput_hz: Option<f64>,
+}
+
+/// The verdict on a size.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Support {
+    Supported,
+    Unsupported,
+    Unknown,
+}
+
+/// Why the runs do not decide.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Doubt {
+    /// A run exceeded its budget, and has no metrics.
+    OverBudget,
+    /// A search has no events left to run the scenario as written.
+    SearchBudgetSpent,
+    /// No work arrived.
+    NoArrivals,
+    /// Nothing completed, but the run is too short to expect it.
+    TooShort,
+    /// All work completed after the measured window, the last of it with this latency in seconds.
+    DoneAfterWindow(f64),
+    /// A latency limit holds, but unfinished work makes the latency a lower bound.
+    Censored,
+    /// A limit on efficiency needs a run of the smallest swarm.
+    NoSmallestSwarm,
+    /// The work is a backlog without a deadline, which any number of agents finishes.
+    NoDeadline,
+    /// The runs measure a mean utilization, from which that at the peak or after a fault does not follow.
+    MeanOnly,
+}
+
+/// The position of a metric relative to its limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    Holds,
+    /// The mean breaks the limit, but chance may explain that.
+    Borderline,
+    /// Only an upper bound of a utilization breaks the limit.
+    Unknown,
+    Broken,
+}
+
+/// One limit with the value of its metric.
+#[derive(Clone, Debug)]
+pub struct LimitCheck {
+    pub limit: Limit,
+    /// For a utilization, the value at the peak of the phases and after lasting faults.
+    pub value: Estimate,
+    pub(crate) standing: Standing,
+    /// The busiest resource that a limit on utilization covers.
+    pub resource: Option<ResourceLoad>,
+}
+
+/// The verdict on a size, with its reasons.
+#[derive(Clone, Debug, Default)]
+pub struct Judgement {
+    /// The demands of the scenario that the work does not meet, the most serious first.
+    pub violations: Vec<Violation>,
+    pub doubt: Option<Doubt>,
+    /// The limits whose metrics the runs have.
+    pub checks: Vec<LimitCheck>,
+    /// The resource with the highest utilization.
+    pub bottleneck: Option<ResourceLoad>,
+}
+
+/// Judges one size.
+pub fn judge(sample: Sample<'_>) -> Judgement {
+    let steady = SteadyLoad::of(sample);
+    let violations = violation::violations(sample, &steady);
+    let doubt = sample.missing_measurement();
+    if doubt.is_some() {
+        return Judgement { violations, doubt, ..Judgement::default() };
+    }
+    // While a backlog lasts, something is busy all the time at any size.
+    let has_backlog = sample.has_large_backlog();
+    let limits = sample.scenario.ceiling.limits.iter();
+    let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
+    let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| check(sample, &steady, limit)).collect();
+    let is_mean_only = |check: &LimitCheck| {
+        check.standing == Standing::Unknown
+            || (check.limit.limited.is_busy_share() && steady.has_hidden_load())
+    };
+    let doubt = match () {
+        () if has_backlog && limits.is_empty() => Some(Doubt::NoDeadline),
+        () if sample.lacks_smallest_swarm() => Some(Doubt::NoSmallestSwarm),
+        () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Some(Doubt::Censored),
+        () if checks.iter().any(is_mean_only) => Some(Doubt::MeanOnly),
+        () => None,
+    };
+    Judgement { violations, doubt, checks, bottleneck: steady.bottleneck(Metric::BusiestResource) }
+}
+
+impl Judgement {
+    pub fn support(&self) -> Support {
+        if !self.violations.is_empty() || self.first(Standing::Broken).is_some() {
+            Support::Unsupported
+        } else if self.doubt.is_some() || self.first(Standing::Borderline).is_some() {
+            Support::Unknown
+        } else {
+            Support::Supported
+        }
+    }
+
+    /// The first limit with this standing.
+    pub fn first(&self, standing: Standing) -> Option<&LimitCheck> {
+        self.checks.iter().find(|check| check.standing == standing)
+    }
+
+    /// The first limit that is broken, or else borderline.
+    pub fn exceeded(&self) -> Option<&LimitCheck> {
+        self.first(Standing::Broken).or_else(|| self.first(Standing::Borderline))
+    }
+
+    /// The check of `limit`.
+    pub fn check_of(&self, limit: &Limit) -> Option<&LimitCheck> {
+        self.checks.iter().find(|check| check.limit == *limit)
+    }
+}
+
+fn check(sample: Sample<'_>, steady: &SteadyLoad<'_>, limit: &Limit) -> Option<LimitCheck> {
+    let (value, resource) = match limit.limited {
+        Limited::Metric(metric) if limit.limited.is_busy_share() => {
+            let (scaled, resource) = (steady.utilization(metric)?, steady.bottleneck(metric));
+            if !limit.holds(scaled.mean) && resource.as_ref().is_some_and(|load| !steady.is_linear(load)) {
+                let value = steady.measured(metric)?;
+                let is_broken = standing(limit, value) == Standing::Broken;
+                let standing = if is_broken { Standing::Broken } else { Standing::Unknown };
+                return Some(LimitCheck { limit: limit.clone(), value, standing, resource });
+            }
+            (scaled, resource)
+        }
+        Limited::Metric(metric) => (sample.estimate(metric)?, None),
+        Limited::Efficiency => {
+            let ideal_hz = sample.solo_throughput_hz? * f64::from(sample.agent_count);
+            let Estimate { mean, half_width, count } = sample.estimate(Metric::Throughput)?;
+            let half_width = half_width.map(|half| half / ideal_hz);
+            (Estimate { mean: mean / ideal_hz, half_width, count }, None)
+        }
+    };
+    Some(LimitCheck { limit: limit.clone(), value, standing: standing(limit, value), resource })
+}
+
+fn standing(limit: &Limit, value: Estimate) -> Standing {
+    let half_width = value.half_width.unwrap_or(0.0);
+    let may_hold = limit.holds(value.mean - half_width) || limit.holds(value.mean + half_width);
+    match limit.holds(value.mean) {
+        true => Standing::Holds,
+        false if may_hold => Standing::Borderline,
+        false => Standing::Broken,
+    }
+}
+
+impl Sample<'_> {
+    fn estimate(&self, metric: Metric) -> Option<Estimate> {
+        pooled_estimate(self.runs, metric)
+    }
+
+    fn mean(&self, metric: Metric) -> Option<f64> {
+        self.estimate(metric).map(|estimate| estimate.mean)
+    }
+
+    /// The start and the end of the measured window, in seconds.
+    fn window_s(&self) -> (f64, f64) {
+        let opens_s = self.runs.first().map_or(0.0, |run| run.summary.warm_up_s);
+        (opens_s, self.scenario.closes_at(self.agent_count).as_s())
+    }
+
+    /// Why the runs have no metrics to compare with the limits, if they have none.
+    fn missing_measurement(&self) -> Option<Doubt> {
+        let summaries = || self.runs.iter().map(|run| &run.summary);
+        if summaries().any(|run| run.status == RunStatus::Unstable) {
+            return Some(Doubt::OverBudget);
+        }
+        if self.mean(Metric::Throughput).is_some_and(|hz| hz > 0.0) {
+            return None;
+        }
+        if summaries().all(|run| run.counts.released == 0) {
+            return Some(Doubt::NoArrivals);
+        }
+        let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
+        let latency_s = self.mean(Metric::TaskLatencyMax).filter(|_| is_drained);
+        Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
+    }
+
+    /// Whether a backlog is so much of the work that the measured utilization is not that of the arrivals.
+    fn has_large_backlog(&self) -> bool {
+        let Some(backlog) = self.scenario.workload.backlog else { return false };
+        let released = self.runs.iter().map(|run| run.summary.counts.released).min().unwrap_or(0);
+        f64::from(backlog.job_count) > BACKLOG_RATIO_MAX * released as f64
+    }
+
+    fn lacks_smallest_swarm(&self) -> bool {
+        let limits = &self.scenario.ceiling.limits;
+        self.solo_throughput_hz.is_none() && limits.iter().any(|limit| limit.limited == Limited::Efficiency)
+    }
+
+    /// Whether unfinished work may hide that an upper limit on a latency is broken.
+    fn is_lower_bound(&self, limit: &Limit) -> bool {
+        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let censored: u64 = counts().map(|counts| counts.censored).sum();
+        let released: u64 = counts().map(|counts| counts.released).sum();
+        let is_backlog_left = censored > 0 && limit.figure() == Some(Metric::BacklogDoneMax);
+        let is_behind = limit.figure() == Some(Metric::CaughtUp)
+            && self
+                .runs
+                .iter()
+                .any(|run| run.summary.figures.get(Metric::CaughtUp) >= Some(self.window_s().1));
+        let is_cut_off = censored as f64 > CENSORED_RATIO_MAX * released as f64
+            && limit.limited.is_of_latency()
+            && limit.figure() != Some(Metric::CaughtUp);
+        limit.relation.is_upper() && (is_backlog_left || is_behind || is_cut_off)
+    }
+}

@@ -1,0 +1,107 @@
+//! Sizes: the range of agent counts that a topology supports, among those that were run.
+
+use ceiling_core::metrics::Metric;
+use ceiling_scenario::Scenario;
+
+use super::{Judgement, Sample, Support, judge};
+use crate::experiment::CellResult;
+
+/// From this utilization on a resource is near saturation, so its utilization no longer grows with the load.
+const SATURATED: f64 = 0.97;
+
+/// The ceiling is interpolated between sizes that differ by at most this factor,
+const INTERPOLATED_FACTOR_MAX: f64 = 2.0;
+
+/// or else extrapolated from the smaller size by at most this factor.
+const EXTRAPOLATED_FACTOR_MAX: f64 = 1.1;
+
+/// A cell with its judgement.
+pub struct SizeJudgement<'a> {
+    pub cell: &'a CellResult,
+    pub judgement: Judgement,
+}
+
+/// The judgements of one topology, by ascending size.
+pub struct SupportedSizes<'a> {
+    pub all: Vec<SizeJudgement<'a>>,
+    /// The first and the last index of the first unbroken run of supported sizes.
+    range: Option<(usize, usize)>,
+}
+
+impl SizeJudgement<'_> {
+    pub fn agent_count(&self) -> u32 {
+        self.cell.cell.agent_count
+    }
+}
+
+impl<'a> SupportedSizes<'a> {
+    /// Judges the cells of one topology.
+    pub fn of(scenario: &Scenario, cells: impl IntoIterator<Item = &'a CellResult>) -> Self {
+        let cells: Vec<&CellResult> = cells.into_iter().collect();
+        let smallest = cells.first().filter(|cell| cell.cell.agent_count == scenario.agent_count_min());
+        let solo_throughput_hz = smallest
+            .and_then(|cell| Some(cell.estimate(Metric::Throughput)?.mean / f64::from(cell.cell.agent_count)))
+            .filter(|hz| *hz > 0.0);
+        let judged = |cell: &'a CellResult| {
+            let (topology, agent_count) = (cell.cell.topology, cell.cell.agent_count);
+            let sample = Sample { scenario, topology, agent_count, runs: &cell.runs, solo_throughput_hz };
+            SizeJudgement { cell, judgement: judge(sample) }
+        };
+        let all: Vec<SizeJudgement<'a>> = cells.into_iter().map(judged).collect();
+        let is_supported = |size: &SizeJudgement<'_>| size.judgement.support() == Support::Supported;
+        let range = all.iter().position(is_supported).map(|first| {
+            (first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1)
+        });
+        SupportedSizes { all, range }
+    }
+
+    /// The smallest supported size.
+    pub fn smallest(&self) -> Option<&SizeJudgement<'a>> {
+        self.all.get(self.range?.0)
+    }
+
+    /// The largest size up to which all from the smallest are supported.
+    pub fn largest(&self) -> Option<&SizeJudgement<'a>> {
+        self.all.get(self.range?.1)
+    }
+
+    /// The size before the smallest supported one.
+    pub fn below(&self) -> Option<&SizeJudgement<'a>> {
+        self.all.get(self.range?.0.checked_sub(1)?)
+    }
+
+    /// The size after the largest supported one.
+    pub fn above(&self) -> Option<&SizeJudgement<'a>> {
+        self.all.get(self.range?.1 + 1)
+    }
+
+    /// The number of agents at which a utilization reaches its limit, if the sizes around it are close enough to say.
+    /// It has two significant digits, since a few replicates give no more.
+    pub fn ceiling(&self) -> Option<f64> {
+        let exact = self.interpolated()?;
+        let step = libm::pow(10.0, libm::floor(libm::log10(exact)) - 1.0).max(1.0);
+        let rounded = if step > 1.0 { libm::round(exact / step) * step } else { libm::floor(exact) };
+        Some(rounded.clamp(self.largest()?.agent_count().into(), self.above()?.agent_count().into()))
+    }
+
+    fn interpolated(&self) -> Option<f64> {
+        let (lower, upper) = (self.largest()?, self.above()?);
+        let exceeded = upper.judgement.exceeded()?;
+        let limit = &exceeded.limit;
+        let is_only_cause = upper
+            .judgement
+            .checks
+            .iter()
+            .all(|check| check.limit == *limit || check.limit.holds(check.value.mean))
+            && upper.judgement.violations.iter().all(super::Violation::is_overload);
+        if !is_only_cause || !limit.limited.is_busy_share() || !limit.relation.is_upper() {
+            return None;
+        }
+        let (from, to) = (f64::from(lower.agent_count()), f64::from(upper.agent_count()));
+        let (low, high) = (lower.judgement.check_of(limit)?.value.mean, exceeded.value.mean);
+        if high < SATURATED && to <= INTERPOLATED_FACTOR_MAX * from {
+            return Some(from + (to - from) * (limit.level - low) / (high - low));
+        }
+        (limit.level <= EXTRAPOLATED_FACTOR_MAX * low).then(|| (from * limit.level / low).min(to))
+    }
+}

@@ -1,0 +1,219 @@
+//! Violation: a demand of the scenario that the work does not meet, whatever the limits say.
+//!
+//! A scenario demands that its work completes, that queues reach a steady state, that no update is lost, and that
+//! work meets its `deadline` and `start_within`. A limit on the same metric replaces the demand, and so sets a tolerance.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::Metric;
+use ceiling_core::random::Sampler;
+use ceiling_model::internal::PhaseOverload;
+use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_sim::internal::is_stuck;
+
+use super::utilization::SteadyLoad;
+use super::{Doubt, Sample};
+use crate::analysis::Estimate;
+use crate::experiment::FailedWork;
+
+/// The fraction of the work that may be late or stand still. Random times always have a tail.
+const TOLERANCE: f64 = 0.01;
+
+/// The same for the stopped work of a single run, which has no interval.
+const SINGLE_RUN_TOLERANCE: f64 = 0.05;
+
+/// Failing calls or lost messages count as an outage if they stop this fraction of the work.
+const FAULTY_STOPPED_RATIO_MIN: f64 = 0.5;
+
+/// Work has to complete in a run that lasts this many times as long as a workflow without any wait.
+const WORKFLOW_TIMES_MIN: f64 = 10.0;
+
+/// Work counts as hung if it is not done after this many times its usual latency.
+const HUNG_TIMES_MIN: f64 = 20.0;
+
+/// The fraction of the clients that may wait so long. At any instant, long tasks hold more than their share of clients.
+const HUNG_CLIENT_TOLERANCE: f64 = 0.1;
+
+/// A demand that is not met.
+#[derive(Clone, Debug)]
+pub enum Violation {
+    /// A component is down or faulty for good, which stops this fraction of the work, if that is known.
+    Outage { target: FaultTarget, is_down: bool, from: SimDuration, stopped_ratio: Option<f64> },
+    /// A backlog can never finish; this many workflows are left in the mean.
+    Stuck { left_count: u64 },
+    /// Work is released, and none completes. A model call may always exceed this timeout, in seconds.
+    NothingCompletes { timeout_s: Option<f64> },
+    /// This fraction of the closed clients, or else of the work, waits for far longer than work usually takes, and is
+    /// not done at the end.
+    Unfinished { ratio: f64, is_of_clients: bool },
+    /// Work is lost or given up.
+    Failed(FailedWork),
+    /// This fraction of the work misses a time that the scenario sets under `key`.
+    Late { metric: Metric, ratio: f64, key: &'static str, allowed: SimDuration },
+    /// This fraction of the writes overwrites an update that the writer had not read.
+    LostUpdates(f64),
+    /// Queues grow without bound.
+    NoSteadyState,
+    /// More work arrives in a phase than the bottleneck can do.
+    Overload(PhaseOverload),
+}
+
+impl Violation {
+    /// The metric that measures it. A limit on that metric sizes a system for it.
+    pub fn metric(&self) -> Option<Metric> {
+        match self {
+            Violation::Failed(failed) if failed.lost_ratio > failed.given_up_ratio => Some(Metric::Lost),
+            Violation::Failed(_) => Some(Metric::GivenUp),
+            Violation::Late { metric, .. } => Some(*metric),
+            Violation::LostUpdates(_) => Some(Metric::LostUpdates),
+            _ => None,
+        }
+    }
+
+    /// Whether its cause is more load than the bottleneck can take.
+    pub fn is_overload(&self) -> bool {
+        matches!(self, Violation::NoSteadyState | Violation::Overload(_))
+    }
+}
+
+/// All violations of a sample, the most serious first.
+pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Violation> {
+    let scenario = sample.scenario;
+    let limits = &scenario.ceiling.limits;
+    let is_limited = |metric| limits.iter().any(|limit| limit.figure() == Some(metric));
+    let unlimited = |metric| sample.mean(metric).filter(|_| !is_limited(metric));
+    let late = |metric, key, allowed: Option<SimDuration>| {
+        let ratio = unlimited(metric).filter(|ratio| *ratio > TOLERANCE)?;
+        Some(Violation::Late { metric, ratio, key, allowed: allowed? })
+    };
+    let is_backlog_timed = is_limited(Metric::BacklogDoneMax) || is_limited(Metric::CaughtUp);
+    let backlog_deadline = scenario.workload.backlog.and_then(|backlog| backlog.deadline);
+    let failed = FailedWork::of(sample.runs);
+    let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
+    let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
+    // The runs do not say which of several outages stops the work. A shared component is the likelier cause.
+    let is_of_agents =
+        |fault: &&FaultLaw| matches!(fault.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
+    let (of_agents, shared): (Vec<&FaultLaw>, Vec<&FaultLaw>) =
+        scenario.faults.iter().partition(is_of_agents);
+    let outage = shared.into_iter().chain(of_agents).find_map(|fault| outage(sample, fault));
+    let all = [
+        stuck(sample),
+        failed.is_none().then(|| nothing_completes(sample)).flatten(),
+        outage.or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
+        failed.and_then(|failed| failed.beside(limits)).map(Violation::Failed),
+        is_growing.then_some(Violation::NoSteadyState),
+        (!is_growing).then(|| phase_overload(sample, steady)).flatten(),
+        late(Metric::LateRatio, "deadline", scenario.workload.blueprint.deadline),
+        late(Metric::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
+        late(Metric::LateStarts, "start_within", scenario.workload.start_within),
+        unlimited(Metric::LostUpdates).filter(|ratio| *ratio > 0.0).map(Violation::LostUpdates),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn stuck(sample: Sample<'_>) -> Option<Violation> {
+    let stuck = sample.runs.iter().filter(|run| is_stuck(sample.scenario, &run.summary));
+    let left: Vec<u64> = stuck.map(|run| run.summary.counts.in_progress).collect();
+    let left_count = left.iter().sum::<u64>().checked_div(left.len() as u64)?;
+    Some(Violation::Stuck { left_count })
+}
+
+fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
+    sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
+    let workload = &sample.scenario.workload;
+    let workflow_s = think_s(sample) + workload.workflow_s_max();
+    let timeout = sample.scenario.provider.as_ref().and_then(|provider| provider.mishaps.timeout.as_ref());
+    let timeout_s = timeout.map(Sampler::mean).filter(|timeout_s| *timeout_s <= workload.step_s_max());
+    let (opens_s, closes_s) = sample.window_s();
+    let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
+    let waited_s = if has_none { closes_s } else { closes_s - opens_s };
+    let is_waiting = sample.runs.iter().any(|run| run.summary.counts.in_progress > 0);
+    // A timeout below the time of a call explains it without a long run.
+    let times_min = if timeout_s.is_some() { 2.0 } else { WORKFLOW_TIMES_MIN };
+    (is_waiting && waited_s >= times_min * workflow_s).then_some(Violation::NothingCompletes { timeout_s })
+}
+
+/// The mean pause of closed clients, in seconds.
+fn think_s(sample: Sample<'_>) -> f64 {
+    match &sample.scenario.workload.arrivals {
+        ArrivalPlan::Closed { think, .. } => think.mean(),
+        _ => 0.0,
+    }
+}
+
+/// Work that hangs while other work completes, such as calls that are never answered. Closed clients hide it: they
+/// bring no more work while they wait, so no queue grows.
+fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
+    let scenario = sample.scenario;
+    let has_mishaps = scenario.provider.as_ref().is_some_and(|provider| provider.mishaps.are_possible());
+    let has_priorities = scenario.workload.kinds.0.iter().any(|kind| kind.priority != 0);
+    // Without a cause, work that takes long is only in the tail of its distribution.
+    if scenario.faults.is_empty() && !has_mishaps && !has_priorities {
+        return None;
+    }
+    let hung_s =
+        HUNG_TIMES_MIN * sample.mean(Metric::TaskLatencyP50)?.max(scenario.workload.workflow_s_max());
+    let (opens_s, closes_s) = sample.window_s();
+    let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
+    let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
+    let is_of_clients = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    // By Little's law. This finds the clients that hang since before the window, which the run does not follow.
+    let is_counted =
+        is_of_clients && !has_failures && closes_s - opens_s >= hung_s + HUNG_TIMES_MIN * think_s(sample);
+    let ratios = sample.runs.iter().map(|run| {
+        let (counts, figure) = (run.summary.counts, |metric| run.summary.figures.get(metric));
+        let all_count = if is_of_clients { client_count } else { counts.released as f64 };
+        let censored = if is_drained { counts.censored as f64 / all_count } else { 0.0 };
+        let cycle_s =
+            figure(Metric::TaskLatencyMean).filter(|_| is_counted && figure(Metric::Overtaken).is_none());
+        let active =
+            cycle_s.zip(figure(Metric::Throughput)).map(|(latency_s, hz)| hz * (latency_s + think_s(sample)));
+        censored.max(1.0 - active.unwrap_or(all_count) / all_count)
+    });
+    let Estimate { mean: ratio, half_width, .. } = Estimate::of(&ratios.collect::<Vec<f64>>())?;
+    let tolerance = if is_of_clients { HUNG_CLIENT_TOLERANCE } else { TOLERANCE };
+    (ratio - half_width.unwrap_or(tolerance) > tolerance)
+        .then_some(Violation::Unfinished { ratio, is_of_clients })
+}
+
+/// The fault as a violation, if it lasts to the end of the run and work stops because of it.
+fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
+    let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
+    let (opens_s, closes_s) = sample.window_s();
+    let ends_s = closes_s + sample.scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s);
+    let is_permanent =
+        at.as_s() < closes_s && lasts.as_ref().is_none_or(|lasts| at.as_s() + lasts.mean() >= ends_s);
+    if !is_permanent || matches!(fault.effect, FaultEffect::Slow(_)) {
+        return None;
+    }
+    let is_down = fault.effect.is_outage();
+    let stopped = sample.estimate(Metric::Halted);
+    let stops_work = match (stopped, &fault.target) {
+        _ if !is_down => stopped.is_some_and(|stopped| stopped.mean >= FAULTY_STOPPED_RATIO_MIN),
+        (Some(stopped), _) => stopped.mean - stopped.half_width.unwrap_or(SINGLE_RUN_TOLERANCE) > TOLERANCE,
+        // A backlog may be done before the fault begins.
+        _ if sample.scenario.lasts_until_done() => stuck(sample).is_some(),
+        (None, FaultTarget::Coordinator(_)) => {
+            sample.scenario.topologies[sample.topology].coordination.coordinator_count(sample.agent_count) > 0
+        }
+        (None, target) => matches!(target, FaultTarget::Provider | FaultTarget::Gate(_)),
+    };
+    let stopped_ratio = stopped.map(|stopped| stopped.mean.min(1.0));
+    stops_work.then(|| Violation::Outage { target: fault.target.clone(), is_down, from: *at, stopped_ratio })
+}
+
+/// Overload at the peak of the phases. With limits on latency alone, these decide whether a queue that drains is fine.
+fn phase_overload(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Option<Violation> {
+    let scenario = sample.scenario;
+    let is_asked = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+    if !is_asked || !steady.has_peak() || sample.has_large_backlog() {
+        return None;
+    }
+    let bottleneck = steady.bottleneck(Metric::BusiestResource)?;
+    let utilization = steady.utilization(Metric::BusiestResource)?;
+    if utilization.mean - utilization.half_width.unwrap_or(0.0) <= 1.0 || !steady.is_linear(&bottleneck) {
+        return None;
+    }
+    scenario.workload.phases.overload(scenario.peak_load()? / utilization.mean).map(Violation::Overload)
+}

@@ -1,0 +1,15 @@
+//! Many runs and what they mean: replicates, searches for ceilings, confidence intervals and closed forms.
+
+pub mod analysis;
+#[cfg(feature = "experiment")]
+pub mod experiment;
+
+/// For the other crates of the workspace. These items are not public API and may change in any release.
+#[cfg(feature = "experiment")]
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::experiment::bytes::{Reader, Writer};
+    pub use crate::experiment::failed_work::FailedWork;
+    pub use crate::experiment::judgement::*;
+    pub use crate::experiment::threads::each_on_threads;
+}

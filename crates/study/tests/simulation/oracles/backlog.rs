@@ -1,0 +1,81 @@
+//! Backlog: work that waits at the beginning, and when the last of it is done.
+
+use ceiling_core::metrics::Metric::{BacklogDoneMax, BacklogDoneP50, BacklogDoneP90, CaughtUp};
+use ceiling_core::metrics::RunStatus;
+
+use super::assert_agrees;
+use crate::sweep::Sweep;
+
+const JOBS: f64 = 1_000.0;
+const WORKERS: u32 = 10;
+
+/// When so many of the jobs are done: all workers are busy until only as many jobs are left.
+fn done_s(job_count: f64) -> f64 {
+    let left = |done: f64| (JOBS - done).min(f64::from(WORKERS));
+    (0..job_count as u32).map(|done| 1.0 / left(f64::from(done))).sum()
+}
+
+/// n exponential jobs on c workers: (n − c) ÷ (c μ) + (1 + 1/2 + … + 1/c) ÷ μ.
+#[test]
+fn the_last_of_a_backlog_is_done_after_the_workers_ran_out_of_it() {
+    let harmonic: f64 = (1..=WORKERS).map(|left| 1.0 / f64::from(left)).sum();
+    let last_s = (JOBS - f64::from(WORKERS)) / f64::from(WORKERS) + harmonic;
+    assert!((done_s(JOBS) - last_s).abs() < 1e-9, "both ways to add it up agree");
+    for plane in ["hub = { result = '0 s' }", "work_queue = {}", "event_spine = {}"] {
+        let text = format!(
+            r#"
+            agents = [{WORKERS}]
+            replicates = 300
+            agent = {{ send = "0 s", handle = "0 s" }}
+            [workload]
+            backlog.jobs = 1000
+            task.solve = {{ exponential = {{ mean = "1 s" }} }}
+            [[topology]]
+            name = "workers"
+            transport.latency = "0 s"
+            coordination.{plane}
+            "#
+        );
+        let claims =
+            [(BacklogDoneMax, last_s), (BacklogDoneP50, done_s(500.0)), (BacklogDoneP90, done_s(900.0))];
+        assert_agrees(&Sweep::of_text(&text, &[]), "workers", WORKERS, &claims);
+    }
+}
+
+/// 5,000 jobs of 9 s and 3 more each second: with n workers they are caught up with after 5,000 ÷ (n ÷ 9 − 3) s, unless no
+/// more jobs come before, and never with 25. What people have to approve waits for them and not for the workers.
+#[test]
+fn workers_catch_up_while_more_work_comes() {
+    let text = r#"
+        agents = [25, 30, 50]
+        replicates = 20
+        duration = "2 h"
+        warm_up = "0 s"
+        agent = { send = "0 s", handle = "0 s" }
+        workload.backlog.jobs = 5000
+        workload.arrivals.poisson.rate = "3 /s"
+        workload.task.solve = { uniform = { lower = "6 s", upper = "12 s" } }
+        [[topology]]
+        name = "workers"
+        transport.latency = "0 s"
+        coordination.work_queue = {}
+        "#;
+    let sweep = Sweep::of_text(text, &[]);
+    assert_agrees(&sweep, "workers", 50, &[(CaughtUp, 4950.0 / (50.0 / 9.0 - 3.0))]);
+    for agents in [25, 30] {
+        let cell = sweep.cell("workers", agents);
+        assert!(cell.figures(CaughtUp).iter().all(|after_s| *after_s == 7200.0), "{agents} caught up");
+        assert_ne!(cell.status(), RunStatus::Complete);
+    }
+    let gate = [
+        "workload.workflow.step=[{name='do'},{name='approve',gate='people',after=['do']}]",
+        "workload.workflow.gate=[{name='people',staff=2,service='45 s'}]",
+        "agents=[50]",
+    ];
+    // The workers catch up at the same time, although the queue at an overloaded gate grows.
+    let gated = Sweep::of_text(text, &gate);
+    let cell = gated.cell("workers", 50);
+    assert_eq!(cell.status(), RunStatus::NoSteadyState);
+    let mean_s = cell.estimate(CaughtUp).expect("the workers catch up").mean;
+    assert!((mean_s / (4950.0 / (50.0 / 9.0 - 3.0)) - 1.0).abs() < 0.015, "{mean_s} s");
+}

@@ -1,0 +1,59 @@
+//! Priorities: urgent work goes first, and may interrupt other work. Cobham 1954, and Conway, Maxwell and Miller 1967.
+
+use ceiling_core::metrics::Metric::{TaskLatencyMean, WaitForAgentMean};
+
+use super::assert_group_agrees;
+use crate::sweep::Sweep;
+
+/// One agent, and two kinds of work of 1 s each, 0.3 of each a second.
+fn swept(preempts: bool, plane: &str) -> Sweep {
+    let text = format!(
+        r#"
+        agents = [1]
+        replicates = 40
+        duration = "100000 s"
+        warm_up = "1000 s"
+        agent = {{ send = "0 s", handle = "0 s", step_cpu = "0 s" }}
+        [workload]
+        arrivals.poisson.rate = "0.6 /s"
+        task.solve = {{ exponential = {{ mean = "1 s" }} }}
+        [[workload.kind]]
+        name = "urgent"
+        share = 1
+        priority = 1
+        preempts = {preempts}
+        [[workload.kind]]
+        name = "other"
+        share = 1
+        [[topology]]
+        name = "agent"
+        transport.latency = "0 s"
+        coordination.{plane}
+        "#
+    );
+    Sweep::of_text(&text, &[])
+}
+
+/// λ E[S²] ÷ 2 of all work.
+const RESIDUAL_S: f64 = 0.6;
+const LOAD: f64 = 0.3;
+
+#[test]
+fn urgent_work_waits_for_what_is_under_way_and_what_is_as_urgent() {
+    let urgent_s = RESIDUAL_S / (1.0 - LOAD);
+    let other_s = RESIDUAL_S / ((1.0 - LOAD) * (1.0 - 2.0 * LOAD));
+    for plane in ["hub = { result = '0 s' }", "work_queue.fetch = 'notified'"] {
+        let sweep = swept(false, plane);
+        assert_group_agrees(&sweep, 0, &[(WaitForAgentMean, urgent_s), (TaskLatencyMean, urgent_s + 1.0)]);
+        assert_group_agrees(&sweep, 1, &[(WaitForAgentMean, other_s), (TaskLatencyMean, other_s + 1.0)]);
+    }
+}
+
+#[test]
+fn work_that_interrupts_knows_nothing_of_the_rest() {
+    let sweep = swept(true, "independent = {}");
+    let urgent_s = 1.0 / (1.0 - LOAD);
+    let other_s = 1.0 / (1.0 - LOAD) + RESIDUAL_S / ((1.0 - LOAD) * (1.0 - 2.0 * LOAD));
+    assert_group_agrees(&sweep, 0, &[(TaskLatencyMean, urgent_s)]);
+    assert_group_agrees(&sweep, 1, &[(TaskLatencyMean, other_s)]);
+}

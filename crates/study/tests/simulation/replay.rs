@@ -1,0 +1,79 @@
+//! Replay: a trace as published, through the shipped scenario.
+
+use ceiling_core::metrics::{Metric, RunStatus};
+
+use crate::sweep::{PLAINLY, Sweep, load_file, of_package};
+
+/// Replays `trace` with the load of 50 agents on each of `sizes`, for ten minutes.
+fn replayed(trace: &str, sizes: &str) -> Sweep {
+    let file = format!("workload.arrivals.trace.file={:?}", of_package(trace).to_string_lossy());
+    let overrides = [&file, &format!("agents={sizes}"), "duration=600 s", "warm_up=60 s", "replicates=1"];
+    Sweep::of(load_file("azure_replay.toml", &overrides), &PLAINLY)
+}
+
+#[test]
+fn a_published_trace_runs_faster_for_a_larger_swarm() {
+    let sweep = replayed("tests/data/azure_llm_synthetic.csv", "[10, 20]");
+    let rate_hz = |count| sweep.mean("hub", count, Metric::Throughput);
+    assert!((rate_hz(20) / rate_hz(10) - 2.0).abs() < 0.1, "{} {}", rate_hz(10), rate_hz(20));
+    assert!(sweep.mean("hub", 10, Metric::OutputTokens) > 1.0);
+}
+
+#[test]
+#[ignore = "needs public data in ../shared/traces"]
+fn a_production_trace_overwhelms_the_hub_beyond_its_bound_with_public_data() {
+    let trace = "../shared/traces/azure_llm_2023_conv.csv.gz";
+    assert!(of_package(trace).exists(), "{trace} is missing");
+    let sweep = replayed(trace, "[50, 500]");
+    // 5.53 tasks a second, of 1,155 tokens read and 211 written on average, in the whole hour.
+    let rate_hz = sweep.mean("hub", 50, Metric::Throughput);
+    assert!((4.0..7.0).contains(&rate_hz), "{rate_hz}");
+    assert!((100.0..350.0).contains(&sweep.mean("hub", 50, Metric::OutputTokens)));
+    // N* = 361: at 500 the hub is full, its backlog grows, and the agents alone would manage.
+    assert!(sweep.mean("hub", 500, Metric::HubCpu) > 0.98);
+    assert_eq!(sweep.cell("hub", 500).status(), RunStatus::NoSteadyState);
+    assert!(sweep.cell("independent", 500).status() <= RunStatus::Censored);
+}
+
+/// Each row begins a workflow of its kind, whose steps say how long they take.
+#[test]
+fn a_trace_brings_kinds_of_work_and_workflows() {
+    let folder = tempfile::tempdir().expect("a folder can be made");
+    let rows: String =
+        (0..300).map(|row| format!("{},{}\n", row * 10, ["Urgent", "other", "other"][row % 3])).collect();
+    let file = folder.path().join("tickets.csv");
+    std::fs::write(&file, format!("arrival_s,kind\n{rows}")).expect("a file can be written");
+    let text = format!(
+        r#"
+        agents = [20]
+        replicates = 1
+        warm_up = "0 s"
+        drain = "100 s"
+        agent = {{ send = "0 s", handle = "0 s" }}
+        workload.arrivals.trace = {{ format = "csv", file = {file:?} }}
+        [[workload.kind]]
+        name = "urgent"
+        share = 1
+        begins_with = ["answer"]
+        [[workload.kind]]
+        name = "other"
+        share = 1
+        begins_with = ["sort"]
+        [[workload.workflow.step]]
+        name = "answer"
+        solve = "2 s"
+        [[workload.workflow.step]]
+        name = "sort"
+        solve = "5 s"
+        [[topology]]
+        name = "desk"
+        coordination.independent = {{}}
+        "#
+    );
+    let sweep = Sweep::of_text(&text, &[]);
+    let groups = &sweep.summaries().next().expect("there is a run").groups;
+    let latency_s = |group: usize| groups[group].get(Metric::TaskLatencyMean).expect("some came");
+    assert!((latency_s(0) - 2.0).abs() < 1e-6 && (latency_s(1) - 5.0).abs() < 1e-6, "{groups:?}");
+    let rate_hz = |group: usize| groups[group].get(Metric::Throughput).expect("some came");
+    assert!((rate_hz(1) / rate_hz(0) - 2.0).abs() < 0.05, "{} {}", rate_hz(0), rate_hz(1));
+}

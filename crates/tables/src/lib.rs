@@ -1,0 +1,27 @@
+//! Tables: reads tables and lines as people save them: plain or gzip, in any usual encoding, with titles, empty rows and
+//! decimal commas.
+
+pub mod column;
+mod excerpt;
+mod folder;
+mod gzip;
+mod lines;
+mod mutation;
+mod pipe_cache;
+pub mod source;
+mod table;
+mod text;
+
+pub use folder::files_below;
+pub use table::NumberDoubt;
+
+/// For the other crates of the workspace. These items are not public API and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::excerpt::{excerpt, fields};
+    pub use crate::lines::{LINE_BYTES_MAX, LineError, Lines};
+    pub use crate::mutation::mutations;
+    pub use crate::pipe_cache::reopen;
+    pub use crate::table::{Decimals, Table, TableDefect, is_same_name, readings};
+    pub use crate::text::text_of;
+}

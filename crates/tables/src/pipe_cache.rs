@@ -1,0 +1,86 @@
+//! Pipe cache: keeps the contents of pipes in memory, so that they can be read several times.
+//!
+//! A trace is read for its hash, for its summary and by every run; a table once for each of its columns. A regular file
+//! is opened again each time. A pipe (`--trace <(zcat …)`, `/dev/stdin`) can be read only once, so its bytes are cached
+//! until the program ends.
+
+use std::collections::BTreeMap;
+use std::io::{Cursor, Read};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use super::source::{Source, SourceError, open_file};
+
+/// Size limit for one pipe. Larger inputs must be files, which take no memory.
+const MIB_MAX: u64 = 512;
+
+/// The contents of every pipe that was read, by path.
+static CACHE: Mutex<BTreeMap<PathBuf, Bytes>> = Mutex::new(BTreeMap::new());
+
+/// Bytes that any number of readers share.
+#[derive(Clone)]
+struct Bytes(Arc<Vec<u8>>);
+
+impl AsRef<[u8]> for Bytes {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
+
+/// Opens `path` at its beginning, any number of times, even if it is a pipe.
+pub fn reopen(path: &Path) -> Result<Source<'static>, SourceError> {
+    let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(bytes) = cache.get(path) {
+        return Ok(Box::new(Cursor::new(bytes.clone())));
+    }
+    let file = open_file(path)?;
+    // Files under /dev are descriptors that the shell opened: opening them again may continue at the last position.
+    if file.get_ref().metadata()?.is_file() && !path.starts_with("/dev") {
+        return Ok(Box::new(file));
+    }
+    let bytes = Bytes(Arc::new(read_all(file, MIB_MAX)?));
+    cache.insert(path.to_owned(), bytes.clone());
+    Ok(Box::new(Cursor::new(bytes)))
+}
+
+/// Reads everything, unless it is more than `mib_max`.
+fn read_all(reader: impl Read, mib_max: u64) -> Result<Vec<u8>, SourceError> {
+    let mut bytes = Vec::new();
+    reader.take((mib_max << 20) + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > mib_max << 20 {
+        return Err(SourceError::PipeTooLong { mib_max });
+    }
+    Ok(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io;
+
+    use super::*;
+
+    #[test]
+    fn a_pipe_that_does_not_end_is_refused_before_it_fills_the_memory() {
+        let refusal = read_all(io::repeat(b'7'), 1).unwrap_err();
+        assert_eq!(refusal.to_string(), "more than 1 MiB come through the pipe");
+        assert_eq!(read_all(io::repeat(b'7').take(1 << 20), 1).unwrap().len(), 1 << 20);
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_pipe_can_be_read_again() {
+        use std::io::Write;
+        use std::os::fd::AsRawFd;
+        let (reader, mut writer) = io::pipe().unwrap();
+        writer.write_all(b"arrival_s,work\n0,1\n").unwrap();
+        drop(writer);
+        let path = format!("/proc/self/fd/{}", reader.as_raw_fd());
+        let text = || {
+            let mut text = String::new();
+            reopen(path.as_ref()).unwrap().read_to_string(&mut text).unwrap();
+            text
+        };
+        assert_eq!(text(), "arrival_s,work\n0,1\n");
+        assert_eq!(text(), "arrival_s,work\n0,1\n");
+    }
+}

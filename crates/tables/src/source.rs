@@ -1,0 +1,200 @@
+//! Source: reads plain or gzipped files, told apart by their first bytes.
+//!
+//! The file name does not matter: a gzipped `.csv` is read, and so is a `.gz` that is not compressed. Sources are
+//! boxed, so that readers need no type parameter; that costs two virtual calls per line.
+
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Cursor, Read};
+use std::path::Path;
+
+use thiserror::Error;
+
+use super::gzip::Members;
+
+/// The first two bytes of every gzip member (RFC 1952, section 2.3.1).
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+
+/// Magic numbers of files that are neither text nor gzip, with what such a file is.
+const OTHER_FILES: [(&[u8], &str); 7] = [
+    (b"%PDF-", "a PDF"),
+    (b"PK\x03\x04", "a workbook or an archive"),
+    (b"\xd0\xcf\x11\xe0", "a workbook"),
+    (b"PAR1\x15", "a Parquet file"),
+    (b"\x28\xb5\x2f\xfd", "packed with zstd"),
+    (b"\xfd7zXZ\0", "packed with xz"),
+    (b"BZh91AY", "packed with bzip2"),
+];
+
+/// Number of bytes from which the kind of a file is detected.
+const HEAD_BYTES: u64 = 8;
+
+/// Buffer size for compressed and for decompressed bytes.
+pub(super) const BUFFER_BYTES: usize = 64 * 1024;
+
+/// Decompressed bytes from any reader.
+pub type Source<'bytes> = Box<dyn BufRead + Send + 'bytes>;
+
+/// An error of reading a file, whatever its format.
+#[derive(Debug, Error)]
+pub enum SourceError {
+    /// There is no file at the path.
+    #[error("there is no such file")]
+    Missing,
+    /// The operating system refused: no permission, a failing disk.
+    #[error("cannot be read: {0}")]
+    Unreadable(io::Error),
+    /// The path names a directory.
+    #[error("is a directory, not a file")]
+    Directory,
+    /// A gzip stream ends before its checksum.
+    #[error("the file ends in the middle of its gzip stream")]
+    GzipCut,
+    /// A gzip stream is corrupt.
+    #[error("the gzip stream is damaged: {0}")]
+    GzipDamaged(io::Error),
+    /// A pipe holds more than is kept in memory.
+    #[error("more than {mib_max} MiB come through the pipe")]
+    PipeTooLong {
+        /// The limit, in MiB.
+        mib_max: u64,
+    },
+}
+
+impl SourceError {
+    /// How to fix it.
+    pub fn help(&self) -> String {
+        let help = match self {
+            SourceError::Missing => {
+                "check the path: a scenario names files from its own folder, the command line from where you are"
+            }
+            SourceError::Unreadable(error) if error.kind() == io::ErrorKind::Unsupported => {
+                "save the table as CSV, which may be packed with gzip"
+            }
+            SourceError::Unreadable(_) => "check the path and that you may read it",
+            SourceError::Directory => "name one file inside it",
+            SourceError::GzipCut => "fetch the file again: a download that stopped early looks like this",
+            SourceError::GzipDamaged(_) => {
+                "`gzip --test` should agree; fetch the file again, or unpack it and use the plain text"
+            }
+            SourceError::PipeTooLong { .. } => {
+                "save it as a file, which may be gzip, and name that: a file is read bit by bit"
+            }
+        };
+        help.to_string()
+    }
+}
+
+impl From<io::Error> for SourceError {
+    /// Unexpected ends and invalid data come only from the gzip decoder: a plain file just ends.
+    fn from(error: io::Error) -> Self {
+        match error.kind() {
+            io::ErrorKind::UnexpectedEof => SourceError::GzipCut,
+            io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData => SourceError::GzipDamaged(error),
+            io::ErrorKind::IsADirectory => SourceError::Directory,
+            io::ErrorKind::NotFound => SourceError::Missing,
+            _ => SourceError::Unreadable(error),
+        }
+    }
+}
+
+/// Opens a file for [`TraceReader::from_reader`](ceiling_model::workload::trace::TraceReader::from_reader) or
+/// [`read_cells`](super::column::read_cells).
+///
+/// # Errors
+/// If it cannot be opened or is a directory.
+pub fn open_file(path: &Path) -> Result<BufReader<File>, SourceError> {
+    let file = File::open(path)?;
+    if file.metadata()?.is_dir() {
+        return Err(SourceError::Directory);
+    }
+    Ok(BufReader::with_capacity(BUFFER_BYTES, file))
+}
+
+/// Decompresses `reader` if it is gzip, of one or several members, and returns it unchanged otherwise.
+pub fn decompressed<'bytes>(mut reader: impl BufRead + Send + 'bytes) -> Result<Source<'bytes>, SourceError> {
+    let mut head = Vec::with_capacity(HEAD_BYTES as usize);
+    reader.by_ref().take(HEAD_BYTES).read_to_end(&mut head)?;
+    if let Some((_, kind)) = OTHER_FILES.iter().find(|(begin, _)| head.starts_with(begin)) {
+        return Err(io::Error::new(io::ErrorKind::Unsupported, format!("it is {kind}")).into());
+    }
+    let is_gzip = head.starts_with(&GZIP_MAGIC);
+    let whole = Cursor::new(head).chain(reader);
+    if is_gzip {
+        Ok(Box::new(BufReader::with_capacity(BUFFER_BYTES, Members::new(whole))))
+    } else {
+        Ok(Box::new(whole))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write;
+
+    use flate2::{Compression, write::GzEncoder};
+
+    use super::*;
+
+    fn gzip(text: &str) -> Vec<u8> {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        encoder.write_all(text.as_bytes()).unwrap();
+        encoder.finish().unwrap()
+    }
+
+    fn text_of(bytes: &[u8]) -> Result<String, SourceError> {
+        let mut text = String::new();
+        decompressed(bytes)?.read_to_string(&mut text)?;
+        Ok(text)
+    }
+
+    #[test]
+    fn plain_and_gzip_bytes_read_alike() {
+        assert_eq!(text_of(b"some text").unwrap(), text_of(&gzip("some text")).unwrap());
+    }
+
+    #[test]
+    fn gzip_members_follow_one_another() {
+        let members = [gzip("one,"), gzip(""), gzip("two")].concat();
+        assert_eq!(text_of(&members).unwrap(), "one,two");
+    }
+
+    #[test]
+    fn zeros_behind_a_gzip_member_are_padding() {
+        let padded = [gzip("one,"), vec![0; 70_000], gzip("two"), vec![0; 3]].concat();
+        assert_eq!(text_of(&padded).unwrap(), "one,two");
+    }
+
+    #[test]
+    fn anything_else_behind_a_gzip_member_is_damage() {
+        let followed = [gzip("one"), b"two, and more than a header has".to_vec()].concat();
+        assert!(matches!(text_of(&followed), Err(SourceError::GzipDamaged(_))));
+    }
+
+    #[test]
+    fn a_source_of_one_byte_is_plain() {
+        assert_eq!(text_of(b"x").unwrap(), "x");
+    }
+
+    #[test]
+    fn what_is_no_text_is_named() {
+        let told = |bytes: &[u8]| text_of(bytes).map_err(|error| format!("{error} | {}", error.help()));
+        let workbook = "cannot be read: it is a workbook or an archive | save the table as CSV, which may be packed with gzip";
+        assert_eq!(told(b"PK\x03\x04\x14\0\0\0\x08\0"), Err(workbook.to_owned()));
+        assert!(told(b"\xfd7zXZ\0\0\x04").is_err_and(|error| error.contains("packed with xz")));
+        assert_eq!(told(b"PK,BZh\n"), Ok("PK,BZh\n".to_owned()));
+    }
+
+    #[test]
+    fn gzip_cut_anywhere_is_noticed() {
+        let whole = gzip("a text that is long enough to be packed, packed, packed");
+        let is_noticed = |cut| matches!(text_of(&whole[..cut]), Err(SourceError::GzipCut));
+        assert!((2..whole.len()).all(is_noticed));
+    }
+
+    #[test]
+    fn a_wrong_gzip_checksum_is_noticed() {
+        let mut bytes = gzip("a text");
+        let checksum = bytes.len() - 8;
+        bytes[checksum] ^= 1;
+        assert!(matches!(text_of(&bytes), Err(SourceError::GzipDamaged(_))));
+    }
+}

@@ -1,9 +1,0 @@
-//! Sweep: a scenario at every combination of the values of its axes.
-
-pub(super) mod axes;
-pub(super) mod filter;
-pub(super) mod keys;
-pub(super) mod load;
-#[cfg(feature = "cli")]
-pub(super) mod size;
-pub(super) mod value;
