@@ -8,9 +8,11 @@ pub mod workload;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::swarm::event_loop::{End, Run};
-    pub use crate::swarm::fabric::closing::Remains;
-    pub use crate::swarm::fabric::trace_log::{TraceLog, TraceOrder};
+    pub use crate::swarm::fabric::event_loop::closing::Remains;
+    pub use crate::swarm::fabric::event_loop::{End, Run};
+    pub use crate::swarm::features::{Configuration, Feature, Features};
+    pub use crate::swarm::runtime::accounting::poll_spans::Growth;
+    pub use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
     pub use crate::swarm::state::busiest::{BusyStation, StationOwner};
     pub use crate::workload::phases::PhaseOverload;
 }

@@ -3,10 +3,10 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::Window;
 use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::internal::{Configuration, Feature, Features};
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{
-    AgentClass, Assignment, Budget, ContextFlow, Costs, FaultLaw, KnowledgeLaw, ProviderLaw, RecordLaw, Role,
-    Transport,
+    AgentClass, Assignment, Budget, ContextFlow, Costs, FaultLaw, KnowledgeLaw, ProviderLaw, Role, Transport,
 };
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
@@ -100,16 +100,28 @@ impl Scenario {
         SimTime::ZERO + duration
     }
 
-    /// Whether work comes evenly, waits for nothing but stations, agents and the provider's limits, and is done in one
-    /// go: nothing fails, is held, given up or cancelled. Theory knows no other.
+    /// Whether the load is even and all work is done once, as the closed forms of queueing theory assume.
     pub fn is_undisturbed(&self) -> bool {
-        let mishaps = self.provider.as_ref().is_some_and(|provider| provider.mishaps.are_possible());
-        let disturbs = |record: &RecordLaw| record.notices_conflicts || record.cancels_waiting;
+        self.features().are_undisturbed()
+    }
+
+    /// The optional parts of the model that the scenario uses.
+    #[doc(hidden)]
+    pub fn features(&self) -> Features {
         let workload = &self.workload;
-        let is_free = workload.held.laws.is_empty() && !workload.records.iter().any(disturbs);
-        let is_even = workload.backlog.is_none() && workload.phases.is_empty() && workload.history.is_none();
-        let is_even = is_even && workload.kinds.is_empty();
-        self.faults.is_empty() && !mishaps && is_free && is_even
+        Features::of(Configuration {
+            blueprint: &workload.blueprint,
+            gates: &workload.gates,
+            kind_count: workload.kinds.0.len(),
+            held: &workload.held,
+            records: &workload.records,
+            knowledge: self.knowledge.as_ref(),
+            provider: self.provider.as_ref(),
+            faults: &self.faults,
+        })
+        .with(Feature::Backlog, workload.backlog.is_some())
+        .with(Feature::Phases, !workload.phases.is_empty())
+        .with(Feature::History, workload.history.is_some())
     }
 
     /// Whether a run can hold a swarm of `agent_count`, its clients too, and its trace, which a larger swarm may

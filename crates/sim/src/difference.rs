@@ -45,10 +45,18 @@ impl PlanesVisitor for Pair<'_, '_> {
     ) -> Self::Outcome {
         let (one_settings, other_settings) = (self.one.settings(), self.other.settings());
         let silent = StandardRecorder::of_pilot;
-        let planes = (coordination, learning);
-        let mut one = self.one.begin::<C, L, IS_PLAIN>(planes, silent(one_settings.window), &one_settings)?;
-        let mut other =
-            self.other.begin::<C, L, IS_PLAIN>(planes, silent(other_settings.window), &other_settings)?;
+        let mut one = self.one.begin::<C, L, _, IS_PLAIN>(
+            coordination,
+            learning,
+            silent(one_settings.window),
+            one_settings,
+        )?;
+        let mut other = self.other.begin::<C, L, _, IS_PLAIN>(
+            coordination,
+            learning,
+            silent(other_settings.window),
+            other_settings,
+        )?;
         for event_number in 0.. {
             let events = (one.step(), other.step());
             if events.0 != events.1 {

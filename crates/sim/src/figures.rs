@@ -5,6 +5,7 @@ use ceiling_core::metrics::{Figures, KindTraffic, Metric};
 use ceiling_core::stations::Window;
 use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::BusyStation;
+use ceiling_model::internal::Growth;
 use ceiling_model::internal::Remains;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind, RateLimit};
 
@@ -42,8 +43,8 @@ impl Findings<'_, '_> {
         if let Some(backlog) = &mut self.remains.recorder.backlog {
             backlog.figures(&mut figures);
         }
-        let (growth, released) = self.growth();
-        figures.set(Metric::BacklogGrowth, growth / released);
+        let growth = self.growth();
+        figures.set(Metric::BacklogGrowth, growth.increase / growth.started);
         let rounds = self.remains.recorder.rounds.as_ref();
         figures.set(Metric::RoundIcc, rounds.and_then(ceiling_core::metrics::Intraclass::correlation));
         figures
@@ -51,11 +52,11 @@ impl Findings<'_, '_> {
 
     /// By how much the workflows in progress have grown over the window, and how many came in it; what waits at the
     /// beginning was there before.
-    pub(super) fn growth(&self) -> (f64, f64) {
+    pub(super) fn growth(&self) -> Growth {
         let waiting = self.request.scenario.workload.backlog.map_or(0.0, |backlog| backlog.job_count.into());
         let [at_open, at_close] = self.remains.backlogs.map(|count| count as f64);
         let released = self.remains.recorder.released_in_window as f64;
-        (at_close - at_open - waiting, released - waiting)
+        Growth { increase: at_close - at_open - waiting, started: released - waiting }
     }
 
     /// The latencies of each kind of work, and of each phase of arrivals.
@@ -265,7 +266,7 @@ impl Findings<'_, '_> {
         let total = |by_kind: &[u64]| by_kind.iter().sum::<u64>() as f64;
         figures.set(Messages, self.per_task(total(&self.remains.sent_by_kind)));
         figures.set(Bytes, self.per_task(total(&self.remains.bytes_by_kind)));
-        let (link_count, error_ratio) = self.remains.links;
+        let (link_count, error_ratio) = (self.remains.link_count, self.remains.link_error_ratio);
         figures.set(Links, link_count as f64);
         figures.set(LinksError, error_ratio);
     }

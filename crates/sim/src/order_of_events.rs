@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_model::internal::Run;
 use ceiling_model::swarm::{AgentId, Coordination, Learning, Recorder, StationId, Task};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, Loaded};
@@ -44,13 +43,11 @@ impl PlanesVisitor for Watched<'_, '_> {
         coordination: &C,
         learning: &L,
     ) -> Witness {
-        let settings = self.0.settings();
-        let fabric =
-            self.0.fabric::<C, L, _, IS_PLAIN>((coordination, learning), Witness::default(), settings);
-        let fabric = fabric.expect("the work can be read");
-        let mut run = Run::new(coordination.clone(), learning.clone(), fabric, &settings);
-        run.finish();
-        run.fabric.into_recorder()
+        let run =
+            self.0.begin::<C, L, _, IS_PLAIN>(coordination, learning, Witness::default(), self.0.settings());
+        let mut run = run.expect("the work can be read");
+        run.finish().expect("the work can be read");
+        run.into_recorder()
     }
 }
 

@@ -31,11 +31,8 @@ impl PlanesVisitor for Start<'_, '_> {
         let settings = self.request.settings();
         let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
         let recorder = StandardRecorder::of_pilot(settings.window);
-        let mut run = self.request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
-        run.finish();
-        if let Some(error) = run.fabric.workload_error() {
-            return Err(error.clone().into());
-        }
-        Ok(run.fabric.into_recorder().pilot.unwrap_or_default())
+        let mut run = self.request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
+        run.finish()?;
+        Ok(run.into_recorder().pilot.unwrap_or_default())
     }
 }

@@ -28,7 +28,7 @@ pub(super) fn with_planes<V: PlanesVisitor>(topology: &Topology, visitor: V) -> 
 /// The same, for the plain loop if that is enough for the run.
 pub(super) fn with_fastest_loop<V: PlanesVisitor>(request: &RunRequest<'_>, visitor: V) -> V::Outcome {
     match &request.topology.learning {
-        LearningPlane::None(learning) if request.is_plain() => {
+        LearningPlane::None(learning) if request.scenario.features().fit_plain_loop() => {
             request.topology.coordination.accept(OfCoordination::<_, V, true> { learning, visitor })
         }
         _ => with_planes(request.topology, visitor),

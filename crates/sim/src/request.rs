@@ -11,8 +11,6 @@ use ceiling_model::swarm::{
 use ceiling_model::workload::Generator;
 use ceiling_scenario::{Scenario, Topology};
 
-use super::recorder::StandardRecorder;
-
 /// One run of a scenario.
 #[derive(Clone, Copy, Debug)]
 pub struct RunRequest<'a> {
@@ -55,9 +53,7 @@ pub fn replicate_seed(seed: u64, replicate: u32) -> u64 {
 
 /// The ports of a run. One recorder serves all that the program asks of runs, since a loop is built for each; tests
 /// bring others.
-pub(super) struct RunPorts<'a, const IS_PLAIN: bool, R = StandardRecorder>(
-    std::marker::PhantomData<(&'a (), R)>,
-);
+pub(super) struct RunPorts<'a, const IS_PLAIN: bool, R>(std::marker::PhantomData<(&'a (), R)>);
 
 impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> {
     type Workload = Generator<'a>;
@@ -84,17 +80,6 @@ impl<'a> RunRequest<'a> {
         }
     }
 
-    /// Whether the run is [plain](Ports::IS_PLAIN).
-    pub(super) fn is_plain(&self) -> bool {
-        let Scenario { workload, knowledge, provider, faults, .. } = self.scenario;
-        let is_single = workload.blueprint.is_a_task_alone()
-            && workload.blueprint.changes_hz == 0.0
-            && workload.gates.is_empty()
-            && workload.kinds.is_empty();
-        let shares_nothing = workload.held.laws.is_empty() && workload.records.is_empty();
-        is_single && shares_nothing && knowledge.is_none() && provider.is_none() && faults.is_empty()
-    }
-
     /// What is measured.
     pub(super) fn window(&self) -> Window {
         self.settings().window
@@ -110,23 +95,13 @@ impl<'a> RunRequest<'a> {
     }
 
     /// The run at its beginning.
-    pub(super) fn begin<'s, C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+    pub(super) fn begin<C: Coordination + Clone, L: Learning + Clone, R: Recorder, const IS_PLAIN: bool>(
         &self,
-        (coordination, learning): (&C, &L),
-        recorder: StandardRecorder,
-        settings: &'s RunSettings,
-    ) -> Result<Run<'s, C, L, RunPorts<'a, IS_PLAIN>>, WorkloadError> {
-        let fabric = self.fabric((coordination, learning), recorder, *settings)?;
-        Ok(Run::new(coordination.clone(), learning.clone(), fabric, settings))
-    }
-
-    /// The swarm of the run, at rest.
-    pub(super) fn fabric<C: Coordination, L: Learning, R: Recorder, const IS_PLAIN: bool>(
-        &self,
-        (coordination, learning): (&C, &L),
+        coordination: &C,
+        learning: &L,
         recorder: R,
         settings: RunSettings,
-    ) -> Result<Fabric<RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
+    ) -> Result<Run<C, L, RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
         let gates = &self.scenario.workload.gates;
         let mut teams = Role::divide(&self.scenario.roles, self.agent_count);
         teams.extend(Gate::teams(gates, self.agent_count));
@@ -151,6 +126,6 @@ impl<'a> RunRequest<'a> {
             workload: Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?,
             recorder,
         };
-        Ok(Fabric::new(parts, settings))
+        Ok(Run::new(coordination.clone(), learning.clone(), Fabric::new(parts, settings)))
     }
 }

@@ -182,7 +182,7 @@ impl Findings<'_, '_> {
         figures.set(Metric::ResourceWait, longest_s(&recorder.units));
         let is_open =
             self.request.scenario.workload.arrivals.source(self.request.agent_count) == Source::Open;
-        let ((_, released), ended) = (self.growth(), recorder.ended_in_window());
+        let (released, ended) = (self.growth().started, recorder.ended_in_window());
         let busiest = figures.get(Metric::BusiestResource).filter(|_| is_open);
         figures.set(Metric::OfferedLoad, busiest.map(|busy| busy * released / ended as f64));
     }

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
-use ceiling_model::internal::End;
+use ceiling_model::internal::{End, Growth};
 use ceiling_model::swarm::{Coordination, Learning, RunSettings, Source};
 use ceiling_scenario::Scenario;
 
@@ -57,7 +57,7 @@ impl PlanesVisitor for Start<'_, '_> {
     ) -> Self::Outcome {
         let request = self.request;
         if request.scenario.lasts_until_done() {
-            let (scenario, stuck) = until_done::<C, L, IS_PLAIN>(request, (coordination, learning))?;
+            let (scenario, stuck) = until_done::<C, L, IS_PLAIN>(request, coordination, learning)?;
             // Runs of one cell differ in length: they have no common axis of time.
             let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
             let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
@@ -67,18 +67,15 @@ impl PlanesVisitor for Start<'_, '_> {
         let shapes = coordination.coordinators(request.agent_count);
         let cores_count = shapes.iter().map(|shape| shape.cores).sum();
         let recorder = standard_recorder(request, shapes.len());
-        let mut run = request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
+        let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
         let has_problems = request.scenario.knowledge.is_some();
-        let paths_potential = has_problems.then(|| run.learning.synthesis_paths(request.agent_count));
+        let paths_potential = has_problems.then(|| learning.synthesis_paths(request.agent_count));
         if paths_potential.is_some_and(|count| count > 0) {
             run.go_on_until(request.spreads_until());
         }
-        let end = run.finish();
-        if let Some(error) = run.fabric.workload_error() {
-            return Err(error.clone().into());
-        }
-        let (digest, ended_at) = (run.digest.value(), run.fabric.now());
-        let mut remains = run.fabric.close()?;
+        let end = run.finish()?;
+        let (digest, ended_at) = (run.digest(), run.now());
+        let mut remains = run.close()?;
         let completions = remains.recorder.completions.take();
         let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
         let timeline = remains.recorder.timeline.take();
@@ -87,13 +84,13 @@ impl PlanesVisitor for Start<'_, '_> {
             request,
             ended_at,
             window: settings.window,
-            kinds: (C::KINDS, run.learning.kinds()),
+            kinds: (C::KINDS, learning.kinds()),
             paths_potential,
             remains,
         };
         let (mut figures, status) = judged(end, &mut findings);
         if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
-            let calm = without_faults::<C, L, IS_PLAIN>(request, (coordination, learning))?;
+            let calm = without_faults::<C, L, IS_PLAIN>(request, coordination, learning)?;
             completions.compare(&calm, &mut figures);
         }
         Ok(RunSummary {
@@ -116,7 +113,8 @@ impl PlanesVisitor for Start<'_, '_> {
 /// When workflows are completed in the same run without faults.
 fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
-    planes: (&C, &L),
+    coordination: &C,
+    learning: &L,
 ) -> Result<Completions, RunError> {
     let scenario = Scenario { faults: Vec::new(), ..request.scenario.clone() };
     let request = RunRequest { scenario: &scenario, ..*request };
@@ -124,12 +122,9 @@ fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: 
     let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
     let mut recorder = StandardRecorder::new(settings.window, 0, false);
     recorder.completions = Some(Completions::new(settings.window));
-    let mut run = request.begin::<C, L, IS_PLAIN>(planes, recorder, &settings)?;
-    run.finish();
-    if let Some(error) = run.fabric.workload_error() {
-        return Err(error.clone().into());
-    }
-    let completions = run.fabric.into_recorder().completions;
+    let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
+    run.finish()?;
+    let completions = run.into_recorder().completions;
     Ok(completions.expect("it was asked for"))
 }
 
@@ -166,8 +161,8 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
 }
 
 /// Whether what is under way has grown over the window, in which so many came, by more than a steady state allows.
-fn is_growing(growth: f64, count: f64) -> bool {
-    growth > GROWTH_RATIO_MAX * count && growth > 5.0 * count.sqrt()
+fn is_growing(growth: Growth) -> bool {
+    growth.increase > GROWTH_RATIO_MAX * growth.started && growth.increase > 5.0 * growth.started.sqrt()
 }
 
 /// What a run's figures say about how it ended. One that exceeded its budget has none.
@@ -176,13 +171,11 @@ fn judged(end: End, findings: &mut Findings<'_, '_>) -> (Figures, RunStatus) {
         return (Figures::default(), RunStatus::Unstable);
     }
     let figures = findings.figures();
-    let (growth, released) = findings.growth();
     let is_behind = findings.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
     let agent_count = findings.request.agent_count;
     let is_open = findings.request.scenario.workload.arrivals.source(agent_count) == Source::Open;
     // Polls pile up even where no more than so many clients wait.
-    let (poll_growth, poll_count) = findings.remains.poll_growth;
-    let status = if (is_open && is_growing(growth, released)) || is_growing(poll_growth, poll_count) {
+    let status = if (is_open && is_growing(findings.growth())) || is_growing(findings.remains.poll_growth) {
         RunStatus::NoSteadyState
     } else if findings.remains.counts.censored > 0 || is_behind {
         RunStatus::Censored

@@ -96,7 +96,7 @@ impl PlanesVisitor for Tracing<'_, '_> {
     ) -> Self::Outcome {
         let TraceRequest { run: request, task, finds_lost, from, until, job_count_max } = *self.request;
         if request.scenario.lasts_until_done() {
-            let (scenario, _) = until_done::<C, L, IS_PLAIN>(&request, (coordination, learning))?;
+            let (scenario, _) = until_done::<C, L, IS_PLAIN>(&request, coordination, learning)?;
             let run = RunRequest { scenario: &scenario, ..request };
             return Tracing { request: &TraceRequest { run, ..*self.request } }
                 .visit::<C, L, IS_PLAIN>(coordination, learning);
@@ -105,15 +105,12 @@ impl PlanesVisitor for Tracing<'_, '_> {
             let mut settings = request.settings();
             settings.drain_until = settings.drain_until.min(ends_at);
             let recorder = StandardRecorder::of_pilot(settings.window);
-            let mut run = request.begin::<C, L, IS_PLAIN>((coordination, learning), recorder, &settings)?;
-            run.fabric.follow_for_trace(order);
-            run.finish();
-            if let Some(error) = run.fabric.workload_error() {
-                return Err(RunError::from(error.clone()));
-            }
-            let log = run.fabric.take_trace().expect("it was asked for");
-            let stations = names(&log, |station| run.fabric.station_name(station));
-            Ok((log, stations, run.learning.kinds()))
+            let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
+            run.start_trace(order);
+            run.finish()?;
+            let log = run.take_trace().expect("it was asked for");
+            let stations = names(&log, |station| run.station_name(station));
+            Ok::<_, RunError>((log, stations))
         };
         let nothing = (SimTime::MAX, SimTime::MAX);
         let order = TraceOrder { followed: task, finds_lost, span: nothing, job_count_max: 0 };
@@ -122,7 +119,7 @@ impl PlanesVisitor for Tracing<'_, '_> {
         let span = (from.unwrap_or(found.released_at), until.unwrap_or(found.completed_at));
         // Jobs are logged when they end, which may be after the span.
         let ends_at = if job_count_max == 0 { span.1.max(found.completed_at) } else { SimTime::MAX };
-        let (log, stations, of_learning) =
+        let (log, stations) =
             logged(TraceOrder { followed: Some(found.task), finds_lost, span, job_count_max }, ends_at)?;
         Ok(log.completed.map(|task| Trace {
             task,
@@ -132,7 +129,7 @@ impl PlanesVisitor for Tracing<'_, '_> {
             jobs: log.jobs,
             left_out_count: log.left_out_count,
             span,
-            kinds: kinds(C::KINDS, of_learning),
+            kinds: kinds(C::KINDS, learning.kinds()),
             stations,
         }))
     }

@@ -13,24 +13,26 @@ use super::request::{RunError, RunRequest};
 /// the work does not finish, the scenario allows no event, so that its run is unstable.
 pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
-    planes: (&C, &L),
+    coordination: &C,
+    learning: &L,
 ) -> Result<(Scenario, Option<RunCounts>), RunError> {
     let settings = request.settings();
-    let mut run =
-        request.begin::<C, L, IS_PLAIN>(planes, StandardRecorder::of_pilot(settings.window), &settings)?;
-    let end = run.finish_all();
-    if let Some(error) = run.fabric.workload_error() {
-        return Err(error.clone().into());
-    }
+    let mut run = request.begin::<C, L, _, IS_PLAIN>(
+        coordination,
+        learning,
+        StandardRecorder::of_pilot(settings.window),
+        settings,
+    )?;
+    let end = run.finish_all()?;
     let mut scenario = request.scenario.clone();
     let (duration, events) = match end {
         // What ends with the window is not in it.
-        End::Finished => (run.fabric.now() - SimTime::ZERO + SimDuration::from_ns(1), scenario.budget.events),
+        End::Finished => (run.now() - SimTime::ZERO + SimDuration::from_ns(1), scenario.budget.events),
         End::OverBudget | End::Stuck => (SimDuration::from_ns(1), 0),
     };
     scenario.horizon.duration = Some(duration);
     scenario.budget = Budget { events, ..scenario.budget };
-    let stuck = if end == End::Stuck { Some(run.fabric.close()?.counts) } else { None };
+    let stuck = if end == End::Stuck { Some(run.close()?.counts) } else { None };
     Ok((scenario, stuck))
 }
 

@@ -77,17 +77,34 @@ pub struct Work {
     pub problem: Problem,
 }
 
+/// The tokens that a model call reads and writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Tokens {
+    input: u32,
+    output: u32,
+}
+
+impl Tokens {
+    pub(super) fn total(self) -> u64 {
+        u64::from(self.input) + u64::from(self.output)
+    }
+}
+
 impl Work {
-    /// Tokens that a decision reads and writes: for a reuse those that are read and the few that it
-    /// writes; for a solve behind it the task's own as well.
-    pub(super) fn tokens(&self, is_reused: bool, is_solved: bool, reuse_output_tokens: u32) -> (u32, u32) {
-        let Work { input_tokens, output_tokens, .. } = *self;
+    /// The tokens of a solution from scratch.
+    pub(super) fn own_tokens(&self) -> Tokens {
+        Tokens { input: self.input_tokens, output: self.output_tokens }
+    }
+
+    /// The tokens of a decision. A reuse reads the input and writes `reuse_output_tokens`; a solution adds its own.
+    pub(super) fn tokens(&self, is_reused: bool, is_solved: bool, reuse_output_tokens: u32) -> Tokens {
+        let Tokens { input, output } = self.own_tokens();
         match (is_reused, is_solved) {
             (true, true) => {
-                (input_tokens.saturating_mul(2), output_tokens.saturating_add(reuse_output_tokens))
+                Tokens { input: input.saturating_mul(2), output: output.saturating_add(reuse_output_tokens) }
             }
-            (true, false) => (input_tokens, reuse_output_tokens),
-            _ => (input_tokens, output_tokens),
+            (true, false) => Tokens { input, output: reuse_output_tokens },
+            _ => Tokens { input, output },
         }
     }
 }
@@ -252,7 +269,7 @@ impl Task {
     /// Notes the tokens that its decision took.
     pub(super) fn spend_tokens(&mut self, decision: &Decision, reuse_output_tokens: u32) {
         let (is_reused, is_solved) = (decision.reused.is_some(), decision.solve_began_at.is_some());
-        (self.work.input_tokens, self.work.output_tokens) =
+        Tokens { input: self.work.input_tokens, output: self.work.output_tokens } =
             self.work.tokens(is_reused, is_solved, reuse_output_tokens);
     }
 

@@ -9,7 +9,9 @@ use crate::swarm::{AgentId, StationId};
 pub struct BusyStation {
     /// What it is called in tables.
     pub name: String,
+    /// Its utilization.
     pub busy_ratio: f64,
+    /// The part of the system that it belongs to.
     pub owner: StationOwner,
 }
 

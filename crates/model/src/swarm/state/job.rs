@@ -66,13 +66,19 @@ pub(in crate::swarm) struct Job {
     /// How often the message has been sent before.
     pub(in crate::swarm) attempt: u16,
     pub(in crate::swarm) stage: Stage,
-    /// Whether its handling had begun when its station failed: what it will do is known then.
-    pub(in crate::swarm) has_begun: bool,
 }
 
 const _: () = assert!(size_of::<Job>() == 64, "a job fills one cache line");
 
 impl Job {
+    /// Moves the job to `stage`, in which it waits for a retry. Returns the number of the failed attempt, from 0.
+    pub(in crate::swarm) fn await_retry(&mut self, stage: Stage) -> u16 {
+        self.stage = stage;
+        let attempt = self.attempt;
+        self.attempt = attempt.saturating_add(1);
+        attempt
+    }
+
     /// The station at which the job stays, if its stage says that it does.
     pub(in crate::swarm) fn station(&self) -> StationId {
         match (self.stage, self.message.from) {
@@ -104,7 +110,7 @@ impl Jobs {
     #[inline(always)]
     pub(in crate::swarm) fn insert(&mut self, message: Message, stage: Stage) -> JobId {
         let visit = Visit::arriving(SimTime::ZERO, SimDuration::ZERO);
-        self.place(Job { visit, message, attempt: 0, stage, has_begun: false })
+        self.place(Job { visit, message, attempt: 0, stage })
     }
 
     #[inline(always)]

@@ -14,8 +14,6 @@ pub(in crate::swarm) struct Traffic {
     /// In the window: messages and bytes sent of each kind.
     pub(in crate::swarm) sent_by_kind: [u64; Kind::COUNT],
     pub(in crate::swarm) bytes_by_kind: [u64; Kind::COUNT],
-    /// In the window: CPU of the jobs of each kind that began to be served.
-    pub(in crate::swarm) cpu_ns_by_kind: [u64; Kind::COUNT],
     links: PairCounter,
 }
 
@@ -27,7 +25,6 @@ impl Traffic {
             dropped: 0,
             sent_by_kind: [0; Kind::COUNT],
             bytes_by_kind: [0; Kind::COUNT],
-            cpu_ns_by_kind: [0; Kind::COUNT],
             links: PairCounter::with_room(station_count),
         }
     }

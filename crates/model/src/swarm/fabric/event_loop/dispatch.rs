@@ -1,0 +1,327 @@
+//! Passes each event to its subsystem, and calls the planes.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::stations::JobId;
+
+use super::Run;
+use crate::swarm::runtime::engine::locks;
+use crate::swarm::runtime::faults::{self, Affected, Crash, FaultId};
+use crate::swarm::runtime::messaging;
+use crate::swarm::runtime::workflows::{self, context};
+use crate::swarm::state::job::Stage;
+use crate::swarm::{
+    Coordination, Event, Fabric, Fate, Learning, Message, Owner, Part, Ports, Readiness, StationId, Tag,
+    TaskId,
+};
+
+impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
+    pub(super) fn handle(&mut self, event: Event) {
+        let Fabric { engine, decisions, arrivals, .. } = &mut self.fabric;
+        match event {
+            Event::Served { station, job } if decisions.is_provider(station) => self.end_call(station, job),
+            Event::Served { station, job }
+                if decisions.resources.is_some() && engine.plant.resource_index(station).is_some() =>
+            {
+                engine.depart(station, job);
+                let decision = decisions.resources.present().end_current(engine, job);
+                self.unblock(decision, Some(station));
+            }
+            Event::Served { station, job } => {
+                if !self.continues(job) {
+                    self.fabric.engine.depart(station, job);
+                    self.conclude(job);
+                    self.free_core(station);
+                }
+            }
+            Event::Arrived { job } => self.receive(job),
+            Event::Released { task } => self.release(task),
+            Event::ShareServed { station, epoch } if decisions.is_provider(station) => {
+                if let Some(call) = decisions.calls.present().end_in_batch(engine, epoch) {
+                    self.end_call(station, call);
+                }
+            }
+            Event::ShareServed { station, epoch } => {
+                if let Some(job) = engine.depart_shared(station, epoch) {
+                    self.conclude(job);
+                }
+            }
+            Event::OpenReleased => {
+                if let Some(task) = arrivals.take(engine) {
+                    self.release(task);
+                }
+            }
+            Event::Resent { job } => self.retry(job),
+            Event::CallTimedOut { call, try_number } => {
+                decisions.calls.present().on_timeout(engine, Tag(call), try_number);
+            }
+            Event::TimerFired(timer) => match timer.owner {
+                Owner::Coordination => self.coordination.on_timer_fired(timer, &mut self.fabric),
+                Owner::Learning => self.learning.on_timer_fired(timer, &mut self.fabric),
+            },
+            Event::FaultTurned { law, entity } => self.turn_fault(FaultId { law, entity }),
+            Event::WindowOpened | Event::WindowClosed => {
+                let edge = usize::from(event == Event::WindowClosed);
+                engine.counters.mark_backlog(edge);
+                engine.latency.polls_mut().mark(edge);
+            }
+        }
+    }
+
+    /// Does the work that an event has made due at the same instant.
+    pub(super) fn handle_pending(&mut self) {
+        self.start_tasks();
+        while let Some(message) = self.fabric.engine.pending.lost.pop_front() {
+            if message.kind.is_learning() {
+                self.learning.on_lost(message, &mut self.fabric);
+            } else {
+                self.coordination.on_lost(message, &mut self.fabric);
+            }
+        }
+        while let Some(task) = self.fabric.engine.pending.releases.pop_front() {
+            self.release(task);
+            self.start_tasks();
+        }
+    }
+
+    /// Passes a new workflow to the coordination plane, once it has the resources that it holds as a whole.
+    fn release(&mut self, task: TaskId) {
+        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        if engine.tasks.get(task).is_released || workflows::release(engine, decisions, task) {
+            self.coordination.on_released(task, &mut self.fabric);
+        }
+    }
+
+    /// Lets agents collect the context and the outcomes for their new tasks.
+    #[inline]
+    fn start_tasks(&mut self) {
+        while let Some(task) = self.fabric.engine.pending.starts.pop_front() {
+            if !self.fabric.context.look_back(&mut self.fabric.engine, &mut self.fabric.messaging, task) {
+                self.consult(task);
+            }
+        }
+        while let Some(task) = self.fabric.engine.pending.with_context.pop_front() {
+            self.consult(task);
+        }
+    }
+
+    /// Asks the learning plane for outcomes, and queues the task at its agent unless it has to wait for them.
+    fn consult(&mut self, task: TaskId) {
+        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is decided");
+        let learns = !engine.is_gate(agent) && !engine.is_aborted(task);
+        if learns && let Some(knowledge) = decisions.knowledge.get_mut() {
+            knowledge.apply_view(engine, agent, task);
+        }
+        if !learns || self.learning.on_consult(agent, task, &mut self.fabric) == Readiness::Ready {
+            self.fabric.queue_decision(task);
+        }
+    }
+
+    /// Delivers a message that has crossed the network.
+    #[inline]
+    fn receive(&mut self, job: JobId) {
+        let Fabric { engine, messaging, decisions, faults, .. } = &mut self.fabric;
+        let entry = engine.plant.jobs.get_mut(job);
+        entry.stage = Stage::Handling;
+        let mut message = entry.message;
+        engine.charge(message.task, Part::Wire);
+        if message.to == StationId::CLIENT {
+            messaging.pass(engine, job, message);
+            messaging::remove(engine, job);
+            workflows::notify_client(engine, decisions, message.task);
+        } else if engine.is_down(message.to) {
+            messaging.reject(engine, job);
+        } else if !faults.get().is_some_and(|faults| faults.delays(engine, &message))
+            && self.is_free(&message)
+        {
+            self.demand(&mut message);
+            self.fabric.messaging.pass(&mut self.fabric.engine, job, message);
+            self.conclude(job);
+        } else if self.fabric.messaging.admit(&mut self.fabric.engine, job) {
+            self.begin_handling(job);
+        }
+    }
+
+    /// Makes the next attempt of a message, a model call or a request for a resource.
+    #[inline(never)]
+    fn retry(&mut self, job: JobId) {
+        let Fabric { engine, messaging, decisions, .. } = &mut self.fabric;
+        let abandoned = match engine.stage(job) {
+            Stage::Refused => {
+                let decision = decisions.calls.present().on_retry_due(engine, job);
+                decision.inspect(|decision| decisions.unlink_call(engine, *decision))
+            }
+            Stage::Asking => decisions.retry_unit(engine, job),
+            _ => return messaging.resend(engine, job),
+        };
+        if let Some(decision) = abandoned {
+            self.unblock(decision, None);
+        }
+    }
+
+    /// Ends an attempt that the provider has served.
+    #[inline(never)]
+    fn end_call(&mut self, provider: StationId, call: JobId) {
+        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        engine.depart(provider, call);
+        let Some(decision) = decisions.calls.present().on_served(engine, call) else {
+            return self.free_core(provider);
+        };
+        decisions.unlink_call(engine, decision);
+        self.unblock(decision, Some(provider));
+    }
+
+    /// Continues or ends a decision that was blocked at the station `used`. The queue of that station moves before the
+    /// agent's queue does, so that the agent's next task cannot overtake it.
+    #[inline(never)]
+    fn unblock(&mut self, decision: JobId, used: Option<StationId>) {
+        let mind = self.fabric.engine.message(decision).to;
+        let is_done = !self.continues(decision);
+        if is_done {
+            self.fabric.engine.depart(mind, decision);
+            self.conclude(decision);
+        }
+        if let Some(station) = used {
+            self.free_core(station);
+        }
+        if is_done {
+            self.free_core(mind);
+        }
+    }
+
+    #[inline(never)]
+    fn turn_fault(&mut self, fault: FaultId) {
+        let Fabric { engine, messaging, decisions, faults, .. } = &mut self.fabric;
+        match faults.present().turn(&mut Affected { engine, messaging, decisions }, fault) {
+            Some(Crash::OfCoordinator(station)) => {
+                for task in faults::submitted_tasks(engine) {
+                    if self.coordination.memory_of(task, &self.fabric) == Some(station) {
+                        self.fabric.engine.abort(task, Fate::Lost);
+                    }
+                }
+            }
+            Some(Crash::OfAgent(agent)) if !C::WATCHES_AGENTS => faults.present().lose_work_of(engine, agent),
+            _ => (),
+        }
+        while let Some(station) = self.fabric.faults.present().take_freed_core() {
+            self.free_core(station);
+        }
+    }
+
+    /// Starts the next phase of a job whose service has ended. Returns `false` if the job is complete.
+    #[inline(always)]
+    fn continues(&mut self, job: JobId) -> bool {
+        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        (engine.locks.is_some() && locks::continue_under_lock(engine, job))
+            || decisions.continue_after_work(engine, job)
+    }
+
+    /// Frees a core, and starts the next job in the station's queue.
+    #[inline(always)]
+    fn free_core(&mut self, station: StationId) {
+        if let Some(next) = self.fabric.engine.free_core(station) {
+            self.begin(next);
+        }
+    }
+
+    fn begin(&mut self, job: JobId) {
+        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        match engine.stage(job) {
+            Stage::Handling => self.begin_handling(job),
+            Stage::Deciding => decisions.begin(engine, job),
+            Stage::Calling if !P::IS_PLAIN => decisions.calls.present().begin(engine, job),
+            Stage::Holding if !P::IS_PLAIN => decisions.grant_unit(engine, job),
+            _ => {
+                engine.end_wait(job, Part::StationWait);
+                engine.serve(job, engine.plant.jobs.get(job).visit.demand);
+            }
+        }
+    }
+
+    /// Starts the handling of a message. Its demand may depend on the plane's state at this instant.
+    fn begin_handling(&mut self, job: JobId) {
+        self.fabric.engine.end_wait(job, Part::StationWait);
+        let mut message = self.fabric.engine.message(job);
+        let demand = self.demand(&mut message);
+        let Fabric { engine, faults, .. } = &mut self.fabric;
+        let adaptation = faults.get_mut().map_or(SimDuration::ZERO, |faults| faults.adapt(engine, &message));
+        engine.plant.jobs.get_mut(job).message.tag = message.tag;
+        engine.serve(job, demand + adaptation);
+    }
+
+    /// Acts on a job that is complete.
+    fn conclude(&mut self, job: JobId) {
+        let Fabric { engine, messaging, .. } = &mut self.fabric;
+        match engine.stage(job) {
+            Stage::Sending => messaging.transmit(engine, job),
+            Stage::Handling => {
+                let message = messaging::remove(engine, job);
+                if !P::IS_PLAIN && message.kind.is_of_context() {
+                    context::on_handled(engine, messaging, message);
+                } else if message.kind.is_learning() {
+                    self.learning.on_handled(message, &mut self.fabric);
+                } else {
+                    self.coordination.on_handled(message, &mut self.fabric);
+                }
+            }
+            Stage::Serving => {
+                let work = messaging::remove(engine, job);
+                if work.kind.is_learning() {
+                    self.learning.on_served(work, &mut self.fabric);
+                } else {
+                    self.coordination.on_served(work, &mut self.fabric);
+                }
+            }
+            Stage::Deciding => self.conclude_decision(job),
+            stage => unreachable!("a job in the stage {stage:?} is ended by its subsystem"),
+        }
+    }
+
+    #[inline(always)]
+    fn conclude_decision(&mut self, job: JobId) {
+        let Fabric { engine, decisions, context, .. } = &mut self.fabric;
+        let Message { task, tag, .. } = engine.plant.jobs.remove(job);
+        // The coordination plane may end the task, so its agent and problem are read first.
+        let state = engine.tasks.get(task);
+        let (agent, problem) = (state.agent().expect("a decision has an agent"), state.work.problem);
+        let has_outcome = !P::IS_PLAIN && problem.is_some() && !engine.is_aborted(task);
+        let told = decisions.knowledge.get_mut().map(|knowledge| knowledge.conclude(engine, agent, task));
+        self.decided_count += 1;
+        context.end_step(engine, task);
+        self.coordination.on_decided(agent, task, &mut self.fabric);
+        if has_outcome {
+            let told = told.unwrap_or_default();
+            if told.experience.is_some() {
+                self.learning.on_concluded(agent, problem, told.experience, &mut self.fabric);
+            }
+            self.learning.on_concluded(agent, problem, told.finding, &mut self.fabric);
+        }
+        self.fabric.decisions.release_units(&mut self.fabric.engine, tag);
+    }
+
+    /// Whether the handling of a message costs no CPU, so that it does not queue.
+    #[inline(always)]
+    fn is_free(&self, message: &Message) -> bool {
+        if self.fabric.engine.is_at_gate(message.to) {
+            return true;
+        }
+        if !P::IS_PLAIN && message.kind.is_of_context() {
+            return context::demand(&self.fabric.engine, self.fabric.costs(), message).is_zero();
+        }
+        if message.kind.is_learning() {
+            return self.learning.is_free(message, &self.fabric);
+        }
+        self.coordination.is_free(message, &self.fabric)
+    }
+
+    #[inline(always)]
+    fn demand(&mut self, message: &mut Message) -> SimDuration {
+        if !P::IS_PLAIN && message.kind.is_of_context() {
+            return context::demand(&self.fabric.engine, self.fabric.costs(), message);
+        }
+        if message.kind.is_learning() {
+            return self.learning.demand(message, &mut self.fabric);
+        }
+        self.coordination.demand(message, &mut self.fabric)
+    }
+}

@@ -1,0 +1,136 @@
+//! The fabric's methods for stations, messages, timers and polls.
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+
+use super::Fabric;
+use crate::swarm::runtime::accounting::poll_spans::PollSpan;
+use crate::swarm::runtime::messaging;
+use crate::swarm::runtime::messaging::polling::Unseen;
+use crate::swarm::runtime::workflows::steps;
+use crate::swarm::{
+    AgentId, Costs, Event, Kind, Message, Party, PollEnd, Ports, StationId, Tag, TaskId, Timer,
+};
+
+/// Stations, messages and timers.
+impl<P: Ports> Fabric<P> {
+    /// The current simulated time.
+    pub fn now(&self) -> SimTime {
+        self.engine.now()
+    }
+
+    /// The station of the coordination plane's coordinator at `index`.
+    pub fn coordinator(&self, index: usize) -> StationId {
+        self.engine.plant.coordinator(index)
+    }
+
+    /// The station of the learning plane's store at `index`.
+    pub fn store(&self, index: usize) -> StationId {
+        self.engine.plant.store(index)
+    }
+
+    /// The CPU costs of messages at an agent's inbox.
+    pub fn costs(&self) -> &Costs {
+        self.messaging.costs()
+    }
+
+    /// The CPU time to handle a message of `bytes` at an agent's inbox.
+    pub fn inbox_handling(&self, bytes: u32) -> SimDuration {
+        self.costs().handling(self.costs().handle, bytes)
+    }
+
+    /// Sends a message from an agent's inbox. The sending queues there, and takes `own_cpu` in addition to its cost.
+    ///
+    /// # Panics
+    /// If the sender is a client. Use [`Fabric::submit`] for that.
+    #[inline(always)]
+    pub fn send(&mut self, message: Message, own_cpu: SimDuration) {
+        self.messaging.send(&mut self.engine, message, own_cpu);
+    }
+
+    /// Sends a message whose CPU time was part of the job that has just ended.
+    #[inline(always)]
+    pub fn reply(&mut self, message: Message) {
+        self.messaging.send_at_once(&mut self.engine, message);
+    }
+
+    /// Sends a message from a client, at no cost to the client.
+    pub fn submit(&mut self, message: Message) {
+        self.reply(Message { from: Party::Client, ..message });
+    }
+
+    /// Queues the plane's own work at the station `job.to`. The plane's `on_served` is called when it is done.
+    pub fn serve(&mut self, job: Message, demand: SimDuration) {
+        messaging::serve(&mut self.engine, job, demand);
+    }
+
+    /// Makes the last `part` of a job's demand serial: only one core of its station can do it at a time. Call it in the
+    /// plane's `demand`, for FIFO stations only.
+    pub fn end_serially(&mut self, part: SimDuration) {
+        if !part.is_zero() {
+            self.engine.locks.get_or_insert_default().set_next(part);
+        }
+    }
+
+    /// Sets a timer. The plane's `on_timer_fired` is called when it expires.
+    pub fn set_timer(&mut self, after: SimDuration, timer: Timer) {
+        self.engine.calendar.schedule(self.now() + after, Event::TimerFired(timer));
+    }
+}
+
+/// Polls. The waits of a poll are charged to a task only when the reply reports that task's predecessor as done.
+#[doc(hidden)]
+impl<P: Ports> Fabric<P> {
+    /// Sends a poll from `asker` to `asked`. A lost poll is not sent again. The reply reports only results of `topic`.
+    pub fn poll(&mut self, asker: AgentId, asked: AgentId, topic: Tag, bytes: u32, kind: Kind) {
+        let span = PollSpan::new(asker, asked, topic, self.now());
+        let poll = self.engine.latency.polls_mut().open(span);
+        let message = Message::new(Party::Station(asker.inbox()), asked.inbox(), poll, bytes, kind);
+        self.send(Message { tag: topic, is_expendable: true, ..message }, SimDuration::ZERO);
+    }
+
+    /// Replies to a poll that has just been handled, with the current state.
+    pub fn answer(&mut self, poll: Message, bytes: u32, kind: Kind) {
+        let now = self.now();
+        let to = self.engine.latency.polls_mut().answer(poll.task, now).inbox();
+        self.reply(Message { from: Party::Station(poll.to), to, bytes, kind, ..poll });
+    }
+
+    /// Records that `asked` has done the predecessor of `task`. `asker` learns of it from the reply to a poll.
+    pub fn leave_unseen(
+        &mut self,
+        task: TaskId,
+        asker: AgentId,
+        asked: AgentId,
+        topic: Tag,
+        context_bytes: u32,
+    ) {
+        self.polling.add(asker, Unseen { task, asked, topic, context_bytes });
+    }
+
+    /// The bytes of context that a reply to `poll` would carry now.
+    pub fn context_told(&self, poll: &Message) -> u32 {
+        self.polling.context_bytes(&self.engine, poll)
+    }
+
+    /// Ends a poll whose reply has been handled. Appends the tasks that the reply reports to `told`, oldest first.
+    pub fn hear(&mut self, reply: &Message, told: &mut Vec<TaskId>) -> PollEnd {
+        self.polling.receive(&mut self.engine, reply, told)
+    }
+
+    /// Ends a poll of which a message was lost.
+    pub fn lose(&mut self, message: &Message) -> PollEnd {
+        self.engine.latency.polls_mut().close(message.task)
+    }
+
+    /// Discards the unreported predecessors of a step that has begun without them.
+    pub fn forget_unseen(&mut self, task: TaskId, asker: AgentId) {
+        let step = steps::step_of(&self.engine, task);
+        self.polling.remove_where(asker, |result| {
+            let is_of_step = steps::step_of(&self.engine, result.task) == step;
+            if is_of_step {
+                steps::retire(&mut self.engine, result.task);
+            }
+            is_of_step
+        });
+    }
+}

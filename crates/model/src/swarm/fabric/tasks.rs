@@ -1,0 +1,102 @@
+//! The fabric's methods for agents and tasks.
+
+use ceiling_core::random::below;
+
+use super::Fabric;
+use crate::swarm::runtime::workflows::{self, steps};
+use crate::swarm::{AgentId, Assignment, Fate, Ports, Source, Task, TaskId, Team, Workload};
+
+/// Agents and tasks.
+impl<P: Ports> Fabric<P> {
+    /// The number of agents.
+    pub fn agent_count(&self) -> u32 {
+        self.engine.agents.count()
+    }
+
+    /// The number of agents and human gates: the members that can be given a step.
+    pub fn member_count(&self) -> u32 {
+        self.engine.plant.member_count()
+    }
+
+    /// Whether a member is a human gate and not an agent.
+    pub fn is_gate(&self, member: AgentId) -> bool {
+        self.engine.is_gate(member)
+    }
+
+    /// The agents of each role.
+    pub fn teams(&self) -> &[Team] {
+        &self.teams
+    }
+
+    /// The rule that picks an agent of the right role for a step.
+    pub fn assignment(&self) -> Assignment {
+        self.assignment
+    }
+
+    /// Whether the workload is closed or open.
+    pub fn source(&self) -> Source {
+        self.engine.workload.source()
+    }
+
+    /// A task in progress.
+    pub fn task(&self, task: TaskId) -> &Task {
+        self.engine.tasks.get(task)
+    }
+
+    /// The status of the workflow of `task`.
+    #[inline]
+    pub fn fate(&self, task: TaskId) -> Fate {
+        self.engine.fate(task)
+    }
+
+    /// The agent of the task's client, or a random agent for an open arrival. All steps of a workflow have the same.
+    pub fn home(&self, task: TaskId) -> AgentId {
+        AgentId(match self.task(task).client {
+            Task::NO_CLIENT => below(self.engine.workflow_key(task), self.agent_count().into()) as u32,
+            client => client % self.agent_count(),
+        })
+    }
+
+    /// Gives `task` to `agent`, which is idle.
+    #[inline]
+    pub fn assign(&mut self, task: TaskId, agent: AgentId) {
+        self.engine.latency.clear_activity(agent, self.engine.calendar.now());
+        steps::assign(&mut self.engine, task, agent);
+    }
+
+    /// Gives `task`, which has waited in the plane's list, to `agent`. Its wait is charged to the activities of the
+    /// agent during that time, if the plane has called [`Fabric::keep_activities`].
+    pub fn assign_waiting(&mut self, task: TaskId, agent: AgentId) {
+        steps::assign(&mut self.engine, task, agent);
+        self.engine.latency.charge_wait_for(&mut self.engine.tasks, task, agent, self.engine.calendar.now());
+    }
+
+    /// Logs the activities of every agent from now on, for [`Fabric::assign_waiting`].
+    pub fn keep_activities(&mut self) {
+        self.engine.latency.start_activity_logs(self.agent_count());
+    }
+
+    /// Records that the instruction for `task` has reached its agent.
+    #[doc(hidden)]
+    pub fn set_instructed(&mut self, task: TaskId) {
+        self.engine.tasks.get_mut(task).is_instructed = true;
+    }
+
+    /// Lets the agent of `task` execute it. The coordination plane's `on_decided` is called when it is done.
+    #[inline]
+    pub fn decide(&mut self, task: TaskId) {
+        steps::record_agent(&mut self.engine, task);
+        self.engine.pending.starts.push_back(task);
+    }
+
+    /// Ends the workflow of `task`. Returns the next task of its client, which is released after the think time.
+    pub fn complete(&mut self, task: TaskId) -> Option<TaskId> {
+        workflows::complete(&mut self.engine, &mut self.decisions, task)
+    }
+
+    /// The number of the shared record that the step of `task` updates, if any.
+    #[doc(hidden)]
+    pub fn record_of(&self, task: TaskId) -> Option<usize> {
+        self.decisions.records.get()?.record_of(&self.engine, task)
+    }
+}

@@ -1,0 +1,122 @@
+//! The optional parts of the model that a scenario uses.
+//!
+//! The choice of the event loop and the validity of closed forms both follow from [`Features`]. A new feature needs a
+//! variant of [`Feature`], and the compiler then asks for both decisions.
+
+use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, ProviderLaw, RecordLaw};
+
+/// An optional part of the model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// Workflows with more than one step.
+    Steps,
+    /// Outside changes to the context of a workflow.
+    ContextChanges,
+    /// Human gates.
+    Gates,
+    /// Several kinds of work.
+    Kinds,
+    /// Locks and pools.
+    Resources,
+    /// Shared records.
+    Records,
+    /// Records that repeat or cancel work.
+    RecordConflicts,
+    /// Problems and outcomes.
+    Knowledge,
+    /// A model provider.
+    Provider,
+    /// Model calls that fail, hang, time out or have a retry policy.
+    CallFailures,
+    /// Injected faults.
+    Faults,
+    /// Work that waits at the start.
+    Backlog,
+    /// An arrival rate that changes in phases.
+    Phases,
+    /// Token counts that grow with a client's history.
+    History,
+}
+
+impl Feature {
+    /// Whether the [plain](super::Ports::IS_PLAIN) event loop can simulate the feature.
+    fn fits_plain_loop(self) -> bool {
+        use Feature::*;
+        match self {
+            Backlog | Phases | History => true,
+            Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
+            | Provider | CallFailures | Faults => false,
+        }
+    }
+
+    /// Whether the load stays even and all work is done once, as the closed forms of queueing theory assume.
+    fn is_undisturbed(self) -> bool {
+        use Feature::*;
+        match self {
+            Steps | ContextChanges | Gates | Records | Knowledge | Provider => true,
+            Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History => false,
+        }
+    }
+}
+
+/// The configuration that a scenario and [`FabricParts`](super::FabricParts) have in common.
+#[derive(Clone, Copy, Debug)]
+pub struct Configuration<'a> {
+    /// The steps of a workflow.
+    pub blueprint: &'a Blueprint,
+    /// The human gates.
+    pub gates: &'a [Gate],
+    /// The number of kinds of work.
+    pub kind_count: usize,
+    /// The locks and pools.
+    pub held: &'a HeldResources,
+    /// The shared records.
+    pub records: &'a [RecordLaw],
+    /// How agents use outcomes.
+    pub knowledge: Option<&'a KnowledgeLaw>,
+    /// The model provider.
+    pub provider: Option<&'a ProviderLaw>,
+    /// The injected faults.
+    pub faults: &'a [FaultLaw],
+}
+
+/// A set of features.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Features(Vec<Feature>);
+
+impl Features {
+    /// The features of a configuration. The caller adds those of the workload's arrivals with [`Features::with`].
+    pub fn of(configuration: Configuration<'_>) -> Features {
+        let Configuration { blueprint, gates, kind_count, held, records, knowledge, provider, faults } =
+            configuration;
+        let has_conflicts = records.iter().any(|record| record.notices_conflicts || record.cancels_waiting);
+        Features::default()
+            .with(Feature::Steps, !blueprint.is_a_task_alone())
+            .with(Feature::ContextChanges, blueprint.changes_hz != 0.0)
+            .with(Feature::Gates, !gates.is_empty())
+            .with(Feature::Kinds, kind_count > 0)
+            .with(Feature::Resources, !held.laws.is_empty())
+            .with(Feature::Records, !records.is_empty())
+            .with(Feature::RecordConflicts, has_conflicts)
+            .with(Feature::Knowledge, knowledge.is_some())
+            .with(Feature::Provider, provider.is_some())
+            .with(Feature::CallFailures, provider.is_some_and(|provider| provider.mishaps.are_possible()))
+            .with(Feature::Faults, !faults.is_empty())
+    }
+
+    /// Adds `feature` if `is_used`.
+    pub fn with(mut self, feature: Feature, is_used: bool) -> Features {
+        self.0.extend(is_used.then_some(feature));
+        self
+    }
+
+    /// Whether the [plain](super::Ports::IS_PLAIN) event loop can simulate all the features.
+    pub fn fit_plain_loop(&self) -> bool {
+        self.0.iter().all(|feature| feature.fits_plain_loop())
+    }
+
+    /// Whether the closed forms of queueing theory may apply.
+    pub fn are_undisturbed(&self) -> bool {
+        self.0.iter().all(|feature| feature.is_undisturbed())
+    }
+}

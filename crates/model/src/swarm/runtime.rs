@@ -1,0 +1,27 @@
+//! The subsystems of a running simulation. Each keeps its state in private fields.
+//!
+//! A subsystem receives the [`engine::Engine`] and the subsystems that it calls as arguments. It calls only those
+//! above it in this table. Where it needs one below, it returns the next action to its caller.
+//!
+//! | subsystem | state |
+//! | --- | --- |
+//! | `accounting` | latency components, counters and the trace log |
+//! | `engine` | the event queue, stations, tasks and workflows, which all subsystems share |
+//! | `messaging` | the network, message counts and polls |
+//! | `knowledge` | the agents' memories and the coordinator's archive |
+//! | `calls` | model calls, their retries and the provider |
+//! | `resources` | locks, pools and shared records |
+//! | `decisions` | the execution of a step by an agent; it owns `knowledge`, `calls` and `resources` |
+//! | `workflows` | arrivals, steps, context and completion |
+//! | `faults` | injected failures and repairs |
+
+pub(crate) mod accounting;
+pub(super) mod calls;
+pub(super) mod decisions;
+pub(super) mod engine;
+pub(super) mod faults;
+pub(super) mod knowledge;
+pub(super) mod messaging;
+mod optional;
+pub(super) mod resources;
+pub(super) mod workflows;

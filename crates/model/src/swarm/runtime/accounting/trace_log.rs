@@ -1,0 +1,248 @@
+//! Writes the trace of a run.
+//!
+//! Runs are reproducible, so a first run finds the task and a second run logs it. Other runs have no log.
+
+use std::collections::BTreeMap;
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::stations::JobId;
+
+use super::trace::{CompletedTask, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision};
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::state::job::{Job, Stage};
+use crate::swarm::{AgentId, Decision, Event, Fate, Part, Party, Ports, StationId, Task, TaskId};
+
+/// What a run is to log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TraceOrder {
+    /// The task that is followed; none: one of those released in the window is found.
+    pub followed: Option<TaskAddress>,
+    /// Whether the first that was lost is found, and not the slowest that was completed.
+    pub finds_lost: bool,
+    /// Jobs are logged that were served at some time from the one instant to the other.
+    pub span: (SimTime, SimTime),
+    /// The most jobs that are logged.
+    pub job_count_max: usize,
+}
+
+/// What was logged.
+#[derive(Clone, Debug)]
+pub struct TraceLog {
+    order: TraceOrder,
+    /// What the present event is about.
+    present: Option<EventSubject>,
+    /// Of the followed task and its steps, by place in the table of tasks.
+    accounts: BTreeMap<u32, Vec<TraceEntry>>,
+    /// When messages under way left their sender, by place in the table of jobs.
+    sent_at: BTreeMap<usize, SimTime>,
+    /// The followed task, or the slowest.
+    pub completed: Option<CompletedTask>,
+    /// The account of the followed task.
+    pub entries: Vec<TraceEntry>,
+    /// The decisions of the followed task.
+    pub decisions: Vec<TracedDecision>,
+    /// Tasks that were completed in the span.
+    pub tasks: Vec<CompletedTask>,
+    /// The jobs that were served in the span.
+    pub jobs: Vec<ServedJob>,
+    /// Jobs that were too many.
+    pub left_out_count: u64,
+}
+
+/// The station, the job and the task that an event is about.
+#[derive(Clone, Copy, Debug)]
+struct EventSubject {
+    station: StationId,
+    occupation: Option<Occupation>,
+    task: Option<TaskAddress>,
+}
+
+impl TaskAddress {
+    pub(in crate::swarm) fn of(task: &Task) -> TaskAddress {
+        let client = Some(task.client()).filter(|client| *client != Task::NO_CLIENT);
+        TaskAddress { client, number: task.number() }
+    }
+}
+
+impl Occupation {
+    fn of(job: &Job) -> Occupation {
+        match job.stage {
+            Stage::Deciding => Occupation::Decision,
+            Stage::Calling | Stage::Refused => Occupation::Call,
+            Stage::Sending => Occupation::Sending(job.message.kind),
+            _ => Occupation::Handling(job.message.kind),
+        }
+    }
+}
+
+impl TraceLog {
+    pub(crate) fn new(order: TraceOrder) -> TraceLog {
+        TraceLog {
+            order,
+            present: None,
+            accounts: BTreeMap::new(),
+            sent_at: BTreeMap::new(),
+            completed: None,
+            entries: Vec::new(),
+            decisions: Vec::new(),
+            tasks: Vec::new(),
+            jobs: Vec::new(),
+            left_out_count: 0,
+        }
+    }
+
+    fn follows(&self, task: &Task) -> bool {
+        self.order.followed == Some(TaskAddress::of(task))
+    }
+
+    fn is_in_span(&self, at: SimTime) -> bool {
+        let (from, until) = self.order.span;
+        (from..=until).contains(&at)
+    }
+
+    /// A task's time up to an instant was charged.
+    #[cold]
+    pub(in crate::swarm) fn note_charge(&mut self, id: TaskId, task: &Task, until: SimTime, part: Part) {
+        if !self.follows(task) {
+            return;
+        }
+        let own = TaskAddress::of(task);
+        let entries = self.accounts.entry(id.0).or_default();
+        let last = entries.last().map_or(task.released_at, |entry| entry.until);
+        if until > last {
+            let station = self.present.map(|subject| subject.station);
+            let occupation = self.present.and_then(|subject| subject.occupation);
+            let behind = self.present.and_then(|subject| subject.task).filter(|about| *about != own);
+            entries.push(TraceEntry { until, part, station, occupation, behind, step: task.step() });
+        }
+    }
+
+    /// A task carries on the account of another one of the same workflow.
+    #[cold]
+    pub(in crate::swarm) fn note_carried_on(&mut self, from: TaskId, to: TaskId, task: &Task) {
+        if self.follows(task) {
+            let entries = self.accounts.get(&from.0).cloned().unwrap_or_default();
+            self.accounts.insert(to.0, entries);
+        }
+    }
+
+    /// A workflow has been completed, on the account of `task`.
+    #[cold]
+    pub(in crate::swarm) fn note_completed(
+        &mut self,
+        id: TaskId,
+        completed: CompletedTask,
+        is_measured: bool,
+    ) {
+        if self.is_in_span(completed.completed_at) {
+            self.tasks.push(completed);
+        }
+        let latency = |one: CompletedTask| one.completed_at - one.released_at;
+        match self.order.followed {
+            Some(followed) if followed == completed.task => {
+                self.entries = self.accounts.remove(&id.0).unwrap_or_default();
+                self.completed = Some(completed);
+            }
+            None if !is_measured => (),
+            None if self.order.finds_lost => {
+                self.completed = self.completed.or(Some(completed).filter(|lost| lost.fate != Fate::Open));
+            }
+            None if completed.fate == Fate::Open
+                && self.completed.is_none_or(|slowest| latency(completed) > latency(slowest)) =>
+            {
+                self.completed = Some(completed);
+            }
+            _ => (),
+        }
+    }
+
+    /// A decision about a problem has been made.
+    #[cold]
+    pub(in crate::swarm) fn note_decided(
+        &mut self,
+        at: SimTime,
+        agent: AgentId,
+        task: &Task,
+        decision: &Decision,
+    ) {
+        if self.follows(task) {
+            let reused = decision.reused.map(|packet| (packet.originator(), !decision.has_failed));
+            self.decisions.push(TracedDecision { at, agent, reused });
+        }
+    }
+
+    /// A message leaves its sender.
+    #[cold]
+    pub(in crate::swarm) fn note_sent(&mut self, job: JobId, now: SimTime) {
+        self.sent_at.insert(job.index(), now);
+    }
+
+    fn push(&mut self, job: ServedJob) {
+        let (from, until) = self.order.span;
+        if job.ended_at < from || job.began_at > until {
+            return;
+        }
+        if self.jobs.len() < self.order.job_count_max {
+            self.jobs.push(job);
+        } else {
+            self.left_out_count += 1;
+        }
+    }
+}
+
+/// Records the subject of the event that is handled next. The charges of that event are attributed to it.
+#[cold]
+pub(in crate::swarm) fn log_event<P: Ports>(engine: &mut Engine<P>, event: &Event) {
+    let subject = |station, job: Option<JobId>| {
+        let job = job.map(|job| engine.plant.jobs.get(job));
+        // The task of a withdrawn job may have ended.
+        let task = job.filter(|job| job.stage != Stage::Void).and_then(|job| task_of(engine, job));
+        EventSubject { station, occupation: job.map(Occupation::of), task: task.map(TaskAddress::of) }
+    };
+    let present = match *event {
+        Event::Served { station, job } => Some(subject(station, Some(job))),
+        Event::ShareServed { station, .. } => Some(subject(station, None)),
+        Event::Arrived { job } | Event::Resent { job } => Some(subject(engine.message(job).to, Some(job))),
+        _ => None,
+    };
+    if let Some(log) = engine.latency.trace() {
+        log.present = present;
+    }
+}
+
+/// Logs a job that a station has served, or a message that has passed it at no cost.
+#[cold]
+pub(in crate::swarm) fn log_service<P: Ports>(engine: &mut Engine<P>, station: StationId, id: JobId) {
+    let job = engine.plant.jobs.get(id);
+    let task = task_of(engine, job);
+    let occupation = Occupation::of(job);
+    let sender = match (occupation, job.message.from) {
+        (Occupation::Handling(_), Party::Station(sender)) => Some(sender),
+        _ => None,
+    };
+    let tokens = task.filter(|_| occupation == Occupation::Decision);
+    let served = ServedJob {
+        station,
+        occupation,
+        task: task.map(TaskAddress::of),
+        step: task.and_then(Task::step),
+        arrived_at: job.visit.arrived_at,
+        began_at: job.visit.began_at,
+        ended_at: engine.now(),
+        sent: None,
+        tokens: tokens.map(|task| (task.work.input_tokens, task.work.output_tokens)),
+    };
+    if let Some(log) = engine.latency.trace() {
+        let sent_at = log.sent_at.remove(&id.index());
+        log.push(ServedJob { sent: sender.zip(sent_at), ..served });
+    }
+}
+
+/// The task that a job is about, directly or through a branch.
+fn task_of<'e, P: Ports>(engine: &'e Engine<P>, job: &Job) -> Option<&'e Task> {
+    let id = job.message.task;
+    if id.is_task() {
+        return Some(engine.tasks.get(id));
+    }
+    (id.is_branch() && !id.is_poll()).then(|| engine.tasks.get(engine.latency.parent_of(id)))
+}

@@ -1,0 +1,74 @@
+//! A model server that computes its calls together, so that each further call slows all of them.
+//!
+//! With n calls, each proceeds at the rate 1 ÷ (1 + s (n − 1)), where s is the slowdown. The total throughput is
+//! n ÷ (1 + s (n − 1)) times that of one call, and never more than 1 ÷ s.
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::stations::{Pace, Together, Window};
+
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::{Event, Ports, StationId};
+
+/// The resolution of a pace.
+const PARTS: f64 = 65_536.0;
+
+/// The calls that a server computes together.
+pub(super) struct Batch {
+    calls: Together,
+    slowdown: f64,
+    /// The service in the window up to `counted_until`, in nanoseconds of a single call.
+    served_ns: f64,
+    counted_until: SimTime,
+}
+
+impl Batch {
+    /// Returns `None` if calls do not slow each other.
+    pub(super) fn new(slowdown: f64) -> Option<Batch> {
+        (slowdown > 0.0).then(|| Batch {
+            calls: Together::default(),
+            slowdown,
+            served_ns: 0.0,
+            counted_until: SimTime::ZERO,
+        })
+    }
+
+    /// Whether the end of a call that was scheduled as `epoch` is still valid.
+    pub(super) fn is_current(&self, epoch: u32) -> bool {
+        self.calls.is_present(epoch)
+    }
+
+    /// Adds or removes a call, and schedules the next end of a call at `station`.
+    pub(super) fn change<P: Ports, T>(
+        &mut self,
+        engine: &mut Engine<P>,
+        station: StationId,
+        change: impl FnOnce(&mut Together) -> T,
+    ) -> T {
+        self.advance(engine.now(), engine.settings.window);
+        let outcome = change(&mut self.calls);
+        if let Some((at, epoch)) = self.calls.next_end(self.pace()) {
+            engine.calendar.schedule(at, Event::ShareServed { station, epoch });
+        }
+        outcome
+    }
+
+    /// The service in the window up to `now`, in nanoseconds of a single call.
+    pub(super) fn served_ns(&mut self, now: SimTime, window: Window) -> f64 {
+        self.advance(now, window);
+        self.served_ns
+    }
+
+    fn pace(&self) -> Pace {
+        let further = f64::from(self.calls.len().max(1) - 1);
+        Pace { served: PARTS as u64, per: (PARTS * (1.0 + self.slowdown * further)).round() as u64 }
+    }
+
+    /// Serves all calls up to `now`.
+    fn advance(&mut self, now: SimTime, window: Window) {
+        let pace = self.pace();
+        let speed = f64::from(self.calls.len()) * pace.served as f64 / pace.per as f64;
+        self.served_ns += speed * window.overlap_ns(self.counted_until, now) as f64;
+        self.counted_until = now;
+        self.calls.advance(now, Some(pace));
+    }
+}

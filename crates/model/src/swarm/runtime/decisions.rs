@@ -1,0 +1,359 @@
+//! A decision is the execution of one step by an agent, or by the people of a gate.
+//!
+//! ```text
+//! queue ─▶ acquire resources ─▶ read the record ─▶ work, or model call ─▶ use resources ─▶ write the record
+//! ```
+//!
+//! This module puts these phases in order. Each phase belongs to a subsystem that only some runs have.
+
+mod priorities;
+pub(in crate::swarm) mod work_time;
+
+use ceiling_core::internal::Stream;
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::stations::{JobId, VisitTable};
+
+pub(in crate::swarm) use self::priorities::Priorities;
+use self::work_time::WorkTime;
+use super::calls::{CallClient, CallRequest};
+use super::engine::{Engine, Optional};
+use super::knowledge::Knowledge;
+use super::resources::Resources;
+use super::resources::records::Records;
+use crate::swarm::state::job::Stage;
+use crate::swarm::{Event, Message, Part, Ports, Recorder, StationId, Tag, TaskId, Workload};
+
+/// The subsystems that take part in a decision. Each protects its own fields.
+pub(in crate::swarm) struct Decisions<P> {
+    pub(in crate::swarm) priorities: Optional<P, Priorities>,
+    pub(in crate::swarm) resources: Optional<P, Resources>,
+    pub(in crate::swarm) records: Optional<P, Records>,
+    pub(in crate::swarm) knowledge: Optional<P, Knowledge>,
+    pub(in crate::swarm) calls: Optional<P, CallClient>,
+}
+
+/// The meaning of the tag of a decision's job.
+#[derive(Clone, Copy, Debug)]
+enum Link {
+    None,
+    /// The decision has a model call and needs no resources.
+    Call(Tag),
+    /// The decision needs resources. Their holder knows its call.
+    Holder(Tag),
+}
+
+impl Link {
+    const CALL_BIT: u32 = 1 << 31;
+
+    #[inline]
+    fn of(tag: Tag) -> Link {
+        match tag {
+            Tag::NONE => Link::None,
+            Tag(bits) if bits & Link::CALL_BIT != 0 => Link::Call(Tag(bits & !Link::CALL_BIT)),
+            _ => Link::Holder(tag),
+        }
+    }
+}
+
+impl<P: Ports> Decisions<P> {
+    /// Queues `task` at its agent.
+    ///
+    /// # Panics
+    /// If the task has no agent.
+    #[inline]
+    pub(in crate::swarm) fn queue(&mut self, engine: &mut Engine<P>, task: TaskId) {
+        if let Some(knowledge) = self.knowledge.get_mut() {
+            knowledge.keep_offered(engine, task);
+        }
+        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is decided");
+        if engine.is_gate(agent) {
+            engine.recorder.on_gate_reached(engine.now());
+        }
+        let job = engine.plant.jobs.insert(Message::decision(task, agent.mind()), Stage::Deciding);
+        let next = match self.priorities.get_mut() {
+            Some(priorities) => priorities.queue(engine, agent.mind(), job),
+            None => engine.arrive(agent.mind(), job, SimDuration::ZERO).then_some(job),
+        };
+        if let Some(next) = next {
+            self.begin(engine, next);
+        }
+    }
+
+    /// Starts a decision whose turn it is.
+    #[inline]
+    pub(in crate::swarm) fn begin(&mut self, engine: &mut Engine<P>, decision: JobId) {
+        let Message { task, to: mind, .. } = engine.message(decision);
+        let is_human = engine.is_at_gate(mind);
+        engine.charge(task, if is_human { Part::Human } else { Part::WaitForAgent });
+        let demand = match self.priorities.get_mut().and_then(|priorities| priorities.begin(engine, decision))
+        {
+            Some(remaining) => remaining,
+            None if is_human => self.human_demand(engine, task),
+            None => self.agent_demand(engine, task),
+        };
+        if self.blocks_agent(engine, decision) {
+            engine.occupy(decision, demand);
+            self.begin_blocked(engine, decision);
+        } else {
+            engine.serve(decision, demand);
+        }
+    }
+
+    /// Whether a decision blocks its agent for a model call or a resource, so that its end is not known in advance.
+    #[inline]
+    pub(in crate::swarm) fn blocks_agent(&self, engine: &Engine<P>, decision: JobId) -> bool {
+        if !self.may_block() {
+            return false;
+        }
+        let Message { task, to: mind, .. } = engine.message(decision);
+        let blocks = self.calls.is_some() || self.needs_resources(engine, task);
+        blocks && !engine.is_at_gate(mind) && !engine.is_aborted(task)
+    }
+
+    /// Whether any decision of the run may block its agent.
+    #[inline]
+    pub(in crate::swarm) fn may_block(&self) -> bool {
+        self.calls.is_some() || self.resources.is_some()
+    }
+
+    /// Starts the first phase of a decision that blocks its agent.
+    pub(in crate::swarm) fn begin_blocked(&mut self, engine: &mut Engine<P>, decision: JobId) {
+        if self.needs_resources(engine, engine.message(decision).task) {
+            let ready = self.resources.present().acquire(engine, decision);
+            self.work_if_ready(engine, ready);
+        } else {
+            self.call(engine, decision);
+        }
+    }
+
+    /// Starts the next phase of a job whose work has ended. Returns `false` if the job is complete.
+    #[inline]
+    pub(in crate::swarm) fn continue_after_work(&mut self, engine: &mut Engine<P>, job: JobId) -> bool {
+        let has_phases = self.resources.is_some() || self.records.is_some();
+        has_phases && engine.stage(job) == Stage::Deciding && self.begin_next_phase(engine, job)
+    }
+
+    fn begin_next_phase(&mut self, engine: &mut Engine<P>, decision: JobId) -> bool {
+        let Message { tag, task, to: mind, .. } = engine.message(decision);
+        if engine.is_aborted(task) {
+            return false;
+        }
+        if let Link::Holder(holder) = Link::of(tag) {
+            engine.charge(task, Part::Decide);
+            let resources = self.resources.present();
+            if resources.has_next_phase(engine, holder, task) {
+                let ready = resources.begin_next_phase(engine, holder, task);
+                self.work_if_ready(engine, ready);
+                return true;
+            }
+        }
+        if self.records.get_mut().is_none_or(|records| records.write(engine, task)) {
+            return false;
+        }
+        engine.charge(task, part_of_work(engine, mind));
+        self.repeat(engine, decision);
+        true
+    }
+
+    /// Repeats a decision after a write conflict, with a new duration.
+    fn repeat(&mut self, engine: &mut Engine<P>, decision: JobId) {
+        let Message { task, tag, to: mind, .. } = engine.message(decision);
+        let entry = engine.plant.jobs.get_mut(decision);
+        entry.attempt = entry.attempt.saturating_add(1);
+        let state = engine.tasks.get_mut(task);
+        let word = Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, u64::from(entry.attempt));
+        state.work.solve = engine.workload.solve_anew(&state.work, state.step(), word);
+        if self.blocks_agent(engine, decision) {
+            if let Link::Holder(holder) = Link::of(tag) {
+                self.resources.present().repeat_after_work(engine, holder, task);
+            }
+            return self.work_if_ready(engine, Some(decision));
+        }
+        let demand = match engine.is_at_gate(mind) {
+            true => self.human_demand(engine, task),
+            false => self.plan_work(engine, task).begin(engine, task),
+        };
+        let (now, demand) = (engine.now(), engine.at_current_speed(mind, decision, demand));
+        engine.plant.interrupt(now, mind, decision);
+        let ends_at = engine.plant.go_on(now, mind, decision, demand);
+        engine.calendar.schedule(ends_at, Event::Served { station: mind, job: decision });
+    }
+
+    /// The demand of a decision at an agent; zero if a call or a resource decides its end.
+    #[inline]
+    fn agent_demand(&mut self, engine: &mut Engine<P>, task: TaskId) -> SimDuration {
+        let now = engine.now();
+        engine.recorder.on_minds_changed(now, 1);
+        if engine.is_aborted(task) {
+            engine.tasks.get_mut(task).skip_work();
+            return SimDuration::ZERO;
+        }
+        let state = engine.tasks.get(task);
+        if state.before().is_none() && state.is_released {
+            engine.recorder.on_begun(now, state);
+        }
+        if self.calls.is_some() || self.needs_resources(engine, task) {
+            return SimDuration::ZERO;
+        }
+        self.plan_work(engine, task).begin(engine, task)
+    }
+
+    fn human_demand(&mut self, engine: &Engine<P>, task: TaskId) -> SimDuration {
+        if engine.is_aborted(task) {
+            return SimDuration::ZERO;
+        }
+        self.read_record(engine, task);
+        engine.tasks.get(task).work.solve
+    }
+
+    /// Reads the record of a step, and lets its agent choose between a reuse and a solution from scratch.
+    #[inline(always)]
+    fn plan_work(&mut self, engine: &mut Engine<P>, task: TaskId) -> WorkTime {
+        self.read_record(engine, task);
+        let now = engine.now();
+        let task = engine.tasks.get_mut(task);
+        match self.knowledge.get_mut() {
+            Some(knowledge) => knowledge.begin(task, now),
+            None => WorkTime { reuse: SimDuration::ZERO, solve: task.work.solve },
+        }
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn read_record(&mut self, engine: &Engine<P>, task: TaskId) {
+        if let Some(records) = self.records.get_mut() {
+            records.read(engine, task);
+        }
+    }
+
+    #[inline]
+    fn needs_resources(&self, engine: &Engine<P>, task: TaskId) -> bool {
+        self.resources.get().is_some_and(|resources| resources.are_needed(engine, task))
+    }
+
+    /// Starts the work of a decision that has acquired its resources.
+    fn work_if_ready(&mut self, engine: &mut Engine<P>, ready: Option<JobId>) {
+        let Some(decision) = ready else { return };
+        if self.calls.is_some() {
+            return self.call(engine, decision);
+        }
+        let Message { task, to: mind, .. } = engine.message(decision);
+        let demand = self.plan_work(engine, task).begin(engine, task);
+        let ends_at = engine.now() + engine.at_current_speed(mind, decision, demand);
+        let visit = engine.plant.jobs.visit_mut(decision);
+        visit.demand = ends_at - visit.began_at;
+        engine.calendar.schedule(ends_at, Event::Served { station: mind, job: decision });
+    }
+
+    fn call(&mut self, engine: &mut Engine<P>, decision: JobId) {
+        let Message { task, tag, .. } = engine.message(decision);
+        let time = self.plan_work(engine, task);
+        let task = engine.tasks.get(task);
+        let tokens = self.knowledge.get().map_or(task.work.own_tokens(), |knowledge| knowledge.tokens(task));
+        let call = self.calls.present().call(engine, CallRequest { decision, time, tokens: tokens.total() });
+        match Link::of(tag) {
+            Link::Holder(holder) => self.resources.present().set_call(holder, Some(call)),
+            _ => engine.plant.jobs.get_mut(decision).message.tag = Tag(call.0 | Link::CALL_BIT),
+        }
+    }
+
+    /// Whether `station` is the model provider.
+    #[inline]
+    pub(in crate::swarm) fn is_provider(&self, station: StationId) -> bool {
+        self.calls.get().is_some_and(|calls| calls.provider().station() == station)
+    }
+
+    /// Unlinks a decision from its call, which has ended.
+    pub(in crate::swarm) fn unlink_call(&mut self, engine: &mut Engine<P>, decision: JobId) {
+        let tag = &mut engine.plant.jobs.get_mut(decision).message.tag;
+        match Link::of(*tag) {
+            Link::Holder(holder) => self.resources.present().set_call(holder, None),
+            _ => *tag = Tag::NONE,
+        }
+    }
+
+    /// Gives a unit of a resource to the holder whose turn it is.
+    pub(in crate::swarm) fn grant_unit(&mut self, engine: &mut Engine<P>, unit: JobId) {
+        let ready = self.resources.present().grant(engine, unit);
+        self.work_if_ready(engine, ready);
+    }
+
+    /// Asks again for a unit that was not free. If the work is abandoned instead, returns its decision, which ends.
+    pub(in crate::swarm) fn retry_unit(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
+        let Message { task, to: station, .. } = engine.message(unit);
+        engine.charge(task, Part::StationWait);
+        let resources = self.resources.present();
+        if resources.abandons_work(engine, station) {
+            engine.tasks.get_mut(task).skip_work();
+            return Some(resources.end_current(engine, unit));
+        }
+        let ready = resources.request(engine, unit);
+        self.work_if_ready(engine, ready);
+        None
+    }
+
+    /// Releases all units of the decision or workflow with this tag. Waiting work takes them at once.
+    #[inline]
+    pub(in crate::swarm) fn release_units(&mut self, engine: &mut Engine<P>, tag: Tag) {
+        if self.resources.is_some()
+            && let Link::Holder(holder) = Link::of(tag)
+        {
+            while let Some(unit) = self.resources.present().take_unit(holder) {
+                let station = engine.message(unit).to;
+                engine.depart(station, unit);
+                engine.plant.jobs.remove(unit);
+                self.grant_next_unit(engine, station);
+            }
+        }
+    }
+
+    fn grant_next_unit(&mut self, engine: &mut Engine<P>, station: StationId) {
+        if let Some(next) = engine.free_core(station) {
+            self.grant_unit(engine, next);
+        }
+    }
+
+    /// Whether a decision waits for its call or a unit, so that no event refers to its own job.
+    pub(in crate::swarm) fn is_blocked(&self, engine: &Engine<P>, decision: JobId) -> bool {
+        match Link::of(engine.message(decision).tag) {
+            Link::None => false,
+            Link::Call(_) => true,
+            Link::Holder(holder) => self.resources.get().is_some_and(|all| all.awaited(holder).is_any()),
+        }
+    }
+
+    /// Cancels the call of a decision whose agent has crashed, and releases its units.
+    pub(in crate::swarm) fn cancel(&mut self, engine: &mut Engine<P>, decision: JobId) {
+        let tag = std::mem::replace(&mut engine.plant.jobs.get_mut(decision).message.tag, Tag::NONE);
+        let holder = match Link::of(tag) {
+            Link::None => return,
+            Link::Call(call) => return self.calls.present().cancel(engine, call),
+            Link::Holder(holder) => holder,
+        };
+        let awaited = self.resources.present().awaited(holder);
+        if let Some(call) = awaited.call {
+            self.calls.present().cancel(engine, call);
+        }
+        if let Some(unit) = awaited.unit {
+            let station = engine.message(unit).to;
+            let was_in_use = engine.stage(unit) == Stage::Holding && engine.withdraw(station, unit);
+            let moved = engine.plant.jobs.leave_behind(unit);
+            engine.plant.jobs.remove(moved);
+            if was_in_use {
+                self.grant_next_unit(engine, station);
+            }
+        }
+        self.release_units(engine, holder);
+    }
+
+    /// Follows a decision to its new slot in the job table.
+    pub(in crate::swarm) fn move_decision(&mut self, engine: &Engine<P>, decision: JobId) {
+        if let Link::Holder(holder) = Link::of(engine.message(decision).tag) {
+            self.resources.present().move_decision(holder, decision);
+        }
+    }
+}
+
+/// The latency component of the work on a decision at `mind`.
+pub(in crate::swarm) fn part_of_work<P: Ports>(engine: &Engine<P>, mind: StationId) -> Part {
+    if engine.is_at_gate(mind) { Part::Human } else { Part::Decide }
+}

@@ -1,0 +1,202 @@
+//! The tables that all subsystems share: the event queue, stations, tasks and workflows.
+
+pub(in crate::swarm) mod locks;
+pub(in crate::swarm) mod outages;
+mod service;
+
+use std::collections::VecDeque;
+
+use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
+use ceiling_core::stations::JobId;
+
+use self::locks::SerialLocks;
+use self::outages::Outages;
+use super::accounting::{Counters, LatencyAccounts};
+pub(in crate::swarm) use super::optional::Optional;
+use super::workflows::changes::Changes;
+use crate::swarm::state::job::Stage;
+use crate::swarm::state::plant::Plant;
+use crate::swarm::state::workflow::Workflows;
+use crate::swarm::task::Tasks;
+use crate::swarm::{AgentId, Event, Fate, Message, Part, Ports, RunSettings, StationId, TaskId};
+
+/// The shared tables. Each table protects its own fields.
+pub(in crate::swarm) struct Engine<P: Ports> {
+    pub(in crate::swarm) settings: RunSettings,
+    pub(in crate::swarm) calendar: Calendar<Event>,
+    pub(in crate::swarm) pending: Pending,
+    pub(in crate::swarm) workload: P::Workload,
+    pub(in crate::swarm) recorder: P::Recorder,
+    pub(in crate::swarm) agents: Agents,
+    pub(in crate::swarm) plant: Plant,
+    pub(in crate::swarm) tasks: Tasks,
+    pub(in crate::swarm) workflows: Workflows,
+    pub(in crate::swarm) latency: LatencyAccounts<P>,
+    pub(in crate::swarm) counters: Counters,
+    /// Exists once a plane has asked for serial work.
+    pub(in crate::swarm) locks: Option<Box<SerialLocks>>,
+    pub(in crate::swarm) outages: Optional<P, Outages>,
+    pub(in crate::swarm) changes: Optional<P, Changes>,
+}
+
+/// Work that is due at the current instant. The event loop does it when the plane's handler has returned, which
+/// costs no event.
+#[derive(Debug)]
+pub(in crate::swarm) struct Pending {
+    /// Tasks to release: those of clients without think time, and workflows that have got their resources.
+    pub(in crate::swarm) releases: VecDeque<TaskId>,
+    /// Tasks whose agents start on them.
+    pub(in crate::swarm) starts: VecDeque<TaskId>,
+    /// Tasks whose agents have received the context that they asked for.
+    pub(in crate::swarm) with_context: VecDeque<TaskId>,
+    /// Messages that are lost for good, and whose plane has not been notified.
+    pub(in crate::swarm) lost: VecDeque<Message>,
+}
+
+impl Pending {
+    pub(in crate::swarm) fn new() -> Pending {
+        Pending {
+            releases: VecDeque::with_capacity(16),
+            starts: VecDeque::with_capacity(16),
+            with_context: VecDeque::new(),
+            lost: VecDeque::new(),
+        }
+    }
+
+    #[inline(always)]
+    pub(in crate::swarm) fn is_empty(&self) -> bool {
+        self.starts.len() + self.with_context.len() + self.lost.len() + self.releases.len() == 0
+    }
+}
+
+/// The number of agents and their speeds.
+#[derive(Debug)]
+pub(in crate::swarm) struct Agents {
+    count: u32,
+    /// By agent; empty if all have speed 1.
+    speeds: Vec<f64>,
+}
+
+impl Agents {
+    pub(in crate::swarm) fn new(count: u32, speeds: Vec<f64>) -> Agents {
+        Agents { count, speeds }
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn count(&self) -> u32 {
+        self.count
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn speeds(&self) -> &[f64] {
+        &self.speeds
+    }
+
+    /// The seconds of nominal work that `agent` does in one second; 1 without an agent.
+    #[inline]
+    pub(in crate::swarm) fn speed(&self, agent: Option<AgentId>) -> f64 {
+        agent.and_then(|agent| self.speeds.get(agent.index()).copied()).unwrap_or(1.0)
+    }
+}
+
+impl<P: Ports> Engine<P> {
+    #[inline]
+    pub(in crate::swarm) fn now(&self) -> SimTime {
+        self.calendar.now()
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn message(&self, job: JobId) -> Message {
+        self.plant.jobs.get(job).message
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn stage(&self, job: JobId) -> Stage {
+        self.plant.jobs.get(job).stage
+    }
+
+    /// Whether a member is a human gate and not an agent.
+    #[inline]
+    pub(in crate::swarm) fn is_gate(&self, member: AgentId) -> bool {
+        !P::IS_PLAIN && member.0 >= self.agents.count
+    }
+
+    /// Whether a station belongs to a human gate. Messages cost no CPU there.
+    #[inline]
+    pub(in crate::swarm) fn is_at_gate(&self, station: StationId) -> bool {
+        !P::IS_PLAIN && self.plant.is_at_gate(station)
+    }
+
+    /// Whether workflows have more than one step.
+    #[inline]
+    pub(in crate::swarm) fn has_steps(&self) -> bool {
+        !P::IS_PLAIN && !self.workflows.blueprint().is_a_task_alone()
+    }
+
+    /// The random key of the workflow of `task`. All its steps have the same key.
+    pub(in crate::swarm) fn workflow_key(&self, task: TaskId) -> u64 {
+        let task = self.tasks.get(task);
+        if task.workflow.is_some() { self.workflows.key(task.workflow) } else { task.work.key }
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn fate(&self, task: TaskId) -> Fate {
+        let task = self.tasks.get(task);
+        if !P::IS_PLAIN && task.workflow.is_some() { self.workflows.fate(task.workflow) } else { task.fate }
+    }
+
+    /// Whether the workflow of `task` can no longer complete.
+    #[inline]
+    pub(in crate::swarm) fn is_aborted(&self, task: TaskId) -> bool {
+        self.fate(task) != Fate::Open
+    }
+
+    /// Aborts the workflow of `task`. A workflow that is already aborted keeps its first cause.
+    pub(in crate::swarm) fn abort(&mut self, task: TaskId, cause: Fate) {
+        if self.is_aborted(task) {
+            return;
+        }
+        let task = self.tasks.get_mut(task);
+        match task.workflow.is_some() {
+            true => self.workflows.doom(task.workflow, cause),
+            false => task.fate = cause,
+        }
+    }
+
+    /// Charges the time of `task` since its last charge, up to now, to a latency component.
+    #[inline(always)]
+    pub(in crate::swarm) fn charge(&mut self, task: TaskId, part: Part) {
+        self.charge_until(task, self.now(), part);
+    }
+
+    /// Charges the time of `task` since its last charge, up to `until`, to a latency component.
+    #[inline(always)]
+    pub(in crate::swarm) fn charge_until(&mut self, task: TaskId, until: SimTime, part: Part) {
+        self.latency.charge(&mut self.tasks, task, until, part);
+    }
+
+    /// Adds bytes to the retained state.
+    #[inline]
+    pub(in crate::swarm) fn retain(&mut self, bytes: impl Into<u64>) {
+        self.counters.retain(self.calendar.now(), bytes.into());
+    }
+
+    /// Removes bytes from the retained state.
+    #[inline]
+    pub(in crate::swarm) fn discard(&mut self, bytes: impl Into<u64>) {
+        self.counters.discard(self.calendar.now(), bytes.into());
+    }
+
+    /// Records that `task` has the current context of its workflow.
+    #[inline]
+    pub(in crate::swarm) fn refresh_context(&mut self, task: TaskId) {
+        if let Some(changes) = self.changes.get_mut().filter(|_| task.is_task()) {
+            changes.set(task, self.calendar.now());
+        }
+    }
+
+    /// Schedules a job's next attempt.
+    pub(in crate::swarm) fn retry_after(&mut self, job: JobId, delay: SimDuration) {
+        self.calendar.schedule(self.now() + delay, Event::Resent { job });
+    }
+}

@@ -1,0 +1,107 @@
+//! The current effects of faults on stations. The `faults` subsystem sets them, and the others read them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::stations::JobId;
+
+use crate::swarm::{AgentId, FaultLaw, FaultTarget, Message, Party, StationId};
+
+/// The stations that are stopped, slowed or unreachable now.
+pub(in crate::swarm) struct Outages {
+    /// The stopped stations, and whether each keeps its work.
+    stopped: BTreeMap<StationId, bool>,
+    /// The speeds that differ from 1.
+    speeds: BTreeMap<StationId, f64>,
+    /// The agents on the far side of a network partition.
+    partitioned: BTreeSet<AgentId>,
+    /// By station of a member: the job that it started last. Empty if no fault hits agents.
+    last_started: Vec<JobId>,
+}
+
+impl Outages {
+    /// Returns `None` if there are no faults.
+    pub(in crate::swarm) fn new(laws: &[FaultLaw], member_count: u32) -> Option<Outages> {
+        let hits_agents =
+            |law: &FaultLaw| matches!(law.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
+        let station_count = if laws.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
+        (!laws.is_empty()).then(|| Outages {
+            stopped: BTreeMap::new(),
+            speeds: BTreeMap::new(),
+            partitioned: BTreeSet::new(),
+            last_started: vec![JobId::NONE; station_count],
+        })
+    }
+
+    pub(in crate::swarm) fn stop(&mut self, station: StationId, keeps_work: bool) {
+        self.stopped.insert(station, keeps_work);
+    }
+
+    pub(in crate::swarm) fn restart(&mut self, station: StationId) {
+        self.stopped.remove(&station);
+    }
+
+    pub(in crate::swarm) fn multiply_speed(&mut self, station: StationId, factor: f64) {
+        let speed = self.speeds.entry(station).or_insert(1.0);
+        *speed *= factor;
+        if (*speed - 1.0).abs() < 1e-9 {
+            self.speeds.remove(&station);
+        }
+    }
+
+    pub(in crate::swarm) fn set_partitioned(&mut self, agent: AgentId, is_partitioned: bool) {
+        match is_partitioned {
+            true => self.partitioned.insert(agent),
+            false => self.partitioned.remove(&agent),
+        };
+    }
+
+    /// Whether a station serves nothing now.
+    #[inline]
+    pub(in crate::swarm) fn is_stopped(&self, station: StationId) -> bool {
+        self.stopped.contains_key(&station)
+    }
+
+    /// Whether a station is stopped and also accepts no jobs.
+    #[inline]
+    pub(in crate::swarm) fn is_down(&self, station: StationId) -> bool {
+        self.stopped.get(&station) == Some(&false)
+    }
+
+    /// The speed of a station as a fraction of its normal speed, if a fault has changed it.
+    #[inline]
+    pub(in crate::swarm) fn speed(&self, station: StationId) -> Option<f64> {
+        self.speeds.get(&station).copied()
+    }
+
+    /// The job that a station started last, or [`JobId::NONE`]. Returns `None` for a station that is not tracked.
+    pub(in crate::swarm) fn last_started(&self, station: StationId) -> Option<JobId> {
+        self.last_started.get(station.index()).copied()
+    }
+
+    /// Records that a station starts a job. Returns the duration of its demand at the station's current speed.
+    #[inline]
+    pub(in crate::swarm) fn start_service(
+        &mut self,
+        station: StationId,
+        job: JobId,
+        demand: SimDuration,
+    ) -> SimDuration {
+        if let Some(last) = self.last_started.get_mut(station.index()) {
+            *last = job;
+        }
+        self.speed(station).map_or(demand, |speed| demand.scaled(1.0 / speed))
+    }
+
+    /// Whether a message cannot reach its receiver, because its sender is stopped or a partition lies between them.
+    pub(in crate::swarm) fn blocks(&self, message: &Message, agent_count: u32) -> bool {
+        let Party::Station(sender) = message.from else { return false };
+        let is_partitioned = |station: StationId| {
+            station.index() < 2 * agent_count as usize && self.partitioned.contains(&AgentId(station.0 / 2))
+        };
+        self.is_stopped(sender)
+            || (!self.partitioned.is_empty()
+                && message.to != StationId::CLIENT
+                && is_partitioned(sender) != is_partitioned(message.to))
+    }
+}

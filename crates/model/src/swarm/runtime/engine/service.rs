@@ -1,0 +1,192 @@
+//! The service of a job at a station: arrival, start, departure and withdrawal, with their latency charges.
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::stations::{Admission, JobId, Visit, VisitTable};
+
+use super::Engine;
+use crate::swarm::runtime::accounting::trace_log;
+use crate::swarm::state::job::Stage;
+use crate::swarm::state::plant::{Load, Plant};
+use crate::swarm::{Event, Part, Ports, Recorder, StationId};
+
+impl<P: Ports> Engine<P> {
+    /// Adds a job to a station. Returns whether a core is free, so that the caller must start its service.
+    #[inline(always)]
+    pub(in crate::swarm) fn arrive(&mut self, station: StationId, job: JobId, demand: SimDuration) -> bool {
+        let now = self.now();
+        *self.plant.jobs.visit_mut(job) = Visit::arriving(now, demand);
+        let admission = self.with_load_reported(
+            station,
+            #[inline(always)]
+            |plant| plant.arrive(now, station, job),
+        );
+        admission == Admission::Begins
+    }
+
+    /// Queues a job whose demand is known, and serves it at once if a core is free.
+    #[inline]
+    pub(in crate::swarm) fn enqueue(&mut self, station: StationId, job: JobId, demand: SimDuration) {
+        if self.arrive(station, job, demand) {
+            self.end_wait(job, Part::StationWait);
+            self.serve(job, demand);
+        }
+    }
+
+    /// Charges the wait that ends when the service of a job starts.
+    #[inline(always)]
+    pub(in crate::swarm) fn end_wait(&mut self, job: JobId, part: Part) {
+        self.charge(self.plant.jobs.get(job).message.task, part);
+    }
+
+    /// Starts the service of a job and schedules its end.
+    #[inline]
+    pub(in crate::swarm) fn serve(&mut self, job: JobId, demand: SimDuration) {
+        if let Some((at, event)) = self.occupy(job, demand) {
+            self.calendar.schedule(at, event);
+        }
+    }
+
+    /// Gives a job a core. Returns the next departure from the station, which the caller may schedule.
+    #[inline(always)]
+    pub(in crate::swarm) fn occupy(&mut self, job: JobId, demand: SimDuration) -> Option<(SimTime, Event)> {
+        let now = self.now();
+        let entry = self.plant.jobs.get(job);
+        let (station, kind, stage) = (entry.station(), entry.message.kind, entry.stage);
+        let demand = self.locks.as_mut().map_or(demand, |locks| locks.parallel_part(job, demand));
+        let demand = self.at_current_speed(station, job, demand);
+        if !stage.is_decision() {
+            self.counters.add_cpu(now, kind, demand);
+        }
+        self.with_load_reported(
+            station,
+            #[inline(always)]
+            |plant| plant.begin(now, station, job, demand),
+        )
+    }
+
+    /// The duration of a service that starts now at a station that a fault may have slowed.
+    #[inline(always)]
+    pub(in crate::swarm) fn at_current_speed(
+        &mut self,
+        station: StationId,
+        job: JobId,
+        demand: SimDuration,
+    ) -> SimDuration {
+        self.outages.get_mut().map_or(demand, |outages| outages.start_service(station, job, demand))
+    }
+
+    /// Whether a station has crashed and accepts no jobs.
+    #[inline]
+    pub(in crate::swarm) fn is_down(&self, station: StationId) -> bool {
+        self.outages.get().is_some_and(|outages| outages.is_down(station))
+    }
+
+    /// Ends the service of a job at a FIFO station. The core stays taken until [`Engine::free_core`].
+    #[inline(always)]
+    pub(in crate::swarm) fn depart(&mut self, station: StationId, job: JobId) {
+        self.plant.depart(self.now(), station, job);
+        self.record_service(station, job);
+    }
+
+    /// Ends a service at a processor-sharing station, unless the announcement `epoch` is outdated.
+    pub(in crate::swarm) fn depart_shared(&mut self, station: StationId, epoch: u32) -> Option<JobId> {
+        let now = self.now();
+        let job = self.with_load_reported(station, |plant| plant.depart_shared(now, station, epoch))?;
+        self.record_service(station, job);
+        self.schedule_shared(station);
+        Some(job)
+    }
+
+    /// Schedules the next departure from a processor-sharing station.
+    pub(in crate::swarm) fn schedule_shared(&mut self, station: StationId) {
+        if let Some((at, event)) = self.plant.next_shared(station) {
+            self.calendar.schedule(at, event);
+        }
+    }
+
+    /// Frees a core after a departure. Returns the next job, whose service the caller must start.
+    #[inline(always)]
+    pub(in crate::swarm) fn free_core(&mut self, station: StationId) -> Option<JobId> {
+        self.with_load_reported(
+            station,
+            #[inline(always)]
+            |plant| plant.take_turn(station),
+        )
+    }
+
+    /// Removes a job from a station before its service has ended. Returns whether the job was in service, so that the
+    /// caller must free its core.
+    ///
+    /// An event or a queue may still refer to the job's slot. The caller then moves the job to a new slot with
+    /// `leave_behind`, and the old slot stays void until that event or queue reaches it.
+    pub(in crate::swarm) fn withdraw(&mut self, station: StationId, job: JobId) -> bool {
+        let entry = self.plant.jobs.get(job);
+        let was_in_service = entry.visit.is_in_service();
+        let part = match (entry.stage, was_in_service) {
+            (Stage::Calling | Stage::Deciding, true) => Part::Decide,
+            (Stage::Calling, false) => Part::Provider,
+            (Stage::Deciding, false) => Part::WaitForAgent,
+            (_, true) => Part::StationService,
+            (_, false) => Part::StationWait,
+        };
+        self.charge(entry.message.task, part);
+        match was_in_service {
+            true => self.plant.depart(self.now(), station, job),
+            false => self.plant.leave(self.now(), station, job),
+        }
+        was_in_service
+    }
+
+    /// Charges and reports a service that has ended.
+    #[inline(always)]
+    fn record_service(&mut self, station: StationId, job: JobId) {
+        if self.latency.is_traced() {
+            trace_log::log_service(self, station, job);
+        }
+        let now = self.now();
+        let entry = self.plant.jobs.get(job);
+        let (task, visit, stage) = (entry.message.task, entry.visit, entry.stage);
+        if stage == Stage::Deciding && self.is_at_gate(station) {
+            self.recorder.on_gate_served(now, self.plant.gate_index(station), visit.wait());
+            return self.charge(task, Part::Human);
+        }
+        if stage.is_decision() {
+            match stage {
+                Stage::Deciding => self.recorder.on_minds_changed(now, -1),
+                Stage::Calling => self.recorder.on_call_served(now, visit.wait()),
+                _ => (),
+            }
+            return self.charge(task, Part::Decide);
+        }
+        self.latency.set_last_service(&visit);
+        // At a processor-sharing station, the wait of a job is known only now.
+        self.charge_until(task, visit.began_at, Part::StationWait);
+        self.charge(task, Part::StationService);
+        if let Some(index) = self.plant.coordinator_index(station) {
+            self.refresh_context(task);
+            self.recorder.on_coordinator_served(now, index, visit.wait(), now - visit.arrived_at);
+        }
+    }
+
+    /// Changes a station, and reports the change of load if it is a coordinator that the recorder watches.
+    #[inline(always)]
+    fn with_load_reported<T>(&mut self, station: StationId, change: impl FnOnce(&mut Plant) -> T) -> T {
+        let is_watched = self.recorder.watches_load() && self.plant.coordinator_index(station).is_some();
+        let before = is_watched.then(|| self.plant.load(station));
+        let outcome = change(&mut self.plant);
+        if let Some(before) = before {
+            self.report_load(station, before);
+        }
+        outcome
+    }
+
+    #[inline(never)]
+    fn report_load(&mut self, station: StationId, before: Load) {
+        let after = self.plant.load(station);
+        let (busy, waiting) =
+            (after.busy_cores - before.busy_cores, after.waiting_count - before.waiting_count);
+        if (busy, waiting) != (0, 0) {
+            self.recorder.on_load_changed(self.now(), busy, waiting);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+//! Injected faults: when each begins and ends, and what it does to its target.
+//!
+//! A crash stops a station. The jobs in service restart when the station is repaired. Its queued messages are lost, and
+//! their senders retry, as they do for messages that arrive during the crash. The workflows that only the station's
+//! memory knew are lost. The work of a crashed agent is redone after the repair if a coordinator watches it, and is lost
+//! otherwise. A station that *keeps its work* loses nothing: all its jobs wait and then resume.
+//!
+//! Replicas are not modelled: a failover is a crash of that duration. No agent takes over the work of a crashed agent.
+
+mod stops;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::{Address, Purpose};
+
+use self::stops::Stops;
+use super::decisions::Decisions;
+use super::engine::Engine;
+use super::messaging::Messaging;
+use crate::swarm::state::job::Stage;
+use crate::swarm::{
+    AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Message, Party, Ports, Recorder,
+    StationId, TaskId,
+};
+
+/// The faults of a run.
+pub(in crate::swarm) struct Faults {
+    laws: Vec<FaultLaw>,
+    /// How often each fault has been scheduled to begin or end.
+    turn_counts: BTreeMap<FaultId, u64>,
+    stops: Stops,
+    /// The agents that have switched to a new message schema, with the index of the law that says so.
+    new_schemas: BTreeMap<AgentId, usize>,
+    /// The receivers that have adapted to the new schema of an agent.
+    adapted: BTreeSet<(StationId, AgentId)>,
+}
+
+/// One fault of one target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::swarm) struct FaultId {
+    /// The index of the law.
+    pub(in crate::swarm) law: u16,
+    /// An agent or a station, depending on the law's target.
+    pub(in crate::swarm) entity: u32,
+}
+
+/// The subsystems that a fault acts on.
+pub(in crate::swarm) struct Affected<'a, P: Ports> {
+    pub(in crate::swarm) engine: &'a mut Engine<P>,
+    pub(in crate::swarm) messaging: &'a mut Messaging,
+    pub(in crate::swarm) decisions: &'a mut Decisions<P>,
+}
+
+/// A crash that loses state. The event loop asks the coordination plane which workflows are lost with it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::swarm) enum Crash {
+    OfCoordinator(StationId),
+    OfAgent(AgentId),
+}
+
+impl Faults {
+    /// Returns `None` if there are no faults.
+    pub(in crate::swarm) fn new(laws: Vec<FaultLaw>) -> Option<Self> {
+        (!laws.is_empty()).then(|| Faults {
+            laws,
+            turn_counts: BTreeMap::new(),
+            stops: Stops::default(),
+            new_schemas: BTreeMap::new(),
+            adapted: BTreeSet::new(),
+        })
+    }
+
+    /// Schedules the beginning of each fault whose target exists in this topology.
+    pub(in crate::swarm) fn schedule_all<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        provider: Option<StationId>,
+    ) {
+        for law in 0..self.laws.len() as u16 {
+            for entity in entities(engine, &self.laws[usize::from(law)].target, provider) {
+                self.schedule_turn(engine, FaultId { law, entity });
+            }
+        }
+    }
+
+    /// Schedules the next beginning or end of a fault, if it has one.
+    fn schedule_turn<P: Ports>(&mut self, engine: &mut Engine<P>, fault: FaultId) {
+        let FaultId { law, entity } = fault;
+        let turn_count = self.turn_counts.entry(fault).or_default();
+        let index = std::mem::replace(turn_count, *turn_count + 1);
+        let key = u64::from(law) << 32 | u64::from(entity);
+        let draw = Address { seed: engine.settings.seed, purpose: Purpose::Fault, entity: key, index }
+            .block()
+            .draw(0);
+        let delay = match &self.laws[usize::from(law)].schedule {
+            FaultSchedule::Once { at, .. } if index == 0 => *at,
+            FaultSchedule::Once { lasts: Some(lasts), .. } if index == 1 => lasts.duration(draw),
+            FaultSchedule::Once { .. } => return,
+            FaultSchedule::Repeated { between, .. } if index.is_multiple_of(2) => between.duration(draw),
+            FaultSchedule::Repeated { lasts, .. } => lasts.duration(draw),
+        };
+        engine.calendar.schedule(engine.now() + delay, Event::FaultTurned { law, entity });
+    }
+
+    /// Begins or ends a fault. Afterwards the caller must use the cores from [`Faults::take_freed_core`].
+    pub(in crate::swarm) fn turn<P: Ports>(
+        &mut self,
+        run: &mut Affected<'_, P>,
+        fault: FaultId,
+    ) -> Option<Crash> {
+        let begins = !self.turn_counts[&fault].is_multiple_of(2);
+        self.schedule_turn(run.engine, fault);
+        run.engine.recorder.on_fault(run.engine.now(), begins);
+        let FaultLaw { target, effect, .. } = &self.laws[usize::from(fault.law)];
+        let agent =
+            matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_)).then_some(AgentId(fault.entity));
+        let stations = agent.map_or(vec![StationId(fault.entity)], |agent| vec![agent.inbox(), agent.mind()]);
+        let provider = run.decisions.calls.get_mut().map(|calls| calls.provider_mut());
+        match *effect {
+            FaultEffect::Crash { keeps_work } if begins => {
+                stations.iter().for_each(|station| self.stops.stop(run, *station, keeps_work));
+                return (!keeps_work)
+                    .then(|| agent.map_or(Crash::OfCoordinator(stations[0]), Crash::OfAgent));
+            }
+            FaultEffect::Crash { .. } => {
+                stations.iter().for_each(|station| self.stops.restart(run, *station))
+            }
+            FaultEffect::Slow(speed) => {
+                let factor = if begins { speed } else { 1.0 / speed };
+                stations.iter().for_each(|station| stops::change_speed(run, *station, factor));
+            }
+            FaultEffect::FailingCalls(ratio) => provider?.change_failures(ratio, begins),
+            FaultEffect::HangingCalls(ratio) => provider?.change_hangs(ratio, begins),
+            FaultEffect::Loss(ratio) => run.messaging.change_loss(ratio, begins),
+            FaultEffect::Cut => run.engine.outages.present().set_partitioned(agent?, begins),
+            FaultEffect::NewForm(_) => _ = self.new_schemas.insert(agent?, usize::from(fault.law)),
+        }
+        None
+    }
+
+    /// A station with a core that a repair has freed.
+    pub(in crate::swarm) fn take_freed_core(&mut self) -> Option<StationId> {
+        self.stops.take_freed_core()
+    }
+
+    /// Aborts the work that a crashed agent had, because no coordinator knows of it.
+    pub(in crate::swarm) fn lose_work_of<P: Ports>(&self, engine: &mut Engine<P>, agent: AgentId) {
+        for station in [agent.inbox(), agent.mind()] {
+            for job in self.stops.interrupted(station).chain(engine.plant.waiting(station)) {
+                let task = engine.message(job).task;
+                if task.is_task() && engine.stage(job) != Stage::Handling {
+                    engine.abort(task, Fate::Lost);
+                }
+            }
+        }
+    }
+
+    /// Whether a fault delays a message even if its handling costs no CPU.
+    #[inline]
+    pub(in crate::swarm) fn delays<P: Ports>(&self, engine: &Engine<P>, message: &Message) -> bool {
+        engine.outages.get().is_some_and(|outages| outages.is_stopped(message.to))
+            || self.sender_with_unknown_schema(message).is_some()
+    }
+
+    /// Adapts the receiver of a message to its sender's new schema, if it has to. Returns the time that this takes.
+    #[inline]
+    pub(in crate::swarm) fn adapt<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        message: &Message,
+    ) -> SimDuration {
+        let Some(agent) = self.sender_with_unknown_schema(message) else { return SimDuration::ZERO };
+        self.adapted.insert((message.to, agent));
+        let FaultEffect::NewForm(time) = &self.laws[self.new_schemas[&agent]].effect else {
+            unreachable!("only this effect changes a schema")
+        };
+        let (entity, index) = (message.to.0.into(), u64::from(agent.0) << 1 | 1 << 40);
+        let address = Address { seed: engine.settings.seed, purpose: Purpose::Fault, entity, index };
+        engine.recorder.on_adapted(engine.now());
+        time.duration(address.block().draw(0))
+    }
+
+    #[inline]
+    fn sender_with_unknown_schema(&self, message: &Message) -> Option<AgentId> {
+        let Party::Station(sender) = message.from else { return None };
+        let agent = AgentId(sender.0 / 2);
+        let is_new = sender == agent.inbox() && self.new_schemas.contains_key(&agent);
+        (is_new && !self.adapted.contains(&(message.to, agent))).then_some(agent)
+    }
+}
+
+/// The agents, or the one station, that a fault hits.
+fn entities<P: Ports>(engine: &Engine<P>, target: &FaultTarget, provider: Option<StationId>) -> Vec<u32> {
+    let agent_count = engine.agents.count();
+    let station = |station: Option<StationId>| station.map(|station| station.0).into_iter().collect();
+    match target {
+        FaultTarget::Coordinator(name) => station(engine.plant.coordinator_named(name.as_deref())),
+        FaultTarget::Store => station(engine.plant.first_store()),
+        FaultTarget::Provider => station(provider),
+        FaultTarget::Gate(index) => vec![AgentId(agent_count + index).mind().0],
+        FaultTarget::Agent(agent) => Some(*agent).filter(|agent| *agent < agent_count).into_iter().collect(),
+        FaultTarget::Agents(ratio) => {
+            let hit_among = |count: u32| (f64::from(count) * ratio + 1e-9).floor();
+            (0..agent_count).filter(|agent| hit_among(agent + 1) > hit_among(*agent)).collect()
+        }
+        FaultTarget::Wire => vec![0],
+    }
+}
+
+/// The released tasks that a coordinator may know: those for which no message of the client is in flight.
+pub(in crate::swarm) fn submitted_tasks<P: Ports>(engine: &Engine<P>) -> Vec<TaskId> {
+    let mut is_known = engine.tasks.released();
+    let from_clients = engine.plant.jobs.iter().filter(|(_, job)| job.message.from == Party::Client);
+    for (_, job) in from_clients.filter(|(_, job)| !job.stage.is_decision() && job.message.task.is_task()) {
+        is_known[job.message.task.index()] = false;
+    }
+    (0..).zip(is_known).filter(|(_, is_known)| *is_known).map(|(index, _)| TaskId(index)).collect()
+}

@@ -1,0 +1,235 @@
+//! How outcomes enter an agent's memory, and which outcomes a decision emits.
+
+use ceiling_outcome::{Absorbed, Outcome, Policy, Signature};
+
+use super::archive::{Archive, Told};
+use super::{Decision, Knowledge};
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::{AgentId, ArchiveShape, Filed, KnowledgeLaw, Packet, Ports, Recorder, TaskId, Workload};
+
+impl Knowledge {
+    pub(in crate::swarm) fn law(&self) -> &KnowledgeLaw {
+        &self.law
+    }
+
+    /// Offers a packet for the next decision of `task`.
+    pub(in crate::swarm) fn offer<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        task: TaskId,
+        packet: &Packet,
+    ) {
+        let (now_ns, policy) = (engine.now().as_ns(), self.law.policy);
+        let task = engine.tasks.get_mut(task);
+        if let Some(score) = policy.score(packet, task.work.problem.signature, now_ns) {
+            self.offers_mut(task).offer(score, packet, policy.top_k);
+        }
+    }
+
+    /// Applies the agent's definition of similarity and its network to the problem of `task`.
+    #[inline]
+    pub(in crate::swarm) fn apply_view<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        task: TaskId,
+    ) {
+        let state = engine.tasks.get_mut(task);
+        if let Some(views) = self.views.as_mut().filter(|_| state.work.problem.is_some()) {
+            views.look(agent, task.index(), state);
+        }
+    }
+
+    /// The centre of a field of interest under the agent's current view.
+    pub(in crate::swarm) fn field_in_view(&self, agent: AgentId, centre: Signature) -> Signature {
+        self.views.as_ref().map_or(centre, |views| views.field(agent, centre))
+    }
+
+    /// Stores a packet that has reached `agent`. Returns whether the packet or its feedback was new.
+    pub(in crate::swarm) fn learn<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        packet: &Packet,
+    ) -> bool {
+        let is_own_lie = packet.originator() == agent && self.deceives(agent);
+        !is_own_lie && self.store(engine, agent, packet)
+    }
+
+    /// Stores the packets that were offered for `task` in the memory of its agent.
+    #[inline]
+    pub(in crate::swarm) fn keep_offered<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
+        let state = engine.tasks.get(task);
+        let Some(agent) = state.agent().filter(|_| state.work.problem.is_some()) else { return };
+        for index in 0.. {
+            let Some(packet) = self.offered(engine.tasks.get(task)).nth(index) else { break };
+            // An agent that does not store the packet can still use it for this task.
+            if !self.learn(engine, agent, &packet) {
+                report_usable(engine, agent, &packet);
+            }
+        }
+    }
+
+    /// Records the result of a decision, and stores it in the agent's memory. Returns the packets that the agent emits.
+    #[inline]
+    pub(in crate::swarm) fn conclude<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        task: TaskId,
+    ) -> Told {
+        let (now, is_aborted) = (engine.now(), engine.is_aborted(task));
+        let state = engine.tasks.get_mut(task);
+        if !state.work.problem.is_some() {
+            return Told::default();
+        }
+        if is_aborted {
+            self.forget(state);
+            return Told::default();
+        }
+        let decision = self.decided(state);
+        state.spend_tokens(&decision, self.law.reuse_output_tokens);
+        engine.recorder.on_decided(now, agent, state, &decision);
+        if let Some(log) = engine.latency.trace() {
+            log.note_decided(now, agent, state, &decision);
+        }
+        let experience = self.feedback(engine, agent, &decision);
+        let told = Told { experience, finding: self.finding(engine, agent, task, &decision) };
+        self.update_view(engine, agent, task, &decision);
+        if let Some(archive) = self.archive.as_mut().filter(|_| told.packets().next().is_some()) {
+            archive.attach(task, told);
+        }
+        told
+    }
+
+    pub(in crate::swarm) fn open_archive(&mut self, shape: ArchiveShape) {
+        self.archive = Some(Archive::new(shape));
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn archive(&self) -> Option<&Archive> {
+        self.archive.as_ref()
+    }
+
+    /// Files the packets that came with the result of `task` in the archive.
+    pub(in crate::swarm) fn file<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
+        let Some(archive) = &mut self.archive else { return };
+        let policy = Policy { capacity: archive.shape.capacity, ..self.law.policy };
+        let (mut retained, mut discarded) = (0, 0);
+        for packet in archive.detach(task).packets() {
+            let filed = Filed::into_index(&mut archive.index, *packet, &policy);
+            retained += filed.retained;
+            discarded += filed.discarded;
+        }
+        engine.retain(retained);
+        engine.discard(discarded);
+    }
+
+    /// Offers the archive's best outcomes for the problem of `task`. Returns their size in bytes.
+    pub(in crate::swarm) fn brief<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) -> u32 {
+        if let Some(agent) = engine.tasks.get(task).agent() {
+            self.apply_view(engine, agent, task);
+        }
+        let (now_ns, policy) = (engine.now().as_ns(), self.law.policy);
+        let state = engine.tasks.get_mut(task);
+        let problem = state.work.problem;
+        let Some(archive) = self.archive.take_if(|_| problem.is_some()) else { return 0 };
+        let ranking = self.offers_mut(state);
+        archive.index.rank(problem.signature, now_ns, &policy, ranking);
+        let bytes = ranking.iter().map(|(_, packet)| packet.bytes()).sum();
+        self.archive = Some(archive);
+        bytes
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn prefetch_memory(&self, agent: AgentId) {
+        self.memories.prefetch(agent);
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn prefetch_copies(&self, agent: AgentId, packets: &[Packet]) {
+        self.memories.prefetch_copies(agent, packets);
+    }
+
+    fn store<P: Ports>(&mut self, engine: &mut Engine<P>, agent: AgentId, packet: &Packet) -> bool {
+        if !packet.record().is_empty() && self.memories.update(agent, packet) {
+            return true;
+        }
+        match self.memories.absorb(agent, *packet, &self.law.policy) {
+            Absorbed::Copy => {
+                engine.recorder.on_copy(engine.now());
+                return false;
+            }
+            Absorbed::Refused => return false,
+            Absorbed::Displaced(oldest) => engine.discard(oldest.bytes()),
+            Absorbed::Kept => (),
+        }
+        engine.retain(packet.bytes());
+        report_usable(engine, agent, packet);
+        true
+    }
+
+    /// The packet that `agent` has tried, with the result of the reuse, if agents give feedback.
+    fn feedback<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        decision: &Decision,
+    ) -> Option<Packet> {
+        let tried = decision.reused.as_ref().filter(|_| self.law.has_feedback)?;
+        let packet = self.experience(agent, tried, !decision.has_failed);
+        self.store(engine, agent, &packet);
+        // A deceiver has published another answer under this packet's number.
+        (packet.originator() != agent || !self.deceives(agent)).then_some(packet)
+    }
+
+    /// The packet that publishes a decision, if the agent emits one.
+    fn finding<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        task: TaskId,
+        decision: &Decision,
+    ) -> Option<Packet> {
+        let (now, state) = (engine.now(), engine.tasks.get(task));
+        let (answer, confidence) = decision.told?;
+        let packet = self.packet(state, answer, confidence, now);
+        // A deceiver remembers its true result.
+        let is_honest = (answer, confidence) == (decision.answer, decision.confidence);
+        let believed =
+            if is_honest { packet } else { self.packet(state, decision.answer, decision.confidence, now) };
+        let interested_count = engine.workload.interested_count(agent, packet.problem());
+        engine.recorder.on_emitted(now, interested_count);
+        self.store(engine, agent, &believed);
+        Some(packet)
+    }
+
+    /// Lets `agent` reconsider its definition of similarity and its network after a decision.
+    fn update_view<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        task: TaskId,
+        decision: &Decision,
+    ) {
+        let now = engine.now();
+        let Some(views) = &mut self.views else { return };
+        if let Some(similarity) = &mut views.similarity {
+            let by_reuse = decision.reused.is_some() && !decision.has_failed;
+            similarity.note(agent, engine.tasks.get(task).view().definition - 1, by_reuse);
+            engine.recorder.on_similarity_judged(now, similarity.preferring_first_count());
+        }
+        if let Some(networks) = &mut views.networks {
+            let has_moved = networks.end(agent, now);
+            engine.recorder.on_networks_compared(now, networks.first_count(), has_moved);
+        }
+    }
+}
+
+/// Reports that `agent` can use a packet, unless the packet is its own.
+fn report_usable<P: Ports>(engine: &mut Engine<P>, agent: AgentId, packet: &Packet) {
+    if packet.originator() != agent {
+        let is_interested = engine.workload.is_interested(agent, packet.problem());
+        engine.recorder.on_usable(engine.now(), agent, packet, is_interested);
+    }
+}

@@ -1,0 +1,192 @@
+//! Messaging: a message is sent at one station, crosses the network, and is handled at another.
+//!
+//! A message that is lost or rejected is sent again after a backoff, unless it is expendable.
+
+pub(in crate::swarm) mod polling;
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::stations::{JobId, Visit, VisitTable};
+
+use super::accounting::trace_log;
+use super::engine::Engine;
+use crate::swarm::state::job::Stage;
+use crate::swarm::state::traffic::Traffic;
+use crate::swarm::transport::{Passage, Wire};
+use crate::swarm::{Costs, Event, Message, Part, Party, Ports, StationId};
+
+/// The network, and the costs and counts of messages.
+pub(in crate::swarm) struct Messaging {
+    wire: Wire,
+    costs: Costs,
+    traffic: Traffic,
+    /// Agents that learn have many partners, whose table entries are rarely in the CPU cache.
+    prefetches_receivers: bool,
+}
+
+impl Messaging {
+    pub(in crate::swarm) fn new(
+        wire: Wire,
+        costs: Costs,
+        station_count: usize,
+        agents_learn: bool,
+    ) -> Messaging {
+        Messaging { wire, costs, traffic: Traffic::new(station_count), prefetches_receivers: agents_learn }
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn costs(&self) -> &Costs {
+        &self.costs
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn traffic(&self) -> &Traffic {
+        &self.traffic
+    }
+
+    /// Starts or ends a fault that loses a fraction of all messages.
+    pub(in crate::swarm) fn change_loss(&mut self, ratio: f64, begins: bool) {
+        self.wire.change_outage(ratio, begins);
+    }
+
+    /// Queues a message for sending at its sender's station, together with `own_cpu`.
+    #[inline(always)]
+    pub(in crate::swarm) fn send<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        message: Message,
+        own_cpu: SimDuration,
+    ) {
+        let Party::Station(sender) = message.from else { panic!("a client sends with `submit`") };
+        let job = insert(engine, message, Stage::Sending);
+        let demand = own_cpu + self.costs.sending(self.costs.send, message.bytes);
+        if demand.is_zero() || engine.is_at_gate(sender) {
+            self.transmit(engine, job);
+        } else {
+            engine.enqueue(sender, job, demand);
+        }
+    }
+
+    /// Puts a message on the network without CPU time at its sender.
+    #[inline(always)]
+    pub(in crate::swarm) fn send_at_once<P: Ports>(&mut self, engine: &mut Engine<P>, message: Message) {
+        let job = insert(engine, message, Stage::Sending);
+        self.transmit(engine, job);
+    }
+
+    /// Moves a message from its sender's station to the network.
+    #[inline]
+    pub(in crate::swarm) fn transmit<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        let now = engine.now();
+        let entry = engine.plant.jobs.get_mut(job);
+        entry.stage = Stage::OnWire;
+        let message = entry.message;
+        if let Some(log) = engine.latency.trace() {
+            log.note_sent(job, now);
+        }
+        self.traffic.count_sent(&message, engine.settings.window.contains(now));
+        if !P::IS_PLAIN && self.prefetches_receivers {
+            self.traffic.prefetch_link(&message);
+            engine.plant.prefetch(message.to);
+        }
+        if engine.outages.get().is_some_and(|outages| outages.blocks(&message, engine.agents.count())) {
+            return self.reject(engine, job);
+        }
+        match self.wire.passage(sender_index(engine, &message), message.bytes) {
+            Passage::Arrives(after) => engine.calendar.schedule(now + after, Event::Arrived { job }),
+            Passage::Lost => self.reject(engine, job),
+        }
+    }
+
+    /// Queues a message at its receiver, or rejects it if the queue is full. Returns whether its handling starts now.
+    #[inline(always)]
+    pub(in crate::swarm) fn admit<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) -> bool {
+        let message = engine.message(job);
+        if engine.plant.is_full(message.to) {
+            self.reject(engine, job);
+            return false;
+        }
+        self.count_delivered(engine, &message);
+        engine.arrive(message.to, job, SimDuration::ZERO)
+    }
+
+    /// Delivers a message that costs no CPU, without queueing. `message` is the job's message, perhaps with a new tag.
+    #[inline(always)]
+    pub(in crate::swarm) fn pass<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId, message: Message) {
+        engine.plant.jobs.get_mut(job).message = message;
+        if engine.latency.is_traced() && message.to != StationId::CLIENT {
+            *engine.plant.jobs.visit_mut(job) = Visit::arriving(engine.now(), SimDuration::ZERO);
+            trace_log::log_service(engine, message.to, job);
+        }
+        if engine.changes.is_some() && engine.plant.coordinator_index(message.to).is_some() {
+            engine.refresh_context(message.task);
+        }
+        self.count_delivered(engine, &message);
+    }
+
+    /// Counts a message as dropped, and lets its sender retry.
+    pub(in crate::swarm) fn reject<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        self.traffic.dropped += 1;
+        self.back_off(engine, job);
+    }
+
+    /// Schedules the next attempt to send a message. An expendable message is lost for good instead.
+    pub(in crate::swarm) fn back_off<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        if engine.message(job).is_expendable {
+            let message = remove(engine, job);
+            return engine.pending.lost.push_back(message);
+        }
+        let attempt = engine.plant.jobs.get_mut(job).await_retry(Stage::Resting);
+        let delay = self.wire.backoff(attempt, sender_index(engine, &engine.message(job)));
+        engine.retry_after(job, delay);
+    }
+
+    /// Sends a message again after its backoff.
+    pub(in crate::swarm) fn resend<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        let message = engine.message(job);
+        engine.charge(message.task, Part::Retry);
+        if let Party::Station(sender) = message.from {
+            let demand =
+                self.costs.sending(engine.plant.send_of(sender).unwrap_or(self.costs.send), message.bytes);
+            if !demand.is_zero() && !engine.is_at_gate(sender) {
+                engine.plant.jobs.get_mut(job).stage = Stage::Sending;
+                return engine.enqueue(sender, job, demand);
+            }
+        }
+        self.transmit(engine, job);
+    }
+
+    #[inline(always)]
+    fn count_delivered<P: Ports>(&mut self, engine: &Engine<P>, message: &Message) {
+        self.traffic.count_delivered(message, engine.now() >= engine.settings.window.closes_at());
+    }
+}
+
+/// Queues a plane's own work at a station.
+pub(in crate::swarm) fn serve<P: Ports>(engine: &mut Engine<P>, work: Message, demand: SimDuration) {
+    let job = insert(engine, work, Stage::Serving);
+    let demand = if engine.is_at_gate(work.to) { SimDuration::ZERO } else { demand };
+    engine.enqueue(work.to, job, demand);
+}
+
+/// Removes a message from the job table, and its bytes from the retained state.
+#[inline(always)]
+pub(in crate::swarm) fn remove<P: Ports>(engine: &mut Engine<P>, job: JobId) -> Message {
+    let message = engine.plant.jobs.remove(job);
+    engine.discard(message.bytes);
+    message
+}
+
+#[inline(always)]
+fn insert<P: Ports>(engine: &mut Engine<P>, message: Message, stage: Stage) -> JobId {
+    engine.retain(message.bytes);
+    engine.plant.jobs.insert(message, stage)
+}
+
+/// The index of a sender's random stream for jitter and loss. All clients share the last one.
+#[inline]
+fn sender_index<P: Ports>(engine: &Engine<P>, message: &Message) -> usize {
+    match message.from {
+        Party::Station(station) => station.index(),
+        Party::Client => engine.plant.station_count(),
+    }
+}

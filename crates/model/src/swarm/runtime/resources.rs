@@ -1,0 +1,272 @@
+//! Resources that work holds in addition to its agent: a lock, a connection pool, slots.
+//!
+//! ```text
+//! agent taken ─▶ acquire each resource that is held throughout ─▶ work ─▶ acquire, use and release each other one
+//! ```
+//!
+//! A resource is a station with one core for each unit. Work that finds no free unit queues, polls or is abandoned,
+//! and its agent is blocked meanwhile. A workflow may also hold units from before its first step until it ends.
+//!
+//! The wait for a unit is charged to [`Part::StationWait`], and the use of a unit to [`Part::Decide`]. The messages that
+//! acquire and release a unit are not modelled.
+
+pub(in crate::swarm) mod records;
+
+use ceiling_core::internal::{Pool, Stream};
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::random::mixed;
+use ceiling_core::stations::JobId;
+
+use super::engine::Engine;
+use crate::swarm::state::job::Stage;
+use crate::swarm::{
+    Fate, HeldResources, Kind, Message, Needs, Part, Party, Ports, Recorder, ResourceLaw, StationId, Tag,
+    TaskId,
+};
+
+/// The resources of a run and their holders. A tag names a holder.
+///
+/// A method that returns `Option<JobId>` returns a decision that now has all the units that it holds throughout. The
+/// caller must start its work.
+pub(in crate::swarm) struct Resources {
+    configuration: HeldResources,
+    holders: Pool<Holder>,
+}
+
+/// A decision or a whole workflow that needs resources.
+#[derive(Clone, Debug, Default)]
+struct Holder {
+    /// `None` for a whole workflow.
+    decision: Option<JobId>,
+    /// The number of phases that have begun: one for each unit held throughout, the work, one for each other unit.
+    phase_count: usize,
+    /// The units that are released at the end, in the order of their acquisition.
+    units: Vec<JobId>,
+    /// The unit that the holder waits for, or uses for a limited time.
+    current: Option<JobId>,
+    /// When it asked for that unit.
+    asked_at: SimTime,
+    /// The model call of the decision.
+    call: Option<Tag>,
+}
+
+/// What a holder waits for.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) struct Awaited {
+    pub(in crate::swarm) call: Option<Tag>,
+    pub(in crate::swarm) unit: Option<JobId>,
+}
+
+impl Awaited {
+    pub(in crate::swarm) fn is_any(self) -> bool {
+        self.call.is_some() || self.unit.is_some()
+    }
+}
+
+impl Resources {
+    /// Returns `None` if there are no resources.
+    pub(in crate::swarm) fn new(configuration: HeldResources) -> Option<Self> {
+        (!configuration.laws.is_empty()).then(|| Resources { configuration, holders: Pool::default() })
+    }
+
+    /// Whether the step of `task` needs any resource.
+    #[inline]
+    pub(in crate::swarm) fn are_needed<P: Ports>(&self, engine: &Engine<P>, task: TaskId) -> bool {
+        !self.needs(engine, task).is_empty()
+    }
+
+    /// Starts to acquire the resources of a decision, and stores the holder's tag in the decision's job.
+    pub(in crate::swarm) fn acquire<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        decision: JobId,
+    ) -> Option<JobId> {
+        let tag = self.open(Some(decision));
+        engine.plant.jobs.get_mut(decision).message.tag = tag;
+        self.begin_next_phase(engine, tag, engine.message(decision).task)
+    }
+
+    /// Starts to acquire the resources that a workflow holds as a whole. Returns whether there are any. The workflow is
+    /// then released again when it has them all.
+    pub(in crate::swarm) fn acquire_for_workflow<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        task: TaskId,
+    ) -> bool {
+        if self.configuration.of_workflows.is_empty() {
+            return false;
+        }
+        let tag = self.open(None);
+        engine.workflows.set_held(engine.tasks.get(task).workflow, tag);
+        self.begin_next_phase(engine, tag, task);
+        true
+    }
+
+    /// Whether a decision has a phase left.
+    pub(in crate::swarm) fn has_next_phase<P: Ports>(
+        &self,
+        engine: &Engine<P>,
+        tag: Tag,
+        task: TaskId,
+    ) -> bool {
+        let needs = self.needs(engine, task);
+        self.holders[tag.0 as usize].phase_count <= needs.throughout.len() + needs.for_parts.len()
+    }
+
+    /// Asks for the next unit of a holder, or lets it work if it has all that it holds throughout.
+    pub(in crate::swarm) fn begin_next_phase<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        tag: Tag,
+        task: TaskId,
+    ) -> Option<JobId> {
+        let holder = self.holder(tag);
+        let (phase, decision) = (holder.phase_count, holder.decision);
+        holder.phase_count += 1;
+        let resource = if decision.is_some() {
+            let Needs { throughout, for_parts, .. } = self.needs(engine, task);
+            match phase.checked_sub(throughout.len()) {
+                None => throughout[phase],
+                Some(0) => return decision,
+                Some(after_work) => for_parts[after_work - 1].0,
+            }
+        } else if let Some(resource) = self.configuration.of_workflows.get(phase) {
+            *resource
+        } else {
+            engine.pending.releases.push_back(task);
+            return None;
+        };
+        let station = engine.plant.resource(resource.into());
+        let message = Message { tag, ..Message::new(Party::Client, station, task, 0, Kind(0)) };
+        let unit = engine.plant.jobs.insert(message, Stage::Holding);
+        let holder = self.holder(tag);
+        (holder.asked_at, holder.current) = (engine.now(), Some(unit));
+        self.request(engine, unit)
+    }
+
+    /// Lets a decision that is made again repeat the phases after its work.
+    pub(in crate::swarm) fn repeat_after_work<P: Ports>(
+        &mut self,
+        engine: &Engine<P>,
+        tag: Tag,
+        task: TaskId,
+    ) {
+        self.holder(tag).phase_count = self.needs(engine, task).throughout.len() + 1;
+    }
+
+    /// Takes a unit, queues for it, or schedules the next request.
+    pub(in crate::swarm) fn request<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        unit: JobId,
+    ) -> Option<JobId> {
+        let Message { to: station, task, .. } = engine.message(unit);
+        let law = self.law(engine, station);
+        let is_exhausted = !engine.plant.has_free_core(station);
+        if is_exhausted && law.kills {
+            engine.abort(task, Fate::GivenUp);
+            engine.plant.jobs.get_mut(unit).stage = Stage::Asking;
+            engine.retry_after(unit, SimDuration::ZERO);
+            return None;
+        }
+        if is_exhausted && let Some(interval) = &law.asks_again {
+            let attempt = engine.plant.jobs.get_mut(unit).await_retry(Stage::Asking);
+            let word = mixed(Stream::RESOURCE_RETRY.draw(engine.tasks.get(task).work.key), attempt.into());
+            engine.retry_after(unit, interval.duration(word));
+            return None;
+        }
+        engine.plant.jobs.get_mut(unit).stage = Stage::Holding;
+        if engine.arrive(station, unit, SimDuration::ZERO) { self.grant(engine, unit) } else { None }
+    }
+
+    /// Gives a unit to the holder whose turn it is.
+    pub(in crate::swarm) fn grant<P: Ports>(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
+        engine.end_wait(unit, Part::StationWait);
+        let Message { tag, task, to: station, .. } = engine.message(unit);
+        let use_time = self.use_time(engine, tag, task);
+        let (ends_at, end) = engine.occupy(unit, use_time.unwrap_or_default())?;
+        let (now, holder) = (engine.now(), self.holder(tag));
+        engine.recorder.on_unit_taken(now, resource_index(engine, station), now - holder.asked_at);
+        if use_time.is_some() {
+            engine.calendar.schedule(ends_at, end);
+            return None;
+        }
+        holder.current = None;
+        holder.units.push(unit);
+        // The task may have ended when the unit is released.
+        engine.plant.jobs.get_mut(unit).message.task = TaskId::NONE;
+        self.begin_next_phase(engine, tag, task)
+    }
+
+    /// Whether work is abandoned if it finds no free unit at `station`.
+    pub(in crate::swarm) fn abandons_work<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> bool {
+        self.law(engine, station).kills
+    }
+
+    /// Removes the unit that a decision has used or has failed to get. Returns that decision.
+    pub(in crate::swarm) fn end_current<P: Ports>(&mut self, engine: &mut Engine<P>, unit: JobId) -> JobId {
+        let holder = self.holder(engine.plant.jobs.remove(unit).tag);
+        holder.current = None;
+        holder.decision.expect("a whole workflow only queues for units, and holds them to its end")
+    }
+
+    /// Takes the oldest unit of a holder that ends. After the last unit it removes the holder.
+    pub(in crate::swarm) fn take_unit(&mut self, tag: Tag) -> Option<JobId> {
+        let units = &mut self.holder(tag).units;
+        if units.is_empty() {
+            self.holders.release(tag.0);
+            return None;
+        }
+        Some(units.remove(0))
+    }
+
+    pub(in crate::swarm) fn awaited(&self, tag: Tag) -> Awaited {
+        let holder = &self.holders[tag.0 as usize];
+        Awaited { call: holder.call, unit: holder.current }
+    }
+
+    pub(in crate::swarm) fn set_call(&mut self, tag: Tag, call: Option<Tag>) {
+        self.holder(tag).call = call;
+    }
+
+    /// Follows a decision to its new slot in the job table.
+    pub(in crate::swarm) fn move_decision(&mut self, tag: Tag, decision: JobId) {
+        self.holder(tag).decision = Some(decision);
+    }
+
+    fn open(&mut self, decision: Option<JobId>) -> Tag {
+        let tag = Tag(self.holders.reuse_or(Holder::default));
+        let holder = self.holder(tag);
+        (holder.decision, holder.phase_count, holder.current, holder.call) = (decision, 0, None, None);
+        tag
+    }
+
+    /// How long a holder uses its current unit; `None` if it holds the unit throughout.
+    fn use_time<P: Ports>(&self, engine: &Engine<P>, tag: Tag, task: TaskId) -> Option<SimDuration> {
+        let holder = &self.holders[tag.0 as usize];
+        holder.decision?;
+        let needs = self.needs(engine, task);
+        let index = holder.phase_count.checked_sub(needs.throughout.len() + 2)?;
+        let (_, time) = needs.for_parts.get(index)?;
+        let task = engine.tasks.get(task);
+        let speed = engine.agents.speed(task.agent());
+        let time = time.duration(mixed(Stream::HOLD_TIME.draw(task.work.key), index as u64));
+        Some(if speed == 1.0 { time } else { time.scaled(1.0 / speed) })
+    }
+
+    fn holder(&mut self, tag: Tag) -> &mut Holder {
+        &mut self.holders[tag.0 as usize]
+    }
+
+    fn needs<P: Ports>(&self, engine: &Engine<P>, task: TaskId) -> &Needs {
+        &self.configuration.needs[engine.tasks.get(task).step().map_or(0, usize::from)]
+    }
+
+    fn law<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> &ResourceLaw {
+        &self.configuration.laws[resource_index(engine, station)]
+    }
+}
+
+fn resource_index<P: Ports>(engine: &Engine<P>, station: StationId) -> usize {
+    engine.plant.resource_index(station).expect("a unit belongs to a resource")
+}

@@ -1,0 +1,168 @@
+//! Shared records, which concurrent steps read and write.
+//!
+//! ```text
+//! one step:  reads version 7 ─────────────▶ writes version 8
+//! another:        reads version 7 ──────────────▶ writes version 9, without seeing 8
+//! ```
+//!
+//! A step reads its record when its work starts, and writes it when the work ends. If another step has written
+//! meanwhile, either that update is lost, or the conflict is detected and the step is repeated with a new duration. The
+//! record is drawn from the workflow's key, so all steps of a workflow update the same one.
+//!
+//! If newer work cancels waiting work, a workflow is overtaken when another is released for the same record before any
+//! of its steps has started. The messages that read and write a record are not modelled.
+
+use ceiling_core::internal::Stream;
+use ceiling_core::kernel::SimTime;
+use ceiling_core::random::below;
+
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::state::workflow::WorkflowId;
+use crate::swarm::{Fate, HeldResources, Ports, Recorder, TaskId};
+
+/// The configuration of one kind of record.
+#[derive(Clone, Debug)]
+pub struct RecordLaw {
+    /// The name of the kind.
+    pub name: String,
+    /// The number of records.
+    pub count: u32,
+    /// Whether a write detects that the record has changed since it was read. The step is then repeated.
+    pub notices_conflicts: bool,
+    /// Whether newer work cancels work that still waits for the same record.
+    pub cancels_waiting: bool,
+}
+
+/// The records of a run. Records of all kinds are numbered consecutively.
+pub(in crate::swarm) struct Records {
+    laws: Vec<RecordLaw>,
+    /// By step: the kind that it updates.
+    updates: Vec<Option<u16>>,
+    /// By kind: the number of its first record.
+    offsets: Vec<usize>,
+    /// By record: the number of writes.
+    versions: Vec<u32>,
+    /// By task slot.
+    reads: Vec<Read>,
+    /// By kind: the time in the window between read and write, of the updates that were written.
+    updating_ns: Vec<u128>,
+    /// By record: its newest workflow, while that waits. Empty if no kind cancels waiting work.
+    waiting: Vec<Option<Waiting>>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Read {
+    version: u32,
+    at: SimTime,
+}
+
+/// A workflow of which no step has started.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Waiting {
+    Task(TaskId),
+    Steps(WorkflowId),
+}
+
+impl Waiting {
+    fn of<P: Ports>(engine: &Engine<P>, task: TaskId) -> Waiting {
+        let workflow = engine.tasks.get(task).workflow;
+        if workflow.is_some() { Waiting::Steps(workflow) } else { Waiting::Task(task) }
+    }
+}
+
+impl Records {
+    /// Returns `None` if there are no records.
+    pub(in crate::swarm) fn new(laws: Vec<RecordLaw>, held: &HeldResources) -> Option<Self> {
+        if laws.is_empty() {
+            return None;
+        }
+        let mut record_count = 0;
+        let mut offsets = Vec::new();
+        for law in &laws {
+            offsets.push(record_count);
+            record_count += law.count as usize;
+        }
+        let waiting_count = if laws.iter().any(|law| law.cancels_waiting) { record_count } else { 0 };
+        Some(Records {
+            updates: held.needs.iter().map(|needs| needs.updates).collect(),
+            offsets,
+            versions: vec![0; record_count],
+            reads: Vec::new(),
+            updating_ns: vec![0; laws.len()],
+            waiting: vec![None; waiting_count],
+            laws,
+        })
+    }
+
+    pub(in crate::swarm) fn updating_ns(&self) -> &[u128] {
+        &self.updating_ns
+    }
+
+    /// The record that the step of `task` updates, if any.
+    pub(in crate::swarm) fn record_of<P: Ports>(&self, engine: &Engine<P>, task: TaskId) -> Option<usize> {
+        Some(self.record(self.kind(engine, task)?, engine.workflow_key(task)))
+    }
+
+    /// Reads the record of a step that starts.
+    pub(in crate::swarm) fn read<P: Ports>(&mut self, engine: &Engine<P>, task: TaskId) {
+        self.end_waiting(engine, task);
+        let Some(record) = self.record_of(engine, task) else { return };
+        if self.reads.len() <= task.index() {
+            self.reads.resize(task.index() + 1, Read::default());
+        }
+        self.reads[task.index()] = Read { version: self.versions[record], at: engine.now() };
+    }
+
+    /// Writes the record of a step that ends. Returns `false` if it detects a conflict instead.
+    pub(in crate::swarm) fn write<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) -> bool {
+        let Some(kind) = self.kind(engine, task) else { return true };
+        let (now, record) = (engine.now(), self.record(kind, engine.workflow_key(task)));
+        let read = self.reads[task.index()];
+        let has_changed = self.versions[record] != read.version;
+        if has_changed && self.laws[usize::from(kind)].notices_conflicts {
+            engine.recorder.on_conflict(now);
+            return false;
+        }
+        self.versions[record] = self.versions[record].wrapping_add(1);
+        self.updating_ns[usize::from(kind)] += u128::from(engine.settings.window.overlap_ns(read.at, now));
+        engine.recorder.on_record_written(now, record, engine.tasks.get(task).released_at, has_changed);
+        true
+    }
+
+    /// Lets a new workflow overtake the workflows that wait for the same records.
+    pub(in crate::swarm) fn overtake<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
+        for record in self.contested(engine.workflow_key(task)) {
+            match self.waiting[record].replace(Waiting::of(engine, task)) {
+                Some(Waiting::Task(older)) => engine.abort(older, Fate::Overtaken),
+                Some(Waiting::Steps(older)) if engine.workflows.fate(older) == Fate::Open => {
+                    engine.workflows.doom(older, Fate::Overtaken);
+                }
+                _ => (),
+            }
+        }
+    }
+
+    /// Records that the workflow of `task` has started or ended, so that it cannot be overtaken.
+    pub(in crate::swarm) fn end_waiting<P: Ports>(&mut self, engine: &Engine<P>, task: TaskId) {
+        for record in self.contested(engine.workflow_key(task)) {
+            self.waiting[record].take_if(|waiting| *waiting == Waiting::of(engine, task));
+        }
+    }
+
+    fn kind<P: Ports>(&self, engine: &Engine<P>, task: TaskId) -> Option<u16> {
+        self.updates[engine.tasks.get(task).step().map_or(0, usize::from)]
+    }
+
+    fn record(&self, kind: u16, workflow_key: u64) -> usize {
+        let word = Stream::RECORD.draw_at(workflow_key, kind);
+        self.offsets[usize::from(kind)] + below(word, self.laws[usize::from(kind)].count.into()) as usize
+    }
+
+    /// The records of a workflow for which newer work cancels waiting work.
+    fn contested(&self, workflow_key: u64) -> Vec<usize> {
+        let kinds = (0..self.laws.len() as u16).filter(|kind| {
+            self.laws[usize::from(*kind)].cancels_waiting && self.updates.contains(&Some(*kind))
+        });
+        kinds.map(|kind| self.record(kind, workflow_key)).collect()
+    }
+}

@@ -1,0 +1,161 @@
+//! The life of a workflow: its arrival, its release and its end.
+
+pub(in crate::swarm) mod changes;
+pub(in crate::swarm) mod context;
+pub(in crate::swarm) mod steps;
+
+use ceiling_core::kernel::SimTime;
+
+use super::decisions::Decisions;
+use super::engine::Engine;
+use crate::swarm::{
+    CompletedTask, Event, Fate, Ports, Recorder, Source, Tag, Task, TaskAddress, TaskId, Work, Workload,
+    WorkloadError,
+};
+
+/// Reads new work from the workload.
+#[derive(Debug, Default)]
+pub(in crate::swarm) struct Arrivals {
+    /// The work of the next arrival of an open workload.
+    next: Option<Work>,
+    error: Option<WorkloadError>,
+}
+
+impl Arrivals {
+    /// Schedules the first task of each client, or the first arrival.
+    pub(in crate::swarm) fn start<P: Ports>(&mut self, engine: &mut Engine<P>) {
+        let Source::Closed { client_count } = engine.workload.source() else {
+            return self.schedule_next(engine);
+        };
+        for client in 0..client_count {
+            let (task, released_at) = create_for_client(engine, client, 0);
+            engine.calendar.schedule(released_at, Event::Released { task });
+        }
+    }
+
+    pub(in crate::swarm) fn has_next(&self) -> bool {
+        self.next.is_some()
+    }
+
+    /// The error that has ended the reading of the workload, if any.
+    pub(in crate::swarm) fn error(&self) -> Option<&WorkloadError> {
+        self.error.as_ref()
+    }
+
+    /// Creates the task of the arrival that is due, and schedules the next arrival.
+    pub(in crate::swarm) fn take<P: Ports>(&mut self, engine: &mut Engine<P>) -> Option<TaskId> {
+        let work = self.next.take()?;
+        let number = engine.counters.counts().released as u32;
+        let task = engine.tasks.insert(Task::new(work, engine.now(), Task::NO_CLIENT, number));
+        self.schedule_next(engine);
+        Some(task)
+    }
+
+    fn schedule_next<P: Ports>(&mut self, engine: &mut Engine<P>) {
+        match engine.workload.next_arrival() {
+            Ok(None) => (),
+            Ok(Some(arrival)) => {
+                self.next = Some(arrival.work);
+                engine.calendar.schedule(arrival.at, Event::OpenReleased);
+            }
+            Err(error) => self.error = Some(error),
+        }
+    }
+}
+
+/// Starts the workflow of a new task. Returns `false` if the workflow first has to acquire resources.
+#[inline(always)]
+pub(in crate::swarm) fn release<P: Ports>(
+    engine: &mut Engine<P>,
+    decisions: &mut Decisions<P>,
+    task: TaskId,
+) -> bool {
+    let (now, has_steps) = (engine.now(), engine.has_steps());
+    let state = engine.tasks.get_mut(task);
+    state.is_released = true;
+    engine.counters.count_release(now);
+    engine.recorder.on_released(now);
+    if has_steps {
+        state.workflow = engine.workflows.begin(state.work.key, state.work.kind);
+    }
+    if let Some(records) = decisions.records.get_mut() {
+        records.overtake(engine, task);
+    }
+    !decisions.resources.get_mut().is_some_and(|resources| resources.acquire_for_workflow(engine, task))
+}
+
+/// Handles a reply that has reached the client of `task`. The workflow ends unless it awaits another reply.
+pub(in crate::swarm) fn notify_client<P: Ports>(
+    engine: &mut Engine<P>,
+    decisions: &mut Decisions<P>,
+    task: TaskId,
+) {
+    let workflow = engine.tasks.get(task).workflow;
+    if !workflow.is_some() || engine.workflows.is_done(workflow) || steps::close_end(engine, task) {
+        complete(engine, decisions, task);
+    } else {
+        steps::retire(engine, task);
+    }
+}
+
+/// Ends the workflow of `task`. Returns the next task of its client, if it has a client.
+pub(in crate::swarm) fn complete<P: Ports>(
+    engine: &mut Engine<P>,
+    decisions: &mut Decisions<P>,
+    task: TaskId,
+) -> Option<TaskId> {
+    let (now, fate) = (engine.now(), engine.fate(task));
+    if let Some(log) = engine.latency.trace() {
+        let state = engine.tasks.get(task);
+        let ended = CompletedTask {
+            task: TaskAddress::of(state),
+            released_at: state.released_at,
+            completed_at: now,
+            fate,
+        };
+        log.note_completed(task, ended, engine.settings.window.contains(state.released_at));
+    }
+    if let Some(records) = decisions.records.get_mut() {
+        records.end_waiting(engine, task);
+    }
+    let task = engine.tasks.end(task);
+    let (mut kept_bytes, mut held) = (0, Tag::NONE);
+    if !P::IS_PLAIN && task.workflow.is_some() {
+        engine.workflows.complete(task.workflow);
+        if fate == Fate::Open {
+            let barrier_ns = task.step().map_or(0, |step| engine.workflows.barrier_ns(task.workflow, step));
+            engine.recorder.on_joined(task, barrier_ns);
+        }
+        held = engine.workflows.held(task.workflow);
+        kept_bytes = engine.workflows.remove_task(task.workflow);
+    }
+    engine.counters.count_end(now, task, fate);
+    if fate == Fate::Open {
+        if !task.workflow.is_some() {
+            engine.recorder.on_step_ended(now, task, true);
+        }
+        engine.recorder.on_completed(now, task);
+    } else {
+        engine.recorder.on_lost(now, task, fate);
+    }
+    let (client, number) = (task.client, task.number);
+    engine.discard(kept_bytes);
+    decisions.release_units(engine, held);
+    if client == Task::NO_CLIENT {
+        return None;
+    }
+    let (next, released_at) = create_for_client(engine, client, number + 1);
+    match released_at == now {
+        true => engine.pending.releases.push_back(next),
+        false => engine.calendar.schedule(released_at, Event::Released { task: next }),
+    }
+    Some(next)
+}
+
+/// Creates a client's task. Returns it with its release time, which is after the think time.
+#[inline(always)]
+fn create_for_client<P: Ports>(engine: &mut Engine<P>, client: u32, number: u32) -> (TaskId, SimTime) {
+    let next = engine.workload.closed_task(client, number);
+    let released_at = engine.now() + next.think;
+    (engine.tasks.insert(Task::new(next.work, released_at, client, number)), released_at)
+}

@@ -1,0 +1,228 @@
+//! How a step gets the context that earlier steps have produced.
+//!
+//! ```text
+//! looking back: agent ──look_back──▶ the agent of an earlier step   (once for each such step)
+//!               agent ◀──context──── the agent of an earlier step
+//! carried:      the messages that hand the work on grow with its history
+//! ```
+//!
+//! An agent looks back before it queues the step, and is free for other work meanwhile. It asks for every ancestor
+//! step that is done by then, except those that it did itself. Each parallel question is a job at the sender. A question
+//! is handled and answered in one job. With serial questions, the handling of an answer includes the next question.
+//!
+//! If no step looks back, no context is carried either. Otherwise every step adds to it. Context that steps look back
+//! at is retained until the workflow ends. Each plane decides how much of a carried context it retains.
+
+use ceiling_core::kernel::SimDuration;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::messaging::Messaging;
+use crate::swarm::{Costs, Kind, Message, Party, Ports, Recorder, StepSet, Tag, TaskId};
+
+/// How a step comes to know what the steps before it have left.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ContextFlow {
+    /// It asks whoever did them.
+    LookBack,
+    /// The messages that lead to it bring it along.
+    Carried,
+}
+
+/// In which order a step that looks back asks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LookBack {
+    /// All at the same time.
+    Parallel,
+    /// One when the one before has answered, in the order of the steps.
+    Serial,
+}
+
+impl ContextFlow {
+    /// Its name, as it is written.
+    pub fn name(self) -> &'static str {
+        match self {
+            ContextFlow::LookBack => "look_back",
+            ContextFlow::Carried => "carried",
+        }
+    }
+}
+
+impl Kind {
+    /// A question for the context of a step.
+    const LOOK_BACK: Kind = Kind(14);
+    /// The answer.
+    const CONTEXT: Kind = Kind(15);
+
+    /// The kinds that are a fabric's own, with their names: the last of those before the learning planes.
+    pub const OF_CONTEXT: [(&'static str, Kind); 2] =
+        [("look_back", Kind::LOOK_BACK), ("context", Kind::CONTEXT)];
+
+    /// Whether a step that looks back sends it, or is answered with it.
+    #[inline]
+    pub(crate) fn is_of_context(self) -> bool {
+        self == Kind::LOOK_BACK || self == Kind::CONTEXT
+    }
+}
+
+/// The flow of context in a run.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) struct StepContext {
+    /// `None` if context costs nothing.
+    flow: Option<ContextFlow>,
+}
+
+impl StepContext {
+    pub(in crate::swarm) fn new(flow: Option<ContextFlow>) -> StepContext {
+        StepContext { flow }
+    }
+
+    /// The carried bytes that the step of `task` adds.
+    #[inline]
+    pub(in crate::swarm) fn added_bytes<P: Ports>(self, engine: &Engine<P>, task: TaskId) -> u32 {
+        if !self.uses(engine, ContextFlow::Carried) {
+            return 0;
+        }
+        engine.tasks.get(task).step().map_or(0, |step| bytes_of(engine, step))
+    }
+
+    /// The carried bytes of all ancestors of the step of `task` that are done.
+    #[inline]
+    pub(in crate::swarm) fn earlier_bytes<P: Ports>(self, engine: &Engine<P>, task: TaskId) -> u32 {
+        if !self.uses(engine, ContextFlow::Carried) {
+            return 0;
+        }
+        done_ancestors(engine, task).iter().map(|step| bytes_of(engine, step)).fold(0, u32::saturating_add)
+    }
+
+    /// Records that the step of `task` is done, and retains its context if later steps look back at it.
+    #[inline]
+    pub(in crate::swarm) fn end_step<P: Ports>(self, engine: &mut Engine<P>, task: TaskId) {
+        if !engine.has_steps() || !engine.tasks.get(task).workflow.is_some() {
+            return;
+        }
+        let (now, state) = (engine.now(), engine.tasks.get(task));
+        engine.recorder.on_step_ended(now, state, !engine.is_aborted(task));
+        if let Some(changes) = engine.changes.get() {
+            let age = changes.age(task, engine.workflows.key(state.workflow), state.released_at, now);
+            engine.recorder.on_context_used(now, age);
+        }
+        let Some(step) = state.step() else { return };
+        engine.workflows.note_done(state.workflow, step);
+        if self.uses(engine, ContextFlow::LookBack) {
+            retain_for_workflow(engine, task, bytes_of(engine, step));
+        }
+    }
+
+    /// Sends the first or all questions for the context of `task`. Returns whether there are any.
+    #[inline]
+    pub(in crate::swarm) fn look_back<P: Ports>(
+        self,
+        engine: &mut Engine<P>,
+        messaging: &mut Messaging,
+        task: TaskId,
+    ) -> bool {
+        if !engine.has_steps() || self.flow != Some(ContextFlow::LookBack) {
+            return false;
+        }
+        let steps = &engine.workflows.blueprint().steps;
+        let order = engine.tasks.get(task).step().and_then(|step| steps[usize::from(step)].look_back);
+        let Some(order) = order else { return false };
+        let mut next = next_to_ask(engine, task, None);
+        let asks = next.is_some();
+        while let Some(step) = next {
+            let account = match order {
+                LookBack::Parallel => engine.latency.fork(&mut engine.tasks, task, engine.calendar.now()),
+                LookBack::Serial => task,
+            };
+            messaging.send(engine, question(engine, task, account, step), SimDuration::ZERO);
+            next = next_to_ask(engine, task, Some(step)).filter(|_| order == LookBack::Parallel);
+        }
+        asks
+    }
+
+    #[inline]
+    fn uses<P: Ports>(self, engine: &Engine<P>, flow: ContextFlow) -> bool {
+        engine.has_steps() && self.flow == Some(flow) && engine.workflows.blueprint().looks_back()
+    }
+}
+
+/// Retains `bytes` until the workflow of `task` ends.
+pub(in crate::swarm) fn retain_for_workflow<P: Ports>(engine: &mut Engine<P>, task: TaskId, bytes: u32) {
+    if bytes > 0 {
+        engine.retain(bytes);
+        engine.workflows.keep(engine.tasks.get(task).workflow, bytes);
+    }
+}
+
+/// The CPU time to handle a question or an answer, including the message that is sent in response.
+pub(in crate::swarm) fn demand<P: Ports>(
+    engine: &Engine<P>,
+    costs: &Costs,
+    message: &Message,
+) -> SimDuration {
+    let response_bytes = match message.kind {
+        Kind::LOOK_BACK => Some(bytes_of(engine, message.tag.0 as u16)),
+        _ => next_question(engine, message).map(|next| next.bytes),
+    };
+    let sending = response_bytes.map_or(SimDuration::ZERO, |bytes| costs.sending(costs.send, bytes));
+    costs.handling(costs.handle, message.bytes) + sending
+}
+
+/// Answers a question, or continues the task that has received an answer.
+pub(in crate::swarm) fn on_handled<P: Ports>(
+    engine: &mut Engine<P>,
+    messaging: &mut Messaging,
+    message: Message,
+) {
+    let task = if message.task.is_branch() { engine.latency.parent_of(message.task) } else { message.task };
+    if message.kind == Kind::LOOK_BACK {
+        engine.refresh_context(task);
+        let Party::Station(asker) = message.from else { unreachable!("only agents look back") };
+        let (from, bytes) = (Party::Station(message.to), bytes_of(engine, message.tag.0 as u16));
+        messaging.send_at_once(engine, Message { from, to: asker, bytes, kind: Kind::CONTEXT, ..message });
+    } else if let Some(next) = next_question(engine, &message) {
+        messaging.send_at_once(engine, next);
+    } else if !message.task.is_branch() || engine.latency.join(&mut engine.tasks, message.task) {
+        engine.pending.with_context.push_back(task);
+    }
+}
+
+fn bytes_of<P: Ports>(engine: &Engine<P>, step: u16) -> u32 {
+    engine.workflows.blueprint().steps[usize::from(step)].context_bytes
+}
+
+fn done_ancestors<P: Ports>(engine: &Engine<P>, task: TaskId) -> StepSet {
+    let task = engine.tasks.get(task);
+    let Some(step) = task.step() else { return StepSet::EMPTY };
+    engine.workflows.done(task.workflow).and(engine.workflows.ancestors(step))
+}
+
+/// The first done ancestor after `last` that another agent did.
+fn next_to_ask<P: Ports>(engine: &Engine<P>, task: TaskId, last: Option<u16>) -> Option<u16> {
+    let state = engine.tasks.get(task);
+    let is_next =
+        |step: &u16| Some(*step) > last && engine.workflows.agent(state.workflow, *step) != state.agent();
+    done_ancestors(engine, task).iter().find(is_next)
+}
+
+/// The question that follows an answer, if the questions are serial.
+fn next_question<P: Ports>(engine: &Engine<P>, answer: &Message) -> Option<Message> {
+    if answer.task.is_branch() {
+        return None;
+    }
+    let step = next_to_ask(engine, answer.task, Some(answer.tag.0 as u16))?;
+    Some(question(engine, answer.task, answer.task, step))
+}
+
+/// The question of `task` for the context of `step`. Its waits are charged to `account`.
+fn question<P: Ports>(engine: &Engine<P>, task: TaskId, account: TaskId, step: u16) -> Message {
+    let task = engine.tasks.get(task);
+    let from = Party::Station(task.agent().expect("a step looks back once it has an agent").inbox());
+    let to = engine.workflows.agent(task.workflow, step).expect("a step that is done has an agent").inbox();
+    let bytes = engine.workflows.blueprint().look_back_bytes;
+    Message { tag: Tag(step.into()), ..Message::new(from, to, account, bytes, Kind::LOOK_BACK) }
+}

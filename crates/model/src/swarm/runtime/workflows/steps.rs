@@ -1,0 +1,114 @@
+//! Moves a workflow from step to step. Each step is a task that continues the latency account of an earlier one.
+
+use ceiling_core::internal::Stream;
+
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::state::workflow::{HandOff, WorkflowId};
+use crate::swarm::{AgentId, Part, Ports, Task, TaskId, Workload};
+
+/// The workflow and the step of `task`.
+///
+/// # Panics
+/// If the task stands for a whole workflow.
+pub(in crate::swarm) fn step_of<P: Ports>(engine: &Engine<P>, task: TaskId) -> (WorkflowId, u16) {
+    let task = engine.tasks.get(task);
+    (task.workflow, task.step().expect("the task is a step, and not a whole workflow"))
+}
+
+/// Gives `task` to `agent`. A coordinator that does so also passes on the current context.
+#[inline]
+pub(in crate::swarm) fn assign<P: Ports>(engine: &mut Engine<P>, task: TaskId, agent: AgentId) {
+    engine.tasks.get_mut(task).set_agent(agent);
+    record_agent(engine, task);
+    if engine.changes.is_some() && engine.plant.has_coordinators() {
+        engine.refresh_context(task);
+    }
+}
+
+/// Records the agent of a step in its workflow, so that later steps can ask it for context.
+#[inline]
+pub(in crate::swarm) fn record_agent<P: Ports>(engine: &mut Engine<P>, task: TaskId) {
+    if engine.has_steps() {
+        let task = engine.tasks.get(task);
+        if let Some((step, agent)) = task.step().zip(task.agent()) {
+            engine.workflows.set_agent(task.workflow, step, agent);
+        }
+    }
+}
+
+/// Creates a task for each successor of the step of `task`, and appends it to `followers`.
+pub(in crate::swarm) fn follow<P: Ports>(engine: &mut Engine<P>, task: TaskId, followers: &mut Vec<TaskId>) {
+    let state = *engine.tasks.get(task);
+    for step in engine.workflows.followers(state.workflow, state.step()).iter() {
+        let work = engine.workload.step_work_of(state.client, state.number, (step, state.work.kind));
+        engine.workflows.add_task(state.workflow);
+        let follower = engine.tasks.insert(state.followed_by(step, work));
+        inherit(engine, task, follower);
+        followers.push(follower);
+    }
+}
+
+/// Adds a hand-off to the join before a step. Returns whether the step begins. Otherwise `task` ends.
+pub(in crate::swarm) fn gather<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> bool {
+    let (workflow, step) = step_of(engine, task);
+    let state = engine.tasks.get(task);
+    let hand_off = HandOff { before: state.before(), decide_ns: state.parts_ns()[Part::Decide as usize] };
+    let begins = engine.workflows.gather(workflow, step, hand_off);
+    if !begins {
+        retire(engine, task);
+    }
+    begins
+}
+
+/// Marks a final step as done. Returns whether all final steps of its workflow are done.
+pub(in crate::swarm) fn close_end<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> bool {
+    let (workflow, step) = step_of(engine, task);
+    engine.workflows.close_end(workflow, step)
+}
+
+/// Ends a task without ending its workflow.
+pub(in crate::swarm) fn retire<P: Ports>(engine: &mut Engine<P>, task: TaskId) {
+    let workflow = engine.tasks.end(task).workflow;
+    if workflow.is_some() {
+        let kept_bytes = engine.workflows.remove_task(workflow);
+        engine.discard(kept_bytes);
+    }
+}
+
+/// Creates a copy of `task` that does not continue the workflow.
+pub(in crate::swarm) fn split<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> TaskId {
+    let mut copy = *engine.tasks.get(task);
+    // Open branches, offered outcomes and the outcome under trial stay with the original.
+    (copy.branch_count, copy.offers, copy.trial) = (0, Task::NOTHING, Task::NOTHING);
+    copy.is_released = false;
+    if copy.workflow.is_some() {
+        engine.workflows.add_task(copy.workflow);
+    }
+    let copy = engine.tasks.insert(copy);
+    inherit(engine, task, copy);
+    copy
+}
+
+/// Draws a new duration for the work of `task`. Each `number` gives another duration.
+pub(in crate::swarm) fn redraw<P: Ports>(engine: &mut Engine<P>, task: TaskId, number: u64) {
+    let task = engine.tasks.get_mut(task);
+    let word = Stream::TIME_OF_CLAIM.draw_at(task.work.key, number);
+    task.work.solve = engine.workload.solve_anew(&task.work, task.step(), word);
+}
+
+/// Copies the latency account of `from` to `to`.
+pub(in crate::swarm) fn copy_account<P: Ports>(engine: &mut Engine<P>, from: TaskId, to: TaskId) {
+    let source = *engine.tasks.get(from);
+    engine.tasks.get_mut(to).carry_on(&source);
+    inherit(engine, from, to);
+}
+
+/// Passes the trace entries and the age of the context from one task to another.
+fn inherit<P: Ports>(engine: &mut Engine<P>, from: TaskId, to: TaskId) {
+    if let Some(log) = engine.latency.trace() {
+        log.note_carried_on(from, to, engine.tasks.get(to));
+    }
+    if let Some(changes) = engine.changes.get_mut() {
+        changes.copy(from, to);
+    }
+}
