@@ -13,23 +13,33 @@
 //!
 //! The folders stand in one total order, and a module uses only those above it in
 //! `ARCHITECTURE.md`'s list. Start with [`scenario::Scenario`] (what is asked), [`swarm::Fabric`] (what a
-//! plane may do), [`simulation::run`] (one run) and [`metrics::Metric`] (what is measured).
+//! plane may do), [`simulation::run`] (one run) and [`metrics::MetricKey`] (what is measured).
 
 #[cfg(feature = "cli")]
+#[doc(hidden)]
 pub mod cli;
+#[doc(hidden)]
+mod compat;
 #[cfg(feature = "cli")]
+#[doc(hidden)]
 pub mod fuzz;
 
+#[doc(hidden)]
 pub use ceiling_core::{kernel, metrics, quantities, random, stations};
 #[cfg(feature = "cli")]
+#[doc(inline)]
 pub use ceiling_import as import;
+#[doc(hidden)]
 pub use ceiling_model::{coordination, learning, swarm, workload};
+#[doc(inline)]
 pub use ceiling_outcome as outcome;
 #[cfg(feature = "search")]
-pub use ceiling_report::{page, report, session};
-pub use ceiling_scenario as scenario;
-pub use ceiling_sim as simulation;
-pub use ceiling_study::analysis;
-#[cfg(feature = "search")]
-pub use ceiling_study::experiment;
+#[doc(hidden)]
+pub use ceiling_report::page;
+#[doc(hidden)]
 pub use ceiling_tables as tables;
+#[doc(hidden)]
+pub use compat::{analysis, scenario, simulation};
+#[cfg(feature = "search")]
+#[doc(hidden)]
+pub use compat::{experiment, report, session};

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use coordination_ceiling::experiment::{Observer, Piece};
+use ceiling_study::experiment::{Observer, Piece};
 use pyo3::prelude::*;
 
 /// How often Python is asked for signals, and told of progress.

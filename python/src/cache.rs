@@ -1,7 +1,7 @@
 //! Cache: finished runs as bytes, which travel between processes.
 
-use coordination_ceiling::experiment::{Key, MemoryCache, RunCache};
-use coordination_ceiling::session::this_program;
+use ceiling_report::session::this_program;
+use ceiling_study::experiment::{Key, MemoryCache, RunCache};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;

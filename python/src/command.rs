@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
+use ceiling_study::experiment::Key;
 use coordination_ceiling::cli::{self, Cluster, ClusterWork};
-use coordination_ceiling::experiment::Key;
 use pyo3::prelude::*;
 
 use crate::cache::{SentRecord, read_key};

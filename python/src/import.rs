@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use coordination_ceiling::import::{Format, HOLDOUT_MAX, Import, backtest_picture, told, told_to_programs};
-use coordination_ceiling::tables::files_below;
+use ceiling_import::{Format, HOLDOUT_MAX, Import, backtest_picture, told, told_to_programs};
+use ceiling_tables::files_below;
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
@@ -12,7 +12,7 @@ use crate::attended::attended;
 
 /// What came of a record.
 #[pyclass(frozen, module = "ceiling._native")]
-pub(crate) struct Imported(coordination_ceiling::import::Imported);
+pub(crate) struct Imported(ceiling_import::Imported);
 
 #[pymethods]
 impl Imported {

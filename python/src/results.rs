@@ -3,16 +3,16 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use coordination_ceiling::analysis::Precision;
-use coordination_ceiling::cli::memory_bytes_max;
-use coordination_ceiling::experiment::{CellResult, Searched, Sensitivity};
-use coordination_ceiling::report::{
+use ceiling_report::report::{
     self, CeilingRow, CeilingStudy, OutputFile, OutputFolder, SweepStudy, ceiling_table, explanation_json,
     explanation_table, run_answers, sensitivity_table,
 };
-use coordination_ceiling::session::{
+use ceiling_report::session::{
     NamedTable, Study, StudyError, ceiling_tables, explanation_tables, run_tables,
 };
+use ceiling_study::analysis::Precision;
+use ceiling_study::experiment::{CellResult, Searched, Sensitivity};
+use coordination_ceiling::cli::memory_bytes_max;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
@@ -47,7 +47,7 @@ impl Results {
 
     fn ceilings(&self, rows: &[CeilingRow]) -> CeilingStudy<'_> {
         CeilingStudy {
-            loaded: self.study.first(),
+            loaded: self.study.base(),
             searched: report::Searched::Agents,
             ceilings: rows.to_vec(),
             crossovers: Vec::new(),
@@ -55,18 +55,18 @@ impl Results {
     }
 
     fn cells<'a>(&'a self, cells: &'a [CellResult]) -> report::Study<'a> {
-        report::Study { loaded: self.study.first(), cells }
+        report::Study { loaded: self.study.base(), cells }
     }
 
     fn output(&self) -> Result<Vec<OutputFile>, StudyError> {
         match &self.found {
             Found::Runs { cells, searched, precision } => {
                 let runs = self.runs(cells, searched);
-                Ok(self.study.run_files(&runs, precision.as_ref(), memory_bytes_max())?.0)
+                Ok(self.study.files_of_runs(&runs, precision.as_ref(), memory_bytes_max())?.0)
             }
-            Found::Ceilings(rows) => self.study.ceiling_files(&self.ceilings(rows)),
+            Found::Ceilings(rows) => self.study.files_of_search(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
-                self.study.explanation_files(&self.cells(cells), sensitivities.as_deref())
+                self.study.files_of_explanation(&self.cells(cells), sensitivities.as_deref())
             }
         }
     }

@@ -3,16 +3,16 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use coordination_ceiling::analysis::Precision;
-use coordination_ceiling::cli::wall_ns;
-use coordination_ceiling::experiment::{
+use ceiling_core::quantities::did_you_mean;
+use ceiling_report::session::{self, StudyError, execution};
+use ceiling_scenario::FilesIn;
+use ceiling_scenario::document::Sources;
+use ceiling_study::analysis::Precision;
+use ceiling_study::experiment::{
     Execution, Keeping, Plan, PlanError, Portion, Searched, SweepPlan, execute, execute_portion,
     execute_sweep, missing_portions, sensitivity,
 };
-use coordination_ceiling::quantities::did_you_mean;
-use coordination_ceiling::scenario::FilesIn;
-use coordination_ceiling::scenario::document::Sources;
-use coordination_ceiling::session::{self, StudyError, execution};
+use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 
@@ -144,30 +144,30 @@ impl Study {
     /// Its name.
     #[getter]
     fn name(&self) -> &str {
-        &self.0.first().scenario.name
+        &self.0.base().scenario.name
     }
 
     /// The question that it asks; empty if it does not say.
     #[getter]
     fn question(&self) -> &str {
-        &self.0.first().scenario.question
+        &self.0.base().scenario.question
     }
 
     /// The names of its topologies.
     #[getter]
     fn topologies(&self) -> Vec<&str> {
-        self.0.first().scenario.topologies.iter().map(|topology| topology.name.as_str()).collect()
+        self.0.base().scenario.topologies.iter().map(|topology| topology.name.as_str()).collect()
     }
 
     /// The sizes of its swarm.
     #[getter]
     fn agents(&self) -> Vec<u32> {
-        self.0.first().scenario.agent_counts.clone()
+        self.0.base().scenario.agent_counts.clone()
     }
 
     /// The scenario as it is run, with every default.
     fn to_toml(&self) -> String {
-        self.0.first().as_toml()
+        self.0.base().as_toml()
     }
 
     /// The studies of all combinations of what it sweeps, each with its values in words.
@@ -232,7 +232,7 @@ impl Study {
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
         let found = attended(py, progress.as_ref(), move |watch| -> Result<Found, Refusal> {
-            let plan = Plan::new(&study.first().scenario, &topologies)?;
+            let plan = Plan::new(&study.base().scenario, &topologies)?;
             let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
             indices.dedup();
             let found = study.ceilings(indices, &attended_execution(watch, jobs)).map_err(failed)?;
@@ -253,7 +253,7 @@ impl Study {
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
         let found = attended(py, progress.as_ref(), move |watch| -> Result<Found, Refusal> {
-            let base = study.first();
+            let base = study.base();
             let plan = Plan::new(&base.scenario, &topologies)?;
             let execution = attended_execution(watch, jobs);
             let cells = execute(&plan, &execution).map_err(failed)?;
@@ -261,8 +261,8 @@ impl Study {
             indices.dedup();
             let of_topology = |topology: usize| {
                 let parameters = base.file.parameters(topology);
-                let read = |variation: &coordination_ceiling::scenario::Variation| {
-                    study.varied(base, &variation.assignment)
+                let read = |variation: &ceiling_scenario::Variation| {
+                    study.with_assignment(base, &variation.assignment)
                 };
                 sensitivity(&base.scenario, topology, parameters, read, &execution).map_err(failed)
             };

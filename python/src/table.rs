@@ -1,6 +1,6 @@
 //! Table: a table of results, column by column.
 
-use coordination_ceiling::report::{Column, Dataset, Sort, Values};
+use ceiling_report::report::{Column, Dataset, Sort, Values};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict, PyList};
 

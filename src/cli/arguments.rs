@@ -3,13 +3,13 @@
 use std::num::{IntErrorKind, NonZeroUsize};
 use std::path::PathBuf;
 
+use ceiling_core::quantities::{QuantityError, Share};
+use ceiling_study::analysis::Precision;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
 use super::cell::CellOptions;
 use super::merge::MergeOptions;
-use crate::analysis::Precision;
-use crate::quantities::{QuantityError, Share};
 
 /// How many agents can this architecture carry, and what breaks first?
 ///

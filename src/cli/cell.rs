@@ -4,6 +4,9 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_core::kernel::TieOrder;
+use ceiling_report::report::{Opening, Origin, RunStore};
+use ceiling_study::experiment::{Execution, Keeping, SweepCell};
 use clap::Args;
 
 use super::arguments::{Changes, job_count, whole};
@@ -16,9 +19,6 @@ use super::memory::Capacity;
 use super::output::tell;
 use super::progress::Progress;
 use super::run_cache;
-use crate::experiment::{Execution, Keeping, SweepCell};
-use crate::kernel::TieOrder;
-use crate::report::{Opening, Origin, RunStore};
 
 pub(super) const EXAMPLE: &str = "Example:\n  ceiling cell --plan scenarios/hub_ceiling.toml --index 3 --out parts\n  \
      ceiling merge parts\ncomputes the fourth cell; when all are there, merge leaves the files that run would have left.";
@@ -65,7 +65,7 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
     if index < plan.cell_count() {
         let SweepCell { combination, cell } = plan.cell(index);
         let capacity =
-            Capacity::for_size(&input.loaded.variant(combination), &[cell.topology], cell.agent_count)?;
+            Capacity::for_size(&input.loaded.combination(combination), &[cell.topology], cell.agent_count)?;
         job_count = capacity.job_count(options.jobs, options.quiet);
     }
     let interrupt = Interrupt::listen()?;
@@ -104,7 +104,7 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
         return Err(run_cache::failure(&error));
     }
     if !options.quiet {
-        let topology = &input.loaded.first().scenario.topologies[cell.cell.topology].name;
+        let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
         let (count, agents, runs) = (plan.cell_count(), cell.cell.agent_count, cell.runs.len());
         let folder = options.out.display();
         tell(format_args!(
@@ -120,7 +120,7 @@ pub(super) fn plan_hash(input: &Input, topologies: &[String], logs_decisions: bo
     let mut add = |field: &[u8]| {
         hasher.update(&(field.len() as u64).to_le_bytes()).update(field);
     };
-    add(input.loaded.first().as_toml().as_bytes());
+    add(input.loaded.base().as_toml().as_bytes());
     add(&[u8::from(logs_decisions)]);
     topologies.iter().for_each(|name| add(name.as_bytes()));
     for file in &input.files {

@@ -1,12 +1,13 @@
 //! Cells: plans and executes the cells of a scenario: every topology and size at every combination of its axes.
 
-use super::exit::Failure;
-use super::failures::{failed, unknown_topology};
-use crate::analysis::Precision;
-use crate::experiment::{
+use ceiling_scenario::LoadedSweep;
+use ceiling_study::analysis::Precision;
+use ceiling_study::experiment::{
     CellResult, Execution, Searched, SweepError, SweepPlan, Unobserved, execute_cell, execute_sweep,
 };
-use crate::scenario::LoadedSweep;
+
+use super::exit::Failure;
+use super::failures::{failed, unknown_topology};
 
 /// The cells of a scenario.
 pub(super) fn plan(loaded: &LoadedSweep, topologies: &[String]) -> Result<SweepPlan, Failure> {

@@ -1,12 +1,13 @@
 //! `ceiling check`: validates scenarios without running them.
 
+use ceiling_scenario::StatementKind;
+
 use super::arguments::CheckOptions;
 use super::cells::plan;
 use super::exit::{Failure, Outcome};
 use super::input::{Input, load_each};
 use super::notes::tell_of_traces;
 use super::output::print;
-use crate::scenario::StatementKind;
 
 /// Validates every scenario, and reports the mistakes of all.
 pub(super) fn check(options: &CheckOptions) -> Outcome {
@@ -20,7 +21,7 @@ pub(super) fn check(options: &CheckOptions) -> Outcome {
 fn extent(input: &Input) -> Result<String, Failure> {
     let loaded = &input.loaded;
     let plan = plan(loaded, &[])?;
-    let scenario = &loaded.first().scenario;
+    let scenario = &loaded.base().scenario;
     let (topologies, sizes) = (scenario.topologies.len(), scenario.agent_counts.len());
     let replicates = scenario.replicate_count as usize;
     let combinations = match loaded.axes() {
@@ -47,7 +48,7 @@ fn extent(input: &Input) -> Result<String, Failure> {
 
 /// The number of expectations and claims, as text; empty if there are none.
 fn statements(input: &Input) -> String {
-    let statements = &input.loaded.first().statements;
+    let statements = &input.loaded.base().statements;
     let count = |kind| statements.iter().filter(|statement| statement.kind == kind).count();
     let expectations = Some(count(StatementKind::Expectation)).filter(|count| *count > 0);
     let claims = Some(count(StatementKind::Claim)).filter(|count| *count > 0);

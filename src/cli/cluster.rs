@@ -2,14 +2,15 @@
 
 use std::path::Path;
 
+use ceiling_report::session::{Study, execution};
+use ceiling_study::experiment::{
+    Execution, Keeping, Key, Observer, Portion, SweepPlan, decoded_run, missing_portions,
+};
+
 use super::exit::{Failure, Outcome};
 use super::input::Input;
 use super::interrupt::Interrupt;
 use super::progress::Progress;
-use crate::experiment::{
-    Execution, Keeping, Key, Observer, Portion, SweepPlan, decoded_run, missing_portions,
-};
-use crate::session::{Study, execution};
 
 /// Computes portions of a study on other machines. The Python package brings one for Dask.
 pub trait Cluster: Sync {

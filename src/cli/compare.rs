@@ -6,13 +6,15 @@ mod options;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use ceiling_report::report::{
+    ResultsError, comparison_json, comparison_lacking, comparison_table, recorded_studies,
+};
+use ceiling_study::analysis::{Comparison, ComparisonVerdict, Pair, RecordedStudy};
 pub(super) use options::CompareOptions;
 
 use super::exit::{Failure, Outcome};
 use super::output::{print, tell};
 use super::suggested;
-use crate::analysis::{Comparison, ComparisonVerdict, Pair, RecordedStudy};
-use crate::report::{ResultsError, comparison_json, comparison_lacking, comparison_table, recorded_studies};
 
 /// Compares two sets of results and prints the comparison. Fails if something got worse or nothing could be compared.
 pub(super) fn compare(options: &CompareOptions) -> Outcome {

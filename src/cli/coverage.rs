@@ -4,6 +4,12 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_report::report::{
+    Coverage, OutputFile, OutputFolder, Study, Trial, coverage_csv, coverage_table, with_manifest,
+};
+use ceiling_scenario::Model;
+use ceiling_study::analysis::closed_form_ceiling;
+use ceiling_study::experiment::{Execution, Keeping, find_ceiling};
 use ceiling_study::internal::each_on_threads;
 use clap::Args;
 
@@ -16,12 +22,6 @@ use super::interrupt::Interrupt;
 use super::output::{print, tell};
 use super::progress::Progress;
 use super::run_cache;
-use crate::analysis::closed_form_ceiling;
-use crate::experiment::{Execution, Keeping, find_ceiling};
-use crate::report::{
-    Coverage, OutputFile, OutputFolder, Study, Trial, coverage_csv, coverage_table, with_manifest,
-};
-use crate::scenario::Scenario;
 
 /// Options of `coverage`.
 #[derive(Args, Clone, Debug)]
@@ -52,7 +52,7 @@ pub(super) struct CoverageOptions {
 /// Runs the search with one seed after the other and writes how often its interval covers the exact ceiling.
 pub(super) fn coverage(options: &CoverageOptions) -> Outcome {
     let input = load(&options.scenario, &options.question.added_to(&options.changes))?;
-    let loaded = input.loaded.first();
+    let loaded = input.loaded.base();
     let scenario = &loaded.scenario;
     let folder = OutputFolder::new(match &options.out {
         None => Path::new("results").join(format!("{}_coverage", scenario.name)),
@@ -86,7 +86,7 @@ pub(super) fn coverage(options: &CoverageOptions) -> Outcome {
 
 /// So many searches for the ceiling of each topology.
 pub(super) fn searches(
-    scenario: &Scenario,
+    scenario: &Model,
     topologies: &[usize],
     seed_count: u64,
     execution: &Execution<'_>,
@@ -111,25 +111,25 @@ pub(super) fn searches(
 /// The result files.
 pub(super) fn coverage_files(coverages: &[Coverage], input: &Input) -> Vec<OutputFile> {
     let records = OutputFile { name: "coverage.csv".to_owned(), bytes: coverage_csv(coverages) };
-    let without_cells = Study { loaded: input.loaded.first(), cells: &[] };
+    let without_cells = Study { loaded: input.loaded.base(), cells: &[] };
     with_manifest(&without_cells, &input.traces, None, vec![records])
 }
 
 /// One search: its seed is the scenario's plus `trial`.
 fn searched(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     trial: u64,
     execution: &Execution<'_>,
 ) -> Result<(u64, Trial), Failure> {
-    let scenario = Scenario { seed: scenario.seed.wrapping_add(trial), ..scenario.clone() };
+    let scenario = scenario.changed(|model| model.seed = model.seed.wrapping_add(trial));
     let found = find_ceiling(&scenario, topology, &scenario.ceiling, execution);
     let found = found.map_err(|error| failed(&error, &format!("seed {}: ", scenario.seed)))?;
-    Ok((scenario.seed, Trial::of(&found)))
+    Ok((scenario.seed, Trial::from_search(&found)))
 }
 
 /// The exact ceiling of a topology by its closed form. Fails for topologies without one.
-fn truth(scenario: &Scenario, topology: usize) -> Result<f64, Failure> {
+fn truth(scenario: &Model, topology: usize) -> Result<f64, Failure> {
     let topology = &scenario.topologies[topology];
     closed_form_ceiling(&scenario.as_searched(&scenario.ceiling), topology, &scenario.ceiling).ok_or_else(|| {
         let message = format!("theory has no ceiling of topology `{}`", topology.name);

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ceiling_study::experiment::{Cell, Trials, forecast_ns};
 use indicatif::{HumanBytes, HumanDuration};
 
 use super::cells::plan;
@@ -11,7 +12,6 @@ use super::exit::{Failure, Outcome};
 use super::input::Input;
 use super::memory::{BYTES_PER_RUN, Capacity};
 use super::output::print;
-use crate::experiment::{Cell, Trials, forecast_ns};
 
 /// Overhead of a run besides its simulation: reading its scenario, storing it in the run cache, writing its rows.
 /// Measured: 27.8 s of one core with 100,000 runs of almost no events.
@@ -20,18 +20,18 @@ const NS_PER_RUN: f64 = 278_000.0;
 /// Prints how much time and memory `input` would take on `job_count` threads.
 pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is_precise: bool) -> Outcome {
     let plan = plan(&input.loaded, topologies)?;
-    let scenario = &input.loaded.first().scenario;
+    let scenario = &input.loaded.base().scenario;
     let pilot_count = if scenario.horizon.warm_up.is_none() { scenario.replicate_count } else { 0 };
     // The trial runs have the full size.
     for cell in largest(plan.cells().map(|cell| cell.cell)) {
-        Capacity::for_size(input.first(), &[cell.topology], cell.agent_count)?;
+        Capacity::for_size(input.base(), &[cell.topology], cell.agent_count)?;
     }
     let before = memory_bytes_max();
     let trials = largest(plan.cells().map(|cell| cell.cell)).into_iter().map(|cell| {
         let failed = |error| {
             Failure::invalid(format!("topology `{}`: {error}", scenario.topologies[cell.topology].name))
         };
-        Trials::of(scenario, cell, wall_ns).map_err(failed)
+        Trials::measure(scenario, cell, wall_ns).map_err(failed)
     });
     let trials: Vec<Trials> = trials.collect::<Result<_, _>>()?;
     let pieces = plan.cells().flat_map(|cell| {
@@ -54,7 +54,7 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
     if is_precise {
         text += "and more replicates wherever --precision takes them, which nobody knows beforehand\n";
     }
-    let statements = &input.loaded.first().statements;
+    let statements = &input.loaded.base().statements;
     let searches = statements.iter().filter(|statement| statement.measure.is_searched()).count();
     if searches > 0 {
         let searches = counted(searches, "ceiling or crossover", "ceilings or crossovers");

@@ -2,8 +2,9 @@
 
 use std::fmt::Write;
 
+use ceiling_core::quantities::closest;
+
 use super::exit::Failure;
-use crate::quantities::closest;
 
 /// A scenario of the repository's folder `scenarios/`, or of the templates in it.
 #[derive(Clone, Copy)]

@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
+use ceiling_report::report::{Annotation, Judged, Severity};
+use ceiling_scenario::StatementKind;
+use ceiling_study::analysis::Verdict;
+
 use super::exit::{Failure, Outcome};
 use super::github;
 use super::output::{tell, tell_annotation};
-use crate::analysis::Verdict;
-use crate::report::{Annotation, Judged, Severity};
-use crate::scenario::StatementKind;
 
 /// The verdicts on the expectations of the scenarios so far.
 #[derive(Debug, Default)]

@@ -4,6 +4,13 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_core::kernel::TieOrder;
+use ceiling_report::report::{
+    OutputFolder, Study, explanation_csv, explanation_json, explanation_table, sensitivity_json,
+    sensitivity_table,
+};
+use ceiling_scenario::{Loaded, Variation};
+use ceiling_study::experiment::{Execution, Keeping, Plan, Sensitivity, execute, sensitivity};
 use clap::{Arg, Args};
 use serde_json::json;
 
@@ -20,13 +27,6 @@ use super::overwrite::check_folder;
 use super::progress::Progress;
 use super::replaced::warn_of_replacement;
 use super::run_cache;
-use crate::experiment::{Execution, Keeping, Plan, Sensitivity, execute, sensitivity};
-use crate::kernel::TieOrder;
-use crate::report::{
-    OutputFolder, Study, explanation_csv, explanation_json, explanation_table, sensitivity_json,
-    sensitivity_table,
-};
-use crate::scenario::{Loaded, Variation};
 
 /// Options of `explain`.
 #[derive(Args, Debug)]
@@ -71,7 +71,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         return Err(Failure::usage(message).help("give one number, such as `--agents 200`"));
     }
     let input = load(&options.scenario, &options.changes)?;
-    let mut loaded = input.loaded.variant(0);
+    let mut loaded = input.loaded.combination(0);
     let job_count = fit_into_memory(&mut loaded, options)?;
     let folder = folder(&input, options);
     check_folder(&input, folder.path())?;
@@ -110,7 +110,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         found
     };
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
-    let files = input.explanation_files(&study, shown).map_err(Failure::internal)?;
+    let files = input.files_of_explanation(&study, shown).map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&printed_text(&study, &sensitivities, options))?;
     if let Some(store) = &store {
@@ -149,7 +149,7 @@ fn sensitivities(
             let name = &base.scenario.topologies[topology].name;
             tell(format_args!("{name}: looking for its ceiling as {} parameters change", parameters.len()));
         }
-        let read = |variation: &Variation| input.varied(base, &variation.assignment);
+        let read = |variation: &Variation| input.with_assignment(base, &variation.assignment);
         sensitivity(&base.scenario, topology, parameters, read, execution)
             .map_err(|error| failed(&error, "what moves the ceiling: "))
     };
@@ -171,7 +171,7 @@ fn printed_text(study: &Study<'_>, sensitivities: &[Sensitivity], options: &Expl
 
 /// The folder for the results: not that of `run`, whose charts have the same names and show every size.
 fn folder(input: &Input, options: &ExplainOptions) -> OutputFolder {
-    let name = &input.loaded.first().scenario.name;
+    let name = &input.loaded.base().scenario.name;
     let usual = || PathBuf::from("results").join(format!("{name}_explain"));
     OutputFolder::new(options.out.clone().unwrap_or_else(usual))
 }

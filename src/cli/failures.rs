@@ -1,10 +1,11 @@
 //! Failures: the errors of the library, each with its exit code and its help.
 
+use ceiling_core::quantities::did_you_mean;
+use ceiling_report::report::OutputError;
+use ceiling_sim::RunError;
+use ceiling_study::experiment::{ExperimentError, PlanError};
+
 use super::exit::Failure;
-use crate::experiment::{ExperimentError, PlanError};
-use crate::quantities::did_you_mean;
-use crate::report::OutputError;
-use crate::simulation::RunError;
 
 pub(super) fn unknown_topology(error: &PlanError) -> Failure {
     let PlanError::UnknownTopology { name, known } = error;

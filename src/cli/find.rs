@@ -11,6 +11,13 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_core::kernel::TieOrder;
+use ceiling_core::metrics::MetricKey;
+use ceiling_report::report::{CeilingStudy, OutputFolder, Searched};
+use ceiling_report::session::crossovers;
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{Loaded, Model, VariedKey};
+use ceiling_study::experiment::{Execution, Keeping, Plan};
 use clap::Args;
 
 use self::files::write_results;
@@ -25,13 +32,6 @@ use super::output::tell;
 use super::progress::Progress;
 use super::replaced::warn_of_replacement;
 use super::run_cache;
-use crate::experiment::{Execution, Keeping, Plan};
-use crate::kernel::TieOrder;
-use crate::metrics::Metric;
-use crate::report::{CeilingStudy, OutputFolder, Searched};
-use crate::scenario::document::Sources;
-use crate::scenario::{Loaded, Scenario, VariedKey};
-use crate::session::crossovers;
 
 /// Options of `find`.
 #[derive(Args, Clone, Debug)]
@@ -124,7 +124,7 @@ fn search(
     let changes = options.question.added_to(&options.changes);
     let text = ScenarioText { sources: read(&options.scenario)?, path: &options.scenario };
     let input = text.with(&changes)?;
-    let loaded = input.loaded.first();
+    let loaded = input.loaded.base();
     topologies(&loaded.scenario, &options.question.topology)?;
     let metrics =
         options.crossover.iter().map(|words| metric::named(words)).collect::<Result<Vec<_>, _>>()?;
@@ -150,7 +150,7 @@ fn search(
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());
     let outcome = (0..input.loaded.combination_count()).try_for_each(|combination| {
-        let mut loaded = input.loaded.variant(combination);
+        let mut loaded = input.loaded.combination(combination);
         let job_count = memory::fit(&input, &mut loaded, &searched, options)?;
         let folder = combination_folder(&input, combination, &folder);
         warn_of_replacement(&folder, &input, &loaded, &options.question.topology);
@@ -199,7 +199,7 @@ fn refuse_tables_of_sweeps(input: &Input, options: &FindOptions) -> Outcome {
 }
 
 /// Refuses to search how many agents a backlog takes if it may take any time: one is enough.
-fn refuse_endless_time(scenario: &Scenario) -> Outcome {
+fn refuse_endless_time(scenario: &Model) -> Outcome {
     let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
     if scenario.workload.backlog.is_none() || is_timed || scenario.of_steady_work().is_some() {
         return Ok(());
@@ -234,7 +234,7 @@ impl<'a> Search<'a> {
     fn study(
         &self,
         options: &FindOptions,
-        metrics: &[Metric],
+        metrics: &[MetricKey],
         progress: &Progress,
     ) -> Result<CeilingStudy<'a>, Failure> {
         let scenario = &self.loaded.scenario;
@@ -251,7 +251,7 @@ impl<'a> Search<'a> {
             if !options.quiet && !std::io::stderr().is_terminal() {
                 tell(format_args!("{name}: searching, topology {} of {}", place + 1, topologies.len()));
             }
-            let row = self.input.search(self.loaded, *topology, self.searched, &self.execution);
+            let row = self.input.search_topology(self.loaded, *topology, self.searched, &self.execution);
             study.ceilings.push(row.map_err(|error| failed(&error, ""))?);
         }
         for metric in metrics {
@@ -269,21 +269,21 @@ fn searched(
     input: &Input,
     changes: &Changes,
 ) -> Result<Searched, Failure> {
-    let sizes = &input.loaded.first().scenario.agent_counts;
+    let sizes = &input.loaded.base().scenario.agent_counts;
     let searched = match (&options.over, options.knob.first()) {
         (None, None) => return Ok(Searched::Agents),
         (None, Some(knob)) if VariedKey::is_size(knob.split('=').next().unwrap_or_default()) => {
-            let (key, ends) = key::between(&input.loaded.first().file, knob)?;
+            let (key, ends) = key::between(&input.loaded.base().file, knob)?;
             return Ok(Searched::Need(VariedKey { is_whole: true, ..key }, ends));
         }
         _ if input.loaded.combination_count() > 1 => return Err(sweep_refusal(input)),
         (Some(over), _) => {
-            let key = key::of(&input.loaded.first().file, over)?;
+            let key = key::of(&input.loaded.base().file, over)?;
             text.with(&key::with(changes, &key, key.value))?;
             Searched::Load(key)
         }
         (None, Some(knob)) => {
-            let (key, ends) = key::between(&input.loaded.first().file, knob)?;
+            let (key, ends) = key::between(&input.loaded.base().file, knob)?;
             // Loading with both ends reports a mistyped key or an invalid value with its location.
             for value in [ends.0, ends.1] {
                 text.with(&key::with(changes, &key, value))?;
@@ -316,7 +316,7 @@ fn sweep_refusal(input: &Input) -> Failure {
 }
 
 /// The indices of the topologies in `names`, or of all.
-pub(super) fn topologies(scenario: &Scenario, names: &[String]) -> Result<Vec<usize>, Failure> {
+pub(super) fn topologies(scenario: &Model, names: &[String]) -> Result<Vec<usize>, Failure> {
     let plan = Plan::new(scenario, names).map_err(|error| unknown_topology(&error))?;
     let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
     indices.dedup();

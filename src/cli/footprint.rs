@@ -3,11 +3,11 @@
 //! The constants are fitted to the peak resident memory and address space of release builds with 10,000 to 2,200,000
 //! agents. Queues that grow because the simulated system is overloaded are not included, except for standing polls.
 
-use crate::coordination::{CoordinationChoice, Watch};
-use crate::kernel::SimTime;
-use crate::learning::LearningChoice;
-use crate::scenario::{Loaded, Scenario, TopologyFile};
-use crate::workload::ArrivalPlan;
+use ceiling_core::kernel::SimTime;
+use ceiling_model::coordination::{CoordinationChoice, Watch};
+use ceiling_model::learning::LearningChoice;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{Loaded, Model, TopologyFile};
 
 /// The stations and accounts of an agent.
 const BYTES_PER_AGENT: f64 = 180.0;
@@ -71,7 +71,7 @@ impl Footprint {
 /// One topology of a scenario at one size.
 struct Run<'a> {
     loaded: &'a Loaded,
-    scenario: &'a Scenario,
+    scenario: &'a Model,
     topology: &'a TopologyFile,
     agent_count: u32,
 }

@@ -3,16 +3,16 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use ceiling_core::quantities::{HELP_SEPARATOR, Share};
+use ceiling_import::{Format, HOLDOUT_MAX, Import, ImportError, Imported, System, told, told_to_programs};
+use ceiling_report::report::{OutputFile, reason};
+use ceiling_tables::files_below;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};
 use super::output::{print, tell};
 use super::overwrite::{FileType, is_same_file};
 use super::suggested;
-use crate::import::{Format, HOLDOUT_MAX, Import, ImportError, Imported, System, told, told_to_programs};
-use crate::quantities::{HELP_SEPARATOR, Share};
-use crate::report::{OutputFile, reason};
-use crate::tables::files_below;
 
 /// Options of `import`.
 #[derive(Args, Debug)]
@@ -179,7 +179,7 @@ fn beside(scenario: &Path, name: &str) -> PathBuf {
 fn chart(options: &ImportOptions, imported: &Imported) -> Result<Vec<(String, Vec<u8>)>, Failure> {
     let Some(backtest) = &imported.backtest else { return Ok(Vec::new()) };
     let name = options.out.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
-    let files = crate::import::backtest_picture(backtest, &name)
+    let files = ceiling_import::backtest_picture(backtest, &name)
         .map_err(|error| Failure::internal(format!("a chart: {error}")))?;
     Ok(files.into_iter().map(|file| (file.name, file.bytes)).collect())
 }

@@ -3,12 +3,13 @@
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
+use ceiling_report::report::{new_file_in, reason, write_file};
+use ceiling_report::session::STARTER;
+
 use super::examples::{is_named, listed, named};
 use super::exit::{Failure, Outcome};
 use super::output::{print, tell};
 use super::suggested;
-use crate::report::{new_file_in, reason, write_file};
-use crate::session::STARTER;
 
 /// Writes the starter scenario, or one that comes with the program, to `file`, which must not be there yet unless it
 /// `is_forced`. An example without a name lists them.

@@ -3,12 +3,13 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
+use ceiling_report::session::{Study, StudyError};
+use ceiling_scenario::document::{Mistakes, Sources};
+
 use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::memory::check_sweep;
 use super::output::tell;
-use crate::scenario::document::{Mistakes, Sources};
-use crate::session::{Study, StudyError};
 
 /// The flag of overrides that are given with `--set`, as error messages show it.
 const SET: &str = "--set ";

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
+use ceiling_report::report::RunStore;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag::register_conditional_shutdown;
 use signal_hook::iterator::Signals;
@@ -11,7 +12,6 @@ use signal_hook::iterator::Signals;
 use super::exit::{Failure, RESUMABLE};
 use super::output::tell;
 use super::progress::Progress;
-use crate::report::RunStore;
 
 /// The handler of signals. It holds the state that it reports from in a lock; whoever holds the lock delays the end of
 /// the process.

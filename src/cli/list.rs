@@ -2,20 +2,20 @@
 
 use std::fmt::Write;
 
+use ceiling_core::metrics::MetricKey;
+use ceiling_core::random::distribution::Family;
+use ceiling_model::coordination::CoordinationChoice;
+use ceiling_model::learning::LearningChoice;
+use ceiling_model::workload::trace::TraceFormat;
+use ceiling_scenario::{
+    ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
+};
 use schemars::{Schema, schema_for};
 use serde_json::Value;
 
 use super::arguments::ListTopic;
 use super::exit::Outcome;
 use super::output::print;
-use crate::coordination::CoordinationChoice;
-use crate::learning::LearningChoice;
-use crate::metrics::Metric;
-use crate::random::distribution::Family;
-use crate::scenario::{
-    ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
-};
-use crate::workload::trace::TraceFormat;
 
 /// Prints one topic, or all.
 pub(super) fn list(what: Option<ListTopic>) -> Outcome {
@@ -153,7 +153,7 @@ fn traces() -> String {
 
 fn metrics() -> String {
     let mut text = String::from("Metrics: columns of runs.csv, rows of summary.csv\n\n");
-    for metric in Metric::ALL {
+    for metric in MetricKey::ALL {
         let _ = writeln!(text, "  {} [{}]", metric.name(), metric.unit());
         let _ = writeln!(text, "      {}", metric.description());
     }

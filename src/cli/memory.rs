@@ -2,7 +2,10 @@
 
 use std::num::NonZeroUsize;
 
+use ceiling_scenario::Loaded;
+use ceiling_scenario::document::Sources;
 use ceiling_scenario::internal::SweepSize;
+use ceiling_study::experiment::{Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX};
 use indicatif::HumanBytes;
 
 use super::clock::{address_space_bytes_max, default_job_count, physical_memory_bytes};
@@ -10,9 +13,6 @@ use super::exit::{Failure, Outcome};
 use super::footprint::Footprint;
 use super::input::Input;
 use super::output::tell;
-use crate::experiment::{Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX};
-use crate::scenario::Loaded;
-use crate::scenario::document::Sources;
 
 /// Memory that the results of a run take until all files are written, including their rows. Measured: 866 MB with
 /// 100,000 runs of two agents.
@@ -95,7 +95,7 @@ pub(super) fn check_sweep(sources: &Sources, topologies: &[String]) -> Outcome {
 
 /// Refuses a plan whose results do not fit, and returns their bytes.
 pub(super) fn check_results_of(input: &Input, plan: &SweepPlan) -> Result<u64, Failure> {
-    let scenario = &input.first().scenario;
+    let scenario = &input.base().scenario;
     let largest = plan.cells().map(|cell| cell.cell.agent_count).max().unwrap_or(0);
     let has_timelines = plan.combination_count() <= TIMELINE_COMBINATIONS_MAX && !scenario.lasts_until_done();
     let timeline_count =
@@ -133,7 +133,7 @@ impl Capacity {
         let (limits, result_bytes) = (Limits::here(), check_results_of(input, plan)?);
         let mut count = usize::MAX;
         for combination in 0..plan.combination_count() {
-            let loaded = input.loaded.variant(combination);
+            let loaded = input.loaded.combination(combination);
             for index in plan.cells_of(combination) {
                 count = count.min(limits.check(&loaded, plan.cell(index).cell, result_bytes)?);
             }
@@ -186,8 +186,9 @@ impl Capacity {
 
 #[cfg(test)]
 mod tests {
+    use ceiling_scenario::NoFiles;
+
     use super::*;
-    use crate::scenario::NoFiles;
 
     const OPEN: &str = "workload.arrivals.poisson.rate = '100 /s'";
 

@@ -4,6 +4,10 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_core::kernel::TieOrder;
+use ceiling_report::report::{ForeignFile, Origin, OutputFolder, Program, RunStore};
+use ceiling_scenario::document::Sources;
+use ceiling_study::experiment::{Execution, FileHash, Keeping, Key, RunCache, SweepPlan};
 use clap::Args;
 
 use super::arguments::Format;
@@ -21,10 +25,6 @@ use super::progress::Progress;
 use super::results::{Finished, Target, write_results};
 use super::run_cache;
 use super::suggested;
-use crate::experiment::{Execution, FileHash, Keeping, Key, RunCache, SweepPlan};
-use crate::kernel::TieOrder;
-use crate::report::{ForeignFile, Origin, OutputFolder, Program, RunStore};
-use crate::scenario::document::Sources;
 
 pub(super) const EXAMPLE: &str = "Example:\n  ceiling merge parts --out results/hub_ceiling\nleaves what `ceiling run` \
      of the plan would have left, byte by byte but for timing.csv.";
@@ -100,7 +100,7 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
     check_complete(&current, &plan, options)?;
     check_results_of(&input, &plan)?;
     let path = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));
-    let name = &input.loaded.first().scenario.name;
+    let name = &input.loaded.base().scenario.name;
     let folder =
         OutputFolder::new(options.out.clone().unwrap_or_else(|| PathBuf::from("results").join(name)));
     super::overwrite::check_folder(&input, folder.path())?;

@@ -1,11 +1,12 @@
 //! Notes: remarks on arrivals that the results alone do not show.
 
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_study::experiment::CellResult;
+
 use super::arguments::Changes;
 use super::input::Input;
 use super::output::tell;
-use crate::experiment::CellResult;
-use crate::kernel::{SimDuration, SimTime};
-use crate::workload::ArrivalPlan;
 
 /// Reports failed calls of a trace, which are left out, and a long silence at its beginning.
 pub(super) fn tell_of_traces(input: &Input) {
@@ -33,7 +34,7 @@ pub(super) fn tell_of_no_effect(changes: &Changes, are_sizes_searched: bool) {
 
 /// The time until the first arrival of the trace, if it is longer than the mean gap.
 fn silence(input: &Input) -> Option<SimDuration> {
-    let ArrivalPlan::Trace(trace) = &input.loaded.first().scenario.workload.arrivals else { return None };
+    let ArrivalPlan::Trace(trace) = &input.loaded.base().scenario.workload.arrivals else { return None };
     let first = (trace.open)().ok()?.next()?.ok()?;
     let silence = first.arrival - SimTime::ZERO;
     (silence.as_s() > 1.0 / trace.rate_hz).then_some(silence)
@@ -44,7 +45,7 @@ pub(super) fn tell_of_empty_cells(input: &Input, results: &[Vec<CellResult>]) {
     let cells: Vec<&CellResult> = results.iter().flatten().collect();
     let mut empty = cells.iter().filter(|cell| !cell.has_arrivals());
     let Some(first) = empty.next() else { return };
-    let topology = &input.loaded.first().scenario.topologies[first.cell.topology].name;
+    let topology = &input.loaded.base().scenario.topologies[first.cell.topology].name;
     let others = match empty.count() {
         0 => String::new(),
         count => format!(", nor in {count} more cells"),

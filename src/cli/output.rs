@@ -5,12 +5,12 @@ use std::fmt::Display;
 use std::io::{self, Write};
 use std::path::Path;
 
+use ceiling_report::report::{Annotation, reason, write_file};
 use unicode_width::UnicodeWidthChar;
 
 use super::exit::{Failure, Outcome};
 use super::github;
 use super::overwrite::{FileType, is_stream};
-use crate::report::{Annotation, reason, write_file};
 
 /// Prints `text` on stdout. A closed pipe is success, and the command goes on.
 pub(super) fn print(text: &str) -> Outcome {

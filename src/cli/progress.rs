@@ -6,12 +6,12 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
+use ceiling_study::experiment::{Observer, Piece};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::clock::{default_job_count, wall_ns};
 use super::output::tell;
 use super::time_left::TimeLeft;
-use crate::experiment::{Observer, Piece};
 
 const TEMPLATE: &str = "{spinner} {pos}/{len} runs  {wide_bar}  {msg}";
 

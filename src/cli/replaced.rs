@@ -2,12 +2,12 @@
 
 use std::fs;
 
+use ceiling_report::report::OutputFolder;
+use ceiling_scenario::Loaded;
 use serde_json::Value;
 
 use super::input::Input;
 use super::output::tell;
-use crate::report::OutputFolder;
-use crate::scenario::Loaded;
 
 /// Warns if `folder` holds results of other values than those of `loaded`, of another trace, or perhaps of other
 /// topologies than those `chosen`.

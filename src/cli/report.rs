@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use ceiling_report::page::{Page, Shown};
+use ceiling_report::report::{ResultsError, result_folders};
+use ceiling_report::session::STARTER;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};
 use super::output::{tell, write_to};
 use super::overwrite::FileType;
-use crate::page::{Page, Shown};
-use crate::report::{ResultsError, result_folders};
-use crate::session::STARTER;
 
 /// Options of `report`.
 #[derive(Args, Debug)]

@@ -11,6 +11,10 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_report::report::{
+    CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, reason, write_file,
+};
+use ceiling_study::experiment::{Execution, Keeping};
 use checked::Checked;
 use clap::Args;
 use standing::{Kind, Standing, standing};
@@ -26,10 +30,6 @@ use super::output::{print, tell};
 use super::progress::Progress;
 use super::run_cache;
 use super::suggested;
-use crate::experiment::{Execution, Keeping};
-use crate::report::{
-    CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, reason, write_file,
-};
 
 /// Options of `reproduce`.
 #[derive(Args, Debug)]
@@ -103,7 +103,7 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
                 run_cache::report_failure(store);
                 store.clear_away();
             }
-            let statements = &input.loaded.first().statements;
+            let statements = &input.loaded.base().statements;
             if let Some(file) = files.iter().find(|file| file.name == VERDICTS) {
                 let judged = Judged::recorded(statements, &file.bytes);
                 expectations.note(&one.scenario, &judged.expect("they were made of these statements"));
@@ -143,12 +143,12 @@ fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf
         let there =
             there.map(|one| Ok((one, read(one, options, 0)?))).collect::<Result<Vec<_>, Failure>>()?;
         for (one, input) in &there {
-            let Some(input) = input.as_ref().filter(|input| !input.first().statements.is_empty()) else {
+            let Some(input) = input.as_ref().filter(|input| !input.base().statements.is_empty()) else {
                 continue;
             };
             let path = one.folder.join(VERDICTS);
             let verdicts = std::fs::read(&path).map_err(|error| unreadable(&path, &error))?;
-            let judged = Judged::recorded(&input.first().statements, &verdicts);
+            let judged = Judged::recorded(&input.base().statements, &verdicts);
             let Some(judged) = judged.filter(|_| one.stale(input).is_none()) else {
                 if all.iter().any(|asked| {
                     beside(&asked.folder) == place && asked.folder.file_name() == one.folder.file_name()
@@ -164,7 +164,7 @@ fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf
             let parts: Vec<_> =
                 one.scenario.iter().filter(|part| *part != ".").map(|part| part.to_string_lossy()).collect();
             let command = format!("ceiling run {}", suggested::word(parts.join("/")));
-            let topologies = input.first().scenario.topologies.iter().map(|one| one.name.as_str()).collect();
+            let topologies = input.base().scenario.topologies.iter().map(|one| one.name.as_str()).collect();
             tested.push(TestedScenario { command, topologies, judged });
         }
         let path = place.join(CLAIMS);

@@ -3,6 +3,9 @@
 use std::path::Path;
 
 use ceiling_report::internal::overview;
+use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
+use ceiling_study::analysis::Precision;
+use ceiling_study::experiment::{CellResult, Searched};
 
 use super::arguments::Format;
 use super::clock::memory_bytes_max;
@@ -14,9 +17,6 @@ use super::interrupt::Interrupt;
 use super::missing_glyphs::tell_missing_glyphs;
 use super::notes::tell_of_empty_cells;
 use super::output::{print, tell};
-use crate::analysis::Precision;
-use crate::experiment::{CellResult, Searched};
-use crate::report::{OutputFolder, SweepStudy, run_answers, summary};
 
 /// Which scenario the results are of, where they go, and what is printed.
 pub(super) struct Target<'a> {
@@ -52,7 +52,7 @@ pub(super) fn write_results(
     let Target { path, folder, interrupt, format, is_quiet, is_verbose, next } = target;
     let Finished { results, searched, precision } = *finished;
     let study = SweepStudy { loaded: &input.loaded, results, searched: Some(searched) };
-    let files = input.run_files(&study, precision, memory_bytes_max());
+    let files = input.files_of_runs(&study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&match *format {
@@ -92,7 +92,7 @@ fn tell_imprecise(input: &Input, results: &[Vec<CellResult>], precision: &Precis
     let imprecise: Vec<_> = cells.filter(|(_, cell)| !cell.meets(precision)).collect();
     let percent = precision.half_width_ratio_max * 100.0;
     for (index, cell) in imprecise.iter().take(SHOWN_COUNT) {
-        let topology = &input.loaded.first().scenario.topologies[cell.cell.topology].name;
+        let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
         let place = input.loaded.words(*index);
         let place = if place.is_empty() { place } else { format!("{place}: ") };
         let (agents, count) = (cell.cell.agent_count, cell.runs.len());

@@ -3,6 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ceiling_core::kernel::TieOrder;
+use ceiling_report::report::{CellList, OutputFolder, RunStore};
+use ceiling_study::experiment::{Execution, Keeping, MemoryCache, RunCache};
+
 use super::arguments::{Format, RunOptions};
 use super::cells::{execute, plan, search};
 use super::clock::{default_job_count, wall_ns};
@@ -22,9 +26,6 @@ use super::replaced::warn_of_replacement;
 use super::results::{Finished, Target, write_results};
 use super::run_cache;
 use super::suggested;
-use crate::experiment::{Execution, Keeping, MemoryCache, RunCache};
-use crate::kernel::TieOrder;
-use crate::report::{CellList, OutputFolder, RunStore};
 
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
@@ -50,7 +51,7 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
         Capacity::for_plan(input, &plan(&input.loaded, &options.topology)?)?;
         check_folder(input, folder.path())?;
         interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
-        warn_of_replacement(folder, input, input.first(), &options.topology);
+        warn_of_replacement(folder, input, input.base(), &options.topology);
     }
     let mut stores = Vec::new();
     let mut expectations = Expectations::default();
@@ -152,7 +153,7 @@ fn run_one(
 
 /// The folder for the results of a scenario.
 fn folder(input: &Input, options: &RunOptions) -> OutputFolder {
-    let name = &input.loaded.first().scenario.name;
+    let name = &input.loaded.base().scenario.name;
     OutputFolder::new(match &options.out {
         None => PathBuf::from("results").join(name),
         Some(out) if options.scenarios.len() > 1 => out.join(name),

@@ -2,10 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use ceiling_report::report::{OpenedStore, Opening, Program, RunStore, StoreError};
+use ceiling_report::session;
+
 use super::exit::Failure;
 use super::output::tell;
-use crate::report::{OpenedStore, Opening, Program, RunStore, StoreError};
-use crate::session;
 
 /// Suffix of the folder's name.
 const SUFFIX: &str = ".cells";

@@ -1,10 +1,10 @@
 //! `ceiling schema`: the JSON Schema of scenario files.
 
+use ceiling_scenario::ScenarioFile;
 use schemars::generate::SchemaSettings;
 
 use super::exit::{Failure, Outcome};
 use super::output::print;
-use crate::scenario::ScenarioFile;
 
 /// Prints the schema as draft-07, which all TOML language servers understand.
 pub(super) fn schema() -> Outcome {

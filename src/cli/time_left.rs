@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::experiment::Piece;
+use ceiling_study::experiment::Piece;
 
 /// The planned runs, and the times of the finished ones.
 #[derive(Clone, Debug)]

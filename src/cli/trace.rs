@@ -2,6 +2,14 @@
 
 use std::path::PathBuf;
 
+use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
+use ceiling_core::quantities::Quantity;
+use ceiling_core::random::mixed;
+use ceiling_model::swarm::{Role, Source, TaskAddress};
+use ceiling_report::report::{SpanNames, perfetto_json, spans_jsonl, trace_entries, trace_table};
+use ceiling_scenario::{Loaded, Model};
+use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
+use ceiling_study::experiment::{Cell, Execution, Plan, Unobserved, measuring_starts};
 use clap::{Arg, Args};
 use serde_json::json;
 
@@ -13,14 +21,6 @@ use super::input::load;
 use super::memory::Capacity;
 use super::output::{print, tell, write_to};
 use super::overwrite::FileType;
-use crate::experiment::{Cell, Execution, Plan, Unobserved, measuring_starts};
-use crate::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
-use crate::quantities::Quantity;
-use crate::random::mixed;
-use crate::report::{SpanNames, perfetto_json, spans_jsonl, trace_entries, trace_table};
-use crate::scenario::{Loaded, Scenario};
-use crate::simulation::{RunRequest, Trace, TraceRequest, trace};
-use crate::swarm::{Role, Source, TaskAddress};
 
 /// Largest number of jobs in a file. Viewers are slow with more.
 const JOB_COUNT_MAX: usize = 1_000_000;
@@ -93,7 +93,7 @@ pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
         return Err(Failure::usage(message).help("give one number, such as `--agents 200`"));
     }
     let input = load(&options.scenario, &options.changes)?;
-    let loaded = input.loaded.variant(0);
+    let loaded = input.loaded.combination(0);
     let scenario = &loaded.scenario;
     check_outputs(options)?;
     let run = request(&loaded, options)?;
@@ -153,7 +153,7 @@ fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<
 
 /// When the warm-up ends, if the slowest task after it is looked for.
 fn opens_at(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     job_count: usize,
     options: &TraceOptions,

@@ -1,5 +1,11 @@
 //! `ceiling verify`: checks that the same inputs give the same results, and names the first event that differs.
 
+use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_report::report::SweepStudy;
+use ceiling_scenario::Model;
+use ceiling_sim::{RunRequest, first_difference};
+use ceiling_study::experiment::{CellResult, Execution};
+
 use super::arguments::VerifyOptions;
 use super::cells::{execute, plan};
 use super::clock::{default_job_count, wall_ns};
@@ -8,11 +14,6 @@ use super::input::load_to_run;
 use super::memory::Capacity;
 use super::output::print;
 use super::progress::Progress;
-use crate::experiment::{CellResult, Execution};
-use crate::kernel::{QueueKind, SimTime, TieOrder};
-use crate::report::SweepStudy;
-use crate::scenario::Scenario;
-use crate::simulation::{RunRequest, first_difference};
 
 /// Runs the scenario twice: on one thread, and on several with the cells in reverse order.
 pub(super) fn verify(options: &VerifyOptions) -> Outcome {
@@ -39,7 +40,7 @@ pub(super) fn verify(options: &VerifyOptions) -> Outcome {
     };
     let (one_bytes, other_bytes) = (bytes(&one), bytes(&other));
     if one_bytes == other_bytes {
-        let runs = plan.cell_count() * input.loaded.first().scenario.replicate_count as usize;
+        let runs = plan.cell_count() * input.loaded.base().scenario.replicate_count as usize;
         return print(&format!(
             "{runs} runs, twice the same: blake3 {}\n",
             blake3::hash(&one_bytes).to_hex()
@@ -47,7 +48,7 @@ pub(super) fn verify(options: &VerifyOptions) -> Outcome {
     }
     let pairs = one.iter().zip(&other).enumerate();
     let first = pairs.into_iter().find_map(|(combination, (one, other))| {
-        let (variant, place) = (input.loaded.variant(combination), input.loaded.words(combination));
+        let (variant, place) = (input.loaded.combination(combination), input.loaded.words(combination));
         let found = difference(&variant.scenario, one, other)?;
         Some(if place.is_empty() { found } else { format!("{place}: {found}") })
     });
@@ -55,7 +56,7 @@ pub(super) fn verify(options: &VerifyOptions) -> Outcome {
 }
 
 /// Describes the first run that differs between the two, and its first event that differs.
-fn difference(scenario: &Scenario, one: &[CellResult], other: &[CellResult]) -> Option<String> {
+fn difference(scenario: &Model, one: &[CellResult], other: &[CellResult]) -> Option<String> {
     let runs = |cells: &'_ [CellResult]| {
         let runs = cells.iter().flat_map(|cell| cell.runs.iter().map(|run| (cell.cell, run.clone())));
         runs.collect::<Vec<_>>()

@@ -9,6 +9,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use ceiling_report::page::{Page, Shown};
+use ceiling_report::session::Study;
+use ceiling_scenario::document::Sources;
 use clap::Args;
 use serde_json::{Value, json};
 use tiny_http::{Header, Request, Response, Server};
@@ -17,9 +20,6 @@ use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::input::{overrides, read};
 use super::output::tell;
-use crate::page::{Page, Shown};
-use crate::scenario::document::Sources;
-use crate::session::Study;
 
 /// How often the file is looked at.
 const LOOKED_EVERY: Duration = Duration::from_millis(200);

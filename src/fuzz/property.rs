@@ -9,7 +9,7 @@ use super::trial::ON_ONE_THREAD;
 use crate::analysis::Judgement;
 use crate::experiment::{CellResult, Evidence, Execution, Plan, execute};
 use crate::kernel::{SimDuration, SimTime};
-use crate::metrics::{Metric, ResourceKind, RunStatus, RunSummary};
+use crate::metrics::{MetricKey, ResourceKind, RunStatus, RunSummary};
 use crate::report::{Study, runs_csv};
 use crate::scenario::LoadedSweep;
 use crate::scenario::document::Sources;
@@ -56,19 +56,19 @@ const LONG_DRAIN_MIN: SimDuration = SimDuration::from_ms(1_000_000);
 const ROUNDING: f64 = 1e-9;
 
 /// Metrics that are called a ratio and can be beyond 1, or below 0.
-const BEYOND_SHARES: [Metric; 9] = [
+const BEYOND_SHARES: [MetricKey; 9] = [
     // Several may do a job again.
-    Metric::DoneAgain,
-    Metric::LoadImbalance,
-    Metric::OfferedLoad,
-    Metric::BacklogGrowth,
-    Metric::RoundIcc,
+    MetricKey::DoneAgain,
+    MetricKey::LoadImbalance,
+    MetricKey::OfferedLoad,
+    MetricKey::BacklogGrowth,
+    MetricKey::RoundIcc,
     // A fault changes the order of the work, by which more may be completed than without it.
-    Metric::Halted,
+    MetricKey::Halted,
     // A burst that is used up is more than comes back meanwhile.
-    Metric::ProviderTokens,
-    Metric::ProviderRequests,
-    Metric::BusiestResource,
+    MetricKey::ProviderTokens,
+    MetricKey::ProviderRequests,
+    MetricKey::BusiestResource,
 ];
 
 fn hold(holds: bool, message: impl FnOnce() -> String) -> Result<(), String> {
@@ -134,11 +134,12 @@ fn books_close(trial: &Trial<'_>) -> Result<(), String> {
 /// Of a task that is not done the latency so far counts, but its parts do not.
 fn parts_add_up(trial: &Trial<'_>) -> Result<(), String> {
     let figures = &trial.summary.figures;
-    let Some(latency_s) = figures.get(Metric::TaskLatencyMean).filter(|_| trial.summary.counts.censored == 0)
+    let Some(latency_s) =
+        figures.value(MetricKey::TaskLatencyMean).filter(|_| trial.summary.counts.censored == 0)
     else {
         return Ok(());
     };
-    let parts_s: f64 = Metric::PARTS.iter().filter_map(|part| figures.get(*part)).sum();
+    let parts_s: f64 = MetricKey::PARTS.iter().filter_map(|part| figures.value(*part)).sum();
     hold((parts_s - latency_s).abs() <= ROUNDING * (1.0 + latency_s), || {
         format!("a mean latency of {latency_s} s has parts of {parts_s} s")
     })
@@ -147,7 +148,7 @@ fn parts_add_up(trial: &Trial<'_>) -> Result<(), String> {
 fn figures_are_finite(trial: &Trial<'_>) -> Result<(), String> {
     let summary = trial.summary;
     let metrics =
-        Metric::ALL.iter().filter_map(|metric| Some((metric.name(), summary.figures.get(*metric)?)));
+        MetricKey::ALL.iter().filter_map(|metric| Some((metric.name(), summary.figures.value(*metric)?)));
     let resources = summary.figures.resources().iter();
     let resources =
         resources.flat_map(|load| [Some(load.busy_ratio), load.wait_s].map(|value| ("resource", value)));
@@ -169,9 +170,9 @@ fn figures_are_finite(trial: &Trial<'_>) -> Result<(), String> {
 }
 
 fn shares_are_shares(trial: &Trial<'_>) -> Result<(), String> {
-    let is_share = |metric: &&Metric| metric.name().contains("_ratio") && !BEYOND_SHARES.contains(metric);
-    let values = Metric::ALL.iter().filter(is_share).filter_map(|metric| {
-        let value = trial.summary.figures.get(*metric)?;
+    let is_share = |metric: &&MetricKey| metric.name().contains("_ratio") && !BEYOND_SHARES.contains(metric);
+    let values = MetricKey::ALL.iter().filter(is_share).filter_map(|metric| {
+        let value = trial.summary.figures.value(*metric)?;
         Some((metric.name(), value))
     });
     match values.into_iter().find(|(_, value)| !(-ROUNDING..=1.0 + ROUNDING).contains(value)) {
@@ -208,7 +209,7 @@ fn trace_is_whole(trial: &Trial<'_>) -> Result<(), String> {
     let completed_at = traced.task.completed_at;
     hold(until == completed_at, || format!("its entries end at {until}, the task at {completed_at}"))?;
     let own_s = (completed_at - traced.task.released_at).as_s();
-    let longest_s = trial.summary.figures.get(Metric::TaskLatencyMax);
+    let longest_s = trial.summary.figures.value(MetricKey::TaskLatencyMax);
     let is_known = trial.summary.counts.censored == 0;
     hold(!is_known || longest_s == Some(own_s), || {
         format!("the slowest task took {own_s} s, and the largest latency is {longest_s:?} s")

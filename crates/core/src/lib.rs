@@ -1,6 +1,7 @@
 //! The parts of the simulator that know nothing of agents: virtual time and the event queue, values with units, random
 //! numbers, queueing stations and metrics.
 
+mod convert;
 pub mod kernel;
 pub mod metrics;
 pub mod quantities;
@@ -10,6 +11,7 @@ pub mod stations;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::convert::Convert;
     pub use crate::kernel::pool::Pool;
     pub use crate::quantities::respelled::respelled;
     pub use crate::quantities::share::proportion;

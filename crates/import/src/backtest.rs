@@ -1,6 +1,6 @@
 //! Backtest: the scenario is run against a part of the record, or another recording, that it was not made of.
 
-use ceiling_core::metrics::{Metric, Observations};
+use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_report::report::{reason, write_file};
 use ceiling_report::session::{Study, StudyError};
 use ceiling_scenario::document::Sources;
@@ -175,13 +175,13 @@ fn forecast(
 }
 
 fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comparison> {
-    let figures = |metric: Metric| cell.figures(metric);
-    if figures(Metric::Throughput).is_empty() {
+    let figures = |metric: MetricKey| cell.values_of(metric);
+    if figures(MetricKey::Throughput).is_empty() {
         return Vec::new();
     }
     let quantiles = |ratio: f64| -> Vec<f64> {
         let observed = |run: &ceiling_study::experiment::RunResult| {
-            let (observed, _) = run.summary.figures.observed(Metric::TaskLatencyP50)?;
+            let (observed, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
             quantile(observed, ratio)
         };
         cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
@@ -218,12 +218,12 @@ fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comp
             "throughput",
             "1/s",
             measured.work_count as f64 / measured.length_s,
-            &figures(Metric::Throughput),
+            &figures(MetricKey::Throughput),
         );
     }
     // The forecast has waits, and a record without them has the work alone.
     if !system.is_queue() || system.tells_waits {
-        compare("latency, mean", "s", mean_s, &figures(Metric::TaskLatencyMean));
+        compare("latency, mean", "s", mean_s, &figures(MetricKey::TaskLatencyMean));
         for ((what, ratio), seconds) in QUANTILES.into_iter().zip(measured.quantiles_s) {
             if let Some(seconds) = seconds {
                 compare(what, "s", seconds, &quantiles(ratio));
@@ -231,13 +231,13 @@ fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comp
         }
     }
     if let Some(wait) = measured.waits.mean() {
-        compare(WAIT, "s", wait.mean, &figures(Metric::WaitForAgentMean));
+        compare(WAIT, "s", wait.mean, &figures(MetricKey::WaitForAgentMean));
     }
     if let Some(ratio) = measured.coordinator_ratio {
-        compare("coordinator busy", "%", 100.0 * ratio, &percent(&figures(Metric::HubCpu)));
+        compare("coordinator busy", "%", 100.0 * ratio, &percent(&figures(MetricKey::HubCpu)));
     }
     if let Some(ratio) = measured.workers_ratio {
-        compare("workers busy", "%", 100.0 * ratio, &percent(&figures(Metric::AgentsBusy)));
+        compare("workers busy", "%", 100.0 * ratio, &percent(&figures(MetricKey::AgentsBusy)));
     }
     comparisons
 }

@@ -1,6 +1,8 @@
 //! The results of a study for people and programs: tables, result folders, figures and the HTML page.
 
 pub mod page;
+#[doc(hidden)]
+pub mod released;
 pub mod report;
 pub mod session;
 

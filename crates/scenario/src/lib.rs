@@ -1,7 +1,7 @@
 //! Scenario: from a file as written to a question that can be simulated.
 //!
 //! ```text
-//! text ──▶ ScenarioFile (as written) ──▶ Scenario (valid by construction)
+//! text ──▶ ScenarioFile (as written) ──▶ Model (valid by construction)
 //! ```
 
 mod assumed;
@@ -11,7 +11,10 @@ mod file;
 mod files;
 mod limit;
 mod load;
+mod model;
 mod parameters;
+#[doc(hidden)]
+pub mod released;
 mod resolve;
 #[expect(clippy::module_inception, reason = "the folder is named after what it makes")]
 mod scenario;
@@ -50,6 +53,7 @@ pub use files::{CallsFailed, FilesIn, TablesRead};
 pub use files::{NoFiles, ScenarioFiles, TraceOpener};
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
+pub use model::Model;
 pub use parameters::{Parameter, VARIATION_RATIO, Variation};
 pub use scenario::{Horizon, Scenario, Topology};
 pub use statement::{Bound, Bounds, Measure, Sizes, Statement, StatementKind, Subject};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::document::Mistake;
 use super::file::level::{LevelFile, unknown_metric};
@@ -11,7 +11,7 @@ use super::file::level::{LevelFile, unknown_metric};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limited {
     /// A metric of the runs.
-    Metric(Metric),
+    Metric(MetricKey),
     /// X(N) ÷ (N X(1)): the throughput of N agents in proportion to N times that of one.
     Efficiency,
 }
@@ -53,6 +53,15 @@ impl Relation {
         (">", Relation::Above),
     ];
 
+    pub(crate) fn holds(self, value: f64, level: f64) -> bool {
+        match self {
+            Relation::Below => value < level,
+            Relation::AtMost => value <= level,
+            Relation::Above => value > level,
+            Relation::AtLeast => value >= level,
+        }
+    }
+
     /// Whether larger figures are the ones that break it.
     pub fn is_upper(self) -> bool {
         matches!(self, Relation::Below | Relation::AtMost)
@@ -76,14 +85,14 @@ impl Limited {
     /// Whether it is a share of time in which something is busy: that grows about in proportion to the load.
     pub fn is_busy_share(self) -> bool {
         let shares = [
-            Metric::BusiestResource,
-            Metric::HottestStation,
-            Metric::HubCpu,
-            Metric::AgentsBusy,
-            Metric::GateBusy,
-            Metric::ProviderBusy,
-            Metric::ProviderTokens,
-            Metric::ProviderRequests,
+            MetricKey::BusiestResource,
+            MetricKey::HottestStation,
+            MetricKey::HubCpu,
+            MetricKey::AgentsBusy,
+            MetricKey::GateBusy,
+            MetricKey::ProviderBusy,
+            MetricKey::ProviderTokens,
+            MetricKey::ProviderRequests,
         ];
         matches!(self, Limited::Metric(metric) if shares.contains(&metric))
     }
@@ -99,7 +108,7 @@ impl Limited {
 
 impl Limit {
     /// The metric that is limited.
-    pub fn figure(&self) -> Option<Metric> {
+    pub fn figure(&self) -> Option<MetricKey> {
         match self.limited {
             Limited::Metric(metric) => Some(metric),
             Limited::Efficiency => None,
@@ -108,12 +117,7 @@ impl Limit {
 
     /// Whether a figure is on the side where it has to be.
     pub fn holds(&self, figure: f64) -> bool {
-        match self.relation {
-            Relation::Below => figure < self.level,
-            Relation::AtMost => figure <= self.level,
-            Relation::Above => figure > self.level,
-            Relation::AtLeast => figure >= self.level,
-        }
+        self.relation.holds(figure, self.level)
     }
 
     /// Reads a limit.
@@ -129,9 +133,9 @@ impl Limit {
         // An efficiency is written like any other ratio.
         let metric = match limited {
             Limited::Metric(metric) => metric,
-            Limited::Efficiency => Metric::HottestStation,
+            Limited::Efficiency => MetricKey::HottestStation,
         };
-        let level = LevelFile::from_text(level).number(metric).map_err(|error| {
+        let level = LevelFile::from_text(level).value_for(metric).map_err(|error| {
             let message = format!("the limit of {words}: {}", error.message());
             Mistake::new(message).help(within(&error.help(), &format!("{words} {sign} ")))
         })?;
@@ -164,7 +168,7 @@ fn limited(words: &str) -> Result<Limited, Mistake> {
     if words.eq_ignore_ascii_case("efficiency") {
         return Ok(Limited::Efficiency);
     }
-    Metric::from_words(words).map(Limited::Metric).ok_or_else(|| unknown_metric(words))
+    MetricKey::from_words(words).map(Limited::Metric).ok_or_else(|| unknown_metric(words))
 }
 
 impl fmt::Display for Limit {
@@ -184,11 +188,11 @@ mod tests {
 
     #[test]
     fn a_limit_is_a_metric_a_sign_and_a_value_in_its_unit() {
-        let latency = Limited::Metric(Metric::CoordinationLatencyP99);
+        let latency = Limited::Metric(MetricKey::CoordinationLatencyP99);
         assert_eq!(read("p99 coordination latency < 30 s"), (latency, Relation::Below, 30.0));
-        assert_eq!(read("hub CPU≤80%"), (Limited::Metric(Metric::HubCpu), Relation::AtMost, 0.8));
+        assert_eq!(read("hub CPU≤80%"), (Limited::Metric(MetricKey::HubCpu), Relation::AtMost, 0.8));
         assert_eq!(read("efficiency >= 50 %"), (Limited::Efficiency, Relation::AtLeast, 0.5));
-        assert_eq!(read("links <= 45"), (Limited::Metric(Metric::Links), Relation::AtMost, 45.0));
+        assert_eq!(read("links <= 45"), (Limited::Metric(MetricKey::Links), Relation::AtMost, 45.0));
     }
 
     #[test]

@@ -6,9 +6,9 @@ use super::document::{Draft, Mistakes, Sources};
 use super::file::ScenarioFile;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
+use super::model::Model;
 use super::resolve::resolve;
 use super::resolve::statements::statements;
-use super::scenario::Scenario;
 use super::statement::Statement;
 use super::sweep::load::{Checked, check};
 
@@ -18,7 +18,7 @@ pub struct Loaded {
     /// As written, with every default filled in. Files are named without their folders.
     pub file: ScenarioFile,
     /// Ready to run.
-    pub scenario: Scenario,
+    pub scenario: Model,
     /// What must hold of its results and what is claimed of them, expectations first. They are no part of what is
     /// simulated.
     pub statements: Vec<Statement>,

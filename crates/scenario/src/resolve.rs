@@ -24,6 +24,7 @@ mod workload;
 
 use std::collections::BTreeMap;
 
+use ceiling_core::internal::Convert;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::quantities::listed;
 use ceiling_model::coordination::CoordinationChoice;
@@ -43,6 +44,7 @@ use super::file::workload::ArrivalsFile;
 use super::file::{ScenarioFile, TopologyFile, TransportFile};
 use super::files::ScenarioFiles;
 use super::scenario::{Horizon, Scenario, Topology};
+use crate::Model;
 
 /// Bytes that a folder's name may have on every common file system.
 const NAME_BYTES_MAX: usize = 255;
@@ -54,7 +56,7 @@ pub(super) fn resolve(
     default_name: &str,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Option<Scenario> {
+) -> Option<Model> {
     check_name(file, findings);
     let agent_counts = agent_counts(file, findings);
     check_horizon(file, findings);
@@ -94,13 +96,13 @@ pub(super) fn resolve(
         provider,
         faults,
         is_steady_load: false,
-        ceiling,
+        ceiling: ceiling.convert(),
         topologies,
     };
     check_cores(&scenario, findings);
     check_trace_length(&scenario, findings);
     check_clients(&scenario, findings);
-    findings.is_empty().then_some(scenario)
+    findings.is_empty().then(|| Model::new(scenario, ceiling))
 }
 
 fn costs(file: &ScenarioFile) -> Costs {

@@ -10,7 +10,8 @@ use ceiling_model::swarm::{
 };
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
-use super::file::ceiling::{AGENT_COUNT_MAX, CeilingQuestion};
+use super::file::ceiling::AGENT_COUNT_MAX;
+use super::released::CeilingQuestion;
 
 /// A question that can be simulated: a value of this type has passed every check.
 #[derive(Clone, Debug)]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 /// Something that the results show to hold, or not to hold.
 #[derive(Clone, Debug, PartialEq)]
@@ -58,18 +58,18 @@ impl StatementKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measure {
     /// The figure of a metric.
-    Figure(Metric),
+    Figure(MetricKey),
     /// The slope of the metric's logarithm over that of N.
-    Slope(Metric),
+    Slope(MetricKey),
     /// The largest swarm that meets what `[ceiling]` asks. It is searched for.
     Ceiling,
     /// The size at which two topologies change places in a metric. It is searched for.
-    Crossover(Metric),
+    Crossover(MetricKey),
 }
 
 impl Measure {
     /// The metric that it is of; none of a ceiling.
-    pub fn metric(self) -> Option<Metric> {
+    pub fn metric(self) -> Option<MetricKey> {
         match self {
             Measure::Figure(metric) | Measure::Slope(metric) | Measure::Crossover(metric) => Some(metric),
             Measure::Ceiling => None,

@@ -28,7 +28,7 @@ pub enum Persistence {
 impl Scenario {
     /// The scenario that is searched for `question`. If only busy shares are limited, it has no backlog beside other work,
     /// the rate of its peak all the time, lasting faults from the start, and no brief outages.
-    pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Scenario> {
+    pub(crate) fn for_search(&self, question: &CeilingQuestion) -> Cow<'_, Scenario> {
         let mut scenario = Cow::Borrowed(self);
         if self.leaves_backlog_out(question) {
             scenario.to_mut().workload.backlog = None;
@@ -49,11 +49,6 @@ impl Scenario {
             steady.is_steady_load = true;
         }
         scenario
-    }
-
-    /// The same for its own question, if that leaves out work that waits at the beginning.
-    pub fn of_steady_work(&self) -> Option<Scenario> {
-        self.leaves_backlog_out(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
     }
 
     /// The highest load of its phases; `None` without any. A spike that is shorter than every step counts by its mean over the
@@ -114,7 +109,7 @@ impl Scenario {
     }
 
     /// Whether work waits at the beginning that may take any time while more comes.
-    fn leaves_backlog_out(&self, question: &CeilingQuestion) -> bool {
+    pub(crate) fn leaves_backlog_out(&self, question: &CeilingQuestion) -> bool {
         let is_timed = question.limits.iter().any(|limit| !limit.limited.is_busy_share());
         self.workload.backlog.is_some() && !self.lasts_until_done() && !is_timed
     }

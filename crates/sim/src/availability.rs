@@ -1,7 +1,7 @@
 //! Availability: a run with faults, compared with the same run without them.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{Figures, Metric};
+use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::Window;
 
 /// Equal bins of the window in which completions are counted.
@@ -86,11 +86,11 @@ impl Completions {
             stretches.iter().filter(|(_, is_available)| !is_available).map(|(length, _)| *length).collect();
         let gap_bin_count: usize = gaps.iter().sum();
         let available_ratio = 1.0 - gap_bin_count as f64 / bin_count as f64;
-        figures.set(Metric::Availability, (bin_count > 0).then_some(available_ratio));
-        figures.set(Metric::Recovery, gap_bin_count as f64 * bin_s / gaps.len() as f64);
+        figures.set(MetricKey::Availability, (bin_count > 0).then_some(available_ratio));
+        figures.set(MetricKey::Recovery, gap_bin_count as f64 * bin_s / gaps.len() as f64);
         let expected: f64 =
             calm.counts.iter().zip(&self.failed_ratios).map(|(count, part)| f64::from(*count) * part).sum();
-        figures.set(Metric::Halted, 1.0 - self.failed_count as f64 / expected);
+        figures.set(MetricKey::Halted, 1.0 - self.failed_count as f64 / expected);
     }
 
     /// Stretches in which enough is completed in the run without faults, those next to each other with the same answer
@@ -142,9 +142,9 @@ mod tests {
         }
         let mut figures = Figures::default();
         hit.compare(&calm, &mut figures);
-        assert_eq!(figures.get(Metric::Availability), Some(0.75));
-        assert_eq!(figures.get(Metric::Halted), Some(1.0));
-        let recovery_s = figures.get(Metric::Recovery).expect("there was one gap");
+        assert_eq!(figures.value(MetricKey::Availability), Some(0.75));
+        assert_eq!(figures.value(MetricKey::Halted), Some(1.0));
+        let recovery_s = figures.value(MetricKey::Recovery).expect("there was one gap");
         assert!((recovery_s - 1_024.0 * 10e-9).abs() < 1e-12);
     }
 }

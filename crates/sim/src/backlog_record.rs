@@ -1,7 +1,7 @@
 //! Backlog record: when the work is done that waited as a run began.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{Figures, Metric, Percentiles};
+use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
 use ceiling_model::swarm::{Fate, Task};
 use ceiling_model::workload::Backlog;
 
@@ -89,11 +89,10 @@ impl BacklogRecord {
 
     /// Sets what is told of it.
     pub(super) fn figures(&mut self, figures: &mut Figures) {
-        let percentiles = [Metric::BacklogDoneP50, Metric::BacklogDoneP90, Metric::BacklogDoneP99];
-        figures.observe(percentiles, &mut self.done);
-        figures.set(Metric::BacklogDoneMax, self.done.max_s());
+        figures.set_distribution(MetricKey::BacklogDoneP50, &mut self.done);
+        figures.set(MetricKey::BacklogDoneMax, self.done.max_s());
         let late_ratio = self.late_count as f64 / f64::from(self.law.job_count);
-        figures.set(Metric::BacklogLate, self.law.deadline.map(|_: SimDuration| late_ratio));
-        figures.set(Metric::CaughtUp, self.caught_up_at.unwrap_or(self.closes_at).as_s());
+        figures.set(MetricKey::BacklogLate, self.law.deadline.map(|_: SimDuration| late_ratio));
+        figures.set(MetricKey::CaughtUp, self.caught_up_at.unwrap_or(self.closes_at).as_s());
     }
 }

@@ -1,7 +1,7 @@
 //! Election record: what agents choose, where they choose between definitions of similarity or between networks.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{Figures, Metric, TimeWeightedLevel};
+use ceiling_core::metrics::{Figures, MetricKey, TimeWeightedLevel};
 use ceiling_core::stations::Window;
 
 /// What agents choose.
@@ -49,12 +49,12 @@ impl ElectionRecord {
     ) {
         if self.has_definitions {
             let share = self.by_first_count as f64 / self.decided_count as f64;
-            figures.set(Metric::FirstSimilarity, share);
-            figures.set(Metric::FirstSimilarityWins, self.won_at.map(SimTime::as_s));
+            figures.set(MetricKey::FirstSimilarity, share);
+            figures.set(MetricKey::FirstSimilarityWins, self.won_at.map(SimTime::as_s));
         }
         if let Some(network) = &self.network {
-            figures.set(Metric::FirstNetwork, network.mean_to_the_end(window) / f64::from(agent_count));
-            figures.set(Metric::Moves, self.moves_count as f64 / completed_count as f64);
+            figures.set(MetricKey::FirstNetwork, network.mean_to_the_end(window) / f64::from(agent_count));
+            figures.set(MetricKey::Moves, self.moves_count as f64 / completed_count as f64);
         }
     }
 }

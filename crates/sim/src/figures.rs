@@ -1,7 +1,7 @@
 //! Figures: from what a run left behind to the numbers it is summed up in.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{Figures, KindTraffic, Metric};
+use ceiling_core::metrics::{Figures, KindTraffic, MetricKey};
 use ceiling_core::stations::Window;
 use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::BusyStation;
@@ -44,9 +44,9 @@ impl Findings<'_, '_> {
             backlog.figures(&mut figures);
         }
         let growth = self.growth();
-        figures.set(Metric::BacklogGrowth, growth.increase / growth.started);
+        figures.set(MetricKey::BacklogGrowth, growth.increase / growth.started);
         let rounds = self.remains.recorder.rounds.as_ref();
-        figures.set(Metric::RoundIcc, rounds.and_then(ceiling_core::metrics::Intraclass::correlation));
+        figures.set(MetricKey::RoundIcc, rounds.and_then(ceiling_core::metrics::Intraclass::correlation));
         figures
     }
 
@@ -69,7 +69,7 @@ impl Findings<'_, '_> {
             if let Some(phase) = place.checked_sub(recorder.kind_count) {
                 let time_s = |until| recorder.phases.time_in(phase, until).as_s();
                 let length_s = time_s(self.window.closes_at()) - time_s(self.window.opens_at());
-                figures.set(Metric::Throughput, group.completed_in_window as f64 / length_s);
+                figures.set(MetricKey::Throughput, group.completed_in_window as f64 / length_s);
             }
             figures
         };
@@ -101,7 +101,7 @@ impl Findings<'_, '_> {
     }
 
     fn latencies(&mut self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let recorder = &mut self.remains.recorder;
         recorder.whole.figures(self.window, recorder.deadline.is_some(), figures);
         let joined = recorder.joined_count as f64;
@@ -112,7 +112,7 @@ impl Findings<'_, '_> {
 
     /// The busiest coordinator.
     fn coordinators(&mut self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let coordinator_count = self.remains.recorder.coordinators.len();
         figures.set(Coordinators, coordinator_count as f64);
         let accounts = &self.remains.plant.coordinators;
@@ -125,12 +125,12 @@ impl Findings<'_, '_> {
         let visit_count = visits.waits.count() as f64;
         figures.set(HubWaitRatio, visits.waited_count as f64 / visit_count);
         figures.set(HubWaitMean, visits.waits.mean_s());
-        figures.observe([HubWaitP50, HubWaitP90, HubWaitP99], &mut visits.waits);
+        figures.set_distribution(HubWaitP50, &mut visits.waits);
         figures.set(HubTimeMean, visits.stay_ns as f64 / visit_count / 1e9);
     }
 
     fn stations(&self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let scenario = self.request.scenario;
         let plant = &self.remains.plant;
         let busy_s =
@@ -164,7 +164,7 @@ impl Findings<'_, '_> {
 
     /// The model service, where minds call one.
     fn provider(&self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let Some(law) = &self.request.scenario.provider else { return };
         let (calls, window) = (&self.remains.recorder.calls, self.window);
         let account = self.remains.plant.provider.filter(|_| law.concurrency.is_some());
@@ -194,7 +194,7 @@ impl Findings<'_, '_> {
 
     /// What went wrong, where something can.
     fn losses(&self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let scenario = self.request.scenario;
         let recorder = &self.remains.recorder;
         let released = recorder.released_in_window as f64;
@@ -229,12 +229,13 @@ impl Findings<'_, '_> {
         }
         let overtakes = workload.records.iter().any(|law| law.cancels_waiting);
         let released = recorder.released_in_window as f64;
-        figures.set(Metric::Overtaken, overtakes.then(|| recorder.losses.overtaken_count as f64 / released));
+        figures
+            .set(MetricKey::Overtaken, overtakes.then(|| recorder.losses.overtaken_count as f64 / released));
     }
 
     /// How work was fetched, where a queue has it.
     fn fetches(&self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         if !matches!(self.request.topology.coordination, CoordinationPlane::WorkQueue(_)) {
             return;
         }
@@ -250,7 +251,7 @@ impl Findings<'_, '_> {
     }
 
     fn costs(&self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let recorder = &self.remains.recorder;
         let task = &self.request.scenario.workload;
         // A supervisor's are known where those of tasks are not.
@@ -275,7 +276,7 @@ impl Findings<'_, '_> {
     fn knowledge(&mut self, figures: &mut Figures) {
         let minds_s = self.remains.plant.minds_busy_ns as f64 / 1e9;
         let completed_count = self.remains.recorder.whole.completed_in_window;
-        figures.set(Metric::PathsPotential, self.paths_potential.map(|count| count as f64));
+        figures.set(MetricKey::PathsPotential, self.paths_potential.map(|count| count as f64));
         if let Some(learning) = &mut self.remains.recorder.learning {
             learning.figures(completed_count, minds_s, figures);
         }

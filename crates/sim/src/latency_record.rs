@@ -1,7 +1,7 @@
 //! Latency record: how long workflows took that were released in the window, and on what.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Figures, Metric, Percentiles};
+use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::{Part, Task};
 
@@ -68,13 +68,12 @@ impl LatencyRecord {
 
     /// Sets all that is told of it.
     pub(super) fn figures(&mut self, window: Window, has_deadline: bool, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         figures.set(Throughput, self.completed_in_window as f64 / window.length().as_s());
-        figures.observe([TaskLatencyP50, TaskLatencyP90, TaskLatencyP99], &mut self.latency);
+        figures.set_distribution(TaskLatencyP50, &mut self.latency);
         figures.set(TaskLatencyMean, self.latency.mean_s());
         figures.set(TaskLatencyMax, self.latency.max_s());
-        let percentiles = [CoordinationLatencyP50, CoordinationLatencyP90, CoordinationLatencyP99];
-        figures.observe(percentiles, &mut self.coordination);
+        figures.set_distribution(CoordinationLatencyP50, &mut self.coordination);
         figures.set(CoordinationLatencyMean, self.coordination.mean_s());
         figures.set(CoordinationLatencyMax, self.coordination.max_s());
         let followed = self.followed_count as f64;
@@ -83,7 +82,7 @@ impl LatencyRecord {
         if let Some(starts) = &mut self.starts {
             starts.figures(figures);
         }
-        for (metric, part) in Metric::PARTS.into_iter().zip(Part::ALL) {
+        for (metric, part) in MetricKey::PARTS.into_iter().zip(Part::ALL) {
             figures.set(metric, self.parts_ns[part as usize] as f64 / followed / 1e9);
         }
     }

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{
-    DecisionRecord, ErrorTrails, Figures, Manner, Mastery, Metric, Novelty, OutcomeSpread, PairCounter,
+    DecisionRecord, ErrorTrails, Figures, Manner, Mastery, MetricKey, Novelty, OutcomeSpread, PairCounter,
     PathCount, Propagation, SolvedProblems,
 };
 use ceiling_core::stations::Window;
@@ -172,7 +172,7 @@ impl LearningRecorder {
 
     /// The figures of a run with so many tasks completed in the window and so much time of minds.
     pub(super) fn figures(&mut self, completed_count: u64, minds_s: f64, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let tally = &self.tally;
         let per_task = |count: u64| Some(count as f64 / completed_count as f64);
         let per_decision = |count: u64| Some(count as f64 / tally.decided as f64);
@@ -200,7 +200,7 @@ impl LearningRecorder {
         figures.set(PathsRealisedError, self.paths.error_ratio());
         let delays = &mut self.propagation.delays;
         figures.set(PropagationMean, delays.mean_s());
-        figures.observe([PropagationP50, PropagationP90, PropagationP99], delays);
+        figures.set_distribution(PropagationP50, delays);
         figures.set(Coverage, self.propagation.coverage_ratio());
         if let Some(spread) = self.errors.as_ref().and_then(|errors| errors.spread(self.window)) {
             figures.set(ErrorReachMean, spread.reached_mean);

@@ -1,7 +1,7 @@
 //! Record updates: what came of records that several write, and of context that changes.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{Figures, Metric};
+use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::ContextAge;
 
@@ -76,10 +76,10 @@ impl RecordUpdates {
             self.count_age(place, self.window.closes_at());
         }
         let written = self.written_count as f64;
-        figures.set(Metric::LostUpdates, self.lost_count as f64 / written);
-        figures.set(Metric::DisorderedUpdates, self.disordered_count as f64 / written);
-        figures.set(Metric::Conflicts, self.conflict_count as f64 / completed_count as f64);
-        figures.set(Metric::RecordAge, self.double_area_ns2 as f64 / 2.0 / self.known_ns as f64 / 1e9);
+        figures.set(MetricKey::LostUpdates, self.lost_count as f64 / written);
+        figures.set(MetricKey::DisorderedUpdates, self.disordered_count as f64 / written);
+        figures.set(MetricKey::Conflicts, self.conflict_count as f64 / completed_count as f64);
+        figures.set(MetricKey::RecordAge, self.double_area_ns2 as f64 / 2.0 / self.known_ns as f64 / 1e9);
     }
 }
 
@@ -102,8 +102,8 @@ impl ContextAges {
 
     pub(super) fn figures(&self, figures: &mut Figures) {
         let (count, superseded) = (self.count as f64, self.superseded_count as f64);
-        figures.set(Metric::ContextAge, self.age_ns as f64 / count / 1e9);
-        figures.set(Metric::Superseded, superseded / count);
-        figures.set(Metric::SupersededAge, self.superseded_ns as f64 / superseded / 1e9);
+        figures.set(MetricKey::ContextAge, self.age_ns as f64 / count / 1e9);
+        figures.set(MetricKey::Superseded, superseded / count);
+        figures.set(MetricKey::SupersededAge, self.superseded_ns as f64 / superseded / 1e9);
     }
 }

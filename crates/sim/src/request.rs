@@ -9,13 +9,13 @@ use ceiling_model::swarm::{
     RunSettings, WorkloadError,
 };
 use ceiling_model::workload::Generator;
-use ceiling_scenario::{Scenario, Topology};
+use ceiling_scenario::{Model, Topology};
 
 /// One run of a scenario.
 #[derive(Clone, Copy, Debug)]
 pub struct RunRequest<'a> {
     /// The scenario.
-    pub scenario: &'a Scenario,
+    pub scenario: &'a Model,
     /// One of its topologies.
     pub topology: &'a Topology,
     /// Size of the swarm.

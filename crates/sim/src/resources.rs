@@ -1,6 +1,6 @@
 //! Resources: how full everything was that work may have had to wait for.
 
-use ceiling_core::metrics::{Figures, Metric, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::StationOwner;
 use ceiling_model::swarm::{Assignment, FaultTarget, Gate, Headcount, RateLimit, Role, Source};
 
@@ -178,13 +178,13 @@ impl Findings<'_, '_> {
         let recorder = &self.remains.recorder;
         let longest_s =
             |visits: &[GateVisits]| visits.iter().filter_map(GateVisits::wait_s_mean).reduce(f64::max);
-        figures.set(Metric::GateWaitMean, longest_s(&recorder.gates));
-        figures.set(Metric::ResourceWait, longest_s(&recorder.units));
+        figures.set(MetricKey::GateWaitMean, longest_s(&recorder.gates));
+        figures.set(MetricKey::ResourceWait, longest_s(&recorder.units));
         let is_open =
             self.request.scenario.workload.arrivals.source(self.request.agent_count) == Source::Open;
         let (released, ended) = (self.growth().started, recorder.ended_in_window());
-        let busiest = figures.get(Metric::BusiestResource).filter(|_| is_open);
-        figures.set(Metric::OfferedLoad, busiest.map(|busy| busy * released / ended as f64));
+        let busiest = figures.value(MetricKey::BusiestResource).filter(|_| is_open);
+        figures.set(MetricKey::OfferedLoad, busiest.map(|busy| busy * released / ended as f64));
     }
 }
 

@@ -1,7 +1,7 @@
 //! Start record: how long work waits until an agent begins with it.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Figures, Metric, Percentiles};
+use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
 
 /// The waits of all first steps, or tasks, that were released in the window.
 #[derive(Clone)]
@@ -24,9 +24,9 @@ impl StartRecord {
 
     /// Sets all that is told of it.
     pub(super) fn figures(&mut self, figures: &mut Figures) {
-        use Metric::*;
+        use MetricKey::*;
         let count = self.waits.count();
-        figures.observe([StartWaitP50, StartWaitP90, StartWaitP99], &mut self.waits);
+        figures.set_distribution(StartWaitP50, &mut self.waits);
         figures.set(StartWaitMean, self.waits.mean_s());
         figures.set(LateStarts, (count > 0).then(|| self.late_count as f64 / count as f64));
     }

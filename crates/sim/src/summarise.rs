@@ -4,7 +4,6 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::internal::{End, Growth};
 use ceiling_model::swarm::{Coordination, Learning, RunSettings, Source};
-use ceiling_scenario::Scenario;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
@@ -116,7 +115,7 @@ fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: 
     coordination: &C,
     learning: &L,
 ) -> Result<Completions, RunError> {
-    let scenario = Scenario { faults: Vec::new(), ..request.scenario.clone() };
+    let scenario = request.scenario.changed(|model| model.faults.clear());
     let request = RunRequest { scenario: &scenario, ..*request };
     let settings = request.settings();
     let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };

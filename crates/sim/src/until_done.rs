@@ -4,7 +4,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{RunCounts, RunStatus, RunSummary};
 use ceiling_model::internal::End;
 use ceiling_model::swarm::{Budget, Coordination, Learning};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
@@ -15,7 +15,7 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
     request: &RunRequest<'_>,
     coordination: &C,
     learning: &L,
-) -> Result<(Scenario, Option<RunCounts>), RunError> {
+) -> Result<(Model, Option<RunCounts>), RunError> {
     let settings = request.settings();
     let mut run = request.begin::<C, L, _, IS_PLAIN>(
         coordination,
@@ -38,6 +38,6 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
 
 /// Whether a run is unstable because its work can never finish, and not because of its budget. Only such a run reports
 /// more than the one event that [`until_done`] leaves to the others.
-pub fn is_stuck(scenario: &Scenario, run: &RunSummary) -> bool {
+pub fn is_stuck(scenario: &Model, run: &RunSummary) -> bool {
     run.status == RunStatus::Unstable && scenario.lasts_until_done() && run.counts.events > 1
 }

@@ -2,17 +2,18 @@
 
 use std::path::Path;
 
+use ceiling_report::report::{
+    append_to_file, byte_count, comparison_annotations, comparison_junit, comparison_markdown, reason,
+};
+use ceiling_scenario::TopologyLines;
+use ceiling_scenario::document::Sources;
+use ceiling_study::analysis::Comparison;
+
 use super::CompareOptions;
-use crate::analysis::Comparison;
 use crate::cli::exit::{Failure, Outcome};
 use crate::cli::github;
 use crate::cli::output::{print_annotation, tell, tell_annotation, write_to};
 use crate::cli::overwrite::FileType;
-use crate::report::{
-    append_to_file, byte_count, comparison_annotations, comparison_junit, comparison_markdown, reason,
-};
-use crate::scenario::TopologyLines;
-use crate::scenario::document::Sources;
 
 /// Size limit of GitHub for the summary of a step: a longer one is not shown.
 const SUMMARY_BYTES_MAX: usize = 1024 * 1024;

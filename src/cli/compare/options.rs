@@ -2,12 +2,11 @@
 
 use std::path::PathBuf;
 
+use ceiling_core::metrics::MetricKey;
+use ceiling_core::quantities::{Quantity, QuantityError, Share, closest, split_help};
+use ceiling_scenario::LevelFile;
+use ceiling_study::analysis::Gate;
 use clap::Args;
-
-use crate::analysis::Gate;
-use crate::metrics::Metric;
-use crate::quantities::{Quantity, QuantityError, Share, closest, split_help};
-use crate::scenario::LevelFile;
 
 /// Options of `compare`.
 #[derive(Args, Debug)]
@@ -27,7 +26,7 @@ pub(in crate::cli) struct CompareOptions {
     /// and coordination latency (mean and p99), CPU of the hub, of the hottest station and of coordination,
     /// redundant solves, cost, late starts, the time for a backlog, work that is lost or given up, and availability.
     #[arg(long, value_name = "METRIC", value_parser = metric)]
-    pub(super) metric: Vec<Metric>,
+    pub(super) metric: Vec<MetricKey>,
     /// Let the new results lack cells of the baseline: they are listed, and the rest decides.
     #[arg(long)]
     pub(super) allow_missing: bool,
@@ -47,7 +46,7 @@ pub(in crate::cli) struct CompareOptions {
 
 /// What a change must reach to count: one level for each metric that it was given for.
 #[derive(Clone, Debug)]
-pub(super) struct Deltas(Vec<(Metric, f64)>);
+pub(super) struct Deltas(Vec<(MetricKey, f64)>);
 
 impl CompareOptions {
     /// The gate that the options describe.
@@ -83,9 +82,9 @@ fn words(error: &QuantityError) -> String {
     }
 }
 
-fn metric(text: &str) -> Result<Metric, String> {
-    Metric::from_words(text).ok_or_else(|| {
-        let known: Vec<String> = Metric::ALL.iter().map(|metric| metric.spoken()).collect();
+fn metric(text: &str) -> Result<MetricKey, String> {
+    MetricKey::from_words(text).ok_or_else(|| {
+        let known: Vec<String> = MetricKey::ALL.iter().map(|metric| metric.spoken()).collect();
         match closest(&text.to_lowercase(), known.iter().map(String::as_str)) {
             Some(name) => format!("there is no such metric; did you mean `{name}`?"),
             None => "there is no such metric; `ceiling list metrics` tells all of them".to_owned(),
@@ -97,12 +96,12 @@ fn metric(text: &str) -> Result<Metric, String> {
 fn deltas(text: &str) -> Result<Deltas, String> {
     if let Some((name, level)) = text.split_once('=') {
         let metric = metric(name.trim())?;
-        let level = LevelFile::from_text(level.trim()).number(metric);
+        let level = LevelFile::from_text(level.trim()).value_for(metric);
         return level.map(|level| Deltas(vec![(metric, level)])).map_err(|error| words(&error));
     }
     let level = LevelFile::from_text(text.trim());
-    let fitting = Metric::ALL.iter().filter_map(|metric| Some((*metric, level.number(*metric).ok()?)));
-    let fitting: Vec<(Metric, f64)> = fitting.collect();
+    let fitting = MetricKey::ALL.iter().filter_map(|metric| Some((*metric, level.value_for(*metric).ok()?)));
+    let fitting: Vec<(MetricKey, f64)> = fitting.collect();
     if fitting.is_empty() {
         Err("no metric has such a unit: write it like \"1 ms\"".to_owned())
     } else {

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 
 use ceiling_report::internal::aligned;
+use ceiling_scenario::{Loaded, VariedKey};
+use ceiling_study::experiment::FoundCeiling;
 
 use super::super::arguments::Format;
 use super::super::exit::{Failure, Outcome};
@@ -10,8 +12,6 @@ use super::super::interrupt::Interrupt;
 use super::super::output::{print, tell};
 use super::files::write_files;
 use super::{FindOptions, key, search, suffix};
-use crate::experiment::FoundCeiling;
-use crate::scenario::{Loaded, VariedKey};
 
 /// A knob, and what one more costs.
 struct Knob {

@@ -1,5 +1,9 @@
 //! Files: what a search writes and prints.
 
+use ceiling_report::report::{
+    CeilingStudy, OutputFolder, ceiling_table, ceilings_csv, ceilings_json, with_combination,
+};
+
 use super::FindOptions;
 use crate::cli::arguments::Format;
 use crate::cli::exit::{Failure, Outcome};
@@ -8,9 +12,6 @@ use crate::cli::input::Input;
 use crate::cli::interrupt::Interrupt;
 use crate::cli::missing_glyphs::tell_missing_glyphs;
 use crate::cli::output::{print, tell};
-use crate::report::{
-    CeilingStudy, OutputFolder, ceiling_table, ceilings_csv, ceilings_json, with_combination,
-};
 
 /// Writes the files, and prints the table in the format that was chosen.
 pub(super) fn write_results(
@@ -41,7 +42,7 @@ pub(super) fn write_files(
     (folder, combination): (&OutputFolder, &str),
     interrupt: &Interrupt,
 ) -> Result<usize, Failure> {
-    let files = with_combination(input.ceiling_files(study).map_err(Failure::internal)?, combination);
+    let files = with_combination(input.files_of_search(study).map_err(Failure::internal)?, combination);
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     Ok(files.len())
 }

@@ -1,8 +1,9 @@
 //! Key: parses `--over` and `--knob`: the number of the scenario that is searched, and its range.
 
+use ceiling_scenario::{ArrivalsFile, ScenarioFile, VariedKey, number_and_unit};
+
 use super::super::arguments::Changes;
 use super::super::exit::Failure;
-use crate::scenario::{ArrivalsFile, ScenarioFile, VariedKey, number_and_unit};
 
 /// The number that `--over` names.
 pub(super) fn of(file: &ScenarioFile, key: &str) -> Result<VariedKey, Failure> {

@@ -1,11 +1,12 @@
 //! Memory: keeps a search within the memory of the machine.
 
+use ceiling_report::report::Searched;
+use ceiling_scenario::{Loaded, VariedKey};
+
 use super::super::exit::Failure;
 use super::super::input::Input;
 use super::super::memory::Capacity;
 use super::{FindOptions, topologies};
-use crate::report::Searched;
-use crate::scenario::{Loaded, VariedKey};
 
 /// Limits a search over sizes to those that fit, refuses another search whose runs do not fit, and returns the number
 /// of threads.
@@ -28,7 +29,7 @@ pub(super) fn fit(
         && !VariedKey::is_size(&key.key)
         && let Ok(at_max) = input.with_sources(input.sources().clone().with_override(&key.assignment(*max)))
     {
-        capacity = capacity.min(Capacity::for_size(at_max.first(), &topologies, size)?);
+        capacity = capacity.min(Capacity::for_size(at_max.base(), &topologies, size)?);
     }
     Ok(capacity.job_count(options.jobs, options.quiet))
 }

@@ -3,6 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_report::report::{SweepStudy, ceilings_csv, coverage_csv};
+use ceiling_study::experiment::{Execution, SweepPlan};
+
 use super::made::{files, is_compared};
 use super::standing::{Kind, Standing};
 use super::table::{Row, Table};
@@ -12,8 +15,6 @@ use crate::cli::exit::Failure;
 use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
-use crate::experiment::{Execution, SweepPlan};
-use crate::report::{SweepStudy, ceilings_csv, coverage_csv};
 
 /// Results with no more events than this are made whole.
 const SMALL_EVENTS: u64 = 20_000_000;
@@ -127,7 +128,7 @@ type Rows = Option<(Table, Vec<usize>)>;
 
 /// A run of every topology.
 fn runs(input: &Input, single: &Input, events: &[u64], execution: &Execution<'_>) -> Result<Rows, Failure> {
-    let scenario = &input.first().scenario;
+    let scenario = &input.base().scenario;
     let (replicates, whole) = (scenario.replicate_count as usize, plan(&input.loaded, &[])?);
     if whole.cell_count() * replicates != events.len() {
         return Ok(None);
@@ -171,7 +172,7 @@ fn sample(plan: &SweepPlan, events: impl Fn(usize) -> u64) -> Vec<usize> {
 fn ceilings(input: &Input, before: &Table, execution: &Execution<'_>) -> Result<Rows, Failure> {
     let quickest = (0..before.rows().len())
         .min_by_key(|place| before.row(*place).map(|row| events(Kind::Ceilings, row)))
-        .filter(|_| before.rows().len() == input.first().scenario.topologies.len());
+        .filter(|_| before.rows().len() == input.base().scenario.topologies.len());
     let Some(place) = quickest else { return Ok(None) };
     let study = input.ceilings([place], execution).map_err(|error| failed(&error, ""))?;
     Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![place])))
@@ -184,7 +185,7 @@ fn coverage(
     execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Rows, Failure> {
-    let scenario = &input.first().scenario;
+    let scenario = &input.base().scenario;
     let mut topologies = Vec::new();
     for (index, topology) in scenario.topologies.iter().enumerate() {
         let place = before.rows().position(|row| row.field("topology") == topology.name);

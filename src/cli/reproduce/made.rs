@@ -1,6 +1,8 @@
 //! Made: the files of a folder of results, as its command leaves them, and the table that it prints if that is kept there.
 
 use ceiling_report::internal::overview;
+use ceiling_report::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
+use ceiling_study::experiment::Execution;
 
 use super::standing::{Kind, Standing};
 use crate::cli::cells::{execute, plan, search};
@@ -10,8 +12,6 @@ use crate::cli::exit::Failure;
 use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
-use crate::experiment::Execution;
-use crate::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
 
 /// The name of the file with what was printed.
 const TABLE: &str = "table.txt";
@@ -34,18 +34,18 @@ pub(super) fn files(
             let results = execute(&input.loaded, &plan, execution, None)?;
             let searched = search(&input.loaded, &plan, execution)?;
             let study = SweepStudy { loaded: &input.loaded, results: &results, searched: Some(&searched) };
-            let files = input.run_files(&study, None, memory_bytes_max()).map_err(Failure::internal)?;
+            let files = input.files_of_runs(&study, None, memory_bytes_max()).map_err(Failure::internal)?;
             let overview = overview(&study).map(|overview| overview + "\n");
             (files.0, overview.unwrap_or_default() + &study.table())
         }
         Kind::Ceilings => {
-            let topologies = 0..input.first().scenario.topologies.len();
+            let topologies = 0..input.base().scenario.topologies.len();
             let study = input.ceilings(topologies, execution).map_err(|error| failed(&error, ""))?;
-            (input.ceiling_files(&study).map_err(Failure::internal)?, ceiling_table(&study))
+            (input.files_of_search(&study).map_err(Failure::internal)?, ceiling_table(&study))
         }
         Kind::Coverage => {
             let before = super::table::Table::read(&one.folder.join(one.kind.table()))?;
-            let scenario = &input.first().scenario;
+            let scenario = &input.base().scenario;
             let is_there = |topology: &usize| {
                 let name = &scenario.topologies[*topology].name;
                 before.rows().any(|row| row.field("topology") == name)

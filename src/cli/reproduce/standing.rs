@@ -28,7 +28,7 @@ impl Standing {
 
     /// A file that is not as the command has left it, or is of another scenario than there is today.
     pub(super) fn stale(&self, input: &Input) -> Option<String> {
-        if self.manifest["resolved_scenario"] != input.first().as_toml() {
+        if self.manifest["resolved_scenario"] != input.base().as_toml() {
             return Some("manifest.json: the scenario has changed since".to_owned());
         }
         let files = self.manifest["files_blake3"].as_object()?;

@@ -2,11 +2,12 @@
 //!
 //! A search takes as long as dozens of runs, so only scenarios with a `[ceiling]` table are searched.
 
+use ceiling_scenario::Model;
+use ceiling_study::experiment::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 use ceiling_study::internal::Support;
 
 use super::confirmation::is_confirmed;
 use super::{Trial, cell_and_support, reseeded};
-use crate::experiment::{Ending, FoundCeiling, SizeVerdict, find_ceiling};
 use crate::fuzz::trial::ON_ONE_THREAD;
 use crate::scenario::Scenario;
 
@@ -50,8 +51,8 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
 
 /// Searches, and runs the scenario at the reported size.
 fn disagreement(scenario: &Scenario) -> Result<Option<(Disagreement, u32)>, String> {
-    let found =
-        find_ceiling(scenario, 0, &scenario.ceiling, &ON_ONE_THREAD).map_err(|error| error.to_string())?;
+    let model = Model::from(scenario.clone());
+    let found = find_ceiling(&model, 0, &model.ceiling, &ON_ONE_THREAD).map_err(|error| error.to_string())?;
     let reported =
         found.check().filter(|_| found.ending != Ending::NeverHolds).map(|check| check.value as u32);
     let Some(size) = reported.filter(|size| scenario.can_hold(*size)) else { return Ok(None) };

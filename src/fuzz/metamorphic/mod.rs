@@ -62,7 +62,9 @@ fn cell_and_support(scenario: &Scenario, agent_count: u32) -> Result<(CellResult
     let cells =
         execute(&plan_at(scenario, agent_count), &ON_ONE_THREAD).map_err(|error| error.to_string())?;
     let cell = cells.into_iter().next().expect("the plan has a cell");
-    let sample = Sample { scenario, topology: 0, agent_count, runs: &cell.runs, solo_throughput_hz: None };
+    let model = ceiling_scenario::Model::from(scenario.clone());
+    let sample =
+        Sample { scenario: &model, topology: 0, agent_count, runs: &cell.runs, solo_throughput_hz: None };
     let support = judge(sample).support();
     Ok((cell, support))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Trial, file_of, resolved, run_like};
-use crate::metrics::{Figures, Metric};
+use crate::metrics::{Figures, MetricKey};
 use crate::scenario::ScenarioFile;
 
 /// The treatment of `choose`, whose entries are taken in the alphabetical order of their names.
@@ -31,12 +31,12 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
 }
 
 fn same_figures(before: &Figures, after: &Figures) -> Result<(), String> {
-    match Metric::ALL.iter().find(|metric| before.get(**metric) != after.get(**metric)) {
+    match MetricKey::ALL.iter().find(|metric| before.value(**metric) != after.value(**metric)) {
         Some(metric) => Err(format!(
             "{} is {:?}, and {:?} with other names",
             metric.name(),
-            before.get(*metric),
-            after.get(*metric)
+            before.value(*metric),
+            after.value(*metric)
         )),
         None => Ok(()),
     }

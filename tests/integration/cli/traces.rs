@@ -5,7 +5,7 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use coordination_ceiling::metrics::Metric;
+use coordination_ceiling::metrics::MetricKey;
 
 use super::Sandbox;
 use crate::sweep::Sweep;
@@ -144,7 +144,7 @@ fn a_trace_replays_from_its_first_row_wherever_its_clock_began() {
         assert_eq!(digest(&replay("csv"), rows(clock).as_bytes()), plain, "{name}");
     }
     let late = sweep(&replay("csv"), rows(&|second| (50 + second).to_string()).as_bytes());
-    let rate_hz = late.expect("it is valid").mean("hub", 10, Metric::Throughput);
+    let rate_hz = late.expect("it is valid").mean("hub", 10, MetricKey::Throughput);
     assert!((rate_hz - 0.99).abs() < 0.005, "{rate_hz}");
 }
 

@@ -8,7 +8,7 @@ use std::fmt::Write;
 use std::io::Read;
 
 use coordination_ceiling::import::{Import, Imported};
-use coordination_ceiling::metrics::Metric::TaskLatencyMean;
+use coordination_ceiling::metrics::MetricKey::TaskLatencyMean;
 use flate2::read::MultiGzDecoder;
 
 use super::Files;

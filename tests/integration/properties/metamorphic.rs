@@ -3,6 +3,7 @@
 //! A property runs the resolved scenario of a trial and a changed form of its file. A trial whose file belongs to
 //! another scenario therefore looks like a simulator that treats the two forms differently.
 
+use ceiling_core::internal::Convert;
 use coordination_ceiling::fuzz::{Property, Trial};
 use coordination_ceiling::kernel::{QueueKind, SimTime, TieOrder};
 use coordination_ceiling::scenario::Loaded;
@@ -27,7 +28,7 @@ workload.workflow.step = [{ name = "write", role = "author" }, { name = "read", 
 
 /// Checks the property whose name starts with `name`. The trial's file is `text`, its scenario has the `overrides`.
 fn checked(name: &str, text: &str, overrides: &[&str]) -> Result<(), String> {
-    let loaded = Loaded { scenario: load(text, overrides)?.scenario, ..load(text, &[])? };
+    let loaded = Loaded { scenario: load(text, overrides)?.scenario.convert(), ..load(text, &[])?.convert() };
     let scenario = &loaded.scenario;
     let request = RunRequest {
         scenario,

@@ -1,6 +1,6 @@
 //! Better: whether lower or higher values of a metric are better.
 
-use super::Metric;
+use super::MetricKey;
 
 /// The direction in which a metric improves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -12,37 +12,37 @@ pub enum Better {
 }
 
 /// Metrics that describe the work or the swarm, so that neither direction is better.
-const NEITHER: &[Metric] = &[
-    Metric::DecideMean,
-    Metric::HumanMean,
-    Metric::AgentsBusy,
-    Metric::Coordinators,
-    Metric::Links,
-    Metric::LinksError,
-    Metric::Solves,
-    Metric::Copies,
-    Metric::RoutingHops,
-    Metric::PathsPotential,
-    Metric::PathsRealisedError,
-    Metric::RoundIcc,
-    Metric::FirstSimilarity,
-    Metric::FirstSimilarityWins,
-    Metric::FirstNetwork,
-    Metric::Moves,
+const NEITHER: &[MetricKey] = &[
+    MetricKey::DecideMean,
+    MetricKey::HumanMean,
+    MetricKey::AgentsBusy,
+    MetricKey::Coordinators,
+    MetricKey::Links,
+    MetricKey::LinksError,
+    MetricKey::Solves,
+    MetricKey::Copies,
+    MetricKey::RoutingHops,
+    MetricKey::PathsPotential,
+    MetricKey::PathsRealisedError,
+    MetricKey::RoundIcc,
+    MetricKey::FirstSimilarity,
+    MetricKey::FirstSimilarityWins,
+    MetricKey::FirstNetwork,
+    MetricKey::Moves,
 ];
 
 /// Metrics for which higher is better. For all others, lower is.
-const HIGHER: &[Metric] = &[
-    Metric::Throughput,
-    Metric::Availability,
-    Metric::Reuse,
-    Metric::RightPerMind,
-    Metric::Coverage,
-    Metric::PathsRealised,
-    Metric::ProblemsMastered,
+const HIGHER: &[MetricKey] = &[
+    MetricKey::Throughput,
+    MetricKey::Availability,
+    MetricKey::Reuse,
+    MetricKey::RightPerMind,
+    MetricKey::Coverage,
+    MetricKey::PathsRealised,
+    MetricKey::ProblemsMastered,
 ];
 
-impl Metric {
+impl MetricKey {
     /// The direction in which it improves; `None` if neither is better in itself, as for the number of links or the
     /// share of time in which agents are busy.
     pub fn better(self) -> Option<Better> {
@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn latency_throughput_and_links_have_their_directions() {
-        let metrics = [Metric::CoordinationLatencyP99, Metric::Throughput, Metric::Links];
-        assert_eq!(metrics.map(Metric::better), [Some(Better::Lower), Some(Better::Higher), None]);
+        let metrics = [MetricKey::CoordinationLatencyP99, MetricKey::Throughput, MetricKey::Links];
+        assert_eq!(metrics.map(MetricKey::better), [Some(Better::Lower), Some(Better::Higher), None]);
     }
 }

@@ -3,49 +3,56 @@
 //! Percentiles over the agents of a swarm are not among them: each run includes all agents, so nothing has to be
 //! pooled.
 
-use super::{Figures, Metric, Observations, Percentiles};
+use super::{Figures, Metric, MetricKey, Observations, Percentiles};
 
-impl Metric {
-    /// The median, the 90th and the 99th percentile of each kind of duration.
-    pub const PERCENTILES: [[Metric; 3]; 6] = [
-        [Metric::TaskLatencyP50, Metric::TaskLatencyP90, Metric::TaskLatencyP99],
-        [Metric::CoordinationLatencyP50, Metric::CoordinationLatencyP90, Metric::CoordinationLatencyP99],
-        [Metric::HubWaitP50, Metric::HubWaitP90, Metric::HubWaitP99],
-        [Metric::PropagationP50, Metric::PropagationP90, Metric::PropagationP99],
-        [Metric::BacklogDoneP50, Metric::BacklogDoneP90, Metric::BacklogDoneP99],
-        [Metric::StartWaitP50, Metric::StartWaitP90, Metric::StartWaitP99],
-    ];
+/// The percentiles of each kind of duration. The statistic in the name of a metric gives its rank.
+const PERCENTILES: [&[MetricKey]; Metric::PERCENTILES.len()] = {
+    use MetricKey::*;
+    [
+        &[TaskLatencyP50, TaskLatencyP90, TaskLatencyP95, TaskLatencyP99],
+        &[CoordinationLatencyP50, CoordinationLatencyP90, CoordinationLatencyP95, CoordinationLatencyP99],
+        &[HubWaitP50, HubWaitP90, HubWaitP99],
+        &[PropagationP50, PropagationP90, PropagationP99],
+        &[BacklogDoneP50, BacklogDoneP90, BacklogDoneP99],
+        &[StartWaitP50, StartWaitP90, StartWaitP99],
+    ]
+};
 
-    /// The shares of these percentiles.
-    const RATIOS: [f64; 3] = [0.5, 0.9, 0.99];
-
-    /// Whether it is one of these. Over several replicates it is the percentile of their pooled durations.
+impl MetricKey {
+    /// Whether it is a percentile of durations. Over several replicates it is the percentile of their pooled durations.
     pub fn is_percentile(self) -> bool {
-        self.percentile().is_some()
+        self.duration_index().is_some()
     }
 
-    /// The row of its duration and its share; `None` for any other metric.
-    fn percentile(self) -> Option<(usize, f64)> {
-        let places = (0..Metric::PERCENTILES.len()).flat_map(|row| (0..3).map(move |column| (row, column)));
-        let mut places = places.filter(|(row, column)| Metric::PERCENTILES[*row][*column] == self);
-        places.next().map(|(row, column)| (row, Metric::RATIOS[column]))
+    fn duration_index(self) -> Option<usize> {
+        PERCENTILES.iter().position(|percentiles| percentiles.contains(&self))
+    }
+
+    /// The fraction of the durations that do not exceed this percentile.
+    fn rank_ratio(self) -> f64 {
+        let percent = self.name().rsplit_once("_p").and_then(|(_, percent)| percent.parse::<f64>().ok());
+        percent.expect("the name of a percentile ends with its rank") / 100.0
     }
 }
 
 impl Figures {
-    /// Sets the percentiles of durations, which are a row of [`Metric::PERCENTILES`], and stores their distribution.
-    pub fn observe(&mut self, metrics: [Metric; 3], durations: &mut Percentiles) {
-        self.set_all(metrics, durations.quantiles_s(Metric::RATIOS));
-        if let Some((row, _)) = metrics[0].percentile() {
-            self.observations[row] = Some(durations.observations());
+    /// Sets all percentiles of the duration that `percentile` belongs to, and stores its distribution.
+    ///
+    /// # Panics
+    /// If the metric is not a percentile of durations.
+    #[doc(hidden)]
+    pub fn set_distribution(&mut self, percentile: MetricKey, durations: &mut Percentiles) {
+        let index = percentile.duration_index().expect("the metric is a percentile of durations");
+        self.observations[index] = Some(durations.observations());
+        for metric in PERCENTILES[index] {
+            self.set(*metric, durations.quantiles_s([metric.rank_ratio()])[0]);
         }
     }
 
-    /// The distribution of which `metric` is a percentile, and its share; `None` for any other metric, or without a
-    /// stored distribution.
-    pub fn observed(&self, metric: Metric) -> Option<(&Observations, f64)> {
-        let (row, ratio) = metric.percentile()?;
-        Some((self.observations[row].as_ref()?, ratio))
+    /// The stored distribution of which `metric` is a percentile, and the rank of that percentile as a fraction.
+    #[doc(hidden)]
+    pub fn distribution(&self, metric: MetricKey) -> Option<(&Observations, f64)> {
+        Some((self.observations[metric.duration_index()?].as_ref()?, metric.rank_ratio()))
     }
 
     /// The stored distributions, by the rows of [`Metric::PERCENTILES`].
@@ -69,11 +76,11 @@ mod tests {
 
     #[test]
     fn every_percentile_of_durations_is_known_by_its_name() {
-        for metric in Metric::ALL {
+        for metric in MetricKey::ALL {
             let name = metric.name();
-            let ratio = [("_s_p50", 0.5), ("_s_p90", 0.9), ("_s_p99", 0.99)];
+            let ratio = [("_s_p50", 0.5), ("_s_p90", 0.9), ("_s_p95", 0.95), ("_s_p99", 0.99)];
             let ratio = ratio.into_iter().find(|(end, _)| name.ends_with(end)).map(|(_, ratio)| ratio);
-            assert_eq!(metric.percentile().map(|(_, ratio)| ratio), ratio, "{name}");
+            assert_eq!(metric.is_percentile().then(|| metric.rank_ratio()), ratio, "{name}");
         }
     }
 
@@ -82,11 +89,11 @@ mod tests {
         let mut durations = Percentiles::with_room();
         (1..=10).for_each(|second| durations.record(second * 1_000_000_000));
         let mut figures = Figures::default();
-        figures.observe(Metric::PERCENTILES[2], &mut durations);
-        assert_eq!(figures.get(Metric::HubWaitP90), Some(9.0));
-        let (observed, ratio) = figures.observed(Metric::HubWaitP90).expect("it is kept");
+        figures.set_distribution(MetricKey::HubWaitP50, &mut durations);
+        assert_eq!(figures.value(MetricKey::HubWaitP90), Some(9.0));
+        let (observed, ratio) = figures.distribution(MetricKey::HubWaitP90).expect("it is kept");
         assert_eq!((observed.count(), ratio), (10, 0.9));
-        assert_eq!(figures.observed(Metric::TaskLatencyP90), None);
-        assert_eq!(figures.observed(Metric::HubWaitMean), None);
+        assert_eq!(figures.distribution(MetricKey::TaskLatencyP90), None);
+        assert_eq!(figures.distribution(MetricKey::HubWaitMean), None);
     }
 }

@@ -1,37 +1,37 @@
 //! Words: the names of metrics in words: `p99 coordination latency` for `coordination_latency_s_p99`.
 
-use super::Metric;
+use super::MetricKey;
 
 /// The statistics of a distribution that metrics can be.
-const QUALIFIERS: [&str; 5] = ["mean", "p50", "p90", "p99", "max"];
+const QUALIFIERS: [&str; 6] = ["mean", "p50", "p90", "p95", "p99", "max"];
 /// Further names of metrics: the headers of tables.
-const HEADERS: [(&str, Metric); 21] = [
-    ("tasks/s", Metric::Throughput),
-    ("latency", Metric::TaskLatencyMean),
-    ("p50", Metric::TaskLatencyP50),
-    ("p90", Metric::TaskLatencyP90),
-    ("p99", Metric::TaskLatencyP99),
-    ("coordination p50", Metric::CoordinationLatencyP50),
-    ("coordination p99", Metric::CoordinationLatencyP99),
-    ("busiest", Metric::BusiestResource),
-    ("messages/task", Metric::Messages),
-    ("redundant/task", Metric::RedundantSolves),
-    ("cpu/task", Metric::CoordinationCpu),
-    ("cost/task", Metric::Cost),
-    ("paths", Metric::PathsRealised),
-    ("wait at gate", Metric::GateWaitMean),
-    ("backlog done", Metric::BacklogDoneMax),
-    ("half done", Metric::BacklogDoneP50),
-    ("90 % done", Metric::BacklogDoneP90),
-    ("all done", Metric::BacklogDoneMax),
-    ("too late", Metric::BacklogLate),
-    ("p90 latency", Metric::TaskLatencyP90),
-    ("p99 latency", Metric::TaskLatencyP99),
+const HEADERS: [(&str, MetricKey); 21] = [
+    ("tasks/s", MetricKey::Throughput),
+    ("latency", MetricKey::TaskLatencyMean),
+    ("p50", MetricKey::TaskLatencyP50),
+    ("p90", MetricKey::TaskLatencyP90),
+    ("p95", MetricKey::TaskLatencyP95),
+    ("p99", MetricKey::TaskLatencyP99),
+    ("coordination p50", MetricKey::CoordinationLatencyP50),
+    ("coordination p95", MetricKey::CoordinationLatencyP95),
+    ("coordination p99", MetricKey::CoordinationLatencyP99),
+    ("busiest", MetricKey::BusiestResource),
+    ("messages/task", MetricKey::Messages),
+    ("redundant/task", MetricKey::RedundantSolves),
+    ("cpu/task", MetricKey::CoordinationCpu),
+    ("cost/task", MetricKey::Cost),
+    ("paths", MetricKey::PathsRealised),
+    ("wait at gate", MetricKey::GateWaitMean),
+    ("backlog done", MetricKey::BacklogDoneMax),
+    ("half done", MetricKey::BacklogDoneP50),
+    ("90 % done", MetricKey::BacklogDoneP90),
+    ("all done", MetricKey::BacklogDoneMax),
+    ("too late", MetricKey::BacklogLate),
 ];
 /// Units at the end of names, which are left out in words.
 const UNITS: [&str; 4] = ["s", "hz", "ratio", "count"];
 
-impl Metric {
+impl MetricKey {
     /// Its name in words, and its statistic if it has one: `coordination latency` and `p99`.
     pub fn words(self) -> (String, Option<&'static str>) {
         let name = self.name().replace("_per_mind_s", "_per_second_of_a_mind");
@@ -56,10 +56,10 @@ impl Metric {
     }
 
     /// The metric that `text` names: by the name of its column, or in words, with `mean`, `p50` (or `median`), `p90`,
-    /// `p99` or `max` (or `maximum`) before or after them. Without one of these it is the mean, if there is one.
+    /// `p95`, `p99` or `max` (or `maximum`) before or after them. Without one of these it is the mean, if there is one.
     /// The headers of tables are accepted as well.
-    pub fn from_words(text: &str) -> Option<Metric> {
-        if let Some(metric) = Metric::named(text) {
+    pub fn from_words(text: &str) -> Option<MetricKey> {
+        if let Some(metric) = MetricKey::named(text) {
             return Some(metric);
         }
         let lower = text.trim().to_lowercase();
@@ -80,8 +80,8 @@ impl Metric {
                 None => words.push(part),
             }
         }
-        let words = words.join(" ");
-        let is_named = |metric: &&Metric| {
+        let words = if words == ["latency"] { "task latency".to_owned() } else { words.join(" ") };
+        let is_named = |metric: &&MetricKey| {
             let (own, qualifier) = metric.words();
             let is_asked = match asked {
                 Some(_) => qualifier == asked,
@@ -89,7 +89,7 @@ impl Metric {
             };
             is_asked && own.to_lowercase() == words
         };
-        Metric::ALL.iter().find(is_named).copied()
+        MetricKey::ALL.iter().find(is_named).copied()
     }
 }
 
@@ -110,47 +110,47 @@ mod tests {
             "hottest station",
             "throughput",
         ]
-        .map(Metric::from_words);
+        .map(MetricKey::from_words);
         let expected = [
-            Metric::CoordinationLatencyP99,
-            Metric::CoordinationLatencyP99,
-            Metric::CoordinationLatencyP99,
-            Metric::CoordinationLatencyP99,
-            Metric::TaskLatencyMean,
-            Metric::TaskLatencyP50,
-            Metric::HubCpu,
-            Metric::HottestStation,
-            Metric::Throughput,
+            MetricKey::CoordinationLatencyP99,
+            MetricKey::CoordinationLatencyP99,
+            MetricKey::CoordinationLatencyP99,
+            MetricKey::CoordinationLatencyP99,
+            MetricKey::TaskLatencyMean,
+            MetricKey::TaskLatencyP50,
+            MetricKey::HubCpu,
+            MetricKey::HottestStation,
+            MetricKey::Throughput,
         ];
         assert_eq!(found, expected.map(Some));
     }
 
     #[test]
     fn what_no_metric_is_called_is_found_nowhere() {
-        let texts = ["", "latency of tasks", "p99 p50 task latency", "p99 hub cpu", "p95 task latency"];
-        assert_eq!(texts.map(Metric::from_words), [None; 5]);
+        let texts = ["", "latency of tasks", "p99 p50 task latency", "p99 hub cpu", "p97 task latency"];
+        assert_eq!(texts.map(MetricKey::from_words), [None; 5]);
     }
 
     #[test]
     fn metrics_are_found_by_the_headers_of_tables() {
-        let found = ["tasks/s", "Latency", "coordination p99", "CPU/task", "p99"].map(Metric::from_words);
+        let found = ["tasks/s", "Latency", "coordination p99", "CPU/task", "p99"].map(MetricKey::from_words);
         let expected = [
-            Metric::Throughput,
-            Metric::TaskLatencyMean,
-            Metric::CoordinationLatencyP99,
-            Metric::CoordinationCpu,
-            Metric::TaskLatencyP99,
+            MetricKey::Throughput,
+            MetricKey::TaskLatencyMean,
+            MetricKey::CoordinationLatencyP99,
+            MetricKey::CoordinationCpu,
+            MetricKey::TaskLatencyP99,
         ];
         assert_eq!(found, expected.map(Some));
     }
 
     #[test]
     fn every_metric_is_found_by_its_own_words() {
-        for metric in Metric::ALL {
+        for metric in MetricKey::ALL {
             let (words, qualifier) = metric.words();
             let text = format!("{words} {}", qualifier.unwrap_or_default());
-            assert_eq!(Metric::from_words(&text), Some(*metric), "{text}");
-            assert_eq!(Metric::from_words(&metric.spoken()), Some(*metric), "{text}");
+            assert_eq!(MetricKey::from_words(&text), Some(*metric), "{text}");
+            assert_eq!(MetricKey::from_words(&metric.spoken()), Some(*metric), "{text}");
         }
     }
 }

@@ -5,7 +5,7 @@ use std::io::Write;
 use askama::Template;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
@@ -78,7 +78,7 @@ impl Page {
     }
 
     fn data(&self) -> Value {
-        let metrics = Metric::ALL.iter().map(|metric| {
+        let metrics = MetricKey::ALL.iter().map(|metric| {
             let (words, qualifier) = metric.words();
             let words = qualifier.map_or(words.clone(), |qualifier| format!("{words}, {qualifier}"));
             json!({

@@ -1,7 +1,7 @@
 //! Numbers: which parameters of a scenario matter most, so that a page can offer them as sliders.
 
-use ceiling_core::metrics::Metric;
-use ceiling_scenario::{Parameter, Scenario};
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{Model, Parameter};
 use ceiling_study::experiment::{Cell, Plan, execute};
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ const TRIED_COUNT_MAX: usize = 40;
 ///
 /// One swarm is run with each of them a little higher: those that topologies share, with the first of them.
 pub(super) fn numbers(study: &Study) -> Vec<Value> {
-    let loaded = study.first();
+    let loaded = study.base();
     let (mut event_count, mut tried) = (0, Vec::new());
     let mut found: Vec<(f64, Parameter, &str)> = Vec::new();
     for (topology, of) in loaded.scenario.topologies.iter().enumerate() {
@@ -36,8 +36,11 @@ pub(super) fn numbers(study: &Study) -> Vec<Value> {
             }
             tried.push(parameter.path.clone());
             let effect = parameter.variations.last().and_then(|variation| {
-                let figures =
-                    figures(&study.varied(loaded, &variation.assignment)?, topology, &mut event_count)?;
+                let figures = figures(
+                    &study.with_assignment(loaded, &variation.assignment)?,
+                    topology,
+                    &mut event_count,
+                )?;
                 let changes = figures.iter().zip(base).map(|(new, old)| change(*new, old));
                 Some(changes.sum::<f64>() / variation.change)
             });
@@ -54,7 +57,7 @@ pub(super) fn numbers(study: &Study) -> Vec<Value> {
 }
 
 /// Latency, throughput and load of one run.
-fn figures(scenario: &Scenario, topology: usize, event_count: &mut u64) -> Option<[f64; 3]> {
+fn figures(scenario: &Model, topology: usize, event_count: &mut u64) -> Option<[f64; 3]> {
     let mut scenario = scenario.clone();
     scenario.replicate_count = 1;
     let sizes = &scenario.agent_counts;
@@ -62,11 +65,11 @@ fn figures(scenario: &Scenario, topology: usize, event_count: &mut u64) -> Optio
     let plan = Plan { scenario: &scenario, cells: vec![Cell { topology, agent_count }] };
     let cells = execute(&plan, &execution()).ok()?;
     *event_count += cells[0].runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-    let mean = |metric| cells[0].estimate(metric).map(|estimate| estimate.mean);
+    let mean = |metric| cells[0].estimate_of(metric).map(|estimate| estimate.mean);
     Some([
-        mean(Metric::TaskLatencyMean)?,
-        mean(Metric::Throughput)?,
-        mean(Metric::BusiestResource).unwrap_or_default(),
+        mean(MetricKey::TaskLatencyMean)?,
+        mean(MetricKey::Throughput)?,
+        mean(MetricKey::BusiestResource).unwrap_or_default(),
     ])
 }
 

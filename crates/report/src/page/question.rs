@@ -67,8 +67,8 @@ impl Question {
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
             }
             Ask::Find => {
-                let found = study.find().map_err(|error| error.to_string())?;
-                Ok(json!({ "results": Shown::of_ceilings(&found) }))
+                let found = study.find_ceilings().map_err(|error| error.to_string())?;
+                Ok(json!({ "results": Shown::from_search(&found.0) }))
             }
             Ask::Replay => replay(&study, self.topology),
         }
@@ -76,13 +76,13 @@ impl Question {
 }
 
 fn contents(study: &Study) -> Value {
-    let scenario = &study.first().scenario;
+    let scenario = &study.base().scenario;
     let topologies: Vec<&str> = scenario.topologies.iter().map(|topology| topology.name.as_str()).collect();
     json!({
         "name": scenario.name,
         "agents": scenario.agent_counts,
         "replicates": scenario.replicate_count,
         "topologies": topologies,
-        "resolved": study.first().as_toml(),
+        "resolved": study.base().as_toml(),
     })
 }

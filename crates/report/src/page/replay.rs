@@ -20,7 +20,7 @@ const TASK_COUNT: f64 = 6.0;
 /// # Errors
 /// If there is no such topology, or nothing was completed.
 pub(super) fn replay(study: &Study, topology: usize) -> Result<Value, String> {
-    let scenario = &study.first().scenario;
+    let scenario = &study.base().scenario;
     let topology = scenario.topologies.get(topology).ok_or("there is no such topology")?;
     let length_s = TASK_COUNT * scenario.workload.task.solve_s_mean().max(0.01);
     let run = RunRequest {

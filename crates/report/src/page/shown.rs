@@ -71,17 +71,17 @@ impl Shown {
     pub fn of_runs(results: &Results<'_>) -> Shown {
         let summary = ("summary.csv", results.summary().to_csv());
         let verdicts = results.verdicts().map(|verdicts| ("verdicts.csv", verdicts.to_csv()));
-        let mut shown = Shown::of_study(&results.first(), [summary].into_iter().chain(verdicts));
+        let mut shown = Shown::of_study(&results.study().first(), [summary].into_iter().chain(verdicts));
         shown.manifest["answer"] = results.answer().trim_end().into();
         #[cfg(feature = "charts")]
         if results.cells().len() == 1 {
-            shown.figure = crate::report::ceiling_svg(&results.first());
+            shown.figure = crate::report::ceiling_svg(&results.study().first());
         }
         shown
     }
 
     /// The results of searches.
-    pub fn of_ceilings(study: &CeilingStudy<'_>) -> Shown {
+    pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
         let runs = Study { loaded: study.loaded, cells: &[] };
         Shown::of_study(&runs, [("ceilings.csv", ceilings_csv(study))])
     }

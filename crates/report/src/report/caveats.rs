@@ -1,9 +1,9 @@
 //! Caveats: what an answer must add if the load was not the same throughout the runs.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Persistence, Scenario};
+use ceiling_scenario::{Model, Persistence};
 use ceiling_study::analysis::{start_up_bias, work_bias};
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 
@@ -20,7 +20,7 @@ const BUSY_MIN: f64 = 0.1;
 const AVAILABILITY_MIN: f64 = 0.99;
 
 /// Sentences about the runs of the size that an answer names, each after a blank; empty if there is nothing to add.
-pub(super) fn caveats(scenario: &Scenario, closes_s: f64, runs: &[RunResult]) -> String {
+pub(super) fn caveats(scenario: &Model, closes_s: f64, runs: &[RunResult]) -> String {
     let biases = runs.iter().filter_map(|run| start_up_bias(&run.summary, closes_s));
     let is_drawn = !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
     let of_work = runs
@@ -55,7 +55,7 @@ pub(super) fn caveats(scenario: &Scenario, closes_s: f64, runs: &[RunResult]) ->
     }
     if !changing.iter().all(|fault| is_lasting(fault)) {
         let availability =
-            pooled_estimate(runs, Metric::Availability).filter(|ratio| ratio.mean < AVAILABILITY_MIN);
+            pooled_estimate(runs, MetricKey::Availability).filter(|ratio| ratio.mean < AVAILABILITY_MIN);
         text += &match availability {
             Some(ratio) => {
                 format!(" But faults leave only {} availability.", Notation::Percent.number(ratio.mean, 3))
@@ -67,7 +67,7 @@ pub(super) fn caveats(scenario: &Scenario, closes_s: f64, runs: &[RunResult]) ->
 }
 
 /// Sentences on how the [searched](Scenario::as_searched) scenario differs from the written one, each after a blank.
-pub(super) fn assumptions(scenario: &Scenario) -> String {
+pub(super) fn assumptions(scenario: &Model) -> String {
     let mut text = String::new();
     if !scenario.ceiling.is_of_busy_shares() {
         return text;

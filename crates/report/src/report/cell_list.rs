@@ -58,13 +58,13 @@ impl CellList<'_> {
         let object = |(index, SweepCell { combination, cell }): (usize, SweepCell)| {
             let values = self.loaded.values(combination).into_iter().map(|value| Value::from(value.text()));
             let axes = self.loaded.axes().iter().map(Axis::name).zip(values);
-            let topology = &self.loaded.first().scenario.topologies[cell.topology].name;
+            let topology = &self.loaded.base().scenario.topologies[cell.topology].name;
             json!({
                 "cell": index,
                 "axes": axes.collect::<Map<String, Value>>(),
                 "topology": topology,
                 "agents": cell.agent_count,
-                "replicates": self.loaded.first().scenario.replicate_count,
+                "replicates": self.loaded.base().scenario.replicate_count,
             })
         };
         let cells: Vec<Value> = self.plan.cells().enumerate().map(object).collect();
@@ -78,7 +78,7 @@ impl CellList<'_> {
     }
 
     fn fields(&self, index: usize, SweepCell { combination, cell }: SweepCell) -> Vec<String> {
-        let scenario = &self.loaded.first().scenario;
+        let scenario = &self.loaded.base().scenario;
         let mut fields = vec![index.to_string()];
         fields.extend(self.loaded.values(combination).into_iter().map(SweptValue::text));
         fields.push(scenario.topologies[cell.topology].name.clone());

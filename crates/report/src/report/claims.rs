@@ -142,7 +142,7 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
     #[test]
     fn claims_stand_by_their_source_with_what_was_measured() {
         let loaded = loaded();
-        let judged = Judged::recorded(&loaded.first().statements, VERDICTS.as_bytes()).expect("its verdicts");
+        let judged = Judged::recorded(&loaded.base().statements, VERDICTS.as_bytes()).expect("its verdicts");
         let command = "ceiling run s.toml".to_owned();
         let text = claims_markdown(&[TestedScenario { command, topologies: vec!["hub"], judged }])
             .expect("there is a claim");
@@ -163,7 +163,7 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
     fn verdicts_on_other_statements_are_not_taken() {
         let loaded = loaded();
         for other in [VERDICTS.replace("it is idle", "it is busy"), VERDICTS.replace("<= 0.8", "<= 0.7")] {
-            assert!(Judged::recorded(&loaded.first().statements, other.as_bytes()).is_none());
+            assert!(Judged::recorded(&loaded.base().statements, other.as_bytes()).is_none());
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::Estimate;
 use csv::{Terminator, WriterBuilder};
 use serde_json::{Map, Value, json};
@@ -156,7 +156,7 @@ impl Dataset {
     }
 
     /// Reads a table from CSV, with texts in all columns.
-    pub(super) fn of_csv(csv: &[u8]) -> Dataset {
+    pub(crate) fn of_csv(csv: &[u8]) -> Dataset {
         let mut reader = csv::Reader::from_reader(csv);
         let names = reader.headers().cloned().unwrap_or_default();
         let rows = Rows::new(reader.records().flatten());
@@ -270,9 +270,18 @@ impl<R> Rows<R> {
         )
     }
 
-    /// Adds a column for every metric.
-    pub(super) fn metrics(mut self, of: impl Fn(&R, Metric) -> Option<f64>) -> Self {
-        for metric in Metric::ALL {
+    /// Adds a column for every metric of version 0.1.0.
+    pub(super) fn released_metrics(self, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
+        self.metrics(true, of)
+    }
+
+    /// Adds a column for every newer metric. These go last, so that the older columns keep their positions.
+    pub(super) fn newer_metrics(self, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
+        self.metrics(false, of)
+    }
+
+    fn metrics(mut self, are_released: bool, of: impl Fn(&R, MetricKey) -> Option<f64>) -> Self {
+        for metric in MetricKey::ALL.iter().filter(|metric| metric.released().is_some() == are_released) {
             let numbers = self.numbers(|row| of(row, *metric));
             let (name, is_optional) = (metric.name().to_owned(), !metric.is_always_written());
             self = self.column(name, metric.unit(), metric.description(), numbers, is_optional);
@@ -335,9 +344,9 @@ mod tests {
 
     #[test]
     fn a_metric_of_the_first_release_has_its_column_though_no_run_has_a_figure() {
-        let table = Rows::new([()]).metrics(|(), _| None).finish();
+        let table = Rows::new([()]).released_metrics(|(), _| None).finish();
         let names: Vec<&str> = table.columns().map(Column::name).collect();
-        let always = Metric::ALL.iter().filter(|metric| metric.is_always_written());
+        let always = MetricKey::ALL.iter().filter(|metric| metric.is_always_written());
         assert_eq!(names, always.map(|metric| metric.name()).collect::<Vec<_>>());
     }
 }

@@ -1,6 +1,6 @@
 //! Groups: the latencies of each kind of work, and of each phase of arrivals.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_study::experiment::CellResult;
 
 use super::dataset::Dataset;
@@ -8,12 +8,12 @@ use super::table::{Notation, grouped, is_slow};
 use super::{Study, summary};
 
 /// The columns of the table for people.
-const COLUMNS: [(&str, Metric, Notation); 5] = [
-    ("tasks/s", Metric::Throughput, Notation::Plain),
-    ("latency", Metric::TaskLatencyMean, Notation::Seconds),
-    ("p50", Metric::TaskLatencyP50, Notation::Seconds),
-    ("p99", Metric::TaskLatencyP99, Notation::Seconds),
-    ("wait for agent", Metric::WaitForAgentMean, Notation::Seconds),
+const COLUMNS: [(&str, MetricKey, Notation); 5] = [
+    ("tasks/s", MetricKey::Throughput, Notation::Plain),
+    ("latency", MetricKey::TaskLatencyMean, Notation::Seconds),
+    ("p50", MetricKey::TaskLatencyP50, Notation::Seconds),
+    ("p99", MetricKey::TaskLatencyP99, Notation::Seconds),
+    ("wait for agent", MetricKey::WaitForAgentMean, Notation::Seconds),
 ];
 
 /// `groups.csv`: the summary of each group, with its name; `None` where all work is of one kind.
@@ -34,7 +34,9 @@ pub(super) fn groups_table(study: &Study<'_>) -> Option<String> {
         return None;
     }
     let columns = COLUMNS.map(|column| match column {
-        (_, Metric::Throughput, _) if is_slow(study) => ("tasks/h", Metric::Throughput, Notation::Hourly),
+        (_, MetricKey::Throughput, _) if is_slow(study) => {
+            ("tasks/h", MetricKey::Throughput, Notation::Hourly)
+        }
         column => column,
     });
     let heading =
@@ -43,8 +45,8 @@ pub(super) fn groups_table(study: &Study<'_>) -> Option<String> {
     let rows = study.cells.iter().flat_map(|cell| {
         names.iter().enumerate().map(move |(group, name)| {
             let own = cell.of_group(group);
-            let field = |(_, metric, notation): (&str, Metric, Notation)| {
-                let estimate = own.estimate(metric);
+            let field = |(_, metric, notation): (&str, MetricKey, Notation)| {
+                let estimate = own.estimate_of(metric);
                 estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
             };
             let size = cell.cell.agent_count.to_string();

@@ -1,6 +1,6 @@
 //! Headline chart: the words, the axis and the limits with which the headline metric is drawn.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 
 use super::charts::{Axis, Guide, Unit};
@@ -27,20 +27,20 @@ impl HeadlineMetric {
     /// The metric above a chart. A name that says little on its own is spelled out.
     pub(super) fn caption(&self) -> String {
         let spelled = match self.metric {
-            Metric::Adapted => "Agents and hubs that have to be changed",
-            Metric::BusiestResource => "Utilization of the busiest resource",
-            Metric::FirstNetwork => "Agents that are in the first network",
-            Metric::FirstSimilarity => "Tasks for which agents choose the first definition of similarity",
-            Metric::GateBusy => "Utilization of the people at the busiest gate",
-            Metric::GivenUp => "Work that is given up after its last attempt",
-            Metric::Halted => "Work that stops during the fault",
-            Metric::HottestStation => "Utilization of the busiest hub, store or agent inbox",
-            Metric::JoinBarrierMean => "Mean time per workflow spent waiting for the slowest branch",
-            Metric::Lost => "Work that is lost",
-            Metric::Recovery => "Mean length of a period with less than half of the normal throughput",
-            Metric::Reuse => "Tasks that reuse an earlier outcome",
-            Metric::RightPerMind => "Right answers per second of model time",
-            Metric::Superseded => "Steps that run on outdated context",
+            MetricKey::Adapted => "Agents and hubs that have to be changed",
+            MetricKey::BusiestResource => "Utilization of the busiest resource",
+            MetricKey::FirstNetwork => "Agents that are in the first network",
+            MetricKey::FirstSimilarity => "Tasks for which agents choose the first definition of similarity",
+            MetricKey::GateBusy => "Utilization of the people at the busiest gate",
+            MetricKey::GivenUp => "Work that is given up after its last attempt",
+            MetricKey::Halted => "Work that stops during the fault",
+            MetricKey::HottestStation => "Utilization of the busiest hub, store or agent inbox",
+            MetricKey::JoinBarrierMean => "Mean time per workflow spent waiting for the slowest branch",
+            MetricKey::Lost => "Work that is lost",
+            MetricKey::Recovery => "Mean length of a period with less than half of the normal throughput",
+            MetricKey::Reuse => "Tasks that reuse an earlier outcome",
+            MetricKey::RightPerMind => "Right answers per second of model time",
+            MetricKey::Superseded => "Steps that run on outdated context",
             _ => return self.words(),
         };
         spelled.to_owned()
@@ -62,7 +62,7 @@ impl HeadlineMetric {
 }
 
 /// The limits of a metric: from `[ceiling]`, or else the usual one of a utilization.
-pub(super) fn limits(loaded: &Loaded, metric: Metric) -> Vec<Guide> {
+pub(super) fn limits(loaded: &Loaded, metric: MetricKey) -> Vec<Guide> {
     let words = |level: f64| super::charts::worded(level, &unit(metric));
     let of_ceiling = loaded.scenario.ceiling.limits.iter();
     let of_ceiling = of_ceiling.filter(|limit| limit.limited == Limited::Metric(metric));
@@ -75,13 +75,13 @@ pub(super) fn limits(loaded: &Loaded, metric: Metric) -> Vec<Guide> {
 }
 
 /// Busy shares of stations, gates and the provider.
-const IS_BUSY: [Metric; 8] = [
-    Metric::BusiestResource,
-    Metric::HubCpu,
-    Metric::HottestStation,
-    Metric::GateBusy,
-    Metric::ProviderBusy,
-    Metric::ProviderTokens,
-    Metric::ProviderRequests,
-    Metric::AgentsBusy,
+const IS_BUSY: [MetricKey; 8] = [
+    MetricKey::BusiestResource,
+    MetricKey::HubCpu,
+    MetricKey::HottestStation,
+    MetricKey::GateBusy,
+    MetricKey::ProviderBusy,
+    MetricKey::ProviderTokens,
+    MetricKey::ProviderRequests,
+    MetricKey::AgentsBusy,
 ];

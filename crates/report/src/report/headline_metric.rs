@@ -1,6 +1,6 @@
 //! Headline metric: what a scenario's answer and its first chart are about.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::busiest_limit;
@@ -10,7 +10,7 @@ use super::metric_words::phrase;
 /// The metric of the first chart, with its limits.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct HeadlineMetric {
-    pub(super) metric: Metric,
+    pub(super) metric: MetricKey,
     /// The kind of work or the phase that is asked about, by its place among them; none: all work.
     pub(super) group: Option<usize>,
     #[cfg(feature = "charts")]
@@ -21,18 +21,19 @@ impl HeadlineMetric {
     /// The first of these that `is_there`: the metric that `[ceiling]` limits, if the scenario has it; the metric of
     /// the first expectation, or else of the first claim; wrong answers, if agents mislead others; the utilization
     /// of the busiest resource.
-    pub(super) fn of(loaded: &Loaded, is_there: impl Fn(Metric) -> bool) -> Option<Self> {
+    pub(super) fn of(loaded: &Loaded, is_there: impl Fn(MetricKey) -> bool) -> Option<Self> {
         let limited = loaded.scenario.ceiling.limits.iter().filter_map(|limit| match limit.limited {
             Limited::Metric(metric) => Some(metric),
             Limited::Efficiency => None,
         });
-        let limited: Vec<Metric> = limited.collect();
+        let limited: Vec<MetricKey> = limited.collect();
         let written = limited.iter().filter(|_| loaded.file.ceiling.is_some());
-        let stated: Vec<Metric> = loaded.statements.iter().filter_map(|one| one.measure.metric()).collect();
+        let stated: Vec<MetricKey> =
+            loaded.statements.iter().filter_map(|one| one.measure.metric()).collect();
         // Who has agents that mislead others wants to know what comes of it.
-        let misled: &[Metric] =
-            if loaded.file.knowledge.misleading.is_some() { &[Metric::WrongAnswers] } else { &[] };
-        let others = misled.iter().chain(&[Metric::BusiestResource, Metric::Throughput]);
+        let misled: &[MetricKey] =
+            if loaded.file.knowledge.misleading.is_some() { &[MetricKey::WrongAnswers] } else { &[] };
+        let others = misled.iter().chain(&[MetricKey::BusiestResource, MetricKey::Throughput]);
         let all = written.chain(&stated).chain(others);
         let metric = all.copied().find(|metric| is_there(*metric))?;
         let is_limited = loaded.file.ceiling.is_some() && limited.contains(&metric);
@@ -54,7 +55,7 @@ impl HeadlineMetric {
         let mut cells: Vec<CellResult> = cells.iter().map(of_group).collect();
         for run in cells.iter_mut().flat_map(|cell| &mut cell.runs) {
             if let Some(utilization) = busiest_limit(run) {
-                run.summary.figures.set(Metric::BusiestResource, utilization);
+                run.summary.figures.set(MetricKey::BusiestResource, utilization);
             }
         }
         cells

@@ -1,6 +1,6 @@
 //! Metric words: the name and the unit of a metric in sentences and charts.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 #[cfg(feature = "charts")]
 use super::charts::Unit;
@@ -8,7 +8,7 @@ use super::table::{Notation, count};
 
 /// A metric beside an axis: `coordination latency, mean`.
 #[cfg(feature = "charts")]
-pub(super) fn label(metric: Metric) -> String {
+pub(super) fn label(metric: MetricKey) -> String {
     match metric.words() {
         (words, Some(qualifier)) => format!("{words}, {qualifier}"),
         (words, None) => words,
@@ -16,7 +16,7 @@ pub(super) fn label(metric: Metric) -> String {
 }
 
 /// A metric in a sentence: `coordination latency (mean)`.
-pub(super) fn phrase(metric: Metric) -> String {
+pub(super) fn phrase(metric: MetricKey) -> String {
     match metric.words() {
         (words, Some(qualifier)) => format!("{words} ({qualifier})"),
         (words, None) => words,
@@ -24,7 +24,7 @@ pub(super) fn phrase(metric: Metric) -> String {
 }
 
 /// A value of a metric with its unit.
-pub(super) fn value(metric: Metric, value: f64) -> String {
+pub(super) fn value(metric: MetricKey, value: f64) -> String {
     match metric.unit() {
         "s" => Notation::Seconds.number(value, 3),
         "1/s" if value > 0.0 && value < 0.01 => format!("{} /h", count(3600.0 * value)),
@@ -37,12 +37,12 @@ pub(super) fn value(metric: Metric, value: f64) -> String {
 
 /// The unit of its figures.
 #[cfg(feature = "charts")]
-pub(super) fn unit(metric: Metric) -> Unit {
+pub(super) fn unit(metric: MetricKey) -> Unit {
     match metric.unit() {
         "s" => Unit::Seconds,
         "B" => Unit::Bytes,
         // The busiest inbox may well be ten times the mean one: that is no share.
-        "1" if metric == Metric::LoadImbalance => Unit::Count,
+        "1" if metric == MetricKey::LoadImbalance => Unit::Count,
         "1" if metric.name().contains("_ratio") => Unit::Ratio,
         "1" => Unit::Count,
         other => Unit::Named(other.to_owned()),
@@ -56,11 +56,11 @@ mod tests {
     #[test]
     fn names_become_words() {
         let metrics = [
-            Metric::CoordinationLatencyMean,
-            Metric::HubCpu,
-            Metric::CoordinationCpu,
-            Metric::RightPerMind,
-            Metric::StateBytesMax,
+            MetricKey::CoordinationLatencyMean,
+            MetricKey::HubCpu,
+            MetricKey::CoordinationCpu,
+            MetricKey::RightPerMind,
+            MetricKey::StateBytesMax,
         ];
         let expected = [
             "coordination latency, mean",
@@ -70,11 +70,11 @@ mod tests {
             "state bytes, max",
         ];
         assert_eq!(metrics.map(label), expected);
-        assert_eq!(phrase(Metric::TaskLatencyP99), "task latency (p99)");
+        assert_eq!(phrase(MetricKey::TaskLatencyP99), "task latency (p99)");
     }
 
     #[test]
     fn every_metric_has_words() {
-        assert!(Metric::ALL.iter().all(|metric| !label(*metric).is_empty()));
+        assert!(MetricKey::ALL.iter().all(|metric| !label(*metric).is_empty()));
     }
 }

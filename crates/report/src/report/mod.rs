@@ -95,7 +95,7 @@ pub use sensitivity::{sensitivity, sensitivity_csv, sensitivity_json, sensitivit
 pub use study::{Derived, Study};
 #[cfg(feature = "charts")]
 pub use sweep_pictures::sweep_pictures;
-pub use sweep_study::{DatasetOf, RecordsOf, SweepStudy};
+pub use sweep_study::{DatasetOf, SweepStudy};
 pub use table::table;
 pub use trace::{SpanNames, perfetto_json, spans_jsonl, trace_entries, trace_table};
 pub use verdicts::{Judged, verdicts, verdicts_csv};

@@ -1,6 +1,6 @@
 //! Overview: the four measures that compare topologies over their sizes, and the short table of them.
 
-use ceiling_core::metrics::{Metric, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::Support;
@@ -65,13 +65,13 @@ fn overview_table(study: &Study<'_>) -> String {
         let sizes = study.supported_sizes(topology);
         for size in sizes.all.iter().filter(|size| shown.contains(&size.agent_count())) {
             let cell = size.cell;
-            let mean = |metric| cell.estimate(metric).map(|estimate| estimate.mean);
+            let mean = |metric| cell.estimate_of(metric).map(|estimate| estimate.mean);
             let measures = [
-                mean(Metric::TaskLatencyMean).map(|latency_s| Notation::Seconds.number(latency_s, 3)),
+                mean(MetricKey::TaskLatencyMean).map(|latency_s| Notation::Seconds.number(latency_s, 3)),
                 busiest_cpu(cell).map(|cpu| format!("{:.1} %", 100.0 * cpu.mean)),
-                mean(Metric::RedundantSolves).map(|ratio| format!("{:.1} %", 100.0 * ratio)),
-                mean(Metric::PathsRealised).map(pairs),
-                mean(Metric::PathsPotential).map(pairs),
+                mean(MetricKey::RedundantSolves).map(|ratio| format!("{:.1} %", 100.0 * ratio)),
+                mean(MetricKey::PathsRealised).map(pairs),
+                mean(MetricKey::PathsPotential).map(pairs),
             ];
             let status = match size.judgement.support() {
                 Support::Supported => "",

@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
 use ceiling_tables::internal::text_of;
 use csv::{Reader, StringRecord};
@@ -162,7 +162,7 @@ impl Rows {
             place.ok_or_else(|| format!("it has no column `{name}`"))
         };
         let places = [place("topology")?, place("agents")?, place("replicate")?, place("status")?];
-        let of_metric = |(place, name): (usize, &String)| Metric::named(name).map(|_| place);
+        let of_metric = |(place, name): (usize, &String)| MetricKey::named(name).map(|_| place);
         let metrics = columns.iter().enumerate().filter_map(of_metric).collect();
         let records =
             reader.into_records().collect::<Result<Vec<_>, _>>().map_err(|error| error.to_string())?;

@@ -1,6 +1,6 @@
 //! Records: the results of a study as tables for other programs.
 
-use ceiling_core::metrics::{Metric, Propagation, RunCounts, RunStatus, TimelineBin};
+use ceiling_core::metrics::{Metric, MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{CellResult, RunResult};
 use serde_json::{Value, json};
@@ -79,7 +79,8 @@ pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
     for (name, meaning, count) in COUNTS {
         rows = rows.count(name, meaning, |(_, run)| count(&run.summary.counts));
     }
-    rows = rows.metrics(|(_, run), metric| run.summary.figures.get(metric)).text(
+    let value = |(_, run): &CellRun<'_>, metric| run.summary.figures.value(metric);
+    rows = rows.released_metrics(value).text(
         "hottest_station",
         "The busiest station of any kind.",
         |(_, run)| &run.summary.hottest_station,
@@ -98,7 +99,7 @@ pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
                 traffic(run)?.cpu_s_per_task
             });
     }
-    rows.finish()
+    rows.newer_metrics(value).finish()
 }
 
 /// `runs.csv`: a row per run, with columns for the messages of `kinds`.
@@ -133,11 +134,12 @@ struct CellFigure {
 
 /// Every metric of a cell, and the figures that are derived from several cells.
 fn cell_figures(study: &Study<'_>, cell: &CellResult) -> Vec<CellFigure> {
-    let metrics = Metric::ALL.iter().filter_map(|metric| {
+    let (released, newer) = MetricKey::ALL.split_at(Metric::ALL.len());
+    let of_metric = |metric: &MetricKey| {
         let estimate = study.estimate(cell, *metric);
         let is_told = estimate.is_some() || metric.is_always_written();
         is_told.then(|| CellFigure { name: metric.name(), unit: metric.unit(), estimate })
-    });
+    };
     let derived = [
         (Derived::WAIT_DUE_TO_BINDING, "s", study.wait_due_to_binding(cell)),
         (Derived::ERROR_AMPLIFICATION, "1", study.error_amplification(cell)),
@@ -145,7 +147,7 @@ fn cell_figures(study: &Study<'_>, cell: &CellResult) -> Vec<CellFigure> {
     let derived = derived
         .into_iter()
         .filter_map(|(name, unit, derived)| Some(CellFigure { name, unit, estimate: derived?.estimate }));
-    metrics.chain(derived).collect()
+    released.iter().filter_map(of_metric).chain(derived).chain(newer.iter().filter_map(of_metric)).collect()
 }
 
 /// The same as JSON: an array of cells, each with its metrics by name, and with the verdicts on statements, if there
@@ -212,7 +214,8 @@ pub fn timeline_csv(study: &Study<'_>) -> Vec<u8> {
 /// For each run in which agents were interested in outcomes, the share of them that an outcome had reached, by the time
 /// since its emission.
 pub fn propagation(study: &Study<'_>) -> Dataset {
-    let runs = measured_runs(study).filter(|(_, run)| run.summary.figures.get(Metric::Coverage).is_some());
+    let runs =
+        measured_runs(study).filter(|(_, run)| run.summary.figures.value(MetricKey::Coverage).is_some());
     let shares = runs.flat_map(|(cell, run)| {
         let ratios = run.summary.spread.iter().flat_map(|spread| &spread.reached_ratios);
         Propagation::BOUNDS_S.iter().zip(ratios).map(move |(after_s, ratio)| (cell, (run, *after_s, *ratio)))

@@ -6,7 +6,7 @@
 mod backlog;
 mod headline;
 
-use ceiling_core::metrics::{Metric, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_study::internal::{SizeJudgement, Support, SupportedSizes, Violation};
 
 use super::caveats::caveats;
@@ -42,11 +42,11 @@ impl Study<'_> {
 fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<String> {
     let sizes = study.supported_sizes(topology);
     let loaded = study.loaded;
-    let is_measured = |metric| study.of_topology(topology).any(|cell| cell.estimate(metric).is_some());
+    let is_measured = |metric| study.of_topology(topology).any(|cell| cell.estimate_of(metric).is_some());
     let asked = HeadlineMetric::of(loaded, is_measured);
     let backlog = backlog::end_of_backlog(loaded);
     let is_default =
-        |asked: &HeadlineMetric| matches!(asked.metric, Metric::BusiestResource | Metric::GateBusy);
+        |asked: &HeadlineMetric| matches!(asked.metric, MetricKey::BusiestResource | MetricKey::GateBusy);
     if swept.is_swept() {
         let asked = asked.map(|asked| match backlog.filter(|_| is_default(&asked)) {
             Some(metric) => HeadlineMetric { metric, ..asked },
@@ -59,8 +59,9 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         return backlog::time_of_backlog(study, &sizes, metric);
     }
     let is_stated = !loaded.statements.is_empty() || loaded.file.knowledge.misleading.is_some();
-    let has_throughput =
-        |size: &SizeJudgement<'_>| size.cell.estimate(Metric::Throughput).is_some_and(|hz| hz.mean > 0.0);
+    let has_throughput = |size: &SizeJudgement<'_>| {
+        size.cell.estimate_of(MetricKey::Throughput).is_some_and(|hz| hz.mean > 0.0)
+    };
     let asked = asked.filter(|asked| is_stated && loaded.file.ceiling.is_none() && !is_default(asked));
     let asked = asked.filter(|_| sizes.all.iter().any(has_throughput));
     asked.and_then(|asked| headline::ends(swept, topology, &asked)).or_else(|| supported(swept, &sizes))
@@ -68,7 +69,7 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
 
 /// How many agents are supported, or enough, with the assumptions that decide it.
 fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<String> {
-    let loaded = swept.loaded.first();
+    let loaded = swept.loaded.base();
     let grows = loaded.scenario.grows_with_agents();
     let supported = if grows { sizes.largest() } else { sizes.smallest() };
     let named = supported.or(if grows { sizes.all.first() } else { sizes.all.last() })?;
@@ -101,7 +102,7 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Strin
         |load: &&ResourceLoad| load.kind != ResourceKind::Inbox || load.busy_ratio >= INBOX_UTILIZATION_MIN;
     let is_overload = deciding.judgement.violations.iter().all(Violation::is_overload);
     if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
-        let cpu_s = named.cell.estimate(Metric::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
+        let cpu_s = named.cell.estimate_of(MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
         text +=
             &defaults("\n  ", &swept.loaded.defaults(loaded, named.cell.cell.topology, (bottleneck, cpu_s)));
     }

@@ -1,7 +1,7 @@
 //! Samples: studies whose figures are made up, for the tests of reports.
 
 use ceiling_core::metrics::{
-    Figures, KindTraffic, Metric, OutcomeSpread, PathCount, Propagation, ResourceKind, ResourceLoad,
+    Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceKind, ResourceLoad,
     RunCounts, RunStatus, RunSummary, TimelineBin,
 };
 use ceiling_scenario::document::Sources;
@@ -95,7 +95,7 @@ impl Sample {
             let mut summary = summary(topology, run);
             // Of the wait, 5 s a run are due to binding; how much there is besides differs from run to run.
             let wait_s = [5.0, 0.0, 7.0][topology] + 100.0 * f64::from(run.replicate);
-            summary.figures.set(Metric::WaitForAgentMean, wait_s);
+            summary.figures.set(MetricKey::WaitForAgentMean, wait_s);
             summary
         })
     }
@@ -153,24 +153,24 @@ fn summary(topology: usize, run: Run) -> RunSummary {
     let busy_ratio = [0.9, 0.9, 0.004, 0.0][topology] * run.n() / 1000.0;
     let latency_s = [9.0, 4.5, 4.0, 10.0][topology];
     for (metric, value) in [
-        (Metric::Throughput, run.n() / latency_s),
-        (Metric::TaskLatencyMean, latency_s),
-        (Metric::TaskLatencyP50, latency_s * 0.7),
-        (Metric::TaskLatencyP99, latency_s * 5.0),
-        (Metric::CoordinationLatencyP99, 0.2),
-        (Metric::DecideMean, latency_s * 0.9),
-        (Metric::StationServiceMean, latency_s * 0.1),
-        (Metric::HottestStation, busy_ratio),
-        (Metric::CoordinationCpu, [0.04, 0.04, 0.004, 0.0][topology]),
-        (Metric::Links, [run.n(), run.n(), run.n() * run.n() / 4.0, 0.0][topology]),
-        (Metric::Messages, [2.0, 2.0, 40.0, 0.0][topology]),
-        (Metric::InboxBusyMax, [2e-5, 2e-5, 4e-6 * run.n(), 0.0][topology]),
-        (Metric::InboxBusyP99, [2e-5, 2e-5, 1e-4, 0.0][topology]),
-        (Metric::InboxBusyP50, [1e-5, 1e-5, 2e-5, 0.0][topology]),
+        (MetricKey::Throughput, run.n() / latency_s),
+        (MetricKey::TaskLatencyMean, latency_s),
+        (MetricKey::TaskLatencyP50, latency_s * 0.7),
+        (MetricKey::TaskLatencyP99, latency_s * 5.0),
+        (MetricKey::CoordinationLatencyP99, 0.2),
+        (MetricKey::DecideMean, latency_s * 0.9),
+        (MetricKey::StationServiceMean, latency_s * 0.1),
+        (MetricKey::HottestStation, busy_ratio),
+        (MetricKey::CoordinationCpu, [0.04, 0.04, 0.004, 0.0][topology]),
+        (MetricKey::Links, [run.n(), run.n(), run.n() * run.n() / 4.0, 0.0][topology]),
+        (MetricKey::Messages, [2.0, 2.0, 40.0, 0.0][topology]),
+        (MetricKey::InboxBusyMax, [2e-5, 2e-5, 4e-6 * run.n(), 0.0][topology]),
+        (MetricKey::InboxBusyP99, [2e-5, 2e-5, 1e-4, 0.0][topology]),
+        (MetricKey::InboxBusyP50, [1e-5, 1e-5, 2e-5, 0.0][topology]),
     ] {
         figures.set(metric, run.about(value));
     }
-    figures.set(Metric::HubCpu, (topology < 2).then_some(busy_ratio));
+    figures.set(MetricKey::HubCpu, (topology < 2).then_some(busy_ratio));
     let hub =
         ResourceLoad { kind: ResourceKind::Coordinator, name: "hub".to_owned(), busy_ratio, wait_s: None };
     figures.set_resources(vec![hub]);
@@ -218,16 +218,16 @@ fn learn(topology: usize, run: Run, summary: &mut RunSummary) {
     let is_sharing = topology == 1 || topology == 2;
     let pairs = run.n() * (run.n() - 1.0) / 2.0;
     for (metric, value) in [
-        (Metric::RedundantSolves, if is_sharing { 0.002 } else { 0.6 }),
-        (Metric::ConcurrentDuplicates, 0.001),
-        (Metric::Reuse, if is_sharing { 0.98 } else { 0.2 }),
-        (Metric::PathsPotential, if is_sharing { pairs } else { 0.0 }),
-        (Metric::PathsRealised, if is_sharing { pairs / 2.0 } else { 0.0 }),
-        (Metric::PathsRealisedError, 0.0),
+        (MetricKey::RedundantSolves, if is_sharing { 0.002 } else { 0.6 }),
+        (MetricKey::ConcurrentDuplicates, 0.001),
+        (MetricKey::Reuse, if is_sharing { 0.98 } else { 0.2 }),
+        (MetricKey::PathsPotential, if is_sharing { pairs } else { 0.0 }),
+        (MetricKey::PathsRealised, if is_sharing { pairs / 2.0 } else { 0.0 }),
+        (MetricKey::PathsRealisedError, 0.0),
     ] {
         summary.figures.set(metric, value);
     }
-    summary.figures.set(Metric::Coverage, [None, Some(0.4), Some(0.6), None][topology]);
+    summary.figures.set(MetricKey::Coverage, [None, Some(0.4), Some(0.6), None][topology]);
     let steps: &[(f64, f64)] = match topology {
         1 => &[(10.0, 0.1), (100.0, 0.4)],
         2 => &[(0.1, 0.3), (1.0, 0.6)],

@@ -1,6 +1,6 @@
 //! Study: a scenario with the results of its cells, from which all reports are made.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
@@ -57,7 +57,7 @@ impl<'a> Study<'a> {
     pub(super) fn has_caught_up(&self, cell: &CellResult) -> bool {
         let closes_at_s = self.loaded.scenario.closes_at(cell.cell.agent_count).as_s();
         let has_caught_up = |caught_up_s: f64| caught_up_s < closes_at_s;
-        cell.runs.iter().all(|run| run.summary.figures.get(Metric::CaughtUp).is_some_and(has_caught_up))
+        cell.runs.iter().all(|run| run.summary.figures.value(MetricKey::CaughtUp).is_some_and(has_caught_up))
     }
 
     /// The kinds of messages that its planes send, each once, in the order of the registries.
@@ -81,15 +81,15 @@ impl<'a> Study<'a> {
     }
 
     /// The estimate of a metric over the replicates of a cell; `None` without data.
-    pub fn estimate(&self, cell: &CellResult, metric: Metric) -> Option<Estimate> {
-        cell.estimate(metric)
+    pub fn estimate(&self, cell: &CellResult, metric: MetricKey) -> Option<Estimate> {
+        cell.estimate_of(metric)
     }
 
     /// How much longer steps wait for an agent because of early binding: the wait in a cell less that with late binding
     /// of the same work, paired by replicate. `None` if there is no topology to compare with.
     pub fn wait_due_to_binding(&self, cell: &CellResult) -> Option<Derived> {
         let late = late_binding(self.loaded, cell.cell.topology)?;
-        let pairs = self.paired(cell, late, Metric::WaitForAgentMean)?;
+        let pairs = self.paired(cell, late, MetricKey::WaitForAgentMean)?;
         let differences: Vec<f64> = pairs.iter().map(|(own, other)| own - other).collect();
         Some(Derived { estimate: Estimate::of(&differences) })
     }
@@ -99,17 +99,17 @@ impl<'a> Study<'a> {
     /// is no topology to compare with.
     pub fn error_amplification(&self, cell: &CellResult) -> Option<Derived> {
         let silent = without_sharing(self.loaded, cell.cell.topology)?;
-        let is_by_mistake = cell.estimate(Metric::WrongOfOthers).is_some();
-        let metric = if is_by_mistake { Metric::WrongOfOthers } else { Metric::WrongAnswers };
+        let is_by_mistake = cell.estimate_of(MetricKey::WrongOfOthers).is_some();
+        let metric = if is_by_mistake { MetricKey::WrongOfOthers } else { MetricKey::WrongAnswers };
         let pairs = self.paired(cell, silent, metric)?;
         Some(Derived { estimate: Estimate::of_ratio(&pairs) })
     }
 
     /// A metric in the replicates of a cell, each beside that of the same replicate of another topology.
-    fn paired(&self, cell: &CellResult, topology: usize, metric: Metric) -> Option<Vec<(f64, f64)>> {
+    fn paired(&self, cell: &CellResult, topology: usize, metric: MetricKey) -> Option<Vec<(f64, f64)>> {
         let reference = self.cell_of(topology, cell.cell.agent_count)?;
         // Where replicates were added for precision, one may have more of them.
-        Some(cell.figures(metric).into_iter().zip(reference.figures(metric)).collect())
+        Some(cell.values_of(metric).into_iter().zip(reference.values_of(metric)).collect())
     }
 
     /// The indices of the topologies that have results, in the scenario's order.

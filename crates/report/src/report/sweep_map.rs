@@ -3,7 +3,7 @@
 //!
 //! A cell without a figure has no colour, and a mark for the reason.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::quantities::listed;
 use ceiling_scenario::{Axis as SweptAxis, LevelFile, SweepMap, SweepMapFile, SweptValue};
 
@@ -32,7 +32,7 @@ pub(super) fn sweep_map(
     written: &SweepMapFile,
     heading: impl Fn(&str) -> Heading,
 ) -> Option<Chart> {
-    let map = written.resolved()?;
+    let map = written.resolve()?;
     let first = studies.iter().flatten().next()?;
     let sizes = &first.loaded.scenario.agent_counts;
     let rows = Rows::of(axis);
@@ -60,7 +60,7 @@ pub(super) fn sweep_map(
 }
 
 /// The question that the map answers.
-fn title(axis: &SweptAxis, map: &SweepMapFile, metric: Metric) -> String {
+fn title(axis: &SweptAxis, map: &SweepMapFile, metric: MetricKey) -> String {
     let what = metric_words::phrase(metric);
     let levels = map.contours.iter().map(LevelFile::text);
     let levels: Vec<String> = levels.collect();
@@ -132,7 +132,7 @@ fn panels(first: &Study<'_>, studies: &[Option<Study<'_>>], map: &SweepMap, rows
     first.topologies().into_iter().map(panel).filter(says_something).collect()
 }
 
-fn cell(study: Option<&Study<'_>>, metric: Metric, topology: usize, agent_count: u32) -> MapCell {
+fn cell(study: Option<&Study<'_>>, metric: MetricKey, topology: usize, agent_count: u32) -> MapCell {
     let found = study.and_then(|study| Some((study, study.cell_of(topology, agent_count)?)));
     let Some((study, cell)) = found else { return MapCell { value: None, mark: Some(CellMark::Dashed) } };
     let value = study.estimate(cell, metric).map(|estimate| estimate.mean);

@@ -5,7 +5,7 @@
 //! besides, if the scenario asks for one. Of several axes one is x; then each measure is a file of its own, with a
 //! panel for each combination of the others, at the largest size.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::{Axis as SweptAxis, Loaded};
 use ceiling_study::analysis::Estimate;
 
@@ -39,7 +39,7 @@ struct Subject {
 struct Measure {
     name: &'static str,
     title: &'static str,
-    metric: Metric,
+    metric: MetricKey,
     axis: fn() -> Axis,
     /// A horizontal line at this share.
     line: Option<f64>,
@@ -51,15 +51,15 @@ const SUBJECTS: [Subject; 6] = [
         title: "Task latency",
         shares_y: true,
         measures: &[
-            Measure::new("mean", "mean", Metric::TaskLatencyMean, task_latency),
-            Measure::new("p99", "p99", Metric::TaskLatencyP99, task_latency),
+            Measure::new("mean", "mean", MetricKey::TaskLatencyMean, task_latency),
+            Measure::new("p99", "p99", MetricKey::TaskLatencyP99, task_latency),
         ],
     },
     Subject {
         name: "throughput",
         title: "Throughput",
         shares_y: true,
-        measures: &[Measure::new("tasks", "tasks completed", Metric::Throughput, || {
+        measures: &[Measure::new("tasks", "tasks completed", MetricKey::Throughput, || {
             Axis::linear("tasks completed", Unit::Named("tasks/s".to_owned()))
         })],
     },
@@ -68,9 +68,9 @@ const SUBJECTS: [Subject; 6] = [
         title: "What of the provider's limits is taken",
         shares_y: true,
         measures: &[
-            Measure::new("calls", "calls", Metric::ProviderBusy, allowed),
-            Measure::new("tokens", "tokens", Metric::ProviderTokens, allowed),
-            Measure::new("requests", "requests", Metric::ProviderRequests, allowed),
+            Measure::new("calls", "calls", MetricKey::ProviderBusy, allowed),
+            Measure::new("tokens", "tokens", MetricKey::ProviderTokens, allowed),
+            Measure::new("requests", "requests", MetricKey::ProviderRequests, allowed),
         ],
     },
     Subject {
@@ -78,8 +78,8 @@ const SUBJECTS: [Subject; 6] = [
         title: "Work that was done before",
         shares_y: false,
         measures: &[
-            Measure::new("solves", "redundant solves", Metric::RedundantSolves, per_task),
-            Measure::new("reuse", "reuse", Metric::Reuse, || {
+            Measure::new("solves", "redundant solves", MetricKey::RedundantSolves, per_task),
+            Measure::new("reuse", "reuse", MetricKey::Reuse, || {
                 Axis::linear("share of decisions", Unit::Ratio).covering(0.0, 1.0)
             }),
         ],
@@ -89,12 +89,12 @@ const SUBJECTS: [Subject; 6] = [
         title: "What coordination takes",
         shares_y: false,
         measures: &[
-            Measure::new("cpu", "CPU per task", Metric::CoordinationCpu, || {
+            Measure::new("cpu", "CPU per task", MetricKey::CoordinationCpu, || {
                 Axis::log("core time", Unit::Seconds)
             }),
             Measure {
                 line: Some(0.8),
-                ..Measure::new("hottest", "hottest station", Metric::HottestStation, || {
+                ..Measure::new("hottest", "hottest station", MetricKey::HottestStation, || {
                     Axis::linear("busy share of its cores", Unit::Ratio).covering(0.0, 1.0)
                 })
             },
@@ -105,9 +105,9 @@ const SUBJECTS: [Subject; 6] = [
         title: "Tokens and their cost",
         shares_y: false,
         measures: &[
-            Measure::new("input", "tokens read", Metric::InputTokens, per_task),
-            Measure::new("output", "tokens written", Metric::OutputTokens, per_task),
-            Measure::new("price", "cost", Metric::Cost, per_task),
+            Measure::new("input", "tokens read", MetricKey::InputTokens, per_task),
+            Measure::new("output", "tokens written", MetricKey::OutputTokens, per_task),
+            Measure::new("price", "cost", MetricKey::Cost, per_task),
         ],
     },
 ];
@@ -140,7 +140,7 @@ impl Subject {
 }
 
 impl Measure {
-    const fn new(name: &'static str, title: &'static str, metric: Metric, axis: fn() -> Axis) -> Self {
+    const fn new(name: &'static str, title: &'static str, metric: MetricKey, axis: fn() -> Axis) -> Self {
         Measure { name, title, metric, axis, line: None }
     }
 }
@@ -155,11 +155,12 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
         Ok(sweep_panels) => sweep_panels,
         Err(note) => return Ok((Vec::new(), note)),
     };
-    let variants: Vec<Loaded> = (0..study.results.len()).map(|index| study.loaded.variant(index)).collect();
+    let variants: Vec<Loaded> =
+        (0..study.results.len()).map(|index| study.loaded.combination(index)).collect();
     let studies = variants.iter().zip(study.results).map(|(loaded, cells)| Study { loaded, cells }).collect();
     let x = &axes[x_of(axes)];
     let charts = SweepCharts {
-        first: study.loaded.first(),
+        first: study.loaded.base(),
         name: study.loaded.name_with_overrides(),
         axes,
         x: SweepAxis::of(x),
@@ -239,8 +240,8 @@ impl<'a> SweepCharts<'a> {
     fn answer(&self) -> Option<Chart> {
         let largest = *self.studies[0].loaded.scenario.agent_counts.last()?;
         let cells = || self.studies.iter().flat_map(|study| study.cells);
-        let figures = |metric: Metric| cells().flat_map(move |cell| cell.figures(metric));
-        let has_figure = |metric: Metric| figures(metric).any(|figure| figure != 0.0);
+        let figures = |metric: MetricKey| cells().flat_map(move |cell| cell.values_of(metric));
+        let has_figure = |metric: MetricKey| figures(metric).any(|figure| figure != 0.0);
         let subject = HeadlineMetric::of(self.first, has_figure)?.of_all_work();
         let axis = subject.axis(figures(subject.metric));
         let panels = self.sweep_panels.iter().map(|sweep_panel| {
@@ -318,7 +319,7 @@ impl<'a> SweepCharts<'a> {
     fn filled(
         &self,
         panel: Panel,
-        metric: Metric,
+        metric: MetricKey,
         guides: impl IntoIterator<Item = Guide>,
         (sweep_panel, agent_count): (&SweepPanel, u32),
     ) -> Panel {
@@ -330,7 +331,7 @@ impl<'a> SweepCharts<'a> {
         panel.with_series(series).with_guides(guides)
     }
 
-    fn series(&self, metric: Metric, axis: &Axis, sweep_panel: &SweepPanel, of: (usize, u32)) -> Series {
+    fn series(&self, metric: MetricKey, axis: &Axis, sweep_panel: &SweepPanel, of: (usize, u32)) -> Series {
         let studies = self.studies_of(sweep_panel);
         let places = self.x.places.iter().zip(&studies);
         let points = places.map(|(place, study)| match study {
@@ -350,7 +351,7 @@ fn has_a_figure(panel: &Panel) -> bool {
     points.any(|point| point.value().is_some())
 }
 
-fn point(study: &Study<'_>, metric: Metric, (topology, agent_count): (usize, u32), place: f64) -> Point {
+fn point(study: &Study<'_>, metric: MetricKey, (topology, agent_count): (usize, u32), place: f64) -> Point {
     let Some(cell) = study.cell_of(topology, agent_count) else { return Point::missing(place) };
     match study.estimate(cell, metric) {
         Some(Estimate { mean, half_width: Some(half_width), .. }) => {

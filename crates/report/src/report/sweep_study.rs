@@ -26,13 +26,10 @@ pub struct SweepStudy<'a> {
 /// The name of a table, and a function that makes it from a study; `None` if the study has no such rows.
 pub type DatasetOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Dataset>);
 
-/// The same for a table that is already text.
-pub type RecordsOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Vec<u8>>);
-
 impl<'a> SweepStudy<'a> {
     /// The study at the first combination. Name, seed and sizes are the same in all, since they cannot be swept.
     pub fn first(&self) -> Study<'a> {
-        Study { loaded: self.loaded.first(), cells: &self.results[0] }
+        Study { loaded: self.loaded.base(), cells: &self.results[0] }
     }
 
     /// Whether anything is swept.
@@ -44,7 +41,7 @@ impl<'a> SweepStudy<'a> {
     /// is in memory only while it is visited.
     pub fn visit(&self, mut visit: impl FnMut(&[String], &Study<'_>)) {
         for (combination, cells) in self.results.iter().enumerate() {
-            let variant: Loaded = self.loaded.variant(combination);
+            let variant: Loaded = self.loaded.combination(combination);
             let values: Vec<String> =
                 self.loaded.values(combination).into_iter().map(SweptValue::text).collect();
             visit(&values, &Study { loaded: &variant, cells });
@@ -76,23 +73,6 @@ impl<'a> SweepStudy<'a> {
     pub fn runs_csv(&self) -> Vec<u8> {
         let kinds = self.kinds();
         self.dataset(&|study| runs(study, &kinds)).to_csv()
-    }
-
-    /// Tables that are text already, joined in the same way.
-    #[deprecated(note = "use `datasets`, which joins tables before they are text")]
-    pub fn records(&self, tables: &[RecordsOf<'_>]) -> Vec<(&'static str, Vec<u8>)> {
-        let read =
-            tables.iter().map(|(_, of)| move |study: &Study<'_>| of(study).map(|csv| Dataset::of_csv(&csv)));
-        let read: Vec<_> = read.collect();
-        let named = tables.iter().zip(&read);
-        let tables: Vec<DatasetOf<'_>> = named.map(|((name, _), of)| (*name, of as _)).collect();
-        self.datasets(&tables).into_iter().map(|(name, table)| (name, table.to_csv())).collect()
-    }
-
-    /// One such table.
-    #[deprecated(note = "use `dataset`, which joins tables before they are text")]
-    pub fn table_of(&self, of: &dyn Fn(&Study<'_>) -> Vec<u8>) -> Vec<u8> {
-        self.dataset(&|study| Dataset::of_csv(&of(study))).to_csv()
     }
 
     /// The kinds of messages that the planes send at any combination, each once.

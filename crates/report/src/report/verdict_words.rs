@@ -1,6 +1,6 @@
 //! Verdict words: the phrases in which all answers state a judgement.
 
-use ceiling_core::metrics::{Metric, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::FaultTarget;
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::FailedWork;
@@ -80,7 +80,7 @@ fn violation(violation: &Violation) -> String {
             format!("{} of the work hangs and does not complete", brief(*ratio))
         }
         Violation::Failed(failed) => failure(*failed),
-        Violation::Late { metric: Metric::LateStarts, ratio, key, allowed } => {
+        Violation::Late { metric: MetricKey::LateStarts, ratio, key, allowed } => {
             format!("{} of the work starts later than `{key}` ({allowed})", brief(*ratio))
         }
         Violation::Late { ratio, key, allowed, .. } => {

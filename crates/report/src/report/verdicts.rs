@@ -2,7 +2,7 @@
 //!
 //! A statement about several sizes, or several combinations of a sweep, has the worst of their verdicts.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Estimate, Judgement, Side, Verdict};
 use ceiling_study::experiment::Evidence;
@@ -112,7 +112,9 @@ impl<'a> SweepStudy<'a> {
     /// The evidence for a statement at a combination: from its cells, or from a search.
     fn evidence(&self, statement: usize, combination: usize) -> (String, Vec<Evidence>) {
         let found = self.searched.and_then(|searched| searched.evidence(statement, combination));
-        let read = || Evidence::of(&self.first().loaded.statements[statement], &self.results[combination]);
+        let read = || {
+            Evidence::for_statement(&self.first().loaded.statements[statement], &self.results[combination])
+        };
         let evidence = found.map(|found| vec![found.clone()]).or_else(read);
         (self.loaded.words(combination), evidence.unwrap_or_default())
     }
@@ -175,7 +177,7 @@ pub fn verdicts(judged: &[Judged<'_>], topologies: &[&str]) -> Dataset {
         .text("source", "Whose claim it is.", |judged| judged.statement.source.clone().unwrap_or_default())
         .text("topology", "What it is about.", |judged| subject(judged.statement.subject, topologies))
         .text("metric", "What is measured.", |judged| {
-            judged.statement.measure.metric().map_or("", Metric::name)
+            judged.statement.measure.metric().map_or("", MetricKey::name)
         })
         .text("aggregation", "What is made of the metric.", |judged| judged.statement.measure.aggregation())
         .text("agents", "At which sizes.", |judged| judged.sizes())
@@ -219,7 +221,7 @@ pub(super) fn verdicts_json(judged: &[Judged<'_>], topologies: &[&str]) -> Value
             "quote": statement.quote,
             "line": statement.line,
             "topology": subject(statement.subject, topologies),
-            "metric": statement.measure.metric().map(Metric::name),
+            "metric": statement.measure.metric().map(MetricKey::name),
             "aggregation": statement.measure.aggregation(),
             "agents": judged.agent_counts,
             "value": estimate.map(|estimate| estimate.mean),

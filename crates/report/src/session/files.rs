@@ -24,14 +24,14 @@ impl Study {
     ///
     /// # Errors
     /// If a chart cannot be drawn.
-    pub fn run_files(
+    pub fn files_of_runs(
         &self,
         runs: &SweepStudy<'_>,
         precision: Option<&Precision>,
         memory_bytes: Option<u64>,
     ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
         let mut files = written(run_tables(runs, memory_bytes));
-        let (charts, note) = run_charts(runs, &self.for_charts(runs.loaded.first()))?;
+        let (charts, note) = run_charts(runs, &self.for_charts(runs.loaded.base()))?;
         files.extend(charts);
         let files = with_manifest(&runs.first(), &self.traces, precision, files);
         Ok((self.with_overrides(with_text(files, "answer", run_answers(runs).trim_end())), note))
@@ -41,7 +41,7 @@ impl Study {
     ///
     /// # Errors
     /// If a chart cannot be drawn.
-    pub fn ceiling_files(&self, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
+    pub fn files_of_search(&self, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
         let mut files = written(ceiling_tables(found));
         let loaded = &self.for_charts(found.loaded);
         files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
@@ -53,7 +53,7 @@ impl Study {
     ///
     /// # Errors
     /// If a chart cannot be drawn.
-    pub fn explanation_files(
+    pub fn files_of_explanation(
         &self,
         cells: &Cells<'_>,
         sensitivities: Option<&[Sensitivity]>,

@@ -8,6 +8,7 @@
 //! # Ok::<(), ceiling_report::session::StudyError>(())
 //! ```
 
+mod ceilings;
 #[cfg(feature = "files")]
 mod files;
 #[cfg(feature = "files")]
@@ -16,6 +17,7 @@ mod results;
 mod search;
 mod study;
 
+pub use ceilings::Ceilings;
 #[cfg(feature = "files")]
 pub use files::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 #[cfg(feature = "files")]

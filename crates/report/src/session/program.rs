@@ -24,7 +24,7 @@ fn self_test() -> Result<[u8; 32], String> {
     let sources = Sources::from_text("starter.toml", STARTER).with_overrides(["agents=[10]", "replicates=1"]);
     let loaded =
         LoadedSweep::from_sources(sources, "starter", NoFiles).map_err(|mistakes| mistakes.render(false))?;
-    let plan = Plan::new(&loaded.first().scenario, &[]).map_err(|error| error.to_string())?;
+    let plan = Plan::new(&loaded.base().scenario, &[]).map_err(|error| error.to_string())?;
     let on_one_thread = Execution { job_count: 1, ..execution() };
     let results = [execute(&plan, &on_one_thread).map_err(|error| error.to_string())?];
     let study = SweepStudy { loaded: &loaded, results: &results, searched: None };

@@ -3,7 +3,7 @@
 use ceiling_scenario::LoadedSweep;
 use ceiling_study::experiment::CellResult;
 
-use crate::report::{Dataset, Study, SweepStudy, run_answers, runs, summary, verdicts};
+use crate::report::{Dataset, SweepStudy, run_answers, runs, summary, verdicts};
 
 /// The finished cells of a study.
 pub struct Results<'a> {
@@ -29,12 +29,7 @@ impl<'a> Results<'a> {
     /// A row for each statement of the scenario, if it has any that runs can decide.
     pub fn verdicts(&self) -> Option<Dataset> {
         let judged = self.study().judged();
-        (!judged.is_empty()).then(|| verdicts(&judged, &self.first().topology_names()))
-    }
-
-    /// The first combination of what is swept, with its cells.
-    pub fn first(&self) -> Study<'_> {
-        self.study().first()
+        (!judged.is_empty()).then(|| verdicts(&judged, &self.study().first().topology_names()))
     }
 
     /// What the runs say about the question: a line for each topology, as `ceiling run` prints it.
@@ -49,7 +44,7 @@ impl<'a> Results<'a> {
         study.dataset(&|one| runs(one, &kinds))
     }
 
-    fn study(&self) -> SweepStudy<'_> {
+    pub(crate) fn study(&self) -> SweepStudy<'_> {
         SweepStudy { loaded: self.loaded, results: &self.cells, searched: None }
     }
 }

@@ -1,7 +1,7 @@
 //! Search: the ceilings of a study's topologies over the size, a load or any other number, and their crossovers.
 
-use ceiling_core::metrics::Metric;
-use ceiling_scenario::{Loaded, Scenario, VariedKey};
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::experiment::{
     Execution, ExperimentError, VariedScenario, find_ceiling_and_law, find_crossover, find_enough_agents,
     find_load, find_need, fullest_resource, pooled_estimate,
@@ -19,7 +19,7 @@ impl Study {
     ///
     /// # Panics
     /// If there is no such topology.
-    pub fn search(
+    pub fn search_topology(
         &self,
         loaded: &Loaded,
         topology: usize,
@@ -30,7 +30,7 @@ impl Study {
         let read = |key: &VariedKey, value: f64| {
             let study =
                 self.with_sources(self.sources().clone().with_override(&key.assignment(value))).ok()?;
-            Some(study.first().scenario.clone())
+            Some(study.loaded.base().scenario.clone())
         };
         let varied = |read, key: &VariedKey| VariedScenario {
             read,
@@ -54,7 +54,7 @@ impl Study {
         let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
         let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);
         if let Some(bottleneck) = fullest_resource(runs) {
-            let cpu_s = pooled_estimate(runs, Metric::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
+            let cpu_s = pooled_estimate(runs, MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
             let mut defaults = self.loaded.defaults(loaded, topology, (&bottleneck, cpu_s));
             if let Searched::Load(varied) | Searched::Need(varied, _) = searched {
                 let name = |key: &str| key.rsplit('.').next().map(str::to_owned);
@@ -71,9 +71,9 @@ impl Study {
 /// # Errors
 /// If a run fails.
 pub fn crossovers(
-    scenario: &Scenario,
+    scenario: &Model,
     topologies: &[usize],
-    metric: Metric,
+    metric: MetricKey,
     execution: &Execution<'_>,
 ) -> Result<Vec<CrossoverRow>, ExperimentError> {
     let (question, mut rows) = (&scenario.ceiling, Vec::new());

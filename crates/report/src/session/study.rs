@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep, Scenario};
+use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep, Model};
 use ceiling_study::experiment::{
     Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved, execute_sweep,
 };
@@ -138,15 +138,6 @@ impl Study {
         Ok(Results::new(&self.loaded, cells))
     }
 
-    /// Searches how many agents each topology carries, and what breaks first: at the first value of what is swept.
-    ///
-    /// # Errors
-    /// If a run fails.
-    pub fn find(&self) -> Result<CeilingStudy<'_>, StudyError> {
-        let topologies = 0..self.first().scenario.topologies.len();
-        self.ceilings(topologies, &execution()).map_err(StudyError::Search)
-    }
-
     /// Searches for the ceilings of some topologies.
     ///
     /// # Errors
@@ -156,8 +147,8 @@ impl Study {
         topologies: impl IntoIterator<Item = usize>,
         execution: &Execution<'_>,
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
-        let loaded = self.first();
-        let ceiling = |topology| self.search(loaded, topology, &Searched::Agents, execution);
+        let loaded = self.loaded.base();
+        let ceiling = |topology| self.search_topology(loaded, topology, &Searched::Agents, execution);
         let ceilings: Result<Vec<CeilingRow>, ExperimentError> =
             topologies.into_iter().map(ceiling).collect();
         Ok(CeilingStudy { loaded, searched: Searched::Agents, ceilings: ceilings?, crossovers: Vec::new() })
@@ -168,12 +159,12 @@ impl Study {
     /// # Errors
     /// If a file that it reads has changed since.
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {
-        let loaded = self.loaded.variant(combination);
+        let loaded = self.loaded.combination(combination);
         self.with_sources(self.resolved(&loaded).unwrap_or_else(|| self.sources.clone()))
     }
 
     /// Its scenario at a combination of what is swept, with another assignment; `None` if the result is invalid.
-    pub fn varied(&self, loaded: &Loaded, assignment: &str) -> Option<Scenario> {
+    pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Model> {
         // Statements may name sizes and values that this combination does not have.
         let mut unstated = loaded.clone();
         unstated.file.expect.clear();
@@ -213,9 +204,10 @@ impl Study {
         &self.loaded
     }
 
-    /// The scenario at the first value of what is swept.
-    pub fn first(&self) -> &Loaded {
-        self.loaded.first()
+    /// The scenario with the first value of each swept key.
+    #[doc(hidden)]
+    pub fn base(&self) -> &Loaded {
+        self.loaded.base()
     }
 
     /// The traces that it replays.

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::internal::proportion;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{Bytes, Number, Quantity, QuantityError, Rate, Share};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
@@ -51,7 +51,8 @@ impl LevelFile {
     ///
     /// # Errors
     /// If it is no quantity of that unit.
-    pub fn number(&self, metric: Metric) -> Result<f64, QuantityError> {
+    #[doc(hidden)]
+    pub fn value_for(&self, metric: MetricKey) -> Result<f64, QuantityError> {
         match (metric.unit(), &self.0) {
             ("s", _) => self.read(SimDuration::as_s),
             ("B", _) => self.read(|bytes: Bytes| bytes.get() as f64),
@@ -81,10 +82,10 @@ impl LevelFile {
 
     /// The level in the unit of the metric, or a bare number or percent where there is none. Unlike a level of a
     /// metric it may be negative: what it limits is a slope or a difference.
-    pub(crate) fn signed(&self, unit: Option<Metric>) -> Result<f64, QuantityError> {
+    pub(crate) fn signed(&self, unit: Option<MetricKey>) -> Result<f64, QuantityError> {
         let (sign, size) = self.sign_and_size();
         let size = match (unit, &size.0) {
-            (Some(metric), _) => size.number(metric)?,
+            (Some(metric), _) => size.value_for(metric)?,
             (None, toml::Value::String(text)) => proportion(text).or_else(|_| size.read(Number::get))?,
             (None, _) => size.read(Number::get)?,
         };
@@ -119,13 +120,14 @@ impl LevelFile {
 }
 
 /// The largest level of a ratio that nobody can have meant as percent.
-fn bare_max(metric: Metric) -> f64 {
+fn bare_max(metric: MetricKey) -> f64 {
     match metric {
-        Metric::LoadImbalance => f64::INFINITY,
+        MetricKey::LoadImbalance => f64::INFINITY,
         // More may be asked of them than there is, though never ten times as much for long.
-        Metric::BusiestResource | Metric::ProviderTokens | Metric::ProviderRequests | Metric::OfferedLoad => {
-            10.0
-        }
+        MetricKey::BusiestResource
+        | MetricKey::ProviderTokens
+        | MetricKey::ProviderRequests
+        | MetricKey::OfferedLoad => 10.0,
         _ => 1.0,
     }
 }
@@ -141,14 +143,14 @@ fn found(value: &toml::Value) -> &'static str {
 
 /// What to say of a metric that there is not.
 pub(crate) fn unknown_metric(text: &str) -> Mistake {
-    let words = Metric::ALL.iter().flat_map(|metric| {
+    let words = MetricKey::ALL.iter().flat_map(|metric| {
         let (words, qualifier) = metric.words();
         let whole = qualifier.map(|qualifier| format!("{qualifier} {words}"));
         std::iter::once(words).chain(whole)
     });
     // Spaces count as underscores where names are compared.
     let words: Vec<String> = words.map(|words| words.replace(' ', "_")).collect();
-    let named = suggest::nearest(text, Metric::ALL.iter().map(|metric| metric.name())).map(str::to_owned);
+    let named = suggest::nearest(text, MetricKey::ALL.iter().map(|metric| metric.name())).map(str::to_owned);
     let spelled =
         || suggest::nearest(text, words.iter().map(String::as_str)).map(|words| words.replace('_', " "));
     let help = match named.or_else(spelled) {

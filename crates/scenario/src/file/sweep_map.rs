@@ -1,6 +1,6 @@
 //! Sweep map file: what a map over the sizes and the values of a sweep shows, as it is written.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::QuantityError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,17 +30,18 @@ pub struct SweepMapFile {
 #[derive(Clone, Debug, PartialEq)]
 pub struct SweepMap {
     /// What cells are coloured by.
-    pub metric: Metric,
+    pub metric: MetricKey,
     /// The levels at which lines are drawn, in the unit of the metric, each above zero.
     pub levels: Vec<f64>,
 }
 
 impl SweepMapFile {
     /// What is shown, if nothing of it is mistaken.
-    pub fn resolved(&self) -> Option<SweepMap> {
-        let metric = Metric::from_words(&self.metric)?;
+    #[doc(hidden)]
+    pub fn resolve(&self) -> Option<SweepMap> {
+        let metric = MetricKey::from_words(&self.metric)?;
         let levels: Result<Vec<f64>, QuantityError> =
-            self.contours.iter().map(|level| level.number(metric)).collect();
+            self.contours.iter().map(|level| level.value_for(metric)).collect();
         Some(SweepMap { metric, levels: levels.ok()? })
     }
 
@@ -58,15 +59,15 @@ impl SweepMapFile {
             let mistake = mistake.at("sweep.map.contours").also(axis.values_path(), "these are names");
             mistakes.push(mistake.help("leave out `contours`: cells are coloured without them"));
         }
-        match Metric::from_words(&self.metric) {
+        match MetricKey::from_words(&self.metric) {
             Some(metric) => mistakes.extend(self.mistaken_levels(metric)),
             None => mistakes.push(unknown_metric(&self.metric).at("sweep.map.metric")),
         }
         mistakes
     }
 
-    fn mistaken_levels(&self, metric: Metric) -> Vec<Mistake> {
-        let levels: Vec<_> = self.contours.iter().map(|level| level.number(metric)).collect();
+    fn mistaken_levels(&self, metric: MetricKey) -> Vec<Mistake> {
+        let levels: Vec<_> = self.contours.iter().map(|level| level.value_for(metric)).collect();
         let place = |index: usize| format!("sweep.map.contours[{index}]");
         let mistake = |(index, level): (usize, &Result<f64, QuantityError>)| {
             let first = levels[..index].iter().position(|earlier| level.is_ok() && earlier == level);

@@ -1,6 +1,6 @@
 //! Statement words: what a statement says, where it does not say it itself.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use crate::file::TopologyFile;
 use crate::file::stated_sizes::{SizeRange, StatedSizes};
@@ -33,7 +33,7 @@ pub(crate) fn says(statement: &Statement, stated: &StatementFile, topologies: &[
 }
 
 /// A metric with what of its distribution it is.
-fn words(metric: Metric) -> String {
+fn words(metric: MetricKey) -> String {
     match metric.words() {
         (words, Some(qualifier)) => format!("{qualifier} {words}"),
         (words, None) => words,

@@ -1,6 +1,6 @@
 //! Resolve, statements: what is expected and claimed, checked against what is run.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
 
 use super::stated_parts::{not_swept, stated_group};
@@ -117,17 +117,17 @@ impl Resolver<'_> {
     }
 
     /// The metric, its aggregation included.
-    fn metric(&mut self, text: &str) -> Option<Metric> {
+    fn metric(&mut self, text: &str) -> Option<MetricKey> {
         let asked = self.stated.aggregation.and_then(Aggregation::qualifier);
-        let metric = Metric::from_words(text);
+        let metric = MetricKey::from_words(text);
         let Some(asked) = asked else {
             if metric.is_none() {
                 self.report(unknown_metric(text), "metric");
             }
             return metric;
         };
-        let whole = Metric::from_words(&format!("{asked} {text}"));
-        let is_it = |metric: &Metric| metric.words().1.unwrap_or("mean") == asked;
+        let whole = MetricKey::from_words(&format!("{asked} {text}"));
+        let is_it = |metric: &MetricKey| metric.words().1.unwrap_or("mean") == asked;
         let found = whole.or(metric.filter(is_it));
         if found.is_none() {
             self.report_lacking(text, metric, asked);
@@ -136,9 +136,9 @@ impl Resolver<'_> {
     }
 
     /// There is no such metric, or it is not measured in that way.
-    fn report_lacking(&mut self, text: &str, metric: Option<Metric>, asked: &str) {
-        let known = ["mean", "p50", "p90", "p99", "max"];
-        let measured = |word: &&&str| Metric::from_words(&format!("{word} {text}")).is_some();
+    fn report_lacking(&mut self, text: &str, metric: Option<MetricKey>, asked: &str) {
+        let known = ["mean", "p50", "p90", "p95", "p99", "max"];
+        let measured = |word: &&&str| MetricKey::from_words(&format!("{word} {text}")).is_some();
         let measured: Vec<&str> = known.iter().filter(measured).copied().collect();
         match metric {
             None if measured.is_empty() => self.report(unknown_metric(text), "metric"),
@@ -360,7 +360,7 @@ impl Resolver<'_> {
         &mut self,
         open: (&str, &Option<LevelFile>),
         strict: (&str, &Option<LevelFile>),
-        unit: Option<Metric>,
+        unit: Option<MetricKey>,
     ) -> Option<Option<Bound>> {
         let (key, level, is_strict) = match (open, strict) {
             ((_, None), (_, None)) => return Some(None),

@@ -28,6 +28,8 @@ pub struct LoadedSweep {
     /// What the combinations read beside the scenario.
     files: Mutex<(Box<dyn ScenarioFiles + Send>, FileMemory)>,
     checked: Checked,
+    /// The first combination in the types of version 0.1.0, once a caller has asked for it.
+    pub(crate) released_first: std::sync::OnceLock<crate::released::Loaded>,
 }
 
 /// What the check of a scenario leaves.
@@ -62,12 +64,18 @@ impl LoadedSweep {
         let mut once = FilesOnce { files: &mut files, memory: &mut memory };
         let checked = check_document(&document, default_name, &mut once)?;
         let files: Mutex<(Box<dyn ScenarioFiles + Send>, FileMemory)> = Mutex::new((Box::new(files), memory));
-        Ok(LoadedSweep { document, default_name: default_name.to_owned(), files, checked })
+        Ok(LoadedSweep {
+            document,
+            default_name: default_name.to_owned(),
+            files,
+            checked,
+            released_first: std::sync::OnceLock::new(),
+        })
     }
 
     /// What is swept, as it is written; nothing where the scenario has no `[sweep]`.
     pub fn sweep(&self) -> Option<&SweepFile> {
-        self.first().file.sweep.as_ref()
+        self.base().file.sweep.as_ref()
     }
 
     /// The axes in their order; none where nothing is swept.
@@ -127,13 +135,15 @@ impl LoadedSweep {
 
     /// The scenario at the first combination. What cannot be swept is the same in all: name, seed, sizes, the
     /// names of the topologies.
-    pub fn first(&self) -> &Loaded {
+    #[doc(hidden)]
+    pub fn base(&self) -> &Loaded {
         &self.checked.first
     }
 
     /// The scenario at a combination, without its sweep: it is read anew.
-    pub fn variant(&self, combination: usize) -> Loaded {
-        let Some(swept) = &self.checked.swept else { return self.first().clone() };
+    #[doc(hidden)]
+    pub fn combination(&self, combination: usize) -> Loaded {
+        let Some(swept) = &self.checked.swept else { return self.base().clone() };
         let settings = swept.axes.settings(&self.value_indices(combination));
         let draft = self.document.with(&settings, &OF_THE_WHOLE).decode();
         let mut files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
@@ -175,7 +185,7 @@ impl LoadedSweep {
 
     /// The scenario's name with these overrides, as charts show it.
     pub fn name_with_overrides(&self) -> String {
-        let name = self.first().scenario.name.clone();
+        let name = self.base().scenario.name.clone();
         self.overrides().iter().fold(name, |name, assignment| format!("{name} --set {assignment}"))
     }
 

@@ -3,7 +3,7 @@
 //! Between whole sizes it is interpolated. It is not the knee of the asymptotes, at which a station would be busy all
 //! the time if nothing ever waited.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario, Topology};
 
 use super::prediction::{Approximation, Mix, approximation};
@@ -17,7 +17,8 @@ pub fn closed_form_ceiling(
     question: &CeilingQuestion,
 ) -> Option<f64> {
     let is_of_station = |limit: &&Limit| {
-        let metric = [Metric::HubCpu, Metric::HottestStation, Metric::BusiestResource].map(Limited::Metric);
+        let metric =
+            [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource].map(Limited::Metric);
         metric.contains(&limit.limited) && limit.relation.is_upper()
     };
     let levels = question.limits.iter().filter(is_of_station).map(|limit| limit.level);
@@ -30,8 +31,10 @@ pub fn closed_form_ceiling(
     let agent_count = (found as u32).max(1);
     let at_found = approximation(scenario, topology, agent_count, Mix::InProportion);
     // Where all resources count, none that is no station may have broken the limit before.
-    let is_of_all = |limit: &Limit| limit.limited == Limited::Metric(Metric::BusiestResource);
-    let is_busier = |known: &KnownLoad| !known.metrics.contains(&Metric::HubCpu) && known.load > level;
+    let is_of_all = |limit: &Limit| limit.limited == Limited::Metric(MetricKey::BusiestResource);
+    let is_busier = |known: &KnownLoad| {
+        !known.metrics.contains(&ceiling_core::metrics::Metric::HubCpu) && known.load > level
+    };
     let is_first = !question.limits.iter().any(is_of_all)
         || !known_loads(scenario, topology, agent_count).iter().any(is_busier);
     at_found.is_some_and(|Approximation { is_accurate, .. }| is_accurate && is_first).then_some(found)

@@ -5,7 +5,7 @@
 //! decides; else the released tasks are compared with the completed ones.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Scenario, Topology};
 
@@ -96,17 +96,17 @@ struct ObservedLoad {
 impl ObservedLoad {
     /// `None` if the run was given up, or if too few tasks were completed.
     fn of(run: &RunSummary, closes_at: SimTime, work_s: f64) -> Option<ObservedLoad> {
-        let figure = |metric| run.figures.get(metric);
+        let figure = |metric| run.figures.value(metric);
         let window_s = (closes_at - SimTime::ZERO).as_s() - run.warm_up_s;
-        let growth_ratio = figure(Metric::BacklogGrowth)?;
-        let released_count = figure(Metric::Throughput)? * window_s / (1.0 - growth_ratio);
+        let growth_ratio = figure(MetricKey::BacklogGrowth)?;
+        let released_count = figure(MetricKey::Throughput)? * window_s / (1.0 - growth_ratio);
         if !released_count.is_finite() || released_count <= 0.0 {
             return None;
         }
         // Without queues this many tasks are under way. A run begins without any, so growth up to here is no queue.
         let on_way_ratio = Self::unqueued_latency_s(run, work_s) / window_s;
         let growth_ratio = growth_ratio - growth_ratio.clamp(0.0, on_way_ratio);
-        let busy_ratio = figure(Metric::BusiestResource)?.min(1.0);
+        let busy_ratio = figure(MetricKey::BusiestResource)?.min(1.0);
         Some(ObservedLoad {
             load: busy_ratio / (1.0 - growth_ratio),
             released_count,
@@ -117,8 +117,9 @@ impl ObservedLoad {
     /// Mean time from release to completion without the waits. The time of agents and people includes waits for locks
     /// and at gates, so it is bounded by `work_s`, the time that all steps take by the scenario.
     fn unqueued_latency_s(run: &RunSummary, work_s: f64) -> f64 {
-        use Metric::{DecideMean, HumanMean, PollGapMean, ReplicationMean, StationServiceMean, WireMean};
-        let total_s = |parts: &[Metric]| parts.iter().filter_map(|part| run.figures.get(*part)).sum::<f64>();
+        use MetricKey::{DecideMean, HumanMean, PollGapMean, ReplicationMean, StationServiceMean, WireMean};
+        let total_s =
+            |parts: &[MetricKey]| parts.iter().filter_map(|part| run.figures.value(*part)).sum::<f64>();
         total_s(&[DecideMean, HumanMean]).min(SLOWNESS_MAX * work_s)
             + total_s(&[StationServiceMean, WireMean, ReplicationMean, PollGapMean])
     }

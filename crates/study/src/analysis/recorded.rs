@@ -1,6 +1,6 @@
 //! Recorded: the results of a study as read from its files, to be compared with those of another one.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::RunStatus;
 use csv::StringRecord;
 
 /// The recorded results of one scenario.
@@ -60,11 +60,6 @@ impl RecordedStudy {
     /// The place of a column.
     pub fn column(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| column == name)
-    }
-
-    /// The place of a metric's column.
-    pub fn metric(&self, metric: Metric) -> Option<usize> {
-        self.column(metric.name())
     }
 }
 

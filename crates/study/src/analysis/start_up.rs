@@ -9,7 +9,7 @@
 
 use std::f64::consts::PI;
 
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 use libm::exp;
@@ -27,7 +27,7 @@ const CLASS_RATIO: f64 = 0.7;
 /// The share of the work under way that is missing, averaged over the window of a run if that closed at `closes_s`. It is a
 /// lower bound if tasks were not followed to their end.
 pub fn start_up_bias(run: &RunSummary, closes_s: f64) -> Option<f64> {
-    let (latencies, _) = run.figures.observed(Metric::TaskLatencyP50)?;
+    let (latencies, _) = run.figures.distribution(MetricKey::TaskLatencyP50)?;
     let bias = missing_s(latencies.classes(), run.warm_up_s, closes_s) / (closes_s - run.warm_up_s);
     bias.is_finite().then_some(bias)
 }
@@ -58,12 +58,12 @@ pub struct StartUp {
 impl StartUp {
     /// `None` if the run has no latencies.
     pub fn of(run: &RunSummary) -> Option<StartUp> {
-        let (latencies, _) = run.figures.observed(Metric::TaskLatencyP50)?;
-        let waits = [Metric::WaitForAgentMean, Metric::StationWaitMean, Metric::ProviderMean];
+        let (latencies, _) = run.figures.distribution(MetricKey::TaskLatencyP50)?;
+        let waits = [MetricKey::WaitForAgentMean, MetricKey::StationWaitMean, MetricKey::ProviderMean];
         Some(StartUp {
             classes: latencies.classes().collect(),
-            latency_s: run.figures.get(Metric::TaskLatencyMean).filter(|latency_s| *latency_s > 0.0)?,
-            wait_s: waits.into_iter().filter_map(|wait| run.figures.get(wait)).sum(),
+            latency_s: run.figures.value(MetricKey::TaskLatencyMean).filter(|latency_s| *latency_s > 0.0)?,
+            wait_s: waits.into_iter().filter_map(|wait| run.figures.value(wait)).sum(),
         })
     }
 

@@ -6,7 +6,7 @@
 use ceiling_core::metrics::{RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::swarm::Source;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 
 use super::start::Start;
 use super::{Cell, RunResult};
@@ -14,7 +14,7 @@ use crate::analysis::is_overloaded;
 
 /// Sets the status of the runs of an open system: if the cell is overloaded, no run has a steady state; if it is not, a
 /// growing backlog alone does not deny it.
-pub(super) fn set_statuses(scenario: &Scenario, cell: Cell, start: Start, runs: &mut [RunResult]) {
+pub(super) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mut [RunResult]) {
     let topology = &scenario.topologies[cell.topology];
     if scenario.workload.arrivals.source(cell.agent_count) != Source::Open {
         return;

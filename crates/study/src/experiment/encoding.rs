@@ -5,8 +5,8 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{
-    DecisionRecord, Figures, KindTraffic, Manner, Metric, Observations, OutcomeSpread, PathCount,
-    ResourceKind, ResourceLoad, RunCounts, RunStatus, RunSummary, TimelineBin,
+    DecisionRecord, Figures, KindTraffic, Manner, Observations, OutcomeSpread, PathCount, ResourceKind,
+    ResourceLoad, RunCounts, RunStatus, RunSummary, TimelineBin,
 };
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
@@ -100,8 +100,8 @@ fn read_summary(reader: &mut Reader<'_>) -> Option<RunSummary> {
 }
 
 fn write_figures(writer: &mut Writer, figures: &Figures) {
-    for metric in Metric::ALL {
-        writer.optional_float(figures.get(*metric));
+    for metric in ceiling_core::metrics::MetricKey::ALL {
+        writer.optional_float(figures.value(*metric));
     }
     writer.list(figures.resources(), write_resource);
     for observed in figures.observations() {
@@ -110,11 +110,16 @@ fn write_figures(writer: &mut Writer, figures: &Figures) {
 }
 
 fn read_figures(reader: &mut Reader<'_>) -> Option<Figures> {
-    let values: Vec<Option<f64>> =
-        Metric::ALL.iter().map(|_| reader.optional_float()).collect::<Option<_>>()?;
+    let values: Vec<Option<f64>> = ceiling_core::metrics::MetricKey::ALL
+        .iter()
+        .map(|_| reader.optional_float())
+        .collect::<Option<_>>()?;
     let mut figures = Figures::default();
     figures.set_resources(reader.list(read_resource)?);
-    Metric::ALL.iter().zip(values).for_each(|(metric, value)| figures.set(*metric, value));
+    ceiling_core::metrics::MetricKey::ALL
+        .iter()
+        .zip(values)
+        .for_each(|(metric, value)| figures.set(*metric, value));
     let mut observations = figures.observations().clone();
     for observed in &mut observations {
         *observed = reader.list(read_observations)?.pop();
@@ -311,8 +316,11 @@ mod tests {
             busy_ratio: 0.3,
             wait_s: Some(0.2),
         }]);
-        figures.set(Metric::ALL[0], 0.1 + 0.2);
-        figures.set(Metric::ALL[Metric::ALL.len() - 1], -0.0);
+        figures.set(ceiling_core::metrics::MetricKey::ALL[0], 0.1 + 0.2);
+        figures.set(
+            ceiling_core::metrics::MetricKey::ALL[ceiling_core::metrics::MetricKey::ALL.len() - 1],
+            -0.0,
+        );
         let mut observations = [const { None }; Metric::PERCENTILES.len()];
         observations[1] = Some(Observations::of(2, |rank| rank as f64 / 3.0));
         observations[3] = Some(Observations::default());
@@ -372,8 +380,8 @@ mod tests {
         let (run, decoded) = (run(), decoded_run(&encoded_run(&run())).expect("it is whole"));
         assert_eq!((decoded.replicate, decoded.wall_ns), (run.replicate, run.wall_ns));
         assert_eq!(decoded.summary, run.summary);
-        let last = Metric::ALL[Metric::ALL.len() - 1];
-        assert!(decoded.summary.figures.get(last).is_some_and(f64::is_sign_negative), "to the last bit");
+        let last = ceiling_core::metrics::MetricKey::ALL[ceiling_core::metrics::MetricKey::ALL.len() - 1];
+        assert!(decoded.summary.figures.value(last).is_some_and(f64::is_sign_negative), "to the last bit");
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Evidence: the values for a statement, replicate by replicate.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Measure, Sizes, Statement, Subject};
 
 use super::results::above_zero;
@@ -21,10 +21,10 @@ pub struct Evidence {
 impl Evidence {
     /// The evidence of `cells` for a statement, at each of its sizes; `None` if a cell was not run, or if the statement
     /// needs a search.
-    pub fn of(statement: &Statement, cells: &[CellResult]) -> Option<Vec<Evidence>> {
+    pub fn for_statement(statement: &Statement, cells: &[CellResult]) -> Option<Vec<Evidence>> {
         if let Some(group) = statement.group {
             let cells: Vec<CellResult> = cells.iter().map(|cell| cell.of_group(group)).collect();
-            return Evidence::of(&Statement { group: None, ..statement.clone() }, &cells);
+            return Evidence::for_statement(&Statement { group: None, ..statement.clone() }, &cells);
         }
         let (metric, is_slope) = match statement.measure {
             Measure::Figure(metric) => (metric, false),
@@ -67,7 +67,7 @@ fn sizes(asked: &Sizes, cells: &[&CellResult]) -> Option<Vec<u32>> {
 
 fn at_size(
     subject: Subject,
-    metric: Metric,
+    metric: MetricKey,
     of_topologies: &[Vec<&CellResult>],
     size: u32,
 ) -> Option<Evidence> {
@@ -109,7 +109,7 @@ fn ratios(own: &[f64], other: &[f64]) -> Vec<f64> {
 }
 
 /// A latency is a lower bound if some tasks of the cell were not done at the end.
-fn side(cell: &CellResult, metric: Metric) -> Side {
+fn side(cell: &CellResult, metric: MetricKey) -> Side {
     let is_censored = cell.runs.iter().any(|run| run.summary.counts.censored > 0);
     if is_censored && metric.is_of_latency() { Side::AtLeast } else { Side::Exact }
 }

@@ -72,7 +72,7 @@ pub fn execute_cell(
     }
     let SweepCell { combination, cell } = plan.cell(index);
     let planned = [(combination, index..index + 1)];
-    let scenario = &loaded.variant(combination).scenario;
+    let scenario = &loaded.combination(combination).scenario;
     execution.observer.on_started(&Plan { scenario, cells: vec![cell] }.pieces(0..scenario.replicate_count));
     let cells = on_threads(execution, || execute_block(loaded, plan, &planned, execution, None))?;
     Ok(cells.into_iter().next())
@@ -113,7 +113,7 @@ pub(super) fn variant(
     combination: usize,
     execution: &Execution<'_>,
 ) -> (Loaded, Option<CacheKeys>) {
-    let variant = loaded.variant(combination);
+    let variant = loaded.combination(combination);
     // The scenario has only the names of its traces, which may be the same in several folders.
     let several = if loaded.traces().len() > 1 { loaded.values(combination) } else { Vec::new() };
     let values: Vec<String> = several.into_iter().map(SweptValue::text).collect();
@@ -131,7 +131,7 @@ pub(super) fn timelines(plan: &SweepPlan) -> Timelines {
 
 /// Neither seed nor replicates can be swept.
 fn replicate_count(loaded: &LoadedSweep) -> u32 {
-    loaded.first().scenario.replicate_count
+    loaded.base().scenario.replicate_count
 }
 
 /// Every piece of work of a sweep.
@@ -142,10 +142,10 @@ fn pieces(loaded: &LoadedSweep, plan: &SweepPlan) -> Vec<Piece> {
     let of_combination = |combination| {
         if is_warm_up_swept {
             return plan
-                .plan_of(combination, &loaded.variant(combination).scenario)
+                .plan(combination, &loaded.combination(combination).scenario)
                 .pieces(replicates.clone());
         }
-        plan.plan_of(combination, &loaded.first().scenario).pieces(replicates.clone())
+        plan.plan(combination, &loaded.base().scenario).pieces(replicates.clone())
     };
     (0..plan.combination_count()).flat_map(of_combination).collect()
 }

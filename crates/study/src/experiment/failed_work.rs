@@ -1,6 +1,6 @@
 //! Failed work: what is lost or given up in some runs. It leaves every queue, so busy shares and latencies do not show it.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limit;
 
 use super::RunResult;
@@ -19,9 +19,10 @@ impl FailedWork {
     /// The mean shares in `runs`; `None` if they are too small to matter.
     pub(crate) fn of(runs: &[RunResult]) -> Option<FailedWork> {
         let mean = |metric| {
-            runs.iter().filter_map(|run| run.summary.figures.get(metric)).sum::<f64>() / runs.len() as f64
+            runs.iter().filter_map(|run| run.summary.figures.value(metric)).sum::<f64>() / runs.len() as f64
         };
-        FailedWork { lost_ratio: mean(Metric::Lost), given_up_ratio: mean(Metric::GivenUp) }.if_it_matters()
+        FailedWork { lost_ratio: mean(MetricKey::Lost), given_up_ratio: mean(MetricKey::GivenUp) }
+            .if_it_matters()
     }
 
     /// The part of it that none of `limits` is about.
@@ -30,7 +31,7 @@ impl FailedWork {
             if limits.iter().any(|limit| limit.figure() == Some(metric)) { 0.0 } else { ratio }
         };
         let (lost_ratio, given_up_ratio) =
-            (unlimited(Metric::Lost, self.lost_ratio), unlimited(Metric::GivenUp, self.given_up_ratio));
+            (unlimited(MetricKey::Lost, self.lost_ratio), unlimited(MetricKey::GivenUp, self.given_up_ratio));
         FailedWork { lost_ratio, given_up_ratio }.if_it_matters()
     }
 

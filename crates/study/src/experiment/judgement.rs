@@ -8,8 +8,8 @@ mod sizes;
 mod utilization;
 mod violation;
 
-use ceiling_core::metrics::{Metric, ResourceLoad, RunStatus};
-use ceiling_scenario::{Limit, Limited, Scenario};
+use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
+use ceiling_scenario::{Limit, Limited, Model};
 pub use sizes::{SizeJudgement, SupportedSizes};
 use utilization::SteadyLoad;
 pub use utilization::busiest_limit;
@@ -27,7 +27,7 @@ const BACKLOG_RATIO_MAX: f64 = 0.05;
 /// The runs of one topology at one size.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample<'a> {
-    pub scenario: &'a Scenario,
+    pub scenario: &'a Model,
     pub topology: usize,
     pub agent_count: u32,
     pub runs: &'a [RunResult],
@@ -124,7 +124,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
         () if checks.iter().any(is_mean_only) => Some(Doubt::MeanOnly),
         () => None,
     };
-    Judgement { violations, doubt, checks, bottleneck: steady.bottleneck(Metric::BusiestResource) }
+    Judgement { violations, doubt, checks, bottleneck: steady.bottleneck(MetricKey::BusiestResource) }
 }
 
 impl Judgement {
@@ -169,7 +169,7 @@ fn check(sample: Sample<'_>, steady: &SteadyLoad<'_>, limit: &Limit) -> Option<L
         Limited::Metric(metric) => (sample.estimate(metric)?, None),
         Limited::Efficiency => {
             let ideal_hz = sample.solo_throughput_hz? * f64::from(sample.agent_count);
-            let Estimate { mean, half_width, count } = sample.estimate(Metric::Throughput)?;
+            let Estimate { mean, half_width, count } = sample.estimate(MetricKey::Throughput)?;
             let half_width = half_width.map(|half| half / ideal_hz);
             (Estimate { mean: mean / ideal_hz, half_width, count }, None)
         }
@@ -188,11 +188,11 @@ fn standing(limit: &Limit, value: Estimate) -> Standing {
 }
 
 impl Sample<'_> {
-    fn estimate(&self, metric: Metric) -> Option<Estimate> {
+    fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
         pooled_estimate(self.runs, metric)
     }
 
-    fn mean(&self, metric: Metric) -> Option<f64> {
+    fn mean(&self, metric: MetricKey) -> Option<f64> {
         self.estimate(metric).map(|estimate| estimate.mean)
     }
 
@@ -208,14 +208,14 @@ impl Sample<'_> {
         if summaries().any(|run| run.status == RunStatus::Unstable) {
             return Some(Doubt::OverBudget);
         }
-        if self.mean(Metric::Throughput).is_some_and(|hz| hz > 0.0) {
+        if self.mean(MetricKey::Throughput).is_some_and(|hz| hz > 0.0) {
             return None;
         }
         if summaries().all(|run| run.counts.released == 0) {
             return Some(Doubt::NoArrivals);
         }
         let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
-        let latency_s = self.mean(Metric::TaskLatencyMax).filter(|_| is_drained);
+        let latency_s = self.mean(MetricKey::TaskLatencyMax).filter(|_| is_drained);
         Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
     }
 
@@ -236,15 +236,15 @@ impl Sample<'_> {
         let counts = || self.runs.iter().map(|run| run.summary.counts);
         let censored: u64 = counts().map(|counts| counts.censored).sum();
         let released: u64 = counts().map(|counts| counts.released).sum();
-        let is_backlog_left = censored > 0 && limit.figure() == Some(Metric::BacklogDoneMax);
-        let is_behind = limit.figure() == Some(Metric::CaughtUp)
+        let is_backlog_left = censored > 0 && limit.figure() == Some(MetricKey::BacklogDoneMax);
+        let is_behind = limit.figure() == Some(MetricKey::CaughtUp)
             && self
                 .runs
                 .iter()
-                .any(|run| run.summary.figures.get(Metric::CaughtUp) >= Some(self.window_s().1));
+                .any(|run| run.summary.figures.value(MetricKey::CaughtUp) >= Some(self.window_s().1));
         let is_cut_off = censored as f64 > CENSORED_RATIO_MAX * released as f64
             && limit.limited.is_of_latency()
-            && limit.figure() != Some(Metric::CaughtUp);
+            && limit.figure() != Some(MetricKey::CaughtUp);
         limit.relation.is_upper() && (is_backlog_left || is_behind || is_cut_off)
     }
 }

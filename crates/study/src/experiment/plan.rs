@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 
 /// One point of the grid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Cell {
 #[derive(Clone, Debug)]
 pub struct Plan<'a> {
     /// The scenario.
-    pub scenario: &'a Scenario,
+    pub scenario: &'a Model,
     /// What is run of it.
     pub cells: Vec<Cell>,
 }
@@ -58,7 +58,7 @@ impl<'a> Plan<'a> {
     ///
     /// # Errors
     /// If a name is unknown.
-    pub fn new(scenario: &'a Scenario, names: &[String]) -> Result<Self, PlanError> {
+    pub fn new(scenario: &'a Model, names: &[String]) -> Result<Self, PlanError> {
         let known = || scenario.topologies.iter().map(|topology| topology.name.clone()).collect();
         let is_known = |name: &&String| scenario.topologies.iter().any(|topology| topology.name == **name);
         if let Some(name) = names.iter().find(|name| !is_known(name)) {

@@ -23,7 +23,7 @@ impl Portion {
     /// About how much work it is, in agents that are simulated. A cell whose warm-up has to be found costs it twice.
     pub fn cost(&self, loaded: &LoadedSweep, plan: &SweepPlan) -> u64 {
         let SweepCell { cell, .. } = plan.cell(self.cell);
-        let passes = if loaded.first().scenario.horizon.warm_up.is_some() { 1 } else { 2 };
+        let passes = if loaded.base().scenario.horizon.warm_up.is_some() { 1 } else { 2 };
         u64::from(cell.agent_count) * self.replicates.len() as u64 * passes
     }
 }
@@ -35,7 +35,7 @@ pub fn missing_portions(loaded: &LoadedSweep, plan: &SweepPlan, execution: &Exec
     let mut portions = Vec::new();
     for combination in 0..plan.combination_count() {
         let (variant, cache_keys) = variant(loaded, combination, execution);
-        let plans = [(plan.plan_of(combination, &variant.scenario), cache_keys)];
+        let plans = [(plan.plan(combination, &variant.scenario), cache_keys)];
         for (cell, work) in plan.cells_of(combination).zip(Work::of(&plans, timelines(plan))) {
             let replicates = 0..variant.scenario.replicate_count;
             let Some(start) = known(&work, execution) else {

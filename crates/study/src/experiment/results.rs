@@ -1,6 +1,6 @@
 //! Results: those of the cells of a plan.
 
-use ceiling_core::metrics::{Metric, ResourceLoad, RunStatus, RunSummary};
+use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus, RunSummary};
 
 use super::Cell;
 use crate::analysis::{Estimate, Part, Pooled};
@@ -48,12 +48,12 @@ impl CellResult {
 
     /// The estimate of a metric over all runs, with its 95 % interval; `None` if the cell is unstable or any run lacks
     /// it.
-    pub fn estimate(&self, metric: Metric) -> Option<Estimate> {
+    pub fn estimate_of(&self, metric: MetricKey) -> Option<Estimate> {
         pooled_estimate(&self.runs, metric)
     }
 
     /// A metric's figure of every run; none at all if the cell is unstable or any run lacks it.
-    pub fn figures(&self, metric: Metric) -> Vec<f64> {
+    pub fn values_of(&self, metric: MetricKey) -> Vec<f64> {
         figures(&self.runs, metric)
     }
 
@@ -106,7 +106,7 @@ pub(super) fn mean_resources(runs: &[RunResult]) -> Vec<ResourceLoad> {
 
 /// The estimate of a metric over replicates, with its 95 % interval: the mean of their figures or, for percentiles of
 /// durations, the percentile of all their observations together. `None` if a run lacks it.
-pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {
+pub fn pooled_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
     let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return Estimate::of(&figures) };
     // The digest follows from the scenario, so the same runs are drawn wherever this is asked.
@@ -116,14 +116,14 @@ pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {
 /// A value for each replicate, whose mean and Student-t interval are the pooled estimate: its figure, or, where the
 /// metric is a percentile of durations, its pseudo-value, which may be below zero ([`Pooled::values`]). Empty if a run
 /// lacks it.
-pub fn pooled_values(runs: &[RunResult], metric: Metric) -> Vec<f64> {
+pub fn pooled_values(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
     let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
     Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(runs[0].summary.digest))
 }
 
 /// The same for comparisons by logarithms: of a percentile, values above zero. `None` if a run lacks it.
-pub(super) fn values_above_zero(runs: &[RunResult], metric: Metric) -> Option<Vec<f64>> {
+pub(super) fn values_above_zero(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
     let values = pooled_values(runs, metric);
     let values = if metric.is_percentile() { above_zero(&values) } else { values };
     Some(values).filter(|values| !values.is_empty())
@@ -139,11 +139,11 @@ pub(super) fn above_zero(values: &[f64]) -> Vec<f64> {
 
 /// The figure of every run. In runs of a few tasks, the mean of the largest latencies can be below the 99th percentile
 /// of all runs together; the largest latencies are then raised to it.
-fn not_below_percentile(runs: &[RunResult], metric: Metric) -> Vec<f64> {
+fn not_below_percentile(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
     let own = figures(runs, metric);
     let percentile = match metric {
-        Metric::TaskLatencyMax => Metric::TaskLatencyP99,
-        Metric::CoordinationLatencyMax => Metric::CoordinationLatencyP99,
+        MetricKey::TaskLatencyMax => MetricKey::TaskLatencyP99,
+        MetricKey::CoordinationLatencyMax => MetricKey::CoordinationLatencyP99,
         _ => return own,
     };
     let pooled_s = parts(runs, percentile, &figures(runs, percentile))
@@ -153,23 +153,23 @@ fn not_below_percentile(runs: &[RunResult], metric: Metric) -> Vec<f64> {
 }
 
 /// The figure of every run; none at all if one is unstable or lacks it.
-fn figures(runs: &[RunResult], metric: Metric) -> Vec<f64> {
+fn figures(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
     let of_run = |run: &RunResult| {
-        run.summary.figures.get(metric).filter(|_| run.summary.status != RunStatus::Unstable)
+        run.summary.figures.value(metric).filter(|_| run.summary.status != RunStatus::Unstable)
     };
     runs.iter().map(of_run).collect::<Option<Vec<f64>>>().unwrap_or_default()
 }
 
 /// The observations of several runs, and the share that a percentile stands for; `None` if the metric is no percentile
 /// of durations, or if a run has no distribution.
-fn parts<'r>(runs: &'r [RunResult], metric: Metric, figures: &[f64]) -> Option<(Vec<Part<'r>>, f64)> {
+fn parts<'r>(runs: &'r [RunResult], metric: MetricKey, figures: &[f64]) -> Option<(Vec<Part<'r>>, f64)> {
     // The time until a part of a backlog is done is one value for each run, like the time until all of it is.
     let is_per_run =
-        matches!(metric, Metric::BacklogDoneP50 | Metric::BacklogDoneP90 | Metric::BacklogDoneP99);
+        matches!(metric, MetricKey::BacklogDoneP50 | MetricKey::BacklogDoneP90 | MetricKey::BacklogDoneP99);
     let ([first, _, ..], false) = (runs, is_per_run) else { return None };
-    let (_, ratio) = first.summary.figures.observed(metric)?;
+    let (_, ratio) = first.summary.figures.distribution(metric)?;
     let part = |(run, own_s): (&'r RunResult, &f64)| {
-        let (observed, _) = run.summary.figures.observed(metric)?;
+        let (observed, _) = run.summary.figures.distribution(metric)?;
         Some(Part { observed, own_s: *own_s })
     };
     let parts: Vec<Part<'r>> = runs.iter().zip(figures).map(part).collect::<Option<_>>()?;

@@ -5,7 +5,7 @@
 
 use blake3::Hasher;
 use ceiling_core::kernel::TieOrder;
-use ceiling_scenario::{CeilingQuestion, Loaded, Scenario, Topology};
+use ceiling_scenario::{CeilingQuestion, Loaded, Model, Topology};
 use ceiling_sim::RunRequest;
 
 use super::start::Start;
@@ -105,17 +105,16 @@ impl CacheKeys {
 
     /// For the runs of a scenario that a search has varied, so that there is no file of it: all of the resolved scenario
     /// is hashed.
-    pub(super) fn of_resolved(scenario: &Scenario, files: &[FileHash]) -> Self {
+    pub(super) fn of_resolved(scenario: &Model, files: &[FileHash]) -> Self {
         let of_topology = |topology: &Topology| {
-            let alone = Scenario {
-                name: String::new(),
-                question: String::new(),
-                agent_counts: Vec::new(),
-                replicate_count: 0,
-                ceiling: NO_QUESTION,
-                topologies: vec![Topology { name: String::new(), ..topology.clone() }],
-                ..scenario.clone()
-            };
+            let alone = scenario.changed(|model| {
+                model.name.clear();
+                model.question.clear();
+                model.agent_counts.clear();
+                model.replicate_count = 0;
+                model.set_ceiling(NO_QUESTION);
+                model.topologies = vec![Topology { name: String::new(), ..topology.clone() }];
+            });
             let mut hasher = Hasher::new();
             add(&mut hasher, SOURCES_BLAKE3.as_bytes());
             add(&mut hasher, format!("{alone:?}").as_bytes());

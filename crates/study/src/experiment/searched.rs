@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, Sizes, Statement, Subject};
 
 use super::evidence::{joined, pairs};
@@ -30,12 +30,12 @@ impl Searched {
     ) -> Result<Searched, SweepError> {
         let is_run = |topology: &usize| plan.cells().any(|cell| cell.cell.topology == *topology);
         let mut found = BTreeMap::new();
-        for (index, statement) in loaded.first().statements.iter().enumerate() {
+        for (index, statement) in loaded.base().statements.iter().enumerate() {
             if !statement.measure.is_searched() || !statement.subject.topologies().iter().all(is_run) {
                 continue;
             }
             for combination in (0..plan.combination_count()).filter(|at| loaded.is_at(*at, &statement.at)) {
-                let evidence = evidence(statement, &loaded.variant(combination), execution);
+                let evidence = evidence(statement, &loaded.combination(combination), execution);
                 let blamed = |error| SweepError { combination: Some(combination), error };
                 found.extend(evidence.map_err(blamed)?.map(|evidence| ((index, combination), evidence)));
             }
@@ -121,7 +121,7 @@ fn holds_surely(found: &FoundCeiling, question: &CeilingQuestion) -> bool {
     }
     question.limits.iter().all(|limit| {
         let Limited::Metric(metric) = limit.limited else { return true };
-        let figures = at.runs.iter().map(|run| run.summary.figures.get(metric));
+        let figures = at.runs.iter().map(|run| run.summary.figures.value(metric));
         let figures: Option<Vec<f64>> = figures.collect();
         let estimate = figures.and_then(|figures| Estimate::of(&figures));
         estimate.is_some_and(|Estimate { mean, half_width, .. }| {
@@ -132,7 +132,7 @@ fn holds_surely(found: &FoundCeiling, question: &CeilingQuestion) -> bool {
 
 /// If two topologies differ at some size, and never change places up to the largest, that size is a lower bound.
 fn of_crossover(
-    metric: Metric,
+    metric: MetricKey,
     topologies: (usize, usize),
     sizes: std::ops::RangeInclusive<u32>,
     loaded: &Loaded,

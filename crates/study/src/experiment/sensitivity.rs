@@ -1,6 +1,6 @@
 //! Sensitivity: how the ceiling of a topology moves when one parameter at a time is varied.
 
-use ceiling_scenario::{CeilingQuestion, Parameter, Scenario, Variation};
+use ceiling_scenario::{CeilingQuestion, Model, Parameter, Variation};
 
 use super::ceiling::find_ceiling_beside;
 use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling};
@@ -34,10 +34,10 @@ const SPENT_AGAIN: u64 = 6;
 /// # Errors
 /// If a run has no result.
 pub fn sensitivity(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     parameters: Vec<Parameter>,
-    mut read: impl FnMut(&Variation) -> Option<Scenario>,
+    mut read: impl FnMut(&Variation) -> Option<Model>,
     execution: &Execution<'_>,
 ) -> Result<Sensitivity, ExperimentError> {
     let base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;

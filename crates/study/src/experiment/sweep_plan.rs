@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ceiling_scenario::{LoadedSweep, Scenario};
+use ceiling_scenario::{LoadedSweep, Model};
 
 use super::{Cell, Plan, PlanError};
 
@@ -32,7 +32,7 @@ impl SweepPlan {
     /// If a name is unknown.
     pub fn new(loaded: &LoadedSweep, names: &[String]) -> Result<Self, PlanError> {
         // Neither topologies nor sizes can be swept.
-        let of_each = Plan::new(&loaded.first().scenario, names)?.cells;
+        let of_each = Plan::new(&loaded.base().scenario, names)?.cells;
         let (mut cells, mut begins) = (Vec::new(), vec![0]);
         for combination in 0..loaded.combination_count() {
             let kept = of_each.iter().filter(|cell| loaded.keeps(combination, cell.agent_count));
@@ -85,7 +85,7 @@ impl SweepPlan {
     }
 
     /// What is run of a combination, `scenario` being its variant.
-    pub fn plan_of<'a>(&self, combination: usize, scenario: &'a Scenario) -> Plan<'a> {
+    pub fn plan<'a>(&self, combination: usize, scenario: &'a Model) -> Plan<'a> {
         let cells = &self.cells[self.cells_of(combination)];
         Plan { scenario, cells: cells.iter().map(|cell| cell.cell).collect() }
     }

@@ -1,7 +1,7 @@
 //! Trial: a short part of a run, from which the time of all runs is estimated.
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
-use ceiling_scenario::{Horizon, Scenario};
+use ceiling_scenario::{Horizon, Model};
 use ceiling_sim::{RunError, RunRequest, run};
 
 use super::{Cell, Clock};
@@ -28,8 +28,7 @@ impl Trial {
     ///
     /// # Errors
     /// If the run has no result.
-    #[deprecated(note = "`Trials::of` tells the beginning of a run from what follows it")]
-    pub fn of(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
+    pub(crate) fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
         // What lasts until it is done has no part that is known beforehand.
         let mut ratio = if scenario.lasts_until_done() { 1.0 } else { RATIO_MIN };
         loop {
@@ -41,7 +40,7 @@ impl Trial {
         }
     }
 
-    fn of_part(scenario: &Scenario, cell: Cell, ratio: f64, clock: Clock) -> Result<Trial, RunError> {
+    fn of_part(scenario: &Model, cell: Cell, ratio: f64, clock: Clock) -> Result<Trial, RunError> {
         let whole = scenario.closes_at(cell.agent_count).since(SimTime::ZERO);
         let duration = whole.scaled(ratio).max(SimDuration::from_ns(1));
         let horizon = Horizon {
@@ -50,7 +49,7 @@ impl Trial {
             drain: scenario.horizon.drain.map(|drain| drain.scaled(ratio)),
         };
         let horizon = if scenario.lasts_until_done() { scenario.horizon } else { horizon };
-        let part = Scenario { horizon, ..scenario.clone() };
+        let part = scenario.changed(|model| model.horizon = horizon);
         let request = RunRequest {
             scenario: &part,
             topology: &part.topologies[cell.topology],
@@ -92,7 +91,7 @@ impl Trials {
     ///
     /// # Errors
     /// If the run has no result.
-    pub fn of(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Trials, RunError> {
+    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trials, RunError> {
         if scenario.lasts_until_done() {
             // What lasts until it is done has no part that is known beforehand.
             let whole = Trial::of_part(scenario, cell, 1.0, clock)?;

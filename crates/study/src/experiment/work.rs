@@ -1,7 +1,7 @@
 //! Work: the cells of one or several plans as one list, whose runs are executed in parallel.
 
 use ceiling_core::kernel::{QueueKind, SimTime};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 use ceiling_sim::{RunError, RunRequest, run};
 use rayon::prelude::*;
 
@@ -21,7 +21,7 @@ pub(super) type Failed = (usize, ExperimentError);
 #[derive(Clone, Copy)]
 pub(super) struct Work<'a> {
     plan: usize,
-    pub(super) scenario: &'a Scenario,
+    pub(super) scenario: &'a Model,
     pub(super) cell: Cell,
     timelines: Timelines,
     /// The keys of its runs, if there is a run cache.

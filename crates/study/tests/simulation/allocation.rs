@@ -11,7 +11,7 @@ use std::cell::Cell;
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::RunSummary;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{LoadedSweep, NoFiles, Scenario};
+use ceiling_scenario::{LoadedSweep, Model, NoFiles};
 use ceiling_sim::{RunRequest, run};
 
 use crate::sweep::load;
@@ -89,15 +89,15 @@ const SWARM: &str = r#"
     coordination.hub = { cores = 8, result = { exponential = { mean = "5 ms" } } }
 "#;
 
-fn scenario(overrides: &[&str]) -> Scenario {
+fn scenario(overrides: &[&str]) -> Model {
     loaded(SWARM, overrides)
 }
 
-fn loaded(text: &str, overrides: &[&str]) -> Scenario {
+fn loaded(text: &str, overrides: &[&str]) -> Model {
     load(text, overrides).unwrap_or_else(|report| panic!("{report}")).scenario
 }
 
-fn run_of(scenario: &Scenario) -> RunSummary {
+fn run_of(scenario: &Model) -> RunSummary {
     let request = RunRequest {
         scenario,
         topology: &scenario.topologies[0],
@@ -142,7 +142,7 @@ fn no_event_allocates_once_a_run_is_warm() {
 }
 
 /// By how much a run of twice the length allocates more often, and in how many more events.
-fn late_allocations(mut scenario: Scenario, circumstance: &[&str]) -> (u64, u64) {
+fn late_allocations(mut scenario: Model, circumstance: &[&str]) -> (u64, u64) {
     let (once, allocations_once, _) = tallied(|| run_of(&scenario));
     scenario.horizon.duration = scenario.horizon.duration.map(|duration| duration.scaled(2.0));
     let (twice, allocations_twice, _) = tallied(|| run_of(&scenario));
@@ -355,7 +355,7 @@ fn a_combination_of_a_sweep_takes_no_more_than_its_number() {
         let (loaded, _, bytes) = tallied(read);
         let loaded = loaded.unwrap_or_else(|mistakes| panic!("{mistakes}"));
         assert_eq!(loaded.combination_count(), count as usize);
-        let last = loaded.variant(loaded.combination_count() - 1).as_toml();
+        let last = loaded.combination(loaded.combination_count() - 1).as_toml();
         assert!(
             last.contains(&format!("cores = {}", count / 100)) && last.contains("clients_per_agent = 100")
         );

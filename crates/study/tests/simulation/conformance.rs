@@ -8,10 +8,10 @@ mod traced;
 use std::sync::Mutex;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_core::metrics::{Metric, RunStatus, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
-use ceiling_scenario::{Loaded, Scenario, Topology};
+use ceiling_scenario::{Loaded, Model, Topology};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::Execution;
@@ -129,7 +129,7 @@ fn cases() -> Vec<(String, Loaded)> {
 }
 
 /// One run of a scenario's first size.
-fn run_of(scenario: &Scenario, topology: &Topology, queue_kind: QueueKind) -> RunSummary {
+fn run_of(scenario: &Model, topology: &Topology, queue_kind: QueueKind) -> RunSummary {
     let request = RunRequest {
         scenario,
         topology,
@@ -279,9 +279,11 @@ fn no_mean_depends_on_the_order_within_an_instant() {
                 sweep.cells.remove(0)
             });
             for shuffled in &cells[1..] {
-                for metric in [Metric::TaskLatencyMean, Metric::CoordinationLatencyMean, Metric::Throughput] {
+                for metric in
+                    [MetricKey::TaskLatencyMean, MetricKey::CoordinationLatencyMean, MetricKey::Throughput]
+                {
                     // The same work in both, so it is the differences that count.
-                    let pairs = cells[0].figures(metric).into_iter().zip(shuffled.figures(metric));
+                    let pairs = cells[0].values_of(metric).into_iter().zip(shuffled.values_of(metric));
                     let differences: Vec<f64> = pairs.map(|(one, other)| one - other).collect();
                     let found = Estimate::with_confidence(&differences, 0.999).expect("there are runs");
                     let reach = found.half_width.expect("there are several") + 1e-9;
@@ -297,7 +299,7 @@ fn a_run_beyond_its_budget_is_unstable_and_has_no_figures() {
     for Pair { name: pair, text, .. } in pairs() {
         let sweep = Sweep::of_text(&text, &["budget.events=500"]);
         assert_eq!(sweep.cells[0].status(), RunStatus::Unstable, "{pair}");
-        let has_figures = Metric::ALL.iter().any(|metric| !sweep.cells[0].figures(*metric).is_empty());
+        let has_figures = MetricKey::ALL.iter().any(|metric| !sweep.cells[0].values_of(*metric).is_empty());
         assert!(!has_figures, "{pair}");
     }
 }

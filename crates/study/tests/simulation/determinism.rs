@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_study::experiment::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
@@ -50,7 +50,7 @@ static PLAIN: LazyLock<Sweep> = LazyLock::new(|| swept(GRID, &[], &PLAINLY));
 
 /// The digest of all events and every figure, to the last bit.
 fn bits(summary: &RunSummary) -> Vec<u64> {
-    let figures = Metric::ALL.iter().map(|metric| summary.figures.get(*metric).map_or(1, f64::to_bits));
+    let figures = MetricKey::ALL.iter().map(|metric| summary.figures.value(*metric).map_or(1, f64::to_bits));
     std::iter::once(summary.digest).chain(figures).collect()
 }
 
@@ -134,7 +134,7 @@ fn neither_threads_nor_the_order_of_cells_reach_what_agents_learn() {
     };
     let plain = learning(&Execution { logs_decisions: true, ..PLAINLY });
     assert_eq!(plain.cells.len(), 27);
-    assert!(plain.summaries().any(|summary| summary.figures.get(Metric::Reuse) > Some(0.2)));
+    assert!(plain.summaries().any(|summary| summary.figures.value(MetricKey::Reuse) > Some(0.2)));
     for (job_count, is_reversed) in [(1, false), (2, false), (1, true), (2, true)] {
         let again = learning(&Execution { job_count, is_reversed, logs_decisions: true, ..PLAINLY });
         assert_same(plain.summaries(), again.summaries());

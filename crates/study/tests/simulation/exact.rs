@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::predict;
 
 use crate::sweep::{Sweep, load};
@@ -37,15 +37,15 @@ fn a_task_that_a_shared_pass_takes_along_waits_as_the_pass_does() {
     // first result was served.
     let hub = "cores = 1, discipline = \"processor_sharing\", submit = \"1 s\", result = \"1 s\"";
     let sweep = traced(1, hub, "0,10\n2,10\n10.5,10\n");
-    assert_close(sweep.mean("hub", 1, Metric::StationWaitMean), 0.5);
-    assert_close(sweep.mean("hub", 1, Metric::StationServiceMean), (2.0 + 3.0 + 3.5) / 3.0);
+    assert_close(sweep.mean("hub", 1, MetricKey::StationWaitMean), 0.5);
+    assert_close(sweep.mean("hub", 1, MetricKey::StationServiceMean), (2.0 + 3.0 + 3.5) / 3.0);
 }
 
 #[test]
 fn an_instruction_that_costs_nothing_does_not_queue() {
     let hub = "cores = 1, dispatch = \"separate\", result = \"10 s\"";
     let sweep = traced(2, hub, "0,1\n2,1\n");
-    assert_close(sweep.mean("hub", 2, Metric::TaskLatencyMax), 19.0);
+    assert_close(sweep.mean("hub", 2, MetricKey::TaskLatencyMax), 19.0);
 }
 
 #[test]
@@ -59,10 +59,10 @@ fn a_message_sent_again_costs_its_own_sender() {
         )
     };
     let free_hub = Sweep::of_text(&text("1 s", "0 s"), &[]);
-    assert_close(free_hub.mean("hub", 1, Metric::HubCpu), 0.0);
+    assert_close(free_hub.mean("hub", 1, MetricKey::HubCpu), 0.0);
     let free_agents = Sweep::of_text(&text("0 s", "1 s"), &[]);
     // An instruction is sent 1 ÷ (1 − 0.5) times on average.
-    let per_task_s = free_agents.mean("hub", 1, Metric::CoordinationCpu);
+    let per_task_s = free_agents.mean("hub", 1, MetricKey::CoordinationCpu);
     assert!((per_task_s - 2.0).abs() < 0.1, "{per_task_s}");
 }
 
@@ -71,15 +71,15 @@ fn a_task_is_followed_to_the_end_of_the_drain_and_no_further() {
     let text = "agents = [1]\nreplicates = 1\nduration = \"200 s\"\nwarm_up = \"0 s\"\ndrain = \"100 s\"\n\
                 [[topology]]\nname = \"alone\"\ncoordination.independent = {}\n";
     let sweep = Sweep::of_text(text, &["workload.task.solve=10000 s"]);
-    assert_close(sweep.mean("alone", 1, Metric::TaskLatencyMax), 300.0);
-    assert_close(sweep.mean("alone", 1, Metric::DecideMean), 300.0);
+    assert_close(sweep.mean("alone", 1, MetricKey::TaskLatencyMax), 300.0);
+    assert_close(sweep.mean("alone", 1, MetricKey::DecideMean), 300.0);
     let text = text
         .replace("coordination.independent = {}", "coordination.hub = { cores = 1, result = \"1000 s\" }");
     let sweep = Sweep::of_text(&text, &["workload.task.solve=0 s", "agents=[2]"]);
-    let parts_s =
-        sweep.mean("alone", 2, Metric::StationWaitMean) + sweep.mean("alone", 2, Metric::StationServiceMean);
+    let parts_s = sweep.mean("alone", 2, MetricKey::StationWaitMean)
+        + sweep.mean("alone", 2, MetricKey::StationServiceMean);
     assert!((parts_s - 300.0).abs() < 0.01, "{parts_s}");
-    let coordination_s = sweep.mean("alone", 2, Metric::CoordinationLatencyMean);
+    let coordination_s = sweep.mean("alone", 2, MetricKey::CoordinationLatencyMean);
     assert!((coordination_s - 300.0).abs() < 0.01, "{coordination_s}");
 }
 
@@ -97,7 +97,7 @@ fn the_closed_form_knows_what_travels_while_the_client_thinks() {
         let predicted =
             predict(scenario, &scenario.topologies[0], 1).expect("a closed hub has a closed form");
         assert_close(predicted.throughput_hz, 1.0 / cycle_s);
-        let simulated_hz = Sweep::of_text(&text, &[]).mean("hub", 1, Metric::Throughput);
+        let simulated_hz = Sweep::of_text(&text, &[]).mean("hub", 1, MetricKey::Throughput);
         assert!((simulated_hz * cycle_s - 1.0).abs() < 0.01, "{dispatch}: {simulated_hz}");
     }
 }

@@ -1,6 +1,6 @@
 //! Fairness: no plane sends, handles or steps more cheaply than another.
 
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 
@@ -26,8 +26,8 @@ fn run_of(head: &str, coordination: &str, learning: &str, overrides: &[&str]) ->
 
 /// CPU of all stations in the whole run, in seconds.
 fn cpu_s(summary: &RunSummary) -> f64 {
-    let per_task_s = summary.figures.get(Metric::CoordinationCpu).expect("tasks are completed");
-    per_task_s * summary.figures.get(Metric::Throughput).expect("there is a window") * 400.0
+    let per_task_s = summary.figures.value(MetricKey::CoordinationCpu).expect("tasks are completed");
+    per_task_s * summary.figures.value(MetricKey::Throughput).expect("there is a window") * 400.0
 }
 
 /// What a run of 400 s takes in CPU beyond a plain one, in nanoseconds, where `setting` is 1 ns dearer: so little

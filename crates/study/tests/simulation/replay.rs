@@ -1,6 +1,6 @@
 //! Replay: a trace as published, through the shipped scenario.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 
 use crate::sweep::{PLAINLY, Sweep, load_file, of_package};
 
@@ -14,9 +14,9 @@ fn replayed(trace: &str, sizes: &str) -> Sweep {
 #[test]
 fn a_published_trace_runs_faster_for_a_larger_swarm() {
     let sweep = replayed("tests/data/azure_llm_synthetic.csv", "[10, 20]");
-    let rate_hz = |count| sweep.mean("hub", count, Metric::Throughput);
+    let rate_hz = |count| sweep.mean("hub", count, MetricKey::Throughput);
     assert!((rate_hz(20) / rate_hz(10) - 2.0).abs() < 0.1, "{} {}", rate_hz(10), rate_hz(20));
-    assert!(sweep.mean("hub", 10, Metric::OutputTokens) > 1.0);
+    assert!(sweep.mean("hub", 10, MetricKey::OutputTokens) > 1.0);
 }
 
 #[test]
@@ -26,11 +26,11 @@ fn a_production_trace_overwhelms_the_hub_beyond_its_bound_with_public_data() {
     assert!(of_package(trace).exists(), "{trace} is missing");
     let sweep = replayed(trace, "[50, 500]");
     // 5.53 tasks a second, of 1,155 tokens read and 211 written on average, in the whole hour.
-    let rate_hz = sweep.mean("hub", 50, Metric::Throughput);
+    let rate_hz = sweep.mean("hub", 50, MetricKey::Throughput);
     assert!((4.0..7.0).contains(&rate_hz), "{rate_hz}");
-    assert!((100.0..350.0).contains(&sweep.mean("hub", 50, Metric::OutputTokens)));
+    assert!((100.0..350.0).contains(&sweep.mean("hub", 50, MetricKey::OutputTokens)));
     // N* = 361: at 500 the hub is full, its backlog grows, and the agents alone would manage.
-    assert!(sweep.mean("hub", 500, Metric::HubCpu) > 0.98);
+    assert!(sweep.mean("hub", 500, MetricKey::HubCpu) > 0.98);
     assert_eq!(sweep.cell("hub", 500).status(), RunStatus::NoSteadyState);
     assert!(sweep.cell("independent", 500).status() <= RunStatus::Censored);
 }
@@ -72,8 +72,8 @@ fn a_trace_brings_kinds_of_work_and_workflows() {
     );
     let sweep = Sweep::of_text(&text, &[]);
     let groups = &sweep.summaries().next().expect("there is a run").groups;
-    let latency_s = |group: usize| groups[group].get(Metric::TaskLatencyMean).expect("some came");
+    let latency_s = |group: usize| groups[group].value(MetricKey::TaskLatencyMean).expect("some came");
     assert!((latency_s(0) - 2.0).abs() < 1e-6 && (latency_s(1) - 5.0).abs() < 1e-6, "{groups:?}");
-    let rate_hz = |group: usize| groups[group].get(Metric::Throughput).expect("some came");
+    let rate_hz = |group: usize| groups[group].value(MetricKey::Throughput).expect("some came");
     assert!((rate_hz(1) / rate_hz(0) - 2.0).abs() < 0.05, "{} {}", rate_hz(0), rate_hz(1));
 }

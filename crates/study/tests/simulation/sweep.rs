@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use ceiling_core::kernel::TieOrder;
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{FilesIn, Loaded, Scenario};
+use ceiling_scenario::{FilesIn, Loaded, Model};
 use ceiling_study::experiment::{Cell, CellResult, Execution, Observer, Plan, execute};
 
 /// The cells of a scenario, run.
 pub(crate) struct Sweep {
-    pub(crate) scenario: Scenario,
+    pub(crate) scenario: Model,
     pub(crate) cells: Vec<CellResult>,
 }
 
@@ -108,8 +108,8 @@ impl Sweep {
     ///
     /// # Panics
     /// If a run has no such figure.
-    pub(crate) fn mean(&self, topology: &str, agent_count: u32, metric: Metric) -> f64 {
-        let figures = self.cell(topology, agent_count).figures(metric);
+    pub(crate) fn mean(&self, topology: &str, agent_count: u32, metric: MetricKey) -> f64 {
+        let figures = self.cell(topology, agent_count).values_of(metric);
         assert!(!figures.is_empty(), "`{topology}` at {agent_count} has no {}", metric.name());
         figures.iter().sum::<f64>() / figures.len() as f64
     }

@@ -1,6 +1,6 @@
 //! Answer: the result of a search, in one line for each topology.
 
-use ceiling_core::metrics::{Metric, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Limit;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict, fullest_resource};
@@ -87,8 +87,9 @@ fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String 
 /// The finding of a search in which no limit broke.
 fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
     let limits = &study.loaded.scenario.ceiling.limits;
-    let is_of_any =
-        |limit: &Limit| matches!(limit.figure(), Some(Metric::BusiestResource | Metric::HottestStation));
+    let is_of_any = |limit: &Limit| {
+        matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
+    };
     if limits.iter().any(is_of_any) { "no bottleneck" } else { "all limits hold" }
 }
 

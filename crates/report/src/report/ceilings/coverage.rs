@@ -30,7 +30,7 @@ pub struct Trial {
 
 impl Trial {
     /// The part of a search's result that is kept.
-    pub fn of(found: &FoundCeiling) -> Trial {
+    pub fn from_search(found: &FoundCeiling) -> Trial {
         Trial { estimate: found.estimate, ending: found.ending, event_count: found.event_count }
     }
 

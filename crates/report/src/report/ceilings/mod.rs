@@ -9,8 +9,8 @@ mod table;
 
 use std::borrow::Cow;
 
-use ceiling_core::metrics::Metric;
-use ceiling_scenario::{Loaded, Scenario, VariedKey};
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::experiment::{FoundCeiling, FoundCrossover};
 pub use coverage::{Coverage, Trial, coverage_csv, coverage_table};
@@ -63,7 +63,7 @@ pub struct CrossoverRow {
     /// Indices of the topologies.
     pub topologies: (usize, usize),
     /// In which metric.
-    pub metric: Metric,
+    pub metric: MetricKey,
     /// The result of the search.
     pub found: FoundCrossover,
 }
@@ -76,7 +76,7 @@ impl CeilingStudy<'_> {
     }
 
     /// The scenario as it was searched.
-    fn scenario(&self) -> Cow<'_, Scenario> {
+    fn scenario(&self) -> Cow<'_, Model> {
         self.loaded.scenario.as_searched(&self.loaded.scenario.ceiling)
     }
 

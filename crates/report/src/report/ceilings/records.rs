@@ -1,6 +1,6 @@
 //! Records: ceilings, the crossings of single replicates, and all evaluations, as CSV and JSON.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::experiment::{Evaluation, pooled_estimate};
 use serde_json::json;
@@ -146,7 +146,7 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
         .count("events", "Events simulated.", |(_, one)| {
             one.runs.iter().map(|run| run.summary.counts.events).sum::<u64>()
         })
-        .metrics(|(_, one), metric| mean(one, metric))
+        .released_metrics(|(_, one), metric| mean(one, metric))
         .number("warm_up_s", "s", "When the measuring began.", |(_, one)| {
             Some(one.runs.first()?.summary.warm_up_s)
         })
@@ -154,6 +154,7 @@ pub fn evaluations(study: &CeilingStudy<'_>) -> Dataset {
             let scenario = &study.loaded.scenario;
             scenario.horizon.duration.is_some().then(|| one.closes_s(scenario))
         })
+        .newer_metrics(|(_, one), metric| mean(one, metric))
         .finish()
 }
 
@@ -166,6 +167,6 @@ fn worst(one: &Evaluation) -> RunStatus {
     one.runs.iter().map(|run| run.summary.status).max().unwrap_or(RunStatus::Complete)
 }
 
-fn mean(one: &Evaluation, metric: Metric) -> Option<f64> {
+fn mean(one: &Evaluation, metric: MetricKey) -> Option<f64> {
     pooled_estimate(&one.runs, metric).map(|estimate| estimate.mean)
 }

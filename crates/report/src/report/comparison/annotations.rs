@@ -66,7 +66,7 @@ fn reasons(comparison: &Comparison) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_core::metrics::{Metric, RunStatus};
+    use ceiling_core::metrics::{MetricKey, RunStatus};
     use ceiling_study::analysis::{CellKey, Gate, RecordedCell, RecordedRun, RecordedStudy};
     use csv::StringRecord;
 
@@ -86,7 +86,7 @@ mod tests {
             scenario: "one".to_owned(),
             seed: 1,
             version: "1".to_owned(),
-            columns: vec![Metric::TaskLatencyMean.name().to_owned()],
+            columns: vec![MetricKey::TaskLatencyMean.name().to_owned()],
             axis_count: 0,
             cells: (1..).zip(latencies).map(cell).collect(),
         }
@@ -95,7 +95,7 @@ mod tests {
     fn annotations(cell_count: u64) -> Vec<String> {
         let base = study((0..cell_count).map(|_| 100));
         let new = study((0..cell_count).map(|index| 110 + index));
-        let gate = Gate { metrics: vec![Metric::TaskLatencyMean], increase_max: 0.05, ..Gate::default() };
+        let gate = Gate { metrics: vec![MetricKey::TaskLatencyMean], increase_max: 0.05, ..Gate::default() };
         let comparison = Comparison::of(&[("one".to_owned(), Some(base), Some(new))], gate);
         let place = |scenario: &str, topology: &str| Some((format!("{scenario}-{topology}.toml"), 7));
         comparison_annotations(&comparison, place).iter().map(ToString::to_string).collect()

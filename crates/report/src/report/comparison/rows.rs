@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::{
     CellComparison, Change, Comparison, ComparisonVerdict, OneSided, PairedStudy, Standing,
 };
@@ -147,13 +147,13 @@ pub(super) fn word(verdict: ComparisonVerdict) -> &'static str {
 /// Significant digits of a figure: a change of one percent must be seen.
 const DIGITS: usize = 4;
 
-fn number(metric: Metric, value: f64) -> String {
+fn number(metric: MetricKey, value: f64) -> String {
     match metric.unit() {
         "s" => Notation::Seconds.number(value, DIGITS),
         "1/s" => format!("{} /s", Notation::Plain.number(value, DIGITS)),
         "currency" => price(value),
         "B" => format!("{} B", Notation::Plain.number(value, DIGITS)),
-        _ if metric != Metric::LoadImbalance && metric.name().contains("_ratio") => {
+        _ if metric != MetricKey::LoadImbalance && metric.name().contains("_ratio") => {
             Notation::Percent.number(value, DIGITS)
         }
         _ => Notation::Plain.number(value, DIGITS),
@@ -194,10 +194,10 @@ mod tests {
     #[test]
     fn figures_take_the_unit_of_their_metric() {
         let told = [
-            number(Metric::TaskLatencyP99, 0.012_345),
-            number(Metric::Throughput, 12.0),
-            number(Metric::HubCpu, 0.8123),
-            number(Metric::LoadImbalance, 1.5),
+            number(MetricKey::TaskLatencyP99, 0.012_345),
+            number(MetricKey::Throughput, 12.0),
+            number(MetricKey::HubCpu, 0.8123),
+            number(MetricKey::LoadImbalance, 1.5),
         ];
         assert_eq!(told, ["12.35 ms", "12.00 /s", "81.23 %", "1.500"]);
     }

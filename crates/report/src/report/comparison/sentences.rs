@@ -1,6 +1,6 @@
 //! Sentences: the verdict of a comparison and its notes, in words.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Gate, Incomparable, PairedStudy, Standing,
 };
@@ -111,7 +111,7 @@ pub(super) fn notes(comparison: &Comparison) -> Vec<String> {
 /// Metrics of the gate without any figure: a gate that checks nothing must be noticed.
 fn without_figures(comparison: &Comparison) -> Vec<String> {
     let one_sided = || comparison.cells().flat_map(|cell| &cell.one_sided);
-    let is_nowhere = |metric: &&Metric| {
+    let is_nowhere = |metric: &&MetricKey| {
         comparison.changes().all(|change| change.metric != **metric)
             && one_sided().all(|one| one.metric != **metric)
     };

@@ -1,7 +1,7 @@
 //! Against size: common parts of the charts over the number of agents.
 
 use ceiling_charts::{Axis, Colour, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
@@ -61,7 +61,7 @@ pub(super) fn interval_key(study: &Study<'_>) -> Option<Key> {
 }
 
 /// A metric of every topology that has it, against N.
-pub(super) fn of_topologies(study: &Study<'_>, metric: Metric) -> Vec<Series> {
+pub(super) fn of_topologies(study: &Study<'_>, metric: MetricKey) -> Vec<Series> {
     // What no run with figures has is no line, however the others ended.
     let mut measured = study.cells.iter().filter(|cell| cell.status() != RunStatus::Unstable).peekable();
     if measured.peek().is_some() && measured.all(|cell| study.estimate(cell, metric).is_none()) {
@@ -81,7 +81,7 @@ pub(super) fn is_shown(series: &Series) -> bool {
 }
 
 /// A metric of one topology against N.
-pub(super) fn points(study: &Study<'_>, topology: usize, metric: Metric) -> Vec<Point> {
+pub(super) fn points(study: &Study<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
     let cells = study.of_topology(topology);
     cells.map(|cell| point(cell, study.estimate(cell, metric))).collect()
 }

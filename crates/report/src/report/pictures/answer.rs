@@ -1,7 +1,7 @@
 //! Answer: the scenario's question, answered by one chart for a slide.
 
 use ceiling_charts::{Chart, Heading, Panel, Point};
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_study::experiment::CellResult;
 
 use super::against_size::{agents, lines_over, of_topologies, run_keys, within_shares};
@@ -45,7 +45,7 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
 
 /// The headline metric against the number of agents.
 fn headline(study: &Study<'_>) -> Option<Chart> {
-    let has_figure = |metric: Metric| {
+    let has_figure = |metric: MetricKey| {
         let lines = of_topologies(study, metric);
         lines
             .iter()

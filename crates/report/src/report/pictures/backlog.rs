@@ -1,7 +1,7 @@
 //! Backlog: what is left over time of the work that waited as a run began.
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Unit};
-use ceiling_core::metrics::{Metric, Observations};
+use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_study::experiment::CellResult;
 
 use super::against_size::{lines_over, marked};
@@ -22,7 +22,8 @@ pub(super) fn backlog(study: &Study<'_>) -> Option<Chart> {
         false => topologies.iter().filter_map(|topology| study.of_topology(*topology).last()).collect(),
     };
     let backlog = study.loaded.scenario.workload.backlog?;
-    let end_s = cells.iter().filter_map(|cell| cell.estimate(Metric::BacklogDoneMax)).map(|end| end.mean);
+    let end_s =
+        cells.iter().filter_map(|cell| cell.estimate_of(MetricKey::BacklogDoneMax)).map(|end| end.mean);
     let end_s = end_s.reduce(f64::max)?;
     let line = |(place, cell): (usize, &&CellResult)| {
         let (name, colour) = match is_of_sizes {
@@ -57,7 +58,7 @@ fn left_ratio(cell: &CellResult, at_s: f64) -> Option<f64> {
     let done: Option<Vec<&Observations>> = cell
         .runs
         .iter()
-        .map(|run| run.summary.figures.observed(Metric::BacklogDoneP50).map(|(done, _)| done))
+        .map(|run| run.summary.figures.distribution(MetricKey::BacklogDoneP50).map(|(done, _)| done))
         .collect();
     let done = done.filter(|done| !done.is_empty())?;
     let left = |one: &&Observations| 1.0 - one.ranks_of(at_s as f32)[0] / one.count() as f64;

@@ -1,7 +1,7 @@
 //! Ceiling: latency, CPU, redundant work and synthesis paths over one axis of agents, with each topology's ceiling.
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Heading, Panel, Point, Series, Size, Unit};
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::against_size::{
     lines_over, of_topologies, point, points, run_keys, within_shares, without_reasons,
@@ -101,7 +101,7 @@ fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guid
 }
 
 fn latency(study: &Study<'_>) -> Panel {
-    let series = of_topologies(study, Metric::TaskLatencyMean);
+    let series = of_topologies(study, MetricKey::TaskLatencyMean);
     Panel::new("Latency", Axis::log("mean per task", Unit::Seconds)).with_series(series)
 }
 
@@ -111,7 +111,7 @@ fn cpu(study: &Study<'_>) -> Panel {
         Series::new(&study.loaded.scenario.topologies[topology].name, Colour::Topology(topology))
             .with_points(points)
     });
-    let limit = [Metric::HubCpu, Metric::HottestStation, Metric::BusiestResource]
+    let limit = [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource]
         .into_iter()
         .flat_map(|metric| limits(study.loaded, metric))
         .find_map(|guide| match guide {
@@ -127,15 +127,15 @@ fn cpu(study: &Study<'_>) -> Panel {
 fn redundant_work(study: &Study<'_>) -> Panel {
     let axis = Axis::linear("tasks that solve a solved problem again", Unit::Ratio);
     Panel::new("Redundant work", axis)
-        .with_series(within_shares(of_topologies(study, Metric::RedundantSolves)))
+        .with_series(within_shares(of_topologies(study, MetricKey::RedundantSolves)))
 }
 
 /// Realised paths of each topology, below the largest potential that any has.
 fn synthesis_paths(study: &Study<'_>) -> Panel {
-    let mut series = of_topologies(study, Metric::PathsRealised);
+    let mut series = of_topologies(study, MetricKey::PathsRealised);
     let total = |points: &Vec<Point>| points.iter().filter_map(Point::value).sum::<f64>();
     let potentials =
-        study.topologies().into_iter().map(|topology| points(study, topology, Metric::PathsPotential));
+        study.topologies().into_iter().map(|topology| points(study, topology, MetricKey::PathsPotential));
     let largest = potentials.max_by(|one, other| total(one).total_cmp(&total(other)));
     let largest = largest.filter(|points| total(points) > 0.0);
     series.extend(

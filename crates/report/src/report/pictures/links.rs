@@ -2,7 +2,7 @@
 //! a hub. What one side says of the other, that its links grow with N², shows as a slope.
 
 use ceiling_charts::{Axis, Chart, Colour, Heading, Panel, Point, Series, Unit};
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::against_size::{agents, lines_over, of_topologies, run_keys};
 use super::closed_form::fine_sizes;
@@ -10,13 +10,13 @@ use super::heading;
 use crate::report::Study;
 
 pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
-    let series = of_topologies(study, Metric::Links);
+    let series = of_topologies(study, MetricKey::Links);
     let sends_any =
         |line: &Series| line.points.iter().any(|point| point.value().is_some_and(|links| links > 0.0));
     if study.loaded.scenario.agent_counts.len() < 2 || !series.iter().any(sends_any) {
         return None;
     }
-    let has_hub = study.cells.iter().any(|cell| !cell.figures(Metric::HubCpu).is_empty());
+    let has_hub = study.cells.iter().any(|cell| !cell.values_of(MetricKey::HubCpu).is_empty());
     let hub = has_hub.then(|| links_of_hub(study));
     let series = series.into_iter().chain([all_pairs(study)]).chain(hub);
     let panel = Panel::new("", Axis::log("pairs of stations", Unit::Count)).with_series(series);
@@ -26,12 +26,12 @@ pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
 
 fn words(study: &Study<'_>) -> Heading {
     let heading = heading(study, "Who exchanged messages with whom: links against the number of agents");
-    with_error(heading, study, Metric::LinksError)
+    with_error(heading, study, MetricKey::LinksError)
 }
 
 /// The heading with a note on the standard error, which is `metric`, if any count is an estimate.
-pub(super) fn with_error(heading: Heading, study: &Study<'_>, metric: Metric) -> Heading {
-    let errors = study.cells.iter().flat_map(|cell| cell.figures(metric));
+pub(super) fn with_error(heading: Heading, study: &Study<'_>, metric: MetricKey) -> Heading {
+    let errors = study.cells.iter().flat_map(|cell| cell.values_of(metric));
     let error = errors.fold(0.0, f64::max);
     if error <= 0.0 {
         return heading;

@@ -2,7 +2,7 @@
 //! rendezvous agent the next hub, the busiest inbox leaves the median one behind.
 
 use ceiling_charts::{Axis, Chart, Colour, Key, Panel, Point, Sample, Series, Size, Stroke, Unit};
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::against_size::{agents, lines_over, points, unsettled_key, without_reasons};
 use super::heading;
@@ -11,7 +11,7 @@ use crate::report::Study;
 pub(super) fn load(study: &Study<'_>) -> Option<Chart> {
     let panels: Vec<Panel> =
         study.topologies().into_iter().filter_map(|topology| panel(study, topology)).collect();
-    let has_hub = study.topologies().into_iter().any(|topology| has_any(study, topology, Metric::HubCpu));
+    let has_hub = study.topologies().into_iter().any(|topology| has_any(study, topology, MetricKey::HubCpu));
     let hub_key = has_hub.then(|| Key::new("hub", Sample::Line(Stroke::Solid)));
     let keys = [
         Key::new("busiest inbox", Sample::MarkedLine),
@@ -28,38 +28,39 @@ pub(super) fn load(study: &Study<'_>) -> Option<Chart> {
 
 /// The load of a topology; `None` without a hub if its inboxes are idle.
 fn panel(study: &Study<'_>, topology: usize) -> Option<Panel> {
-    let has_hub = has_any(study, topology, Metric::HubCpu);
-    if !has_hub && !has_any(study, topology, Metric::InboxBusyMax) {
+    let has_hub = has_any(study, topology, MetricKey::HubCpu);
+    if !has_hub && !has_any(study, topology, MetricKey::InboxBusyMax) {
         return None;
     }
     let colour = Colour::Topology(topology);
-    let line =
-        |metric: Metric| Series::new("", colour).with_points(without_reasons(means(study, topology, metric)));
-    let median = means(study, topology, Metric::InboxBusyP50);
-    let busiest = means(study, topology, Metric::InboxBusyMax).into_iter().zip(&median);
+    let line = |metric: MetricKey| {
+        Series::new("", colour).with_points(without_reasons(means(study, topology, metric)))
+    };
+    let median = means(study, topology, MetricKey::InboxBusyP50);
+    let busiest = means(study, topology, MetricKey::InboxBusyMax).into_iter().zip(&median);
     let busiest = busiest.map(|(point, median)| match (median.value(), point.value()) {
         (Some(lower), Some(upper)) => point.with_interval(lower, upper),
         _ => point,
     });
     let mut series = vec![
         Series::new("", colour).with_points(busiest.collect::<Vec<Point>>()),
-        line(Metric::InboxBusyP99).dashed(),
-        line(Metric::InboxBusyP50).dotted(),
+        line(MetricKey::InboxBusyP99).dashed(),
+        line(MetricKey::InboxBusyP50).dotted(),
     ];
     if has_hub {
-        series.push(line(Metric::HubCpu).without_markers());
+        series.push(line(MetricKey::HubCpu).without_markers());
     }
     let y = Axis::log("busy share", Unit::Ratio).covering(0.0, 1.0);
     let name = study.loaded.scenario.topologies[topology].name.clone();
     Some(Panel::new(name, y).about(colour).with_series(series))
 }
 
-fn has_any(study: &Study<'_>, topology: usize, metric: Metric) -> bool {
+fn has_any(study: &Study<'_>, topology: usize, metric: MetricKey) -> bool {
     points(study, topology, metric).iter().any(|point| point.value().is_some_and(|value| value > 0.0))
 }
 
 /// A metric against N, without intervals: bands mean something else here.
-fn means(study: &Study<'_>, topology: usize, metric: Metric) -> Vec<Point> {
+fn means(study: &Study<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
     let points = points(study, topology, metric).into_iter();
     points.map(|point| Point { interval: None, ..point }).collect()
 }

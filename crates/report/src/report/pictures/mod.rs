@@ -27,7 +27,7 @@ mod traffic;
 
 pub(super) use against_size::{marked, unsettled_key};
 pub(super) use answer::asked;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 pub use sensitivity::sensitivity_pictures;
 
 use super::charts::{Chart, ChartError, Heading, Size, render_png, render_svg};
@@ -144,7 +144,7 @@ fn heading(study: &Study<'_>, title: &str) -> Heading {
 }
 
 /// The same for searches, whose charts have notes of their own on the replicates.
-pub(in crate::report) fn heading_of_search(scenario: &Scenario, title: &str) -> Heading {
+pub(in crate::report) fn heading_of_search(scenario: &Model, title: &str) -> Heading {
     let version = env!("CARGO_PKG_VERSION");
     let source = format!("coordination-ceiling {version} · {} · seed {}", scenario.name, scenario.seed);
     Heading::new(title, scenario.question.clone(), source)

@@ -2,7 +2,7 @@
 //! emission, in the largest swarm. Where a line levels off is its coverage.
 
 use ceiling_charts::{Axis, Chart, Colour, Heading, Panel, Point, Series, Size, Unit};
-use ceiling_core::metrics::{Metric, Propagation, RunStatus};
+use ceiling_core::metrics::{MetricKey, Propagation, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
@@ -68,7 +68,7 @@ fn largest_reached<'a>(study: &Study<'a>) -> Vec<(&'a CellResult, Vec<Estimate>)
 
 /// The share reached within each bound; `None` if no agent was reached.
 fn reached(cell: &CellResult) -> Option<Vec<Estimate>> {
-    let is_any_reached = cell.figures(Metric::Coverage).iter().any(|coverage| *coverage > 0.0);
+    let is_any_reached = cell.values_of(MetricKey::Coverage).iter().any(|coverage| *coverage > 0.0);
     let ratios: Option<Vec<&Vec<f64>>> = cell
         .runs
         .iter()

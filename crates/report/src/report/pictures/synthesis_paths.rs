@@ -2,7 +2,7 @@
 //! which one did, against N; beside all pairs there are, and the links of a hub.
 
 use ceiling_charts::{Axis, Chart, Colour, Heading, Key, Panel, Point, Sample, Series, Stroke, Unit};
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
@@ -22,7 +22,7 @@ pub(super) fn synthesis_paths(study: &Study<'_>) -> Option<Chart> {
         Series::new(name, Colour::Topology(topology)).with_points(points.collect::<Vec<Point>>())
     });
     let potential = sharing.iter().map(|topology| {
-        let points = without_reasons(points(study, *topology, Metric::PathsPotential));
+        let points = without_reasons(points(study, *topology, MetricKey::PathsPotential));
         Series::new("", Colour::Topology(*topology)).with_points(points).dashed()
     });
     let potential: Vec<Series> = potential.collect();
@@ -45,13 +45,13 @@ fn tasks(tasks_per_agent: u64) -> String {
 
 fn words(study: &Study<'_>, tasks_per_agent: u64) -> Heading {
     let heading = heading(study, &format!("Synthesis paths after {}", tasks(tasks_per_agent)));
-    with_error(heading, study, Metric::PathsRealisedError)
+    with_error(heading, study, MetricKey::PathsRealisedError)
 }
 
 /// The topologies in which any agent can come to use what another found out.
 fn sharing(study: &Study<'_>) -> Vec<usize> {
     let can_share = |topology: &usize| {
-        let points = points(study, *topology, Metric::PathsPotential);
+        let points = points(study, *topology, MetricKey::PathsPotential);
         points.iter().any(|point| point.value().is_some_and(|count| count > 0.0))
     };
     study.topologies().into_iter().filter(can_share).collect()

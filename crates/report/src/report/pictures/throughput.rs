@@ -1,7 +1,7 @@
 //! Throughput: tasks completed per second against N, and in proportion to N.
 
 use ceiling_charts::{Axis, Chart, Colour, Panel, Point, Series, Unit};
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::against_size::{agents, keys, lines_over, of_topologies};
 use super::closed_form::{closed_forms, knees};
@@ -9,7 +9,7 @@ use super::heading;
 use crate::report::Study;
 
 pub(super) fn throughput(study: &Study<'_>) -> Option<Chart> {
-    let mut series = of_topologies(study, Metric::Throughput);
+    let mut series = of_topologies(study, MetricKey::Throughput);
     if series.is_empty() {
         return None;
     }
@@ -29,7 +29,7 @@ fn proportional(study: &Study<'_>) -> Option<Series> {
     let scenario = &study.loaded.scenario;
     let (first, last) = (*scenario.agent_counts.first()?, *scenario.agent_counts.last()?);
     let smallest = study.cells.iter().filter(|cell| cell.cell.agent_count == first);
-    let rates = smallest.filter_map(|cell| Some(study.estimate(cell, Metric::Throughput)?.mean));
+    let rates = smallest.filter_map(|cell| Some(study.estimate(cell, MetricKey::Throughput)?.mean));
     let best = rates.fold(0.0, f64::max);
     let each_hz = best / f64::from(first);
     let points = [first, last].map(|count| Point::at(f64::from(count), each_hz * f64::from(count)));

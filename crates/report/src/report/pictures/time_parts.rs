@@ -4,7 +4,7 @@
 //! of all that came together at them, is hatched: the *join barrier*, which no plane can shorten.
 
 use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
 
 use super::{heading, short_count};
@@ -14,7 +14,7 @@ use crate::report::latency_parts::{BARRIER, PARTS};
 /// A stacked part: a metric, or the decisions with and without the barrier of joins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stacked {
-    Whole(Metric),
+    Whole(MetricKey),
     DecideWithoutBarrier,
     Barrier,
 }
@@ -57,10 +57,10 @@ pub(super) fn time_parts(study: &Study<'_>) -> Option<Chart> {
 fn amount(study: &Study<'_>, cell: &CellResult, stacked: Stacked) -> f64 {
     let mean = |metric| study.estimate(cell, metric).map_or(0.0, |found| found.mean);
     // Where waits make quick paths the last ones it is below zero: then nothing of the decisions is a barrier.
-    let barrier = || mean(Metric::JoinBarrierMean).clamp(0.0, mean(Metric::DecideMean));
+    let barrier = || mean(MetricKey::JoinBarrierMean).clamp(0.0, mean(MetricKey::DecideMean));
     match stacked {
         Stacked::Whole(metric) => mean(metric),
-        Stacked::DecideWithoutBarrier => mean(Metric::DecideMean) - barrier(),
+        Stacked::DecideWithoutBarrier => mean(MetricKey::DecideMean) - barrier(),
         Stacked::Barrier => barrier(),
     }
 }
@@ -76,9 +76,9 @@ mod tests {
     fn bars(barrier_s: f64) -> (Vec<String>, Bar) {
         let mut sample = Sample::without_problems();
         for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
-            run.summary.figures.set(Metric::JoinBarrierMean, barrier_s);
-            run.summary.figures.set(Metric::DecideMean, 8.0);
-            run.summary.figures.set(Metric::StationServiceMean, 1.0);
+            run.summary.figures.set(MetricKey::JoinBarrierMean, barrier_s);
+            run.summary.figures.set(MetricKey::DecideMean, 8.0);
+            run.summary.figures.set(MetricKey::StationServiceMean, 1.0);
         }
         match time_parts(&sample.study()) {
             Some(Chart { body: Body::Bars(bars), .. }) => (

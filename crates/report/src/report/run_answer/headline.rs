@@ -58,7 +58,7 @@ fn over_sweep(swept: &SweepStudy<'_>, topology: usize, asked: &HeadlineMetric) -
 
 fn point(size: &SizeJudgement<'_>, asked: &HeadlineMetric, preposition: &str, place: &str) -> Point {
     let estimate =
-        asked.cells(std::slice::from_ref(size.cell)).first().and_then(|cell| cell.estimate(asked.metric));
+        asked.cells(std::slice::from_ref(size.cell)).first().and_then(|cell| cell.estimate_of(asked.metric));
     // The value itself states a violation of the headline metric.
     let others = size.judgement.violations.iter().filter(|one| one.metric() != Some(asked.metric));
     let others: Vec<Violation> = others.cloned().collect();

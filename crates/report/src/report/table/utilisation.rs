@@ -1,7 +1,7 @@
 //! Utilisation: the busy shares of resources other than stations: shared agents, the people at gates, the model's
 //! provider.
 
-use ceiling_core::metrics::{Metric, ResourceKind};
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 
 use super::{Notation, grouped};
 use crate::report::Study;
@@ -26,7 +26,7 @@ pub(super) fn utilisation(study: &Study<'_>) -> Option<String> {
     let heading = heading.chain(waits).chain([String::new()]).collect();
     let rows = study.cells.iter().map(|cell| {
         let of_sorts = sorts.iter().map(|(_, sort)| (cell.busy_share(sort), Notation::Percent));
-        let wait = has_gates.then(|| (cell.estimate(Metric::GateWaitMean), Notation::Seconds));
+        let wait = has_gates.then(|| (cell.estimate_of(MetricKey::GateWaitMean), Notation::Seconds));
         let waits = held.iter().map(|sort| (cell.wait_for(sort), Notation::Seconds));
         let field = |(estimate, notation): (Option<_>, Notation)| {
             estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
@@ -57,7 +57,7 @@ mod tests {
                 wait_s: None,
             };
             run.summary.figures.set_resources(vec![gate]);
-            run.summary.figures.set(Metric::GateWaitMean, 90.0);
+            run.summary.figures.set(MetricKey::GateWaitMean, 90.0);
         }
         let table = utilisation(&sample.study()).expect("a gate is no station");
         let heading = table.lines().next().unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Verdicts: the table of a scenario's statements: whether they hold, and by how much.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Judgement, Side, Verdict};
 
@@ -94,7 +94,7 @@ fn notation(statement: &Statement) -> Notation {
     }
 }
 
-fn is_ratio(metric: Metric) -> bool {
+fn is_ratio(metric: MetricKey) -> bool {
     metric.unit() == "1" && metric.name().contains("ratio")
 }
 

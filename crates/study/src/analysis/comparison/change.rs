@@ -1,6 +1,6 @@
 //! Change: the change of a metric in a cell, and whether it is a regression.
 
-use ceiling_core::metrics::{Better, Metric};
+use ceiling_core::metrics::{Better, MetricKey};
 use ceiling_core::random::special::{student_cdf, student_quantile};
 
 use super::gate::Gate;
@@ -11,7 +11,7 @@ use crate::analysis::Estimate;
 #[derive(Clone, Debug)]
 pub struct Change {
     /// Which metric.
-    pub metric: Metric,
+    pub metric: MetricKey,
     /// Its mean over the paired runs of the baseline, in its unit.
     pub base: f64,
     /// The same of the new results.
@@ -31,7 +31,7 @@ pub struct Change {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct OneSided {
     /// Which metric.
-    pub metric: Metric,
+    pub metric: MetricKey,
     /// In how many of the paired runs it has a figure: in the baseline, and now.
     pub figure_counts: [usize; 2],
     /// The means of these figures, where there are any.
@@ -40,7 +40,7 @@ pub struct OneSided {
 
 impl OneSided {
     /// From the figures of the paired runs; `None` if both sides have as many.
-    pub(super) fn of(metric: Metric, base: &[Option<f64>], new: &[Option<f64>]) -> Option<OneSided> {
+    pub(super) fn of(metric: MetricKey, base: &[Option<f64>], new: &[Option<f64>]) -> Option<OneSided> {
         let sides = [base, new].map(|side| side.iter().copied().flatten().collect::<Vec<f64>>());
         let means = [0, 1].map(|side| Estimate::of(&sides[side]).map(|estimate| estimate.mean));
         let figure_counts = [sides[0].len(), sides[1].len()];
@@ -69,7 +69,7 @@ pub enum Standing {
 
 impl Change {
     /// The change between the figures of paired runs, not assessed yet; `None` without figures.
-    pub(super) fn of(metric: Metric, base: &[f64], new: &[f64]) -> Option<Change> {
+    pub(super) fn of(metric: MetricKey, base: &[f64], new: &[f64]) -> Option<Change> {
         let difference = Estimate::of_differences(new, base)?;
         let is_tested = base != new && metric.better().is_some();
         Some(Change {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 
 use super::ComparisonVerdict;
 use super::change::{Change, OneSided, Standing};
@@ -25,7 +25,7 @@ pub struct PairedStudy {
     /// Cells that only one of the two has.
     pub missing: Vec<Missing>,
     /// The verdict if the baseline has one of them.
-    verdict_of_missing: ComparisonVerdict,
+    pub verdict_of_missing: ComparisonVerdict,
 }
 
 /// A cell that only one of the two studies has.
@@ -167,14 +167,14 @@ struct Columns {
     /// The indices of each column that both sides have.
     common: Vec<[usize; 2]>,
     /// The indices of each metric that is compared; a side may not have it.
-    metrics: Vec<(Metric, [Option<usize>; 2])>,
+    metrics: Vec<(MetricKey, [Option<usize>; 2])>,
 }
 
 impl Columns {
     fn of(base: &RecordedStudy, new: &RecordedStudy, gate: &Gate) -> Columns {
         let names = base.columns.iter().enumerate();
         let common = names.filter_map(|(place, name)| Some([place, new.column(name)?]));
-        let places = |metric: &Metric| (*metric, [base.metric(*metric), new.metric(*metric)]);
+        let places = |metric: &MetricKey| (*metric, [base.column(metric.name()), new.column(metric.name())]);
         Columns { common: common.collect(), metrics: gate.metrics.iter().map(places).collect() }
     }
 
@@ -188,10 +188,10 @@ impl Columns {
             .metrics
             .iter()
             .map(|(metric, places)| (*metric, [0, 1].map(|side| figures(&pairs, side, places[side]))));
-        let figures: Vec<(Metric, [Vec<Option<f64>>; 2])> = figures.collect();
+        let figures: Vec<(MetricKey, [Vec<Option<f64>>; 2])> = figures.collect();
         let one_sided = figures.iter().filter_map(|(metric, [base, new])| OneSided::of(*metric, base, new));
         let one_sided: Vec<OneSided> = one_sided.collect();
-        let is_gone = |metric: Metric| {
+        let is_gone = |metric: MetricKey| {
             let mut gone = one_sided.iter().filter(|one| one.standing() == Standing::Regressed);
             gone.any(|one| one.metric == metric)
         };
@@ -219,7 +219,7 @@ fn figures(pairs: &[[&RecordedRun; 2]], side: usize, place: Option<usize>) -> Ve
 }
 
 /// The change of a metric over the pairs in which both runs have a figure.
-fn change(metric: Metric, [base, new]: &[Vec<Option<f64>>; 2]) -> Option<Change> {
+fn change(metric: MetricKey, [base, new]: &[Vec<Option<f64>>; 2]) -> Option<Change> {
     let both = base.iter().zip(new).filter_map(|(base, new)| Some(((*base)?, (*new)?)));
     let (base, new): (Vec<f64>, Vec<f64>) = both.unzip();
     Change::of(metric, &base, &new)

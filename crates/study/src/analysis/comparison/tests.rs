@@ -1,6 +1,6 @@
 //! Tests of comparison: what is a regression, and what is not.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::random::special::normal_quantile;
 use csv::StringRecord;
 use rand_chacha::ChaCha8Rng;
@@ -29,7 +29,7 @@ fn study(latencies: &[&str]) -> RecordedStudy {
 }
 
 fn gate() -> Gate {
-    let metrics = vec![Metric::TaskLatencyMean, Metric::Links];
+    let metrics = vec![MetricKey::TaskLatencyMean, MetricKey::Links];
     Gate { metrics, increase_max: 0.03, ..Gate::default() }
 }
 
@@ -83,7 +83,7 @@ fn a_single_pair_is_judged_by_its_change() {
 
 #[test]
 fn too_small_a_change_does_not_count() {
-    let gate = |delta| Gate { deltas_min: vec![(Metric::TaskLatencyMean, delta)], ..gate() };
+    let gate = |delta| Gate { deltas_min: vec![(MetricKey::TaskLatencyMean, delta)], ..gate() };
     assert_eq!(verdict(&["0.1"], &["0.2"], gate(0.2)), ComparisonVerdict::Within);
     assert_eq!(verdict(&["0.1"], &["0.2"], gate(0.05)), ComparisonVerdict::Regressed);
 }
@@ -115,8 +115,9 @@ fn figures_that_are_gone_are_a_regression_and_new_ones_are_not() {
     let mut without_column = study(&["1"]);
     without_column.columns[4] = "something_else".to_owned();
     let comparison = compared(study(&["1"]), without_column, gate());
-    let gone: Vec<Metric> = comparison.cells().flat_map(CellComparison::gone).map(|one| one.metric).collect();
-    assert_eq!(gone, [Metric::TaskLatencyMean]);
+    let gone: Vec<MetricKey> =
+        comparison.cells().flat_map(CellComparison::gone).map(|one| one.metric).collect();
+    assert_eq!(gone, [MetricKey::TaskLatencyMean]);
 }
 
 #[test]

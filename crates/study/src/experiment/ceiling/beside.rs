@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::metrics::Metric;
-use ceiling_scenario::{CeilingQuestion, Limited, Scenario};
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{CeilingQuestion, Limited, Model};
 
 use super::super::{Cell, Execution, ExperimentError, RunResult};
 use super::evaluations::{Evaluation, runs_of_cell};
@@ -30,7 +30,7 @@ const COMPARED_REPLICATES: u32 = 2;
 /// # Errors
 /// If a run has no result.
 pub fn find_ceiling_beside(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     known: &FoundCeiling,
@@ -58,7 +58,7 @@ pub fn find_ceiling_beside(
 
 /// Whether the runs next to the ceiling are the same in a varied scenario.
 fn is_unmoved(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     nearest: &Evaluation,
@@ -100,9 +100,9 @@ fn is_same(run: &RunResult, before: &RunResult, question: &CeilingQuestion) -> b
     let is_same_figure = |limited: Limited| {
         let metric = match limited {
             Limited::Metric(metric) => metric,
-            Limited::Efficiency => Metric::Throughput,
+            Limited::Efficiency => MetricKey::Throughput,
         };
-        run.figures.get(metric) == before.figures.get(metric)
+        run.figures.value(metric) == before.figures.value(metric)
     };
     run.digest == before.digest
         && run.status == before.status

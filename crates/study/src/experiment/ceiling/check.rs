@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::internal::DefaultValue;
-use ceiling_scenario::{CeilingQuestion, Scenario};
+use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::evaluations::{Evaluation, runs_of_cell};
 use super::found::{Criterion, FoundCeiling};
@@ -30,7 +30,7 @@ pub struct Check {
 }
 
 /// The scenario as written and its number of agents, at a value of the searched variable.
-pub(super) type Written<'a> = &'a dyn Fn(f64) -> Option<(Scenario, u32)>;
+pub(super) type Written<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
 
 impl FoundCeiling {
     /// The findings about the reported value. They are stored in an evaluation: a new field here would break
@@ -74,8 +74,9 @@ impl FoundCeiling {
         let (Some(nearest), Some((scenario, agent_count))) = (self.nearest_to(value), written(value)) else {
             return Ok(self);
         };
-        let mut scenario = Scenario { ceiling: question.clone(), ..scenario };
-        let judged = |scenario: &Scenario, agent_count, runs: &[RunResult]| {
+        let mut scenario = scenario;
+        scenario.ceiling = question.clone();
+        let judged = |scenario: &Model, agent_count, runs: &[RunResult]| {
             judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
         };
         let replicate_count = self.affordable_count(nearest, question).min(scenario.replicate_count);
@@ -111,7 +112,7 @@ impl FoundCeiling {
 }
 
 /// Whether a scenario has a demand, or a way to fail, that the runs of a search may not show.
-fn can_fail(scenario: &Scenario) -> bool {
+fn can_fail(scenario: &Model) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()
         || workload.blueprint.deadline.is_some()

@@ -2,8 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use ceiling_core::metrics::{Metric, RunStatus};
-use ceiling_scenario::{CeilingQuestion, Scenario};
+use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::super::results::values_above_zero;
 use super::super::{Execution, ExperimentError};
@@ -39,9 +39,9 @@ pub struct FoundCrossover {
 /// # Errors
 /// If a run has no result.
 pub fn find_crossover(
-    scenario: &Scenario,
+    scenario: &Model,
     (one, other): (usize, usize),
-    metric: Metric,
+    metric: MetricKey,
     sizes: RangeInclusive<u32>,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -71,7 +71,7 @@ pub fn find_crossover(
 /// The difference of two topologies, run by run.
 struct Difference<'a> {
     evaluations: [Evaluations<'a>; 2],
-    metric: Metric,
+    metric: MetricKey,
     /// The sign that makes differences negative before the crossing. It is known once the topologies differ
     /// significantly at some size.
     sign: Option<f64>,
@@ -125,7 +125,7 @@ impl Objective for Difference<'_> {
 }
 
 /// The value that is compared: of a latency its logarithm.
-fn level(metric: Metric, figure: f64) -> f64 {
+fn level(metric: MetricKey, figure: f64) -> f64 {
     if metric.unit() == "s" { libm::log(figure.max(FIGURE_MIN)) } else { figure }
 }
 
@@ -136,7 +136,7 @@ mod tests {
 
     fn found(sizes: RangeInclusive<u32>) -> FoundCrossover {
         let scenario = hubs(&["ceiling.precision=5 %"]);
-        let metric = Metric::TaskLatencyMean;
+        let metric = MetricKey::TaskLatencyMean;
         find_crossover(&scenario, (0, 1), metric, sizes, &scenario.ceiling, &PLAINLY)
             .unwrap_or_else(|error| panic!("{error}"))
     }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{RunStatus, RunSummary};
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 
 use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
 use super::check::Check;
@@ -36,7 +36,7 @@ impl Evaluation {
     }
 
     /// When the window of its runs closes, in seconds. A search may have chosen another time than `scenario` has.
-    pub fn closes_s(&self, scenario: &Scenario) -> f64 {
+    pub fn closes_s(&self, scenario: &ceiling_scenario::Scenario) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
     }
@@ -238,7 +238,7 @@ impl<'a> Evaluations<'a> {
     /// Does the first runs at a value, and again at a greater length while they show that they were too short.
     fn add(
         &mut self,
-        scenario: &Scenario,
+        scenario: &Model,
         (value, agent_count): (f64, u32),
         replicate_count: u32,
     ) -> Result<(), Halt> {
@@ -274,7 +274,7 @@ impl<'a> Evaluations<'a> {
     /// Runs the replicates that an evaluation lacks, if the rest of the budget is enough for them.
     pub(super) fn further_runs(
         &self,
-        scenario: &Scenario,
+        scenario: &Model,
         one: &Evaluation,
         replicate_count: u32,
     ) -> Result<Vec<RunResult>, Halt> {
@@ -300,7 +300,7 @@ impl<'a> Evaluations<'a> {
     }
 
     /// The length of runs at a value.
-    pub(super) fn length(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Length {
+    pub(super) fn length(&self, scenario: &Model, value: f64, agent_count: u32) -> Length {
         self.settled_length(value, agent_count)
             .unwrap_or_else(|| self.chosen_length(scenario, value, agent_count))
     }
@@ -315,7 +315,7 @@ impl<'a> Evaluations<'a> {
     }
 
     /// The length that the runs so far suggest: the nearest one, and the largest that shows the tail of the latencies.
-    fn chosen_length(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Length {
+    fn chosen_length(&self, scenario: &Model, value: f64, agent_count: u32) -> Length {
         let volume =
             self.volume(value, agent_count).unwrap_or_else(|| Volume::guessed(scenario, agent_count));
         if !self.chooses_lengths {
@@ -348,7 +348,7 @@ impl<'a> Evaluations<'a> {
 
 /// Some replicates of one cell.
 pub(super) fn runs_of_cell(
-    scenario: &Scenario,
+    scenario: &Model,
     cell: Cell,
     replicates: Range<u32>,
     execution: &Execution<'_>,

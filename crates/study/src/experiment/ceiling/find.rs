@@ -1,7 +1,7 @@
 //! Find: the ceiling of a topology.
 
-use ceiling_core::metrics::Metric;
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Scenario};
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::super::{Execution, ExperimentError, fullest_resource};
 use super::bracket::{bracket_at_ends, bracket_from_above};
@@ -19,7 +19,7 @@ use crate::analysis::{Estimate, closed_form_ceiling};
 /// # Errors
 /// If a run has no result.
 pub fn find_ceiling(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -32,7 +32,7 @@ pub fn find_ceiling(
 /// # Errors
 /// If a run has no result.
 pub fn find_ceiling_and_law(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -44,7 +44,7 @@ pub fn find_ceiling_and_law(
 struct IsLawAsked(bool);
 
 fn find(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
@@ -91,7 +91,7 @@ const OFTEN: f64 = 20.0;
 /// agents do a backlog in rounds, so that nothing lies between two sizes.
 fn decide_whole(
     found: &mut FoundCeiling,
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     range: Range,
@@ -118,7 +118,7 @@ const WHOLE_MAX: f64 = 100.0;
 /// # Errors
 /// If a run has no result.
 pub fn find_enough_agents(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     ends: (f64, f64),
     question: &CeilingQuestion,
@@ -130,7 +130,7 @@ pub fn find_enough_agents(
 }
 
 fn enough_agents(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: usize,
     (min, max): (f64, f64),
     question: &CeilingQuestion,
@@ -145,7 +145,7 @@ fn enough_agents(
 }
 
 /// The range of sizes, from the smallest swarm in which every role has an agent.
-pub(super) fn sizes(scenario: &Scenario, question: &CeilingQuestion) -> Range {
+pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
     let min = f64::from(scenario.agent_count_min());
     // Of a backlog alone no more is done at the same time than there is.
     let step_count = scenario.workload.blueprint.steps.len().max(1) as f64;
@@ -223,10 +223,10 @@ fn is_lower_bound(crossed: &Crossed, question: &CeilingQuestion) -> bool {
 fn is_unmeasured(limit: &Limit, evaluations: &[Evaluation]) -> bool {
     let metric = match limit.limited {
         Limited::Metric(metric) => metric,
-        Limited::Efficiency => Metric::Throughput,
+        Limited::Efficiency => MetricKey::Throughput,
     };
     let mut runs = evaluations.iter().flat_map(|one| &one.runs);
-    runs.all(|run| run.summary.figures.get(metric).is_none())
+    runs.all(|run| run.summary.figures.value(metric).is_none())
 }
 
 /// The evaluation nearest to a value, of those with at least so many runs.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::super::RunResult;
@@ -210,7 +210,7 @@ impl FoundCeiling {
         let (_, throughputs) = self.totals(is_near, |_, _, throughput| throughput)?;
         // Open arrivals bring as much work however long it waits, and most runs are near the ceiling.
         let is_closed = |one: &Evaluation| {
-            one.runs.iter().all(|run| run.summary.figures.get(Metric::OfferedLoad).is_none())
+            one.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
         };
         let per_agent = self.totals(|one| is_light(one) && is_closed(one), |_, _, throughput| throughput);
         let per_agent = per_agent.map_or(throughputs / agents, |(agents, throughputs)| throughputs / agents);
@@ -228,7 +228,7 @@ impl FoundCeiling {
         let figures = |run: &RunResult| {
             let figures = &run.summary.figures;
             let load = figures.resources().iter().find(|load| load.name == name || load.sort() == name)?;
-            Some((load.busy_ratio, figures.get(Metric::Throughput)?))
+            Some((load.busy_ratio, figures.value(MetricKey::Throughput)?))
         };
         let asked = self.evaluations.iter().filter(|one| one.runs.len() > 1 && is_asked(one));
         let runs = asked.flat_map(|one| one.runs.iter().filter_map(|run| Some((one.value, figures(run)?))));
@@ -255,7 +255,7 @@ impl FoundCeiling {
 
     fn throughput_estimates(&self) -> Vec<(f64, Estimate)> {
         let of_size = |one: &Evaluation| {
-            let figures = one.runs.iter().map(|run| run.summary.figures.get(Metric::Throughput));
+            let figures = one.runs.iter().map(|run| run.summary.figures.value(MetricKey::Throughput));
             let figures: Vec<f64> = figures.collect::<Option<_>>()?;
             Some((one.value, Estimate::of(&figures)?))
         };

@@ -1,7 +1,7 @@
 //! Glance: a run of a few latencies, which is enough to see on which side of a limit on busy shares a large swarm is.
 
-use ceiling_core::metrics::{Metric, ResourceLoad};
-use ceiling_scenario::Scenario;
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_scenario::Model;
 
 use super::super::RunResult;
 use super::evaluations::{Evaluation, Evaluations, Halt};
@@ -34,7 +34,7 @@ impl Evaluations<'_> {
             }
             let is_open = scenario.workload.arrivals.rate_hz(agent_count).is_some();
             summary.is_growing &=
-                !is_open || summary.figures.get(Metric::BacklogGrowth) > Some(GROWTH_RATIO_MAX);
+                !is_open || summary.figures.value(MetricKey::BacklogGrowth) > Some(GROWTH_RATIO_MAX);
             self.glances.push(glance);
         }
         Ok(self.glanced(value))
@@ -46,12 +46,12 @@ impl Evaluations<'_> {
     }
 
     /// `None` if a glance would not be much shorter than a run, or would not show the same.
-    fn length_of_glance(&self, scenario: &Scenario, value: f64, agent_count: u32) -> Option<Length> {
+    fn length_of_glance(&self, scenario: &Model, value: f64, agent_count: u32) -> Option<Length> {
         let whole =
             scenario.horizon.duration.filter(|_| self.chooses_lengths && has_constant_work(scenario))?;
         let followed = self.done.iter().map(Evaluation::first).filter(|run| is_followed(run));
         let latency_s =
-            followed.filter_map(|run| run.figures.get(Metric::TaskLatencyMean)).reduce(f64::min)?;
+            followed.filter_map(|run| run.figures.value(MetricKey::TaskLatencyMean)).reduce(f64::min)?;
         let (before, within) = LATENCY_COUNTS;
         let glance = Length::of_window((before * latency_s, within * latency_s), 0.0, whole.as_s());
         let share = self.length(scenario, value, agent_count).share;

@@ -8,11 +8,11 @@
 use std::borrow::Cow;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{Metric, ResourceKind, ResourceLoad, RunSummary};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
-use ceiling_scenario::{Horizon, Scenario, Topology};
+use ceiling_scenario::{Horizon, Model, Topology};
 
 use crate::analysis::{StartUp, work_bias};
 
@@ -97,7 +97,7 @@ pub(super) struct Volume {
 
 impl Volume {
     /// That of a whole run by the scenario alone, if nothing waits.
-    pub(super) fn guessed(scenario: &Scenario, agent_count: u32) -> Volume {
+    pub(super) fn guessed(scenario: &Model, agent_count: u32) -> Volume {
         let workload = &scenario.workload;
         let step_count = workload.steps.len().max(1) as f64;
         let rate_hz = match &workload.arrivals {
@@ -153,7 +153,7 @@ impl Length {
     }
 
     /// The scenario at this length.
-    pub(super) fn applied(self, mut scenario: Cow<'_, Scenario>) -> Cow<'_, Scenario> {
+    pub(super) fn applied(self, mut scenario: Cow<'_, Model>) -> Cow<'_, Model> {
         if let Some(horizon) = self.horizon {
             scenario.to_mut().horizon = horizon;
         }
@@ -165,7 +165,7 @@ impl Length {
     }
 
     /// Whether its own run shows that it is too short, so that `better` should be taken.
-    pub(super) fn is_refuted(self, scenario: &Scenario, run: &RunSummary, better: Length) -> bool {
+    pub(super) fn is_refuted(self, scenario: &Model, run: &RunSummary, better: Length) -> bool {
         let closes_s = self.share * scenario.horizon.duration.unwrap_or_default().as_s();
         let bias = start_up(run).map_or(0.0, |start_up| start_up.bias(scenario, run.warm_up_s, closes_s));
         let warm_up_s = better.horizon.unwrap_or(scenario.horizon).warm_up.unwrap_or_default().as_s();
@@ -176,7 +176,7 @@ impl Length {
 
 /// What is known when the length of runs for busy shares is chosen.
 pub(super) struct LengthChoice<'a> {
-    pub(super) scenario: &'a Scenario,
+    pub(super) scenario: &'a Model,
     pub(super) topology: &'a Topology,
     pub(super) agent_count: u32,
     /// Of a whole run.
@@ -316,7 +316,7 @@ pub(super) fn is_saturated(run: &RunSummary) -> bool {
 /// Whether work is kept out although nothing is saturated. Callers that were refused together come back together, and take
 /// far longer to get in than any latency of a short run shows.
 pub(super) fn is_held_up(run: &RunSummary) -> bool {
-    !is_saturated(run) && run.figures.get(Metric::ProviderRefusals) > Some(HELD_UP_REFUSAL_COUNT)
+    !is_saturated(run) && run.figures.value(MetricKey::ProviderRefusals) > Some(HELD_UP_REFUSAL_COUNT)
 }
 
 /// Whether a run followed nearly all tasks to their end.
@@ -325,14 +325,14 @@ pub(super) fn is_followed(run: &RunSummary) -> bool {
 }
 
 /// Whether work comes, and is done, at the same rate all the time.
-pub(super) fn has_constant_work(scenario: &Scenario) -> bool {
+pub(super) fn has_constant_work(scenario: &Model) -> bool {
     let WorkloadPlan { arrivals, backlog, phases, .. } = &scenario.workload;
     let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
     backlog.is_none() && phases.is_empty() && !is_uneven && !has_common_shocks(scenario)
 }
 
 /// Whether epochs or faults move all workflows of a run together, so that many workflows do not make it precise.
-pub(super) fn has_common_shocks(scenario: &Scenario) -> bool {
+pub(super) fn has_common_shocks(scenario: &Model) -> bool {
     let is_even = |fault: &FaultLaw| match &fault.schedule {
         FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
         // With exponential times, agents fail at the same rate from the start.

@@ -1,6 +1,6 @@
 //! Objective: how far each limited figure is from its limit at a value, replicate by replicate.
 
-use ceiling_core::metrics::{Metric, ResourceKind, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_scenario::{Limit, Limited};
 
 use super::super::judgement::busiest_limit;
@@ -212,7 +212,7 @@ impl Criteria<'_> {
             Some(figures.into_iter().map(|figure| score(limit, figure)).collect())
         });
         let overload = || {
-            let offered = of_runs(runs, Metric::OfferedLoad).filter(|_| !is_given_up)?;
+            let offered = of_runs(runs, MetricKey::OfferedLoad).filter(|_| !is_given_up)?;
             Some(offered.into_iter().map(|offered| offered - 1.0).collect())
         };
         let overload = self.is_stability_asked.then(overload);
@@ -244,18 +244,18 @@ impl Criteria<'_> {
     /// known, since the busy share stays at 1. Agents that are below the limit at any size are left out.
     /// While a backlog lasts, all agents are busy however many there are.
     fn load(&self, runs: &[RunResult]) -> Option<f64> {
-        if of_runs(runs, Metric::BacklogDoneMax).is_some() {
+        if of_runs(runs, MetricKey::BacklogDoneMax).is_some() {
             return None;
         }
         let levels = self.limits.iter().filter_map(busy_level);
         let level = levels.reduce(f64::min).unwrap_or(LEVEL_OF_TIMES);
-        let busiest = mean(&of_runs(runs, Metric::BusiestResource)?);
+        let busiest = mean(&of_runs(runs, MetricKey::BusiestResource)?);
         if busiest < level - CLEAR_SHARE && self.evaluations.variable.keeps_agents_as_busy() {
             let loads = runs[0].summary.figures.resources().iter();
             let growing = loads.filter(|load| load.is_limit() && load.kind != ResourceKind::Agents);
             return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
         }
-        let offered = of_runs(runs, Metric::OfferedLoad)
+        let offered = of_runs(runs, MetricKey::OfferedLoad)
             .map_or_else(|| closed_overload(&runs[0]), |offered| mean(&offered));
         Some(busiest.max(offered) / level)
     }
@@ -271,7 +271,7 @@ fn closed_overload(run: &RunResult) -> f64 {
 
 /// Whether a limit may concern the busy share of coordinators.
 fn is_of_coordinators(limit: &Limit) -> bool {
-    let metrics = [Metric::HubCpu, Metric::HottestStation, Metric::BusiestResource];
+    let metrics = [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource];
     matches!(limit.limited, Limited::Metric(metric) if metrics.contains(&metric))
 }
 
@@ -281,10 +281,10 @@ fn busy_level(limit: &Limit) -> Option<f64> {
     is_busy_share.then_some(limit.level)
 }
 
-fn of_runs(runs: &[RunResult], metric: Metric) -> Option<Vec<f64>> {
+fn of_runs(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
     let figures = runs.iter().map(|run| match metric {
-        Metric::BusiestResource => busiest_limit(run),
-        _ => run.summary.figures.get(metric),
+        MetricKey::BusiestResource => busiest_limit(run),
+        _ => run.summary.figures.value(metric),
     });
     figures.collect::<Option<Vec<f64>>>().filter(|figures| !figures.is_empty())
 }
@@ -311,8 +311,8 @@ fn figures(limit: &Limit, runs: &[RunResult], of_smallest: &[RunResult], growth:
         Limited::Metric(metric) if metric.is_percentile() => values_above_zero(runs, metric),
         Limited::Metric(metric) => of_runs(runs, metric),
         Limited::Efficiency => {
-            let of_swarm = of_runs(runs, Metric::Throughput)?;
-            let of_one = of_runs(of_smallest, Metric::Throughput)?;
+            let of_swarm = of_runs(runs, MetricKey::Throughput)?;
+            let of_one = of_runs(of_smallest, MetricKey::Throughput)?;
             efficiencies(&of_swarm, &of_one, growth)
         }
     }

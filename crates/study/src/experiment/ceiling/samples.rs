@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Loaded, NoFiles, Scenario};
+use ceiling_scenario::{Loaded, Model, NoFiles};
 
 use super::super::{Execution, Unobserved};
 
@@ -37,7 +37,7 @@ pub(super) const PLAINLY: Execution<'static> = Execution {
 };
 
 /// The hubs, with overrides as `--set` gives them.
-pub(super) fn hubs(overrides: &[&str]) -> Scenario {
+pub(super) fn hubs(overrides: &[&str]) -> Model {
     let sources = Sources::from_text("in a test", HUBS).with_overrides(overrides.iter().copied());
     let loaded = Loaded::from_sources(sources, "a test", &mut NoFiles);
     loaded.unwrap_or_else(|mistakes| panic!("{mistakes}")).scenario

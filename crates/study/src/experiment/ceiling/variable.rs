@@ -3,14 +3,14 @@
 use std::borrow::Cow;
 
 use ceiling_model::swarm::Headcount;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 
 use super::length::{Length, Volume};
 
 /// A scenario that depends on one number.
 pub(super) trait Variable {
     /// The scenario at a value, and the size of its swarm; `None` if the scenario does not allow the value.
-    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)>;
+    fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)>;
 
     /// The smallest swarm with which that at `value` is compared: the value at which it is run, and its size.
     fn of_smallest(&self, value: f64) -> Option<(f64, u32)>;
@@ -57,18 +57,18 @@ fn in_six_digits(value: f64) -> f64 {
 
 /// The size of the swarm itself.
 pub(super) struct Size<'a> {
-    pub(super) scenario: &'a Scenario,
+    pub(super) scenario: &'a Model,
     pub(super) length: Option<Length>,
 }
 
 impl<'a> Size<'a> {
-    pub(super) fn of(scenario: &'a Scenario) -> Self {
+    pub(super) fn of(scenario: &'a Model) -> Self {
         Size { scenario, length: None }
     }
 }
 
 impl Variable for Size<'_> {
-    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
+    fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)> {
         let agent_count = value as u32;
         self.scenario.can_hold(agent_count).then_some((Cow::Borrowed(self.scenario), agent_count))
     }

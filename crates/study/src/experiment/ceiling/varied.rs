@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_scenario::{CeilingQuestion, Scenario};
+use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::super::{Execution, ExperimentError};
 use super::bracket::{bracket_at_ends, bracket_both_ways};
@@ -19,7 +19,7 @@ const FACTOR_MAX: f64 = 65_536.0;
 #[derive(Clone, Copy)]
 pub struct VariedScenario<'a> {
     /// The scenario at a value; `None` if the value is not allowed.
-    pub read: &'a dyn Fn(f64) -> Option<Scenario>,
+    pub read: &'a dyn Fn(f64) -> Option<Model>,
     /// Whether only whole numbers are allowed.
     pub is_whole: bool,
     /// Size of the swarm.
@@ -48,7 +48,7 @@ impl VariedScenario<'_> {
 }
 
 impl Variable for VariedScenario<'_> {
-    fn at(&self, value: f64) -> Option<(Cow<'_, Scenario>, u32)> {
+    fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)> {
         Some((Cow::Owned((self.read)(value)?), self.agent_count))
     }
 

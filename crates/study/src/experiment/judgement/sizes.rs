@@ -1,7 +1,7 @@
 //! Sizes: the range of agent counts that a topology supports, among those that were run.
 
-use ceiling_core::metrics::Metric;
-use ceiling_scenario::Scenario;
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Model;
 
 use super::{Judgement, Sample, Support, judge};
 use crate::experiment::CellResult;
@@ -36,11 +36,13 @@ impl SizeJudgement<'_> {
 
 impl<'a> SupportedSizes<'a> {
     /// Judges the cells of one topology.
-    pub fn of(scenario: &Scenario, cells: impl IntoIterator<Item = &'a CellResult>) -> Self {
+    pub fn of(scenario: &Model, cells: impl IntoIterator<Item = &'a CellResult>) -> Self {
         let cells: Vec<&CellResult> = cells.into_iter().collect();
         let smallest = cells.first().filter(|cell| cell.cell.agent_count == scenario.agent_count_min());
         let solo_throughput_hz = smallest
-            .and_then(|cell| Some(cell.estimate(Metric::Throughput)?.mean / f64::from(cell.cell.agent_count)))
+            .and_then(|cell| {
+                Some(cell.estimate_of(MetricKey::Throughput)?.mean / f64::from(cell.cell.agent_count))
+            })
             .filter(|hz| *hz > 0.0);
         let judged = |cell: &'a CellResult| {
             let (topology, agent_count) = (cell.cell.topology, cell.cell.agent_count);

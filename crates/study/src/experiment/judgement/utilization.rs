@@ -5,7 +5,7 @@
 //! to that same load here, so that both judge the same thing.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{Metric, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Persistence;
@@ -55,17 +55,17 @@ impl<'a> SteadyLoad<'a> {
     }
 
     /// A utilization metric as the runs measure it.
-    pub(super) fn measured(&self, metric: Metric) -> Option<Estimate> {
+    pub(super) fn measured(&self, metric: MetricKey) -> Option<Estimate> {
         let measured = |run: &RunResult| match metric {
-            Metric::BusiestResource => busiest_limit(run),
-            _ => run.summary.figures.get(metric),
+            MetricKey::BusiestResource => busiest_limit(run),
+            _ => run.summary.figures.value(metric),
         };
         let values: Vec<f64> = self.sample.runs.iter().map(measured).collect::<Option<_>>()?;
         Estimate::of(&values)
     }
 
     /// The same at the steady load. Above 1, more work arrives than the resource can do.
-    pub(super) fn utilization(&self, metric: Metric) -> Option<Estimate> {
+    pub(super) fn utilization(&self, metric: MetricKey) -> Option<Estimate> {
         let Estimate { mean, half_width, count } = self.measured(metric)?;
         let resources = self.covered(metric);
         let highest = |factor: &dyn Fn(&ResourceLoad) -> f64| {
@@ -77,7 +77,7 @@ impl<'a> SteadyLoad<'a> {
     }
 
     /// The busiest of the resources that a utilization metric covers.
-    pub(super) fn bottleneck(&self, metric: Metric) -> Option<ResourceLoad> {
+    pub(super) fn bottleneck(&self, metric: MetricKey) -> Option<ResourceLoad> {
         let scaled =
             |load: ResourceLoad| ResourceLoad { busy_ratio: load.busy_ratio * self.factor(&load), ..load };
         let loads: Vec<ResourceLoad> = self.covered(metric).into_iter().map(scaled).collect();
@@ -127,18 +127,18 @@ impl<'a> SteadyLoad<'a> {
     }
 
     /// The mean utilizations of the resources that a metric covers.
-    fn covered(&self, metric: Metric) -> Vec<ResourceLoad> {
+    fn covered(&self, metric: MetricKey) -> Vec<ResourceLoad> {
         use ResourceKind as Kind;
         let is_covered = |load: &ResourceLoad| match metric {
-            Metric::HubCpu => load.kind == Kind::Coordinator,
-            Metric::HottestStation => {
+            MetricKey::HubCpu => load.kind == Kind::Coordinator,
+            MetricKey::HottestStation => {
                 matches!(load.kind, Kind::Coordinator | Kind::Store | Kind::Inbox | Kind::ProviderCalls)
             }
-            Metric::AgentsBusy => load.kind == Kind::Agents,
-            Metric::GateBusy => load.kind == Kind::Gate,
-            Metric::ProviderBusy => load.kind == Kind::ProviderCalls,
-            Metric::ProviderTokens => load.kind == Kind::ProviderTokens,
-            Metric::ProviderRequests => load.kind == Kind::ProviderRequests,
+            MetricKey::AgentsBusy => load.kind == Kind::Agents,
+            MetricKey::GateBusy => load.kind == Kind::Gate,
+            MetricKey::ProviderBusy => load.kind == Kind::ProviderCalls,
+            MetricKey::ProviderTokens => load.kind == Kind::ProviderTokens,
+            MetricKey::ProviderRequests => load.kind == Kind::ProviderRequests,
             _ => load.is_limit(),
         };
         mean_resources(self.sample.runs).into_iter().filter(is_covered).collect()

@@ -4,7 +4,7 @@
 //! work meets its `deadline` and `start_within`. A limit on the same metric replaces the demand, and so sets a tolerance.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_core::random::Sampler;
 use ceiling_model::internal::PhaseOverload;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
@@ -49,7 +49,7 @@ pub enum Violation {
     /// Work is lost or given up.
     Failed(FailedWork),
     /// This fraction of the work misses a time that the scenario sets under `key`.
-    Late { metric: Metric, ratio: f64, key: &'static str, allowed: SimDuration },
+    Late { metric: MetricKey, ratio: f64, key: &'static str, allowed: SimDuration },
     /// This fraction of the writes overwrites an update that the writer had not read.
     LostUpdates(f64),
     /// Queues grow without bound.
@@ -60,12 +60,12 @@ pub enum Violation {
 
 impl Violation {
     /// The metric that measures it. A limit on that metric sizes a system for it.
-    pub fn metric(&self) -> Option<Metric> {
+    pub fn metric(&self) -> Option<MetricKey> {
         match self {
-            Violation::Failed(failed) if failed.lost_ratio > failed.given_up_ratio => Some(Metric::Lost),
-            Violation::Failed(_) => Some(Metric::GivenUp),
+            Violation::Failed(failed) if failed.lost_ratio > failed.given_up_ratio => Some(MetricKey::Lost),
+            Violation::Failed(_) => Some(MetricKey::GivenUp),
             Violation::Late { metric, .. } => Some(*metric),
-            Violation::LostUpdates(_) => Some(Metric::LostUpdates),
+            Violation::LostUpdates(_) => Some(MetricKey::LostUpdates),
             _ => None,
         }
     }
@@ -86,7 +86,7 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
         let ratio = unlimited(metric).filter(|ratio| *ratio > TOLERANCE)?;
         Some(Violation::Late { metric, ratio, key, allowed: allowed? })
     };
-    let is_backlog_timed = is_limited(Metric::BacklogDoneMax) || is_limited(Metric::CaughtUp);
+    let is_backlog_timed = is_limited(MetricKey::BacklogDoneMax) || is_limited(MetricKey::CaughtUp);
     let backlog_deadline = scenario.workload.backlog.and_then(|backlog| backlog.deadline);
     let failed = FailedWork::of(sample.runs);
     let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
@@ -104,10 +104,10 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
         failed.and_then(|failed| failed.beside(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
         (!is_growing).then(|| phase_overload(sample, steady)).flatten(),
-        late(Metric::LateRatio, "deadline", scenario.workload.blueprint.deadline),
-        late(Metric::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
-        late(Metric::LateStarts, "start_within", scenario.workload.start_within),
-        unlimited(Metric::LostUpdates).filter(|ratio| *ratio > 0.0).map(Violation::LostUpdates),
+        late(MetricKey::LateRatio, "deadline", scenario.workload.blueprint.deadline),
+        late(MetricKey::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
+        late(MetricKey::LateStarts, "start_within", scenario.workload.start_within),
+        unlimited(MetricKey::LostUpdates).filter(|ratio| *ratio > 0.0).map(Violation::LostUpdates),
     ];
     all.into_iter().flatten().collect()
 }
@@ -153,7 +153,7 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
         return None;
     }
     let hung_s =
-        HUNG_TIMES_MIN * sample.mean(Metric::TaskLatencyP50)?.max(scenario.workload.workflow_s_max());
+        HUNG_TIMES_MIN * sample.mean(MetricKey::TaskLatencyP50)?.max(scenario.workload.workflow_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
     let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
@@ -162,13 +162,14 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let is_counted =
         is_of_clients && !has_failures && closes_s - opens_s >= hung_s + HUNG_TIMES_MIN * think_s(sample);
     let ratios = sample.runs.iter().map(|run| {
-        let (counts, figure) = (run.summary.counts, |metric| run.summary.figures.get(metric));
+        let (counts, figure) = (run.summary.counts, |metric| run.summary.figures.value(metric));
         let all_count = if is_of_clients { client_count } else { counts.released as f64 };
         let censored = if is_drained { counts.censored as f64 / all_count } else { 0.0 };
-        let cycle_s =
-            figure(Metric::TaskLatencyMean).filter(|_| is_counted && figure(Metric::Overtaken).is_none());
-        let active =
-            cycle_s.zip(figure(Metric::Throughput)).map(|(latency_s, hz)| hz * (latency_s + think_s(sample)));
+        let cycle_s = figure(MetricKey::TaskLatencyMean)
+            .filter(|_| is_counted && figure(MetricKey::Overtaken).is_none());
+        let active = cycle_s
+            .zip(figure(MetricKey::Throughput))
+            .map(|(latency_s, hz)| hz * (latency_s + think_s(sample)));
         censored.max(1.0 - active.unwrap_or(all_count) / all_count)
     });
     let Estimate { mean: ratio, half_width, .. } = Estimate::of(&ratios.collect::<Vec<f64>>())?;
@@ -188,7 +189,7 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
         return None;
     }
     let is_down = fault.effect.is_outage();
-    let stopped = sample.estimate(Metric::Halted);
+    let stopped = sample.estimate(MetricKey::Halted);
     let stops_work = match (stopped, &fault.target) {
         _ if !is_down => stopped.is_some_and(|stopped| stopped.mean >= FAULTY_STOPPED_RATIO_MIN),
         (Some(stopped), _) => stopped.mean - stopped.half_width.unwrap_or(SINGLE_RUN_TOLERANCE) > TOLERANCE,
@@ -210,8 +211,8 @@ fn phase_overload(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Option<Violati
     if !is_asked || !steady.has_peak() || sample.has_large_backlog() {
         return None;
     }
-    let bottleneck = steady.bottleneck(Metric::BusiestResource)?;
-    let utilization = steady.utilization(Metric::BusiestResource)?;
+    let bottleneck = steady.bottleneck(MetricKey::BusiestResource)?;
+    let utilization = steady.utilization(MetricKey::BusiestResource)?;
     if utilization.mean - utilization.half_width.unwrap_or(0.0) <= 1.0 || !steady.is_linear(&bottleneck) {
         return None;
     }

@@ -1,8 +1,8 @@
 //! Bounds: each plane saturates where it says, and no sooner.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::swarm::Source;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 use ceiling_sim::replicate_seed;
 use ceiling_study::analysis::saturation;
 
@@ -12,7 +12,7 @@ use crate::sweep::{Sweep, load};
 
 /// How many times the bound N(D ÷ (Z + D) + b) = c closed clients drive a plane's busiest station to, in each of
 /// the runs; `None` if it states none.
-fn loads_at(scenario: &Scenario, agent_count: u32) -> Option<Vec<f64>> {
+fn loads_at(scenario: &Model, agent_count: u32) -> Option<Vec<f64>> {
     let plane = &scenario.topologies[0].coordination;
     let solve_s = scenario.workload.task.solve_s_mean();
     let source = Source::Closed { client_count: agent_count };
@@ -40,7 +40,7 @@ fn least(values: &[f64]) -> f64 {
 
 /// The smallest size at which closed clients drive a plane to a multiple of its bound, by what is made of its runs;
 /// loads grow with the size.
-fn size_at(scenario: &Scenario, multiple: f64, of_runs: fn(&[f64]) -> f64) -> Option<u32> {
+fn size_at(scenario: &Model, multiple: f64, of_runs: fn(&[f64]) -> f64) -> Option<u32> {
     let is_enough = |agent_count: u32| Some(of_runs(&loads_at(scenario, agent_count)?) >= multiple);
     is_enough(1)?;
     let mut above = (0..17).map(|exponent| 1 << exponent).find(|size| is_enough(*size) == Some(true))?;
@@ -59,7 +59,7 @@ fn busy_at(text: &str, overrides: &[&str], multiple: f64, of_runs: fn(&[f64]) ->
     let size = format!("agents=[{agent_count}]");
     let length: &[&str] = if agent_count > 2_000 { &["duration=16 s", "warm_up=8 s"] } else { &[] };
     let sweep = Sweep::of_text(text, &[overrides, length, &[size.as_str()]].concat());
-    Some(of_runs(&sweep.cells[0].figures(Metric::HottestStation)))
+    Some(of_runs(&sweep.cells[0].values_of(MetricKey::HottestStation)))
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn every_plane_is_without_a_steady_state_beyond_its_rate() {
         let rate_hz = 1.3 * f64::from(bound.cores) / bound.demand_s / largest_ratio;
         let rate = format!("workload.arrivals.poisson.rate={rate_hz:.3} /s");
         let sweep = Sweep::of_text(&text, &[&rate, "agents=[2000]", "drain=10 s"]);
-        let busy = sweep.mean("pair", 2_000, Metric::HottestStation);
+        let busy = sweep.mean("pair", 2_000, MetricKey::HottestStation);
         assert!(busy > 0.98, "{pair}: {busy} busy at 1.3 × its rate");
         assert_eq!(sweep.cells[0].status(), RunStatus::NoSteadyState, "{pair}");
     }

@@ -1,7 +1,7 @@
 //! Traced: what a task is said to have gone through is all of its latency, under every plane.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{Part, TaskAddress};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, run, trace};
 
@@ -48,7 +48,7 @@ fn the_entries_of_a_trace_are_its_latency() {
         // Asked for by its address, it is the same.
         assert_eq!(traced(Some(slowest.task.task)).as_ref(), Some(&slowest), "{case}");
         // No other one took longer.
-        let longest_s = summary.figures.get(Metric::TaskLatencyMax).expect("tasks were completed");
+        let longest_s = summary.figures.value(MetricKey::TaskLatencyMax).expect("tasks were completed");
         let own_s = (slowest.task.completed_at - slowest.task.released_at).as_s();
         assert!(summary.counts.censored > 0 || own_s == longest_s, "{case}: {own_s} s, and {longest_s} s");
     }

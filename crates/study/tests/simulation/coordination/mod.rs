@@ -4,7 +4,7 @@ mod profiles;
 mod shards;
 mod trees;
 
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 
 use crate::sweep::Sweep;
 
@@ -113,8 +113,8 @@ fn assert_same(hub: &RunSummary, plane: &RunSummary, place: &str) {
     assert!(hub.counts.completed > 0, "{place}: nothing was completed");
     assert_eq!(hub.digest, plane.digest, "{place}");
     assert_eq!(hub.counts, plane.counts, "{place}");
-    for metric in Metric::ALL {
-        let [one, other] = [hub, plane].map(|run| run.figures.get(*metric).map(f64::to_bits));
+    for metric in MetricKey::ALL {
+        let [one, other] = [hub, plane].map(|run| run.figures.value(*metric).map(f64::to_bits));
         assert_eq!(one, other, "{place}: {}", metric.name());
     }
     let (shared, own) = plane.traffic.split_at(hub.traffic.len());

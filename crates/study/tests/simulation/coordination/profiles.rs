@@ -1,6 +1,6 @@
 //! Profiles: a log that costs what a real server was measured to cost.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::ServiceProfile;
 
 use crate::sweep::Sweep;
@@ -21,7 +21,7 @@ fn costs(spine: &str) -> [f64; 2] {
         "#
     );
     let sweep = Sweep::of_text(&text, &[]);
-    [Metric::StationServiceMean, Metric::ReplicationMean].map(|metric| sweep.mean("log", 1, metric))
+    [MetricKey::StationServiceMean, MetricKey::ReplicationMean].map(|metric| sweep.mean("log", 1, metric))
 }
 
 #[track_caller]

@@ -1,6 +1,6 @@
 //! Shards: hubs that divide the agents.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::assert_is_the_hub;
 use crate::sweep::Sweep;
@@ -47,11 +47,11 @@ fn step(name: &str, role: &str, after: &str, solve: &str) -> String {
 }
 
 /// Mean figures of a workflow at two shards, and the share of the workflows that enter at the other one.
-fn traced(steps: &[String], assignment: &str, direct_count: f64) -> (impl Fn(Metric) -> f64, f64) {
+fn traced(steps: &[String], assignment: &str, direct_count: f64) -> (impl Fn(MetricKey) -> f64, f64) {
     let overrides = [format!("topology.assignment={assignment}")];
     let text = format!("{TWO}{}", steps.concat());
     let sweep = Sweep::of_text(&text, &overrides.each_ref().map(String::as_str));
-    let entered = sweep.mean("shards", 2, Metric::Messages) - direct_count;
+    let entered = sweep.mean("shards", 2, MetricKey::Messages) - direct_count;
     assert!((0.01..0.99).contains(&entered), "some enter here and some there: {entered}");
     (move |metric| sweep.mean("shards", 2, metric), entered)
 }
@@ -74,10 +74,10 @@ fn a_hand_off_to_another_shard_is_a_message_and_a_visit() {
         let (mean, entered) = traced(&steps, assignment, 10.0);
         // Submit 2 + 10 + 1 ms; each of three results 2 + 20 + 1; each transfer 2 + 5 + 1.
         let service_s = 0.013 + 3.0 * 0.023 + (2.0 + entered) * 0.008;
-        assert_close(mean(Metric::CoordinationCpu), service_s);
-        assert_close(mean(Metric::StationServiceMean), service_s);
-        assert_close(mean(Metric::WireMean), (10.0 + entered) * 0.1);
-        assert_close(mean(Metric::TaskLatencyMean), 6.0 + service_s + (10.0 + entered) * 0.1);
+        assert_close(mean(MetricKey::CoordinationCpu), service_s);
+        assert_close(mean(MetricKey::StationServiceMean), service_s);
+        assert_close(mean(MetricKey::WireMean), (10.0 + entered) * 0.1);
+        assert_close(mean(MetricKey::TaskLatencyMean), 6.0 + service_s + (10.0 + entered) * 0.1);
     }
 }
 
@@ -95,10 +95,10 @@ fn a_join_is_gathered_at_its_own_shard() {
         // The result of `plan` takes an instruction and a transfer along, that of `left` nothing: it is none of the
         // others' business that `end` still waits.
         let visits_s = [0.013, 0.024, 0.022, 0.008, 0.023, 0.008, 0.023];
-        assert_close(mean(Metric::CoordinationCpu), visits_s.iter().sum::<f64>() + entered * 0.008);
+        assert_close(mean(MetricKey::CoordinationCpu), visits_s.iter().sum::<f64>() + entered * 0.008);
         // Through `right`: all but the visit of `left`, and its two messages.
         let (service_s, wire_s) = (0.099 + entered * 0.008, (10.0 + entered) * 0.1);
-        assert_close(mean(Metric::TaskLatencyMean), 1.0 + 4.0 + 3.0 + service_s + wire_s);
+        assert_close(mean(MetricKey::TaskLatencyMean), 1.0 + 4.0 + 3.0 + service_s + wire_s);
     }
 }
 
@@ -112,7 +112,7 @@ fn each_of_several_ends_tells_the_client() {
     // A submit, three instructions and results, a transfer, two final messages.
     let (mean, entered) = traced(&steps, "any_idle", 10.0);
     let service_s = 0.013 + 0.024 + 0.023 + entered * 0.008;
-    assert_close(mean(Metric::TaskLatencyMean), 10.0 + service_s + (6.0 + entered) * 0.1);
+    assert_close(mean(MetricKey::TaskLatencyMean), 10.0 + service_s + (6.0 + entered) * 0.1);
 }
 
 /// An open task waits for the agents of its own shard, whoever is idle elsewhere.
@@ -136,11 +136,11 @@ fn a_task_waits_in_its_shard_while_others_are_idle() {
         coordination.sharded_hub = { shards = 4, points = 2000, hub = { result = "0 s" } }
     "#;
     let sweep = Sweep::of_text(text, &[]);
-    let [hub, shards] = ["hub", "shards"].map(|name| sweep.mean(name, 12, Metric::WaitForAgentMean));
+    let [hub, shards] = ["hub", "shards"].map(|name| sweep.mean(name, 12, MetricKey::WaitForAgentMean));
     // M/M/12 at half load waits 0.0037 s; twelve agents in four shards are 3 on average, and M/M/3 waits 0.16 s.
     assert!((hub / 0.0037 - 1.0).abs() < 0.1, "{hub} s");
     assert!(shards > 0.15, "{shards} s");
-    let busy = ["hub", "shards"].map(|name| sweep.mean(name, 12, Metric::AgentsBusy));
+    let busy = ["hub", "shards"].map(|name| sweep.mean(name, 12, MetricKey::AgentsBusy));
     assert!((busy[0] - 0.5).abs() < 0.01, "{busy:?}");
 }
 
@@ -170,6 +170,6 @@ fn work_that_its_home_cannot_do_is_spread_over_all_who_can() {
         coordination.sharded_hub = { shards = 100, hub.result = "0 s" }
     "#;
     // Four are led by shards of their own: M/M/1 at one half.
-    let latency_s = Sweep::of_text(text, &[]).mean("shards", 404, Metric::TaskLatencyMean);
+    let latency_s = Sweep::of_text(text, &[]).mean("shards", 404, MetricKey::TaskLatencyMean);
     assert!((latency_s - 2.0).abs() < 0.2, "{latency_s} s");
 }

@@ -1,6 +1,6 @@
 //! Trees: hubs below hubs.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::assert_is_the_hub;
 use crate::sweep::Sweep;
@@ -49,17 +49,17 @@ fn a_submitted_task_is_granted_to_a_leaf_that_has_asked() {
     let mean = |metric| sweep.mean("tree", 2, metric);
     // Requests lie with the root. Submit 100 ms; root 2 + 10 + 1 ms; grant 100 ms; leaf 2 + 1 ms, and 1 ms more as it
     // asks again for the agent that is idle still, or was; instruction and result 100 ms each; leaf 2 + 20 ms.
-    let messages = mean(Metric::Messages);
+    let messages = mean(MetricKey::Messages);
     // Submit, grant, instruction, result, and a request, for each task.
     assert!((messages - 5.0).abs() < 0.2, "{messages}");
-    assert_close(mean(Metric::WireMean), 0.4);
-    assert_close(mean(Metric::DecideMean), 1.0);
-    let service_s = mean(Metric::StationServiceMean);
+    assert_close(mean(MetricKey::WireMean), 0.4);
+    assert_close(mean(MetricKey::DecideMean), 1.0);
+    let service_s = mean(MetricKey::StationServiceMean);
     assert!(
         (0.013 + 0.003 + 0.022..=0.013 + 0.004 + 0.022 + 0.001 + 1e-9).contains(&service_s),
         "{service_s}"
     );
-    let parts_s = [Metric::WaitForAgentMean, Metric::StationWaitMean].map(mean);
+    let parts_s = [MetricKey::WaitForAgentMean, MetricKey::StationWaitMean].map(mean);
     assert!(parts_s[0] < 0.02, "agents are idle: {parts_s:?}");
 }
 
@@ -71,11 +71,19 @@ fn permissions_are_granted_by_the_quota() {
     // A cycle: instruction 100, decision 1000, result 100, and at the leaf 2 + 20 + 1 ms, every other time 1 ms more
     // for a request and, while the agent decides, 2 ms for a grant. At the root 2 + 30 + 1 ms every other time.
     let cycle_s = 0.1 + 1.0 + 0.1 + 0.023 + 0.0005;
-    assert!((mean(Metric::Throughput) * cycle_s / 2.0 - 1.0).abs() < 1e-3, "{}", mean(Metric::Throughput));
+    assert!(
+        (mean(MetricKey::Throughput) * cycle_s / 2.0 - 1.0).abs() < 1e-3,
+        "{}",
+        mean(MetricKey::Throughput)
+    );
     // Half a request and half a grant for each task, beside its instruction and its result.
-    assert!((mean(Metric::Messages) - 3.0).abs() < 5e-3);
+    assert!((mean(MetricKey::Messages) - 3.0).abs() < 5e-3);
     let cpu_s = 0.023 + (0.001 + 0.002 + 0.033) / 2.0;
-    assert!((mean(Metric::CoordinationCpu) / cpu_s - 1.0).abs() < 5e-3, "{}", mean(Metric::CoordinationCpu));
+    assert!(
+        (mean(MetricKey::CoordinationCpu) / cpu_s - 1.0).abs() < 5e-3,
+        "{}",
+        mean(MetricKey::CoordinationCpu)
+    );
 }
 
 /// With permissions for one task at a time, every other instruction waits for the root.
@@ -98,12 +106,12 @@ fn a_task_without_permission_waits_for_the_root() {
     let (request_s, cycle_s) = (0.2 + 1.503 + 0.003, 1.2 + 0.023);
     let period_s = (request_s + cycle_s) / 2.0;
     let is_near = |found: f64, expected: f64| (found - expected).abs() < 0.005;
-    assert!(is_near(2.0 / mean(Metric::Throughput), period_s), "{}", mean(Metric::Throughput));
-    assert!(is_near(mean(Metric::TaskLatencyMean), period_s));
+    assert!(is_near(2.0 / mean(MetricKey::Throughput), period_s), "{}", mean(MetricKey::Throughput));
+    assert!(is_near(mean(MetricKey::TaskLatencyMean), period_s));
     // Half of the tasks wait for a grant that is at the root still, and then on the wire for 100 ms.
-    assert!(is_near(mean(Metric::WireMean), 0.2 + 0.1 / 2.0), "{}", mean(Metric::WireMean));
-    assert_close(mean(Metric::WaitForAgentMean), 0.0);
-    assert!(is_near(mean(Metric::StationServiceMean), period_s - 1.0 - 0.25));
+    assert!(is_near(mean(MetricKey::WireMean), 0.2 + 0.1 / 2.0), "{}", mean(MetricKey::WireMean));
+    assert_close(mean(MetricKey::WaitForAgentMean), 0.0);
+    assert!(is_near(mean(MetricKey::StationServiceMean), period_s - 1.0 - 0.25));
 }
 
 fn step(name: &str, role: &str, after: &str, solve: &str) -> String {
@@ -131,11 +139,11 @@ fn a_hand_off_goes_over_the_lowest_common_hub() {
         let sweep = Sweep::of_text(&text, &overrides);
         let mean = |metric| sweep.mean("tree", 2, metric);
         // Submit to the root, a transfer down; from leaf to leaf two transfers each; instructions, results, final.
-        assert_close(mean(Metric::Messages), 1.0 + 1.0 + 2.0 * 2.0 + 3.0 * 2.0 + 1.0);
+        assert_close(mean(MetricKey::Messages), 1.0 + 1.0 + 2.0 * 2.0 + 3.0 * 2.0 + 1.0);
         // Submit 2 + 10 + 1 ms; three results 2 + 20 + 1 ms; five transfers 2 + 5 + 1 ms.
         let service_s = 0.013 + 3.0 * 0.023 + 5.0 * 0.008;
-        assert_close(mean(Metric::CoordinationCpu), service_s);
-        assert_close(mean(Metric::TaskLatencyMean), 6.0 + service_s + 1.3);
-        assert_close(mean(Metric::WireMean), 1.3);
+        assert_close(mean(MetricKey::CoordinationCpu), service_s);
+        assert_close(mean(MetricKey::TaskLatencyMean), 6.0 + service_s + 1.3);
+        assert_close(mean(MetricKey::WireMean), 1.3);
     }
 }

@@ -1,7 +1,7 @@
 //! Deliveries: what becomes of packets that the wire loses.
 
-use ceiling_core::metrics::Metric::{Coverage, Messages, RetryMean, RoutingHops};
-use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_core::metrics::MetricKey::{Coverage, Messages, RetryMean, RoutingHops};
+use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_study::analysis::Estimate;
 
 use crate::sweep::Sweep;
@@ -41,8 +41,8 @@ fn told(settings: &[&str]) -> Sweep {
     sweep
 }
 
-fn estimate(sweep: &Sweep, metric: Metric) -> Estimate {
-    let figures = sweep.cells[0].figures(metric);
+fn estimate(sweep: &Sweep, metric: MetricKey) -> Estimate {
+    let figures = sweep.cells[0].values_of(metric);
     Estimate::with_confidence(&figures, 0.999).unwrap_or_else(|| panic!("no {}", metric.name()))
 }
 
@@ -78,7 +78,7 @@ fn what_is_sent_once_is_lost_once_and_for_all() {
             assert_eq!(per_task(lossy, kind), per_task(lossless, kind), "{kind}");
         }
         assert!(lossy.counts.dropped > 0);
-        assert_eq!(lossy.figures.get(RetryMean), Some(0.0));
+        assert_eq!(lossy.figures.value(RetryMean), Some(0.0));
     }
 }
 

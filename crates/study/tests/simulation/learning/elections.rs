@@ -1,7 +1,7 @@
 //! Elections: wrong outcomes and whom they reach, what becomes of reuses, and how it is told.
 
 use ceiling_core::metrics::Manner::{Reused, Solved};
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     ErrorLifeMean, ErrorReachMax, ErrorReachMean, FailedReuse, ProblemsMastered, WrongAnswers, WrongOfOthers,
     WrongSpread,
 };

@@ -1,7 +1,7 @@
 //! Holders: copies of a bucket, who answers from them, and what is left when a holder goes.
 
 use ceiling_core::metrics::Manner::{Reused, Solved};
-use ceiling_core::metrics::Metric::{HottestStation, Reuse, RoutingHops};
+use ceiling_core::metrics::MetricKey::{HottestStation, Reuse, RoutingHops};
 use ceiling_core::metrics::RunSummary;
 
 use super::ring::{Ring, keys};

@@ -2,7 +2,7 @@
 //! seconds later." What "The Coordination Ceiling in Agentic AI" says of it, to the nanosecond.
 
 use ceiling_core::metrics::Manner::{self, Reused, Solved};
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     ConcurrentDuplicates, Copies, Coverage, RedundantByOthers, RedundantMind, RedundantSolves, Reuse, Solves,
     StationServiceMean, StationWaitMean, TaskLatencyMean, WireMean,
 };

@@ -1,6 +1,6 @@
 //! Kademlia: distances by XOR once more, by their definition and slowly.
 
-use ceiling_core::metrics::Metric::{RoutingHops, TaskLatencyMean};
+use ceiling_core::metrics::MetricKey::{RoutingHops, TaskLatencyMean};
 use ceiling_core::random::mixed;
 
 use super::ring::{Ring, keys};

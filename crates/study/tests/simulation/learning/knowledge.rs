@@ -1,7 +1,7 @@
 //! Knowledge: what an agent makes of an outcome: whether it is tried, how long that takes, what comes of it.
 
 use ceiling_core::metrics::Manner::{Reused, Solved, SolvedAfterReuse};
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     Cost, DecideMean, FailedReuse, InputTokens, OutputTokens, RedundantAfterFailedReuse, RedundantByItself,
     RedundantMind, RedundantSolves, Reuse, RightPerMind, Solves, WrongAnswers, WrongSpread,
 };

@@ -1,7 +1,7 @@
 //! Memories: how long an agent and a hub keep an outcome, and which.
 
 use ceiling_core::metrics::Manner::{self, Reused, Solved};
-use ceiling_core::metrics::Metric::{PathsRealised, RedundantByItself, Reuse};
+use ceiling_core::metrics::MetricKey::{PathsRealised, RedundantByItself, Reuse};
 use ceiling_core::metrics::RunSummary;
 
 use super::{

@@ -21,7 +21,7 @@ mod stores;
 
 use std::fs;
 
-use ceiling_core::metrics::{DecisionRecord, Manner, Metric, RunSummary};
+use ceiling_core::metrics::{DecisionRecord, Manner, MetricKey, RunSummary};
 use ceiling_study::experiment::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
@@ -82,8 +82,8 @@ fn run_of(text: &str, settings: &[&str]) -> RunSummary {
     sweep.summaries().next().expect("there is a run").clone()
 }
 
-fn figure(summary: &RunSummary, metric: Metric) -> f64 {
-    summary.figures.get(metric).unwrap_or_else(|| panic!("no {}", metric.name()))
+fn figure(summary: &RunSummary, metric: MetricKey) -> f64 {
+    summary.figures.value(metric).unwrap_or_else(|| panic!("no {}", metric.name()))
 }
 
 /// The decision about the arrival of this number.
@@ -109,7 +109,7 @@ fn decided_at(summary: &RunSummary, number: u32) -> u64 {
 }
 
 /// Holds a figure in seconds to nanoseconds.
-fn assert_ns(summary: &RunSummary, metric: Metric, expected_ns: f64) {
+fn assert_ns(summary: &RunSummary, metric: MetricKey, expected_ns: f64) {
     let found_ns = figure(summary, metric) * 1e9;
     let name = metric.name();
     assert!(
@@ -118,7 +118,7 @@ fn assert_ns(summary: &RunSummary, metric: Metric, expected_ns: f64) {
     );
 }
 
-fn assert_close(summary: &RunSummary, metric: Metric, expected: f64) {
+fn assert_close(summary: &RunSummary, metric: MetricKey, expected: f64) {
     let found = figure(summary, metric);
     let name = metric.name();
     assert!((found - expected).abs() < 1e-9, "{name}: {found} where {expected} was worked out");

@@ -1,6 +1,6 @@
 //! Paths: which pairs of agents can use, and have used, what one of them found out.
 
-use ceiling_core::metrics::Metric::{Coverage, PathsPotential, PathsRealised, Reuse};
+use ceiling_core::metrics::MetricKey::{Coverage, PathsPotential, PathsRealised, Reuse};
 use ceiling_core::metrics::{PathCount, RunSummary};
 
 use super::{FREE_HUB, Tiny, assert_close};
@@ -49,7 +49,7 @@ fn how_far_outcomes_spread_does_not_depend_on_the_slowest_task() {
         let rows = format!("0,1,7\n{slow}30,1,7");
         let spread = |settings: &[&str]| {
             let summary = Tiny { agent_count: 3, rows: &rows, planes: &planes, settings }.run();
-            [Coverage, PathsRealised].map(|metric| summary.figures.get(metric))
+            [Coverage, PathsRealised].map(|metric| summary.figures.value(metric))
         };
         // Nobody but the first agent has emitted anything in the window.
         let followed = spread(&["duration=20 s", "drain=15 s"]);

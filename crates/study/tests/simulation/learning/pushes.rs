@@ -1,7 +1,9 @@
 //! Pushes: who has asked to be told, is told, as long as the lease lasts.
 
 use ceiling_core::metrics::Manner::{Reused, Solved};
-use ceiling_core::metrics::Metric::{ConcurrentDuplicates, Copies, Coverage, PathsRealised, PropagationMean};
+use ceiling_core::metrics::MetricKey::{
+    ConcurrentDuplicates, Copies, Coverage, PathsRealised, PropagationMean,
+};
 use ceiling_core::metrics::RunSummary;
 
 use super::ring::problem_kept_by;

@@ -1,6 +1,6 @@
 //! Questions: what a pull takes over a ring, where each band has its own way to go.
 
-use ceiling_core::metrics::Metric::{RoutingHops, TaskLatencyMean, WireMean};
+use ceiling_core::metrics::MetricKey::{RoutingHops, TaskLatencyMean, WireMean};
 
 use super::ring::{Ring, keys, problem_apart};
 use super::{HANDLE, MS, REUSE, S, SEND, Tiny, US, WIRE, assert_close, assert_ns, decided_at, decision};

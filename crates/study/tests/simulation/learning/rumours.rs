@@ -1,7 +1,7 @@
 //! Rumours: what reaches everybody, at once or from mouth to mouth.
 
 use ceiling_core::metrics::Manner::{self, Reused, Solved};
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     Copies, Coverage, Messages, PathsPotential, PathsRealised, PropagationMean,
 };
 use ceiling_core::metrics::RunSummary;

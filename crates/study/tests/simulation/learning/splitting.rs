@@ -1,6 +1,6 @@
 //! Splitting: a hot bucket stays with its rendezvous agent, or is divided as far as signatures differ.
 
-use ceiling_core::metrics::Metric::{HottestStation, Messages};
+use ceiling_core::metrics::MetricKey::{HottestStation, Messages};
 use ceiling_core::random::mixed;
 
 use super::{FREE_HUB, Tiny, figure};

@@ -1,7 +1,7 @@
 //! Stores: what a shared store knows, from when on, and for how long.
 
 use ceiling_core::metrics::Manner::{self, Reused, Solved};
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     Coordinators, Coverage, HubCpu, PathsPotential, PathsRealised, RedundantSolves, Reuse, Solves,
     StateBytesMax, StationServiceMean, StationWaitMean, TaskLatencyMean, WireMean,
 };

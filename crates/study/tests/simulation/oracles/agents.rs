@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     AgentsBusy, TaskLatencyMean, TaskLatencyP50, TaskLatencyP90, TaskLatencyP99, Throughput, WaitForAgentMean,
 };
 

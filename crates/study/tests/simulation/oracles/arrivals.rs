@@ -1,6 +1,6 @@
 //! Arrivals: processes that are not Poisson, and stretches of time that are not alike.
 
-use ceiling_core::metrics::Metric::{HubCpu, HubWaitMean, HubWaitP99, HubWaitRatio};
+use ceiling_core::metrics::MetricKey::{HubCpu, HubWaitMean, HubWaitP99, HubWaitRatio};
 
 use super::assert_agrees;
 use super::theory::gi_m_1_wait_ratio;

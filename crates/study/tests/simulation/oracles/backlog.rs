@@ -1,6 +1,6 @@
 //! Backlog: work that waits at the beginning, and when the last of it is done.
 
-use ceiling_core::metrics::Metric::{BacklogDoneMax, BacklogDoneP50, BacklogDoneP90, CaughtUp};
+use ceiling_core::metrics::MetricKey::{BacklogDoneMax, BacklogDoneP50, BacklogDoneP90, CaughtUp};
 use ceiling_core::metrics::RunStatus;
 
 use super::assert_agrees;
@@ -64,7 +64,7 @@ fn workers_catch_up_while_more_work_comes() {
     assert_agrees(&sweep, "workers", 50, &[(CaughtUp, 4950.0 / (50.0 / 9.0 - 3.0))]);
     for agents in [25, 30] {
         let cell = sweep.cell("workers", agents);
-        assert!(cell.figures(CaughtUp).iter().all(|after_s| *after_s == 7200.0), "{agents} caught up");
+        assert!(cell.values_of(CaughtUp).iter().all(|after_s| *after_s == 7200.0), "{agents} caught up");
         assert_ne!(cell.status(), RunStatus::Complete);
     }
     let gate = [
@@ -76,6 +76,6 @@ fn workers_catch_up_while_more_work_comes() {
     let gated = Sweep::of_text(text, &gate);
     let cell = gated.cell("workers", 50);
     assert_eq!(cell.status(), RunStatus::NoSteadyState);
-    let mean_s = cell.estimate(CaughtUp).expect("the workers catch up").mean;
+    let mean_s = cell.estimate_of(CaughtUp).expect("the workers catch up").mean;
     assert!((mean_s / (4950.0 / (50.0 / 9.0 - 3.0)) - 1.0).abs() < 0.015, "{mean_s} s");
 }

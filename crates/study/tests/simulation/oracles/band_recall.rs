@@ -1,6 +1,6 @@
 //! Band recall: which similar problems share a bucket.
 
-use ceiling_core::metrics::Metric::Reuse;
+use ceiling_core::metrics::MetricKey::Reuse;
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::{PLAINLY, Sweep, load_file};
@@ -49,7 +49,7 @@ fn a_similar_problem_is_found_if_it_shares_a_bucket() {
 fn assert_misses_are_rare(sweep: &Sweep, cut: &str, theory: f64) {
     let summaries = sweep.summaries().map(|summary| {
         let decided = summary.counts.completed as f64;
-        (decided, decided * (1.0 - summary.figures.get(Reuse).expect("there were decisions")))
+        (decided, decided * (1.0 - summary.figures.value(Reuse).expect("there were decisions")))
     });
     let (decided, missed) = summaries.fold((0.0, 0.0), |sum, next| (sum.0 + next.0, sum.1 + next.1));
     let expected = decided * (1.0 - theory);

@@ -1,6 +1,6 @@
 //! Binding: who is given a step before anybody knows whose turn it would be, and who comes to work with whom.
 
-use ceiling_core::metrics::Metric::{Links, TaskLatencyMean};
+use ceiling_core::metrics::MetricKey::{Links, TaskLatencyMean};
 
 use super::assert_agrees;
 use crate::sweep::Sweep;

@@ -1,6 +1,8 @@
 //! Broadcast: when the inboxes of all are full.
 
-use ceiling_core::metrics::Metric::{CoordinationCpu, InboxBusyP50, Links, LinksError, Messages, Throughput};
+use ceiling_core::metrics::MetricKey::{
+    CoordinationCpu, InboxBusyP50, Links, LinksError, Messages, Throughput,
+};
 use ceiling_core::metrics::RunStatus;
 
 use super::{assert_agrees, assert_is_felt};
@@ -35,7 +37,7 @@ fn below_its_bound_an_inbox_is_as_busy_as_its_messages_say() {
 fn beyond_its_bound_every_inbox_is_full_and_nobody_waits_for_it() {
     let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &["agents=[53]"]);
     assert!((busy_ratio(53) - 1.3).abs() < 1e-9);
-    let busy = sweep.cell("broadcast", 53).figures(InboxBusyP50);
+    let busy = sweep.cell("broadcast", 53).values_of(InboxBusyP50);
     assert!(busy.iter().all(|busy| *busy > 0.98), "{busy:?}");
     assert_agrees(&sweep, "broadcast", 53, &[(Throughput, 53.0 / CYCLE_S)]);
 }
@@ -43,8 +45,8 @@ fn beyond_its_bound_every_inbox_is_full_and_nobody_waits_for_it() {
 #[test]
 fn ten_agents_that_all_talk_have_45_links() {
     let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &["agents=[10]", "replicates=2"]);
-    assert_eq!(sweep.cell("broadcast", 10).figures(Links), [45.0; 2]);
-    assert_eq!(sweep.cell("broadcast", 10).figures(LinksError), [0.0; 2]);
+    assert_eq!(sweep.cell("broadcast", 10).values_of(Links), [45.0; 2]);
+    assert_eq!(sweep.cell("broadcast", 10).values_of(LinksError), [0.0; 2]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Calls that fail, hang or are given up, as birth and death and as chances.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     CallFailures, DecideMean, GivenUp, ProviderBusy, TaskLatencyMean, Throughput, WastedMind,
 };
 use ceiling_study::experiment::Execution;

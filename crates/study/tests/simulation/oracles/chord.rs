@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{self, Messages, RoutingHops};
+use ceiling_core::metrics::MetricKey::{self, Messages, RoutingHops};
 use ceiling_core::metrics::RunSummary;
 
 use super::{assert_agrees, assert_is_felt};
@@ -16,8 +16,8 @@ const HOPS: [(u32, f64); 3] = [(256, 4.836), (1_024, 5.856), (4_096, 6.860)];
 /// Each task tells its outcome and its interest, each of them to the rendezvous agents of two bands.
 const ROUTED_PER_TASK: f64 = 4.0;
 
-fn figure(summary: &RunSummary, metric: Metric) -> f64 {
-    summary.figures.get(metric).unwrap_or_else(|| panic!("no {}", metric.name()))
+fn figure(summary: &RunSummary, metric: MetricKey) -> f64 {
+    summary.figures.value(metric).unwrap_or_else(|| panic!("no {}", metric.name()))
 }
 
 /// Messages of the planes' kinds that are routed, per task.
@@ -64,7 +64,7 @@ fn every_hop_of_a_question_is_a_job_of_an_inbox() {
         assert!((ROUTED_PER_TASK * hops - messages).abs() < 1e-9, "{hops} hops, {messages} messages");
         assert_eq!((summary.counts.in_flight, summary.counts.dropped), (0, 0));
         // Every message is sent by somebody and handled by somebody.
-        let cpu_s = figure(summary, Metric::CoordinationCpu);
+        let cpu_s = figure(summary, MetricKey::CoordinationCpu);
         let all_messages = figure(summary, Messages);
         assert!((cpu_s - 0.005 * all_messages).abs() < 1e-9, "{cpu_s} s for {all_messages} messages");
     }

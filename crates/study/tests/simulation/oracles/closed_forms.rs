@@ -1,6 +1,6 @@
 //! Closed forms: what the program says of the theory of scenarios in which not everything is plain.
 
-use ceiling_core::metrics::Metric::{HottestStation, Throughput};
+use ceiling_core::metrics::MetricKey::{HottestStation, Throughput};
 use ceiling_study::analysis::{closed_form_ceiling, predict, saturation};
 
 use super::assert_agrees;

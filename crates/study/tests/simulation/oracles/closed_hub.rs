@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{HubCpu, HubTimeMean, Throughput};
+use ceiling_core::metrics::MetricKey::{HubCpu, HubTimeMean, Throughput};
 use ceiling_study::analysis::{predict, saturation};
 
 use super::assert_agrees;

@@ -1,6 +1,6 @@
 //! Demands: each that can be written moves the result, and by as much as theory says.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     self, CoordinationCpu, CoordinationLatencyMean, DecideMean, HubCpu, HubTimeMean, HubWaitMean,
     StationServiceMean, StationWaitMean, TaskLatencyMax, TaskLatencyMean, Throughput, WireMean,
 };
@@ -10,7 +10,7 @@ use super::{Comparison, assert_agrees};
 use crate::sweep::{Sweep, load_file};
 
 /// Runs a shipped oracle with one demand changed: every one of its figures must leave its theory.
-fn assert_moves(file: &str, topology: &str, agent_count: u32, demand: &str, theory: &[(Metric, f64)]) {
+fn assert_moves(file: &str, topology: &str, agent_count: u32, demand: &str, theory: &[(MetricKey, f64)]) {
     let brief = ["replicates=5", "duration=2000 s", &format!("agents=[{agent_count}]"), demand];
     let sweep = Sweep::of_file(file, &brief);
     for claim in theory {

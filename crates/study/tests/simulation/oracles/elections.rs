@@ -1,7 +1,7 @@
 //! Elections: a majority of several reports, a choice between two definitions of similarity, and one between two
 //! networks. Each has an exact answer.
 
-use ceiling_core::metrics::Metric::{self, FirstNetwork, FirstSimilarity, Reuse, WrongSpread};
+use ceiling_core::metrics::MetricKey::{self, FirstNetwork, FirstSimilarity, Reuse, WrongSpread};
 
 use super::{Comparison, assert_agrees, assert_all_agree};
 use crate::sweep::Sweep;
@@ -48,7 +48,7 @@ fn a_majority_is_wrong_as_often_as_the_binomial_tail_says() {
     let comparisons = [(3, "40 %", 0.4), (5, "30 %", 0.3)].map(|(quorum, wrong, q)| {
         let sweep = majority(quorum, wrong);
         let ratio = |summary: &ceiling_core::metrics::RunSummary| {
-            let of = |metric: Metric| summary.figures.get(metric).expect("there were reuses");
+            let of = |metric: MetricKey| summary.figures.value(metric).expect("there were reuses");
             of(WrongSpread) / of(Reuse)
         };
         let figures: Vec<f64> = sweep.summaries().map(ratio).collect();

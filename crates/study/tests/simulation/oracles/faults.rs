@@ -1,6 +1,6 @@
 //! Faults: a station that breaks down as theory knows it, and what a crash takes with it.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     Availability, Halted, HubCpu, Lost, Recovery, TaskLatencyMean, Throughput,
 };
 use ceiling_study::experiment::Execution;

@@ -1,6 +1,6 @@
 //! Fork and join: a workflow that is done when the last of its parallel steps is.
 
-use ceiling_core::metrics::Metric::{DecideMean, TaskLatencyMean, Throughput};
+use ceiling_core::metrics::MetricKey::{DecideMean, TaskLatencyMean, Throughput};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;

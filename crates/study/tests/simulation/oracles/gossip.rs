@@ -1,6 +1,6 @@
 //! Gossip: how many rounds a rumour takes to reach everybody.
 
-use ceiling_core::metrics::Metric::{Copies, InboxBusyP50, Messages};
+use ceiling_core::metrics::MetricKey::{Copies, InboxBusyP50, Messages};
 use ceiling_core::metrics::RunSummary;
 
 use super::assert_agrees;
@@ -8,7 +8,7 @@ use crate::sweep::Sweep;
 
 /// Agents other than the first that have heard the rumour: a message brings it to somebody new, or a copy.
 fn told_count(summary: &RunSummary) -> u32 {
-    let figure = |metric| summary.figures.get(metric).expect("the task was completed");
+    let figure = |metric| summary.figures.value(metric).expect("the task was completed");
     assert_eq!((summary.counts.completed, summary.counts.in_flight), (1, 0));
     (figure(Messages) - figure(Copies)).round() as u32
 }
@@ -79,6 +79,6 @@ fn who_always_has_news_is_as_busy_as_its_rounds_say() {
     let below = told("agent.send=20 ms", 10);
     assert_agrees(&below, "rumour", 50, &[(InboxBusyP50, 10.0 * 0.07)]);
     // 20 × 65 ms in each second: 1.3 × what an inbox can do.
-    let beyond = told("agent.send=15 ms", 20).cell("rumour", 50).figures(InboxBusyP50);
+    let beyond = told("agent.send=15 ms", 20).cell("rumour", 50).values_of(InboxBusyP50);
     assert!(beyond.iter().all(|busy| *busy > 0.98), "{beyond:?}");
 }

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{HottestStation, HubCpu, Throughput};
+use ceiling_core::metrics::MetricKey::{HottestStation, HubCpu, Throughput};
 use ceiling_study::analysis::saturation;
 
 use super::assert_agrees;

@@ -1,6 +1,6 @@
 //! Things that are held: a pool is a queue with as many servers, a lock a machine repairman.
 
-use ceiling_core::metrics::Metric::{DecideMean, Overtaken, ResourceWait, TaskLatencyMean, Throughput};
+use ceiling_core::metrics::MetricKey::{DecideMean, Overtaken, ResourceWait, TaskLatencyMean, Throughput};
 use ceiling_study::experiment::Execution;
 
 use super::theory::{ClosedHub, Mmc};

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{HubCpu, HubTimeMean, Solves, TaskLatencyMean, Throughput};
+use ceiling_core::metrics::MetricKey::{HubCpu, HubTimeMean, Solves, TaskLatencyMean, Throughput};
 
 use super::theory::ClosedHub;
 use super::{assert_agrees, assert_is_felt};

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{self, Messages, RoutingHops};
+use ceiling_core::metrics::MetricKey::{self, Messages, RoutingHops};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;
@@ -31,7 +31,7 @@ fn contacts_pass_messages_as_often_as_kademlia_does() {
 #[test]
 fn every_hop_is_a_message_that_an_inbox_handles() {
     for summary in CONTACTS.summaries() {
-        let of = |metric: Metric| summary.figures.get(metric).expect("tasks were completed");
+        let of = |metric: MetricKey| summary.figures.value(metric).expect("tasks were completed");
         let (hops, counts) = (of(RoutingHops), summary.counts);
         assert!((ROUTED_PER_TASK * hops - of(Messages)).abs() < 1e-9);
         assert_eq!((counts.in_flight, counts.dropped), (0, 0));

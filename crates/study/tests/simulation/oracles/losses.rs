@@ -1,6 +1,6 @@
 //! Losses: messages that the wire or a full queue does not let through, and that come again.
 
-use ceiling_core::metrics::Metric::{HubCpu, Messages, RetryMean};
+use ceiling_core::metrics::MetricKey::{HubCpu, Messages, RetryMean};
 
 use super::assert_agrees;
 use crate::sweep::Sweep;

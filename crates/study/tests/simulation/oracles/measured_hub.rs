@@ -6,7 +6,7 @@
 use std::fmt::Write;
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     self, CoordinationLatencyMean, CoordinationLatencyP50, CoordinationLatencyP99, HubCpu,
 };
 use ceiling_study::analysis::Estimate;
@@ -165,7 +165,7 @@ fn table() -> String {
     );
     for (basis, topology, size) in cells() {
         let measured = (basis == "measured").then(|| Measured::at(size));
-        let demand_s = SIMULATED.mean(&topology, size, Metric::CoordinationCpu);
+        let demand_s = SIMULATED.mean(&topology, size, MetricKey::CoordinationCpu);
         let share = measured.as_ref().map(|found| format!("{:.4}", mean(&found.busy_ratio)));
         let busy = SIMULATED.mean(&topology, size, HubCpu);
         write!(table, "{size},{basis},{:.1},{},{busy:.4}", 1e6 * demand_s, share.unwrap_or_default())

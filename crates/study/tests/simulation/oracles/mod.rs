@@ -48,7 +48,7 @@ mod theory;
 mod work;
 mod work_queue;
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 
 use crate::sweep::Sweep;
@@ -68,11 +68,11 @@ struct Comparison {
 }
 
 impl Comparison {
-    fn of(sweep: &Sweep, topology: &str, agent_count: u32, (metric, theory): (Metric, f64)) -> Comparison {
+    fn of(sweep: &Sweep, topology: &str, agent_count: u32, (metric, theory): (MetricKey, f64)) -> Comparison {
         let cell = sweep.cell(topology, agent_count);
         let what = format!("{topology} at {agent_count}: {}", metric.name());
         assert!(cell.status() <= RunStatus::Censored, "{what}: {}", cell.status().name());
-        Comparison::of_figures(what, &cell.figures(metric), theory)
+        Comparison::of_figures(what, &cell.values_of(metric), theory)
     }
 
     fn of_figures(what: String, figures: &[f64], theory: f64) -> Comparison {
@@ -120,16 +120,16 @@ impl Comparison {
 }
 
 /// Holds the figures of a cell to theory.
-fn assert_agrees(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(Metric, f64)]) {
+fn assert_agrees(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(MetricKey, f64)]) {
     let comparisons = theory.iter().map(|pair| Comparison::of(sweep, topology, agent_count, *pair));
     assert_all_agree(comparisons);
 }
 
 /// Holds the figures of a kind of work, or of a phase, to theory. Its only cell is that of the sweep.
-fn assert_group_agrees(sweep: &Sweep, group: usize, theory: &[(Metric, f64)]) {
+fn assert_group_agrees(sweep: &Sweep, group: usize, theory: &[(MetricKey, f64)]) {
     let comparisons = theory.iter().map(|(metric, theory)| {
         let figures: Vec<f64> =
-            sweep.summaries().filter_map(|summary| summary.groups[group].get(*metric)).collect();
+            sweep.summaries().filter_map(|summary| summary.groups[group].value(*metric)).collect();
         Comparison::of_figures(format!("group {group}: {}", metric.name()), &figures, *theory)
     });
     assert_all_agree(comparisons);
@@ -147,7 +147,7 @@ fn assert_all_agree(comparisons: impl Iterator<Item = Comparison>) {
 }
 
 /// Something was changed: figures must leave the theory that knows nothing of it.
-fn assert_is_felt(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(Metric, f64)]) {
+fn assert_is_felt(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(MetricKey, f64)]) {
     for pair in theory {
         let comparison = Comparison::of(sweep, topology, agent_count, *pair);
         let line = comparison.line();

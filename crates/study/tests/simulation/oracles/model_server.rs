@@ -1,6 +1,6 @@
 //! Model server: calls that run as a batch and slow each other down, as a birth–death chain.
 
-use ceiling_core::metrics::Metric::{TaskLatencyMean, Throughput};
+use ceiling_core::metrics::MetricKey::{TaskLatencyMean, Throughput};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;

@@ -1,6 +1,6 @@
 //! Networks: workflows whose steps follow each other from agent to agent.
 
-use ceiling_core::metrics::Metric::{DecideMean, TaskLatencyMean, Throughput};
+use ceiling_core::metrics::MetricKey::{DecideMean, TaskLatencyMean, Throughput};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;

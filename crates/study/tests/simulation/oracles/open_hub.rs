@@ -1,6 +1,6 @@
 //! Open hub: Poisson arrivals at a station, whatever its cores, its demands and its discipline.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     HubCpu, HubLevelMean, HubTimeMean, HubWaitMean, HubWaitP99, HubWaitRatio,
 };
 use ceiling_study::experiment::Execution;

@@ -1,7 +1,7 @@
 //! Phases: one agent, and arrivals whose rate changes back and forth. The chain of how many are there is followed by
 //! uniformisation.
 
-use ceiling_core::metrics::Metric::TaskLatencyMean;
+use ceiling_core::metrics::MetricKey::TaskLatencyMean;
 
 use super::assert_group_agrees;
 use crate::sweep::Sweep;

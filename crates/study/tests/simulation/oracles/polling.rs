@@ -1,6 +1,6 @@
 //! Polling: how long a hand-off waits for its poll, and how busy inboxes are with polls that never cease.
 
-use ceiling_core::metrics::Metric::{HottestStation, PollGapMean, WireMean};
+use ceiling_core::metrics::MetricKey::{HottestStation, PollGapMean, WireMean};
 use ceiling_model::swarm::Role;
 
 use super::{assert_agrees, assert_is_felt};
@@ -64,6 +64,6 @@ fn an_inbox_that_is_always_asked_is_as_busy_as_its_polls_say() {
 fn an_inbox_that_is_asked_beyond_its_bound_is_full() {
     let interval = "topology.coordination.point_to_point.poll_interval=107 ms";
     assert!((busy(&[interval]) - 1.3).abs() < 0.01);
-    let beyond = Sweep::of_file(STANDING, &[interval]).cell("polling", 30).figures(HottestStation);
+    let beyond = Sweep::of_file(STANDING, &[interval]).cell("polling", 30).values_of(HottestStation);
     assert!(beyond.len() == 8 && beyond.iter().all(|busy| *busy > 0.98), "{beyond:?}");
 }

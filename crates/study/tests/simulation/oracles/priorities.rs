@@ -1,6 +1,6 @@
 //! Priorities: urgent work goes first, and may interrupt other work. Cobham 1954, and Conway, Maxwell and Miller 1967.
 
-use ceiling_core::metrics::Metric::{TaskLatencyMean, WaitForAgentMean};
+use ceiling_core::metrics::MetricKey::{TaskLatencyMean, WaitForAgentMean};
 
 use super::assert_group_agrees;
 use crate::sweep::Sweep;

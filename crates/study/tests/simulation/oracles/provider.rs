@@ -1,7 +1,7 @@
 //! Provider: the model service that all minds call, as a queue, as a machine shop, as a loss system and as a
 //! bucket.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     self, AgentsBusy, CoordinationLatencyMax, DecideMean, HottestStation, ProviderBusy, ProviderMean,
     ProviderRefusals, ProviderRequests, ProviderTokens, ProviderWaitMean, TaskLatencyMax, TaskLatencyMean,
     Throughput, WaitForAgentMean,
@@ -176,7 +176,7 @@ fn the_predicted_saturation_is_that_of_whoever_is_full_first() {
 }
 
 /// A swarm without chance, and what its figures must be to the nanosecond.
-fn assert_by_hand(overrides: &[&str], claims: &[(Metric, f64)]) {
+fn assert_by_hand(overrides: &[&str], claims: &[(MetricKey, f64)]) {
     let text = r#"
         agents = [1]
         replicates = 1
@@ -314,10 +314,11 @@ fn a_provider_that_nobody_notices_changes_no_latency() {
     for (one, other) in without.summaries().zip(with.summaries()) {
         let of_provider = [ProviderBusy, ProviderWaitMean, ProviderRefusals];
         // Core time of the hottest station and of the cluster knows of one station more.
-        let compared =
-            Metric::ALL.iter().filter(|metric| !of_provider.contains(metric) && **metric != HottestStation);
+        let compared = MetricKey::ALL
+            .iter()
+            .filter(|metric| !of_provider.contains(metric) && **metric != HottestStation);
         for metric in compared {
-            assert_eq!(one.figures.get(*metric), other.figures.get(*metric), "{}", metric.name());
+            assert_eq!(one.figures.value(*metric), other.figures.value(*metric), "{}", metric.name());
         }
     }
 }

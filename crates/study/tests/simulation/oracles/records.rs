@@ -1,6 +1,6 @@
 //! Records that several write, and context that changes, as chances of an exponential time.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     AgentsBusy, Conflicts, ContextAge, DecideMean, DisorderedUpdates, LostUpdates, Overtaken, RecordAge,
     Superseded, SupersededAge,
 };

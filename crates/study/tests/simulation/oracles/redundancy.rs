@@ -1,6 +1,6 @@
 //! Redundancy: how much work comes twice where nobody learns.
 
-use ceiling_core::metrics::Metric::{RedundantByItself, RedundantSolves, Solves, Throughput};
+use ceiling_core::metrics::MetricKey::{RedundantByItself, RedundantSolves, Solves, Throughput};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;
@@ -31,7 +31,7 @@ fn without_a_memory_what_comes_again_is_solved_again() {
         let sweep = sweep(&[&duration, &format!("replicates={replicates}")]);
         let theory = repeated_ratio(10_000, 1.0, f64::from(task_count));
         for summary in sweep.summaries() {
-            let rate_hz = summary.figures.get(Throughput).expect("tasks were completed");
+            let rate_hz = summary.figures.value(Throughput).expect("tasks were completed");
             let completed = rate_hz * (f64::from(task_count) + 0.5);
             assert!((completed - f64::from(task_count)).abs() < 1e-6, "the duration fixes their number");
         }

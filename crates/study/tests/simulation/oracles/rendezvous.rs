@@ -1,6 +1,6 @@
 //! Rendezvous: when the agent that keeps the hottest bucket is full.
 
-use ceiling_core::metrics::Metric::{HottestStation, Messages, Solves, Throughput};
+use ceiling_core::metrics::MetricKey::{HottestStation, Messages, Solves, Throughput};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;
@@ -44,7 +44,7 @@ fn below_its_bound_the_rendezvous_agent_is_as_busy_as_its_messages_say() {
 fn beyond_its_bound_the_rendezvous_agent_is_full_and_nobody_waits_for_it() {
     let sweep = Sweep::of_file("oracles/rendezvous.toml", &["agents=[73]", "duration=1100 s"]);
     assert!((73.0 / bound() - 1.3).abs() < 0.015);
-    let busiest = sweep.cell("push", 73).figures(HottestStation);
+    let busiest = sweep.cell("push", 73).values_of(HottestStation);
     println!("at {:.3} × its bound: {busiest:?}", 73.0 / bound());
     assert!(busiest.iter().all(|busy| *busy > 0.98), "{busiest:?}");
     assert_agrees(&sweep, "push", 73, &[(Throughput, 73.0 / CYCLE_S)]);

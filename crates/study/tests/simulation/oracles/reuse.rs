@@ -1,6 +1,6 @@
 //! Reuse: how often an outcome helps, and how far an error spreads.
 
-use ceiling_core::metrics::Metric::{DecideMean, FailedReuse, Reuse, Solves, WrongAnswers, WrongSpread};
+use ceiling_core::metrics::MetricKey::{DecideMean, FailedReuse, Reuse, Solves, WrongAnswers, WrongSpread};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;

@@ -1,6 +1,6 @@
 //! Rework: how often steps are done that are sent back with probability p, at most m times: Σ pᵏ for k from 0 to m.
 
-use ceiling_core::metrics::Metric::{DecideMean, Rework};
+use ceiling_core::metrics::MetricKey::{DecideMean, Rework};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;

@@ -1,6 +1,6 @@
 //! Serial work: four cores of a hub that take turns for a third of their work bring less than three times one.
 
-use ceiling_core::metrics::Metric::{HubCpu, TaskLatencyMean, Throughput};
+use ceiling_core::metrics::MetricKey::{HubCpu, TaskLatencyMean, Throughput};
 use ceiling_study::experiment::Execution;
 
 use super::assert_agrees;

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{HubCpu, Throughput};
+use ceiling_core::metrics::MetricKey::{HubCpu, Throughput};
 use ceiling_sim::replicate_seed;
 use ceiling_study::analysis::{Estimate, predict, saturation};
 
@@ -38,7 +38,7 @@ fn shards_are_closed_hubs_side_by_side() {
     for agent_count in [170, 320] {
         let (busy_ratios, throughputs_hz): (Vec<f64>, Vec<f64>) = theory(agent_count).into_iter().unzip();
         for (metric, theory) in [(HubCpu, busy_ratios), (Throughput, throughputs_hz)] {
-            let figures = SHARDS.cell("shards", agent_count).figures(metric);
+            let figures = SHARDS.cell("shards", agent_count).values_of(metric);
             assert_eq!(figures.len(), theory.len());
             let ratios: Vec<f64> =
                 figures.iter().zip(&theory).map(|(found, theory)| found / theory).collect();

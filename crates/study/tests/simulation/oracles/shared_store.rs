@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ceiling_core::metrics::Metric::{Coordinators, HottestStation, Reuse, Throughput};
+use ceiling_core::metrics::MetricKey::{Coordinators, HottestStation, Reuse, Throughput};
 use ceiling_study::analysis::Estimate;
 
 use super::{CONFIDENCE, assert_agrees, assert_is_felt};
@@ -42,7 +42,7 @@ fn what_was_used_last_is_kept() {
     let sweep = Sweep::of_file("oracles/lru_store.toml", &[]);
     for (topology, capacity) in [("ten", 10.0), ("hundred", 100.0), ("thousand", 1_000.0)] {
         let theory = hit_ratio(capacity);
-        let figures = sweep.cell(topology, 1).figures(Reuse);
+        let figures = sweep.cell(topology, 1).values_of(Reuse);
         let found = Estimate::with_confidence(&figures, CONFIDENCE).expect("there are runs");
         let half_width = found.half_width.expect("there are several");
         println!("{topology}: theory {theory:.4}, found {:.4} ± {half_width:.4}", found.mean);
@@ -87,7 +87,7 @@ fn queries_and_inserts_fill_a_store_together() {
     assert_agrees(&BOUND, "store", 140, &[(HottestStation, below)]);
     let beyond = [(HottestStation, 1.0), (Throughput, CORES / DEMAND_S)];
     assert_agrees(&BOUND, "store", 260, &beyond);
-    assert!(BOUND.cell("store", 260).figures(HottestStation).iter().all(|busy| *busy > 0.98));
+    assert!(BOUND.cell("store", 260).values_of(HottestStation).iter().all(|busy| *busy > 0.98));
 }
 
 /// The store is the hottest station, by its name, and no coordinator.
@@ -95,7 +95,7 @@ fn queries_and_inserts_fill_a_store_together() {
 fn a_store_is_no_hub() {
     for summary in BOUND.summaries() {
         assert_eq!(summary.hottest_station, "shared_store");
-        assert_eq!(summary.figures.get(Coordinators), Some(0.0));
+        assert_eq!(summary.figures.value(Coordinators), Some(0.0));
     }
 }
 

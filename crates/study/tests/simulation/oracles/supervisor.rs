@@ -1,6 +1,6 @@
 //! Supervisor: a hub that is a language model takes as long as its tokens do, and burns them.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     Cost, HubCpu, HubTimeMean, HubWaitMean, InputTokens, OutputTokens, StationServiceMean, TaskLatencyMean,
 };
 

@@ -1,6 +1,6 @@
 //! Work: what tasks have in common, and what they cost.
 
-use ceiling_core::metrics::Metric::{
+use ceiling_core::metrics::MetricKey::{
     Cost, DecideMean, InputTokens, OutputTokens, RoundIcc, TaskLatencyMean, TaskLatencyP50, TaskLatencyP90,
 };
 

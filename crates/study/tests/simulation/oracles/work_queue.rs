@@ -1,6 +1,6 @@
 //! Work queue: how long work waits for whoever asks, what it costs to ask for nothing, and what is done twice.
 
-use ceiling_core::metrics::Metric::{DoneAgain, EmptyFetches, QueueWaitMean, TaskLatencyMean};
+use ceiling_core::metrics::MetricKey::{DoneAgain, EmptyFetches, QueueWaitMean, TaskLatencyMean};
 
 use super::{assert_agrees, assert_is_felt};
 use crate::sweep::Sweep;

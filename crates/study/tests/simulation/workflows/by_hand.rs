@@ -1,6 +1,6 @@
 //! By hand: workflows without chance, whose figures can be worked out on paper.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::{FREE, assert_close};
 use crate::sweep::Sweep;
@@ -53,10 +53,10 @@ fn the_longest_path_is_the_latency() {
         let sweep = swept(&head, DIAMOND, &topology, &[one]);
         let mean = |metric| sweep.mean("one", 8, metric);
         assert_close(
-            mean(Metric::DecideMean) + mean(Metric::WaitForAgentMean),
-            mean(Metric::TaskLatencyMean),
+            mean(MetricKey::DecideMean) + mean(MetricKey::WaitForAgentMean),
+            mean(MetricKey::TaskLatencyMean),
         );
-        assert_close(sweep.mean("one", 8, Metric::DecideMean), 9.0);
+        assert_close(sweep.mean("one", 8, MetricKey::DecideMean), 9.0);
     }
 }
 
@@ -94,8 +94,8 @@ fn a_joins_barrier_is_the_longest_less_the_mean() {
     for plane in ["independent = {}", "hub = { result = \"0 s\" }", "peer = {}"] {
         let topology = format!("transport.latency = \"0 s\"\ncoordination.{plane}");
         let sweep = swept(&head, FAN_OUT_TO_THREE, &topology, &[RARELY, "duration=20000 s"]);
-        assert_close(sweep.mean("one", 8, Metric::DecideMean), 1.0 + 6.0 + 3.0);
-        assert_close(sweep.mean("one", 8, Metric::JoinBarrierMean), 6.0 - 3.0);
+        assert_close(sweep.mean("one", 8, MetricKey::DecideMean), 1.0 + 6.0 + 3.0);
+        assert_close(sweep.mean("one", 8, MetricKey::JoinBarrierMean), 6.0 - 3.0);
     }
 }
 
@@ -110,14 +110,14 @@ fn only_joins_on_the_critical_path_are_barriers() {
     let topology = "transport.latency = \"0 s\"\nassignment = \"any_idle\"\ncoordination.independent = {}";
     let sweep = swept(&head, &workflow, topology, &[RARELY, "duration=20000 s"]);
     // Decided on the path by `join`: 1 + 6 + 3 s; by `far`: 61 s.
-    assert_close(sweep.mean("one", 8, Metric::JoinBarrierMean), 61.0 - (61.0 + 10.0) / 2.0);
+    assert_close(sweep.mean("one", 8, MetricKey::JoinBarrierMean), 61.0 - (61.0 + 10.0) / 2.0);
 }
 
 #[test]
 fn a_task_alone_has_no_barrier() {
     let head = format!("agents = [8]\n{FREE}");
     let sweep = swept(&head, "", "coordination.peer = {}", &[RARELY]);
-    assert!(sweep.cell("one", 8).figures(Metric::JoinBarrierMean).is_empty());
+    assert!(sweep.cell("one", 8).values_of(MetricKey::JoinBarrierMean).is_empty());
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn a_quorum_of_one_begins_with_the_first() {
         DIAMOND.replace("after = [\"left\", \"right\"]", "after = [\"left\", \"right\"]\n    quorum = 1");
     let topology = "transport.latency = \"0 s\"\nassignment = \"any_idle\"\ncoordination.independent = {}";
     let sweep = swept(&head, &workflow, topology, &["workload.arrivals.poisson.rate=0.001 /s"]);
-    assert_close(sweep.mean("one", 4, Metric::TaskLatencyMean), 1.0 + 2.0 + 3.0);
+    assert_close(sweep.mean("one", 4, MetricKey::TaskLatencyMean), 1.0 + 2.0 + 3.0);
 }
 
 #[test]
@@ -140,12 +140,12 @@ fn a_hub_takes_one_pass_for_each_result_and_one_send_for_each_instruction() {
     let head = format!("agents = [4]\n{FREE}");
     let sweep = swept(&head, DIAMOND, &topology, &["workload.arrivals.poisson.rate=0.001 /s"]);
     let mean = |metric| sweep.mean("one", 4, metric);
-    assert_close(mean(Metric::CoordinationCpu), 0.011 + 0.012 + 0.010 + 0.011 + 0.011);
+    assert_close(mean(MetricKey::CoordinationCpu), 0.011 + 0.012 + 0.010 + 0.011 + 0.011);
     // The visit of `left` is not on the critical path.
-    assert_close(mean(Metric::StationServiceMean), 0.011 + 0.012 + 0.011 + 0.011);
-    assert_close(mean(Metric::TaskLatencyMean), 9.0 + 0.045);
+    assert_close(mean(MetricKey::StationServiceMean), 0.011 + 0.012 + 0.011 + 0.011);
+    assert_close(mean(MetricKey::TaskLatencyMean), 9.0 + 0.045);
     // Submit, four instructions, four results, and the final message.
-    assert_close(mean(Metric::Messages), 10.0);
+    assert_close(mean(MetricKey::Messages), 10.0);
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn a_join_waits_until_the_last_result_has_been_handled() {
     // 62.5 ms for `plan` and for `end`, and for the longer of two 0.25 × 5 + 0.75 × 120 ms. The submit and the
     // result of `plan` take their instructions along: 1 and 2 ms; the final message is 1 ms.
     let service_s = 0.001 + (0.0625 + 0.002) + (0.25 * 0.005 + 0.75 * 0.120) + 0.001 + (0.0625 + 0.001);
-    let found_s = mean(Metric::StationServiceMean);
+    let found_s = mean(MetricKey::StationServiceMean);
     // Where both take as long, the second to end has found the first handled, and takes its instruction along.
     assert!((found_s - service_s).abs() < 0.004, "{found_s} s where {service_s} s was worked out");
 }
@@ -182,7 +182,7 @@ fn a_step_may_outlive_its_workflow() {
         let topology =
             format!("transport.latency = \"0 s\"\nassignment = \"any_idle\"\ncoordination.{plane}");
         let sweep = swept(&head, &with_a_straggler(), &topology, &["workload.arrivals.poisson.rate=0.1 /s"]);
-        assert_close(sweep.mean("one", 40, Metric::TaskLatencyMean), latency_s);
+        assert_close(sweep.mean("one", 40, MetricKey::TaskLatencyMean), latency_s);
     }
     // Clients that begin anew at once: places of workflows are used again while stragglers are under way.
     for plane in ["independent = {}", "hub = { result = \"10 ms\" }", "peer = {}"] {
@@ -206,7 +206,7 @@ fn an_answer_on_its_way_keeps_no_agent_busy() {
                     coordination.hub = { result = \"0 s\", final_bytes = \"8 MB\" }";
     let sweep = swept(&head, &workflow, topology, &[]);
     // Its own answer of 8.001 s, and three messages of 512 bytes of its own; a few of its agent's before it.
-    let wire_s = sweep.mean("one", 1, Metric::WireMean);
+    let wire_s = sweep.mean("one", 1, MetricKey::WireMean);
     assert!((8.001..8.05).contains(&wire_s), "{wire_s}");
 }
 
@@ -222,7 +222,7 @@ fn an_agent_is_reserved_until_its_result_has_been_handled() {
         let overrides =
             ["workload.arrivals.poisson.rate=0.1 /s", "workload.task.solve=1 s", "duration=4000 s"];
         let latency_s = |workflow: &str| {
-            swept(&head, workflow, &topology, &overrides).mean("one", 1, Metric::TaskLatencyMean)
+            swept(&head, workflow, &topology, &overrides).mean("one", 1, MetricKey::TaskLatencyMean)
         };
         assert_close(latency_s(ONE_STEP), latency_s(""));
     }
@@ -236,8 +236,8 @@ fn what_an_agents_inbox_does_keeps_its_mind_free() {
         for workflow in [ONE_STEP, "workload.task.solve = \"1 s\"\n"] {
             let topology = format!("transport.latency = \"0 s\"\ncoordination.{plane}");
             let sweep = swept(head, workflow, &topology, &["warm_up=100 s"]);
-            assert_close(sweep.mean("one", 1, Metric::Throughput), 1.0);
-            assert_close(sweep.mean("one", 1, Metric::TaskLatencyMean), 3.0);
+            assert_close(sweep.mean("one", 1, MetricKey::Throughput), 1.0);
+            assert_close(sweep.mean("one", 1, MetricKey::TaskLatencyMean), 3.0);
         }
     }
 }
@@ -250,13 +250,13 @@ fn peers_hand_off_in_one_job_and_every_end_tells_the_client() {
     let sweep = swept(head, &workflow, topology, &["workload.arrivals.poisson.rate=0.001 /s"]);
     let mean = |metric| sweep.mean("one", 4, metric);
     // The client's message, two hand-offs from `plan`, one from `left`, and two final ones.
-    assert_close(mean(Metric::Messages), 6.0);
+    assert_close(mean(MetricKey::Messages), 6.0);
     // Two ends: `end` after 1 + 2 + 3 s, `right` after 1 + 5 s. To each, in ms: the client's message 100 + 1; the
     // hand-offs of `plan` 4, 100 and 1; those of `left` 2, 100 and 1; the final message 2 and 100.
-    assert_close(mean(Metric::DecideMean), 6.0);
-    assert_close(mean(Metric::WireMean), 0.4);
-    assert_close(mean(Metric::TaskLatencyMean), 6.0 + 0.101 + 0.105 + 0.103 + 0.102);
-    assert_close(mean(Metric::CoordinationCpu), 4.0 * 0.001 + 5.0 * 0.002);
+    assert_close(mean(MetricKey::DecideMean), 6.0);
+    assert_close(mean(MetricKey::WireMean), 0.4);
+    assert_close(mean(MetricKey::TaskLatencyMean), 6.0 + 0.101 + 0.105 + 0.103 + 0.102);
+    assert_close(mean(MetricKey::CoordinationCpu), 4.0 * 0.001 + 5.0 * 0.002);
 }
 
 #[test]
@@ -267,7 +267,7 @@ fn what_is_later_than_its_deadline_is_counted() {
     let topology = "transport.latency = \"0 s\"\nassignment = \"any_idle\"\ncoordination.independent = {}";
     let sweep =
         swept(&head, &workflow, topology, &["workload.arrivals.poisson.rate=0.05 /s", "duration=20000 s"]);
-    let late_ratio = sweep.mean("one", 4, Metric::LateRatio);
+    let late_ratio = sweep.mean("one", 4, MetricKey::LateRatio);
     assert!((late_ratio - 0.5).abs() < 0.1, "{late_ratio}");
 }
 
@@ -295,7 +295,7 @@ fn exactly_one_of_the_choices_is_taken() {
     let topology = "transport.latency = \"0 s\"\nassignment = \"any_idle\"\ncoordination.independent = {}";
     let sweep =
         swept(&head, workflow, topology, &["workload.arrivals.poisson.rate=1 /s", "duration=20000 s"]);
-    let latency_s = sweep.mean("one", 200, Metric::TaskLatencyMean);
+    let latency_s = sweep.mean("one", 200, MetricKey::TaskLatencyMean);
     assert!((latency_s - (2.0 + 0.7 * 10.0 + 0.3 * 100.0)).abs() < 1.0, "{latency_s}");
-    assert_close(sweep.mean("one", 200, Metric::TaskLatencyP50), 12.0);
+    assert_close(sweep.mean("one", 200, MetricKey::TaskLatencyP50), 12.0);
 }

@@ -1,6 +1,6 @@
 //! Context: what it takes a step to come to know what those before it have left, worked out on paper.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::assert_close;
 use crate::sweep::{Sweep, load};
@@ -39,8 +39,8 @@ fn those_who_look_back_at_once_wait_for_the_last_answer() {
     let figure = |metric| sweep.mean("one", 3, metric);
     // `b` asks `a`: sent 2, wire 100, handled and answered 3, wire 100, handled 1. `c` sends its second question
     // 2 ms behind the first, and that answer comes last.
-    assert_close(figure(Metric::TaskLatencyP50), 3.0 + HANDED_ON_S + 0.206 + 0.208);
-    assert_close(figure(Metric::Messages), 4.0 + 2.0 * 3.0);
+    assert_close(figure(MetricKey::TaskLatencyP50), 3.0 + HANDED_ON_S + 0.206 + 0.208);
+    assert_close(figure(MetricKey::Messages), 4.0 + 2.0 * 3.0);
 }
 
 #[test]
@@ -48,7 +48,7 @@ fn those_who_look_back_one_by_one_wait_for_every_answer() {
     let sweep = swept("serial", &format!("{WIRE}coordination.peer = {{}}"));
     // `c` asks `a` and then `b`: the second question leaves with the handling of the first answer.
     let of_c = 0.002 + 0.100 + 0.003 + 0.100 + (0.001 + 0.002) + 0.100 + 0.003 + 0.100 + 0.001;
-    assert_close(sweep.mean("one", 3, Metric::TaskLatencyP50), 3.0 + HANDED_ON_S + 0.206 + of_c);
+    assert_close(sweep.mean("one", 3, MetricKey::TaskLatencyP50), 3.0 + HANDED_ON_S + 0.206 + of_c);
 }
 
 #[test]
@@ -58,14 +58,14 @@ fn what_is_carried_grows_with_its_history() {
         "context = \"carried\"\ncoordination.peer = { hand_off_bytes = \"500 B\", final_bytes = \"500 B\" }";
     let sweep = swept("parallel", &format!("{wire}{peer}"));
     // On a wire of 1 byte per us: 500 from the client and to it, 1,500 from `a`, 2,500 from `b`.
-    assert_close(sweep.mean("one", 3, Metric::WireMean), 0.4 + 1e-6 * (500.0 + 1_500.0 + 2_500.0 + 500.0));
-    assert_close(sweep.mean("one", 3, Metric::Messages), 4.0);
+    assert_close(sweep.mean("one", 3, MetricKey::WireMean), 0.4 + 1e-6 * (500.0 + 1_500.0 + 2_500.0 + 500.0));
+    assert_close(sweep.mean("one", 3, MetricKey::Messages), 4.0);
 }
 
 #[test]
 fn a_control_without_messages_needs_none_to_know_everything() {
     let sweep = swept("serial", "transport = { latency = \"100 ms\" }\ncoordination.independent = {}");
-    assert_close(sweep.mean("one", 3, Metric::Messages), 0.0);
+    assert_close(sweep.mean("one", 3, MetricKey::Messages), 0.0);
     let text = format!(
         "agents = [3]\nduration = \"9 s\"\n{}[[topology]]\nname = \"one\"\ncontext = \"carried\"\n\
          coordination.independent = {{}}\n",

@@ -1,6 +1,6 @@
 //! Debates: steps of several agents and several rounds, and what each reads of the others.
 
-use ceiling_core::metrics::Metric::{InputTokens, Messages, TaskLatencyMean};
+use ceiling_core::metrics::MetricKey::{InputTokens, Messages, TaskLatencyMean};
 
 use super::assert_close;
 use crate::sweep::Sweep;

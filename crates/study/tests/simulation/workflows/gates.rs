@@ -1,6 +1,6 @@
 //! Gates: steps that people do, beside those of agents, through every plane.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::{FREE, assert_close};
 use crate::sweep::Sweep;
@@ -40,20 +40,20 @@ fn people_decide_at_no_cost_and_are_no_minds() {
     // hand-off is handled (1 ms), `publish` is done (10 ms) and told of (2 ms).
     let sweep = swept(head, "transport.latency = \"0 s\"\ncoordination.peer = {}", &rare);
     let mean = |metric| sweep.mean("one", 1, metric);
-    assert_close(mean(Metric::HumanMean), 4.0);
-    assert_close(mean(Metric::DecideMean), 3.0);
+    assert_close(mean(MetricKey::HumanMean), 4.0);
+    assert_close(mean(MetricKey::DecideMean), 3.0);
     // Of the workflow that the end of the window cuts off, too, something is in there.
-    assert!((mean(Metric::CoordinationCpu) - 0.026).abs() < 0.001, "{}", mean(Metric::CoordinationCpu));
-    assert_close(mean(Metric::TaskLatencyMean), 7.026);
-    assert_close(mean(Metric::CoordinationLatencyMean), 0.026);
-    assert!((mean(Metric::Messages) - 4.0).abs() < 0.1, "{}", mean(Metric::Messages));
+    assert!((mean(MetricKey::CoordinationCpu) - 0.026).abs() < 0.001, "{}", mean(MetricKey::CoordinationCpu));
+    assert_close(mean(MetricKey::TaskLatencyMean), 7.026);
+    assert_close(mean(MetricKey::CoordinationLatencyMean), 0.026);
+    assert!((mean(MetricKey::Messages) - 4.0).abs() < 0.1, "{}", mean(MetricKey::Messages));
     // A hub takes submit and each of three results, and sends three instructions and the answer: 4 × 1 ms and
     // 4 × 2 ms. The agent's side: two instructions handled, two results sent.
     let hub = "transport.latency = \"0 s\"\ncoordination.hub = { result = \"0 s\" }";
     let sweep = swept(head, hub, &rare);
     let mean = |metric| sweep.mean("one", 1, metric);
-    assert_close(mean(Metric::HumanMean), 4.0);
-    assert_close(mean(Metric::TaskLatencyMean), 7.0 + 0.012 + 2.0 * (0.001 + 0.002 + 0.010));
+    assert_close(mean(MetricKey::HumanMean), 4.0);
+    assert_close(mean(MetricKey::TaskLatencyMean), 7.0 + 0.012 + 2.0 * (0.001 + 0.002 + 0.010));
 }
 
 #[test]
@@ -70,9 +70,17 @@ fn what_waits_at_a_gate_keeps_no_agent() {
         let constant = "workload.arrivals.gamma={ rate = '0.2 /s', cv = 0.001 }";
         let sweep = swept(&format!("agents = [1]\n{FREE}"), &topology, &[constant, "warm_up=100 s"]);
         let mean = |metric| sweep.mean("one", 1, metric);
-        assert!((mean(Metric::GateBusy) - 0.8).abs() < 0.01, "{topology}: {}", mean(Metric::GateBusy));
-        assert!((mean(Metric::AgentsBusy) - 0.6).abs() < 0.01, "{topology}: {}", mean(Metric::AgentsBusy));
-        assert!((4.0..4.5).contains(&mean(Metric::HumanMean)), "{topology}: {}", mean(Metric::HumanMean));
+        assert!((mean(MetricKey::GateBusy) - 0.8).abs() < 0.01, "{topology}: {}", mean(MetricKey::GateBusy));
+        assert!(
+            (mean(MetricKey::AgentsBusy) - 0.6).abs() < 0.01,
+            "{topology}: {}",
+            mean(MetricKey::AgentsBusy)
+        );
+        assert!(
+            (4.0..4.5).contains(&mean(MetricKey::HumanMean)),
+            "{topology}: {}",
+            mean(MetricKey::HumanMean)
+        );
     }
 }
 
@@ -104,6 +112,6 @@ fn a_tree_of_hubs_grants_what_its_gates_need() {
         coordination.hierarchy = { hub.result = "1 ms", request = "1 ms" }
     "#;
     let sweep = Sweep::of_text(text, &[]);
-    let [hub, tree] = ["hub", "tree"].map(|name| sweep.mean(name, 1, Metric::Throughput));
+    let [hub, tree] = ["hub", "tree"].map(|name| sweep.mean(name, 1, MetricKey::Throughput));
     assert!((tree / hub - 1.0).abs() < 0.02, "{tree} and {hub} workflows a second");
 }

@@ -1,6 +1,6 @@
 //! Polling: what steps that ask each other wait for, to the nanosecond, and how many messages that takes.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::FREE;
 use crate::sweep::Sweep;
@@ -40,7 +40,7 @@ fn polled(head: &str, transport: &str, settings: &str, overrides: &[&str]) -> Sw
 const NO_WIRE: &str = "transport.latency = \"0 s\"";
 
 /// Mean of a part of the latency, in nanoseconds.
-fn mean_ns(sweep: &Sweep, metric: Metric) -> i64 {
+fn mean_ns(sweep: &Sweep, metric: MetricKey) -> i64 {
     (sweep.mean("poll", 2, metric) * 1e9).round() as i64
 }
 
@@ -53,7 +53,7 @@ fn first_poll_ns(interval: &str) -> i64 {
     let settings = format!("poll_interval = {interval:?}");
     let sweep = polled(FREE, NO_WIRE, &settings, &[ONE, "workload.workflow.step[0].solve=1 ns"]);
     assert_eq!(sweep.summaries().next().expect("there is a run").counts.released, 1);
-    mean_ns(&sweep, Metric::TaskLatencyMean) - 3_000_000_000
+    mean_ns(&sweep, MetricKey::TaskLatencyMean) - 3_000_000_000
 }
 
 /// Everything costs something: in ms, a send 2 and a handling 3, a step 5, the wire 100, and a KiB 1.
@@ -73,11 +73,11 @@ fn parts_ns(interval: &str, solve_ns: i64) -> [i64; 5] {
     let solve = format!("workload.workflow.step[0].solve={solve_ns} ns");
     let sweep = polled(DEAR, WIRE, &format!("poll_interval = {interval:?}"), &[ONE, &solve]);
     let metrics = [
-        Metric::PollGapMean,
-        Metric::StationWaitMean,
-        Metric::StationServiceMean,
-        Metric::WireMean,
-        Metric::TaskLatencyMean,
+        MetricKey::PollGapMean,
+        MetricKey::StationWaitMean,
+        MetricKey::StationServiceMean,
+        MetricKey::WireMean,
+        MetricKey::TaskLatencyMean,
     ];
     metrics.map(|metric| mean_ns(&sweep, metric))
 }
@@ -150,15 +150,15 @@ fn polls_are_sent_as_often_as_the_timer_says() {
     // The first step is done after 1 s, when the polls of phase φ + 0, 0.2, … 0.8 s have been in vain: the sixth
     // tells. With each its reply, and the first and the final message.
     let sweep = polled(FREE, NO_WIRE, "", &["duration=100000 s"]);
-    assert_eq!(sweep.mean("poll", 2, Metric::Messages), 2.0 * 6.0 + 2.0);
+    assert_eq!(sweep.mean("poll", 2, MetricKey::Messages), 2.0 * 6.0 + 2.0);
     // A wire of 0.25 s: done after 1.25 s, seen by the poll of φ + 1.0 s, told at φ + 1.5 s; eight have left by then.
     let wire = "transport.latency = \"250 ms\"";
     let sweep = polled(FREE, wire, "", &["duration=100000 s"]);
-    assert_eq!(sweep.mean("poll", 2, Metric::Messages), 2.0 * 8.0 + 2.0);
-    assert_eq!(mean_ns(&sweep, Metric::PollGapMean), 0);
+    assert_eq!(sweep.mean("poll", 2, MetricKey::Messages), 2.0 * 8.0 + 2.0);
+    assert_eq!(mean_ns(&sweep, MetricKey::PollGapMean), 0);
     // One at a time: those of φ + 0, 0.6 and 1.2 s.
     let sweep = polled(FREE, wire, "max_outstanding = 1", &["duration=100000 s"]);
-    assert_eq!(sweep.mean("poll", 2, Metric::Messages), 2.0 * 3.0 + 2.0);
+    assert_eq!(sweep.mean("poll", 2, MetricKey::Messages), 2.0 * 3.0 + 2.0);
 }
 
 /// Four steps in a row, each of another role of three agents: the last but one has one agent, as has the third.
@@ -201,7 +201,7 @@ fn whom_a_step_asks_is_what_watch_says() {
              coordination.point_to_point = {{ watch = {watch:?}, poll_interval = \"200 ms\" }}\n"
         );
         let sweep = Sweep::of_text(&text, &[]);
-        (sweep.mean("poll", 6, Metric::Messages) - 2.0) / 2.0
+        (sweep.mean("poll", 6, MetricKey::Messages) - 2.0) / 2.0
     };
     // b asks 6 times until a, done after 1 s, has told. It is then done at φ + 3 s; c has asked from the beginning,
     // b's agent 15 or 16 times by then, and once more.
@@ -225,11 +225,11 @@ fn standing_polls_go_on_whatever_there_is_to_do() {
     let sweep = Sweep::of_text(&text, &[random]);
     // Two of b ask three of a, one of c asks two of b, each 5 times a second.
     let per_s = 5.0 * (2.0 * 3.0 + 2.0);
-    let completed = sweep.mean("poll", 6, Metric::Throughput);
-    let messages = sweep.mean("poll", 6, Metric::Messages) * completed;
+    let completed = sweep.mean("poll", 6, MetricKey::Throughput);
+    let messages = sweep.mean("poll", 6, MetricKey::Messages) * completed;
     assert!((messages / (2.0 * per_s) - 1.0).abs() < 1e-3, "{messages} per second");
     // From a to b and from b to c a gap each, half an interval on average.
-    let gap_s = sweep.mean("poll", 6, Metric::PollGapMean);
+    let gap_s = sweep.mean("poll", 6, MetricKey::PollGapMean);
     assert!((gap_s - 0.2).abs() < 0.03, "{gap_s}");
 }
 

@@ -1,6 +1,6 @@
 //! Rework: steps that send work back, in workflows whose figures can be worked out on paper.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};
@@ -25,7 +25,7 @@ fn scenario(steps: &[Written<'_>]) -> String {
 }
 
 fn decide_s(steps: &[Written<'_>]) -> f64 {
-    Sweep::of_text(&scenario(steps), &[]).mean("one", 8, Metric::DecideMean)
+    Sweep::of_text(&scenario(steps), &[]).mean("one", 8, MetricKey::DecideMean)
 }
 
 /// The first lines of the report: what is wrong, and where.
@@ -105,7 +105,7 @@ fn a_choice_can_end_a_loop() {
     let sweep = Sweep::of_text(&scenario(&steps), &["duration=400000000 s"]);
     // 11 s; or 101 s and once more from the draft on: 11 s or 101 s.
     let expected_s = 0.5 * 11.0 + 0.25 * (101.0 + 11.0) + 0.25 * (101.0 + 101.0);
-    let found_s = sweep.mean("one", 8, Metric::DecideMean);
+    let found_s = sweep.mean("one", 8, MetricKey::DecideMean);
     assert!((found_s - expected_s).abs() < 0.05 * expected_s, "{found_s} where {expected_s} was worked out");
 }
 
@@ -142,9 +142,9 @@ fn every_plane_leads_through_loops() {
     for plane in CoordinationChoice::PLANES {
         let sweep = Sweep::of_text(&format!("{THROUGH_EVERY_PLANE}{}", plane.example), &[]);
         let mean = |metric| sweep.mean("one", 12, metric);
-        assert_close(mean(Metric::DecideMean), 2.0 + 5.0);
+        assert_close(mean(MetricKey::DecideMean), 2.0 + 5.0);
         // Two of five steps are repetitions, but for workflows that the end of the run cuts.
-        let found = mean(Metric::Rework);
+        let found = mean(MetricKey::Rework);
         assert!((found - 0.4).abs() < 0.02, "{}: {found}", plane.name);
     }
 }
@@ -156,8 +156,8 @@ fn a_fixed_partner_does_its_step_again() {
     let text = text.replace("agents = [8]", "agents = [2]").replace("independent", "peer");
     let sweep = Sweep::of_text(&text, &["topology.transport.latency=1 ms"]);
     // The client's message, three hand-offs and the final one.
-    assert_close(sweep.mean("one", 2, Metric::WireMean), 0.005);
-    assert_close(sweep.mean("one", 2, Metric::Links), 1.0);
+    assert_close(sweep.mean("one", 2, MetricKey::WireMean), 0.005);
+    assert_close(sweep.mean("one", 2, MetricKey::Links), 1.0);
 }
 
 #[test]
@@ -166,8 +166,8 @@ fn without_rework_there_is_no_share_of_it() {
     for rework in ["", &never] {
         let steps = [("draft", 1, ""), ("review", 1, &format!("after = [\"draft\"]\n{rework}"))];
         let sweep = Sweep::of_text(&scenario(&steps), &[]);
-        assert!(sweep.cell("one", 8).figures(Metric::Rework).is_empty());
-        assert_close(sweep.mean("one", 8, Metric::DecideMean), 2.0);
+        assert!(sweep.cell("one", 8).values_of(MetricKey::Rework).is_empty());
+        assert_close(sweep.mean("one", 8, MetricKey::DecideMean), 2.0);
     }
 }
 

@@ -1,6 +1,6 @@
 //! Spine: workflows through an ordered log, worked out on paper.
 
-use ceiling_core::metrics::Metric;
+use ceiling_core::metrics::MetricKey;
 
 use super::assert_close;
 use crate::sweep::Sweep;
@@ -50,9 +50,9 @@ fn every_step_passes_through_the_log() {
             // The agent handles 5 ms and sends what it has done 4 ms, with a ready 4 ms more.
             let at_agent = 0.005 + 0.004 + ready_s;
             let expected = 2.0 + 3.0 * through + 2.0 * at_agent;
-            assert_close(sweep.mean("log", 4, Metric::TaskLatencyP50), expected);
-            assert_close(sweep.mean("log", 4, Metric::ReplicationMean), 0.030);
-            assert_close(sweep.mean("log", 4, Metric::Messages), if ready_s > 0.0 { 8.0 } else { 6.0 });
+            assert_close(sweep.mean("log", 4, MetricKey::TaskLatencyP50), expected);
+            assert_close(sweep.mean("log", 4, MetricKey::ReplicationMean), 0.030);
+            assert_close(sweep.mean("log", 4, MetricKey::Messages), if ready_s > 0.0 { 8.0 } else { 6.0 });
         }
     }
 }
@@ -82,9 +82,9 @@ fn an_event_that_nobody_is_ready_for_leaves_with_the_next_ready() {
     // append and send to the client take 50 ms, and whose handling and sending of the second 30 ms.
     let first_s = 9.25 + 0.1 + 0.05 + 0.1 - 7.0;
     let second_s = 9.35 + 0.05 + 0.03 + 0.1 + 2.0 + 0.1 + 0.05 + 0.1 - 7.0;
-    assert_close(sweep.mean("log", 1, Metric::TaskLatencyMean), f64::midpoint(first_s, second_s));
+    assert_close(sweep.mean("log", 1, MetricKey::TaskLatencyMean), f64::midpoint(first_s, second_s));
     // Of its wait the agent was deciding 2 s; before, what it decided was on the wire.
-    assert_close(sweep.mean("log", 1, Metric::WaitForAgentMean), 2.0 / 2.0);
+    assert_close(sweep.mean("log", 1, MetricKey::WaitForAgentMean), 2.0 / 2.0);
 }
 
 #[test]
@@ -130,8 +130,8 @@ fn an_event_about_two_steps_is_appended_once_on_each_partition() {
     let sweep = Sweep::of_text(text, &[]);
     // Published by the client, and by each of four steps; delivered four times, each followed by a ready; and the
     // final message.
-    assert_close(sweep.mean("one", 4, Metric::Messages), 5.0 + 4.0 + 4.0 + 1.0);
-    assert_close(sweep.mean("two", 4, Metric::Messages), 6.0 + 4.0 + 4.0 + 1.0);
+    assert_close(sweep.mean("one", 4, MetricKey::Messages), 5.0 + 4.0 + 4.0 + 1.0);
+    assert_close(sweep.mean("two", 4, MetricKey::Messages), 6.0 + 4.0 + 4.0 + 1.0);
 }
 
 #[test]
@@ -154,9 +154,9 @@ fn every_event_is_replicated_in_a_time_of_its_own() {
     let sweep = Sweep::of_text(text, &[]);
     let figure = |metric| sweep.mean("log", 40, metric);
     for (metric, theory_s) in [
-        (Metric::ReplicationMean, 2.0),
-        (Metric::TaskLatencyP50, 1.678 + 0.001),
-        (Metric::TaskLatencyP99, 6.638 + 0.001),
+        (MetricKey::ReplicationMean, 2.0),
+        (MetricKey::TaskLatencyP50, 1.678 + 0.001),
+        (MetricKey::TaskLatencyP99, 6.638 + 0.001),
     ] {
         let found_s = figure(metric);
         assert!(
@@ -185,6 +185,6 @@ fn a_delivery_brings_the_envelopes_of_all_that_come_together() {
     let sweep = Sweep::of_text(&text, &["workload.workflow.context_bytes=1000 B"]);
     // Published: 0 by the client, 1,000 of `plan`, twice 2,000, and 4,000 at the end. Delivered: 0 to `plan`, 1,000 to
     // each of two, and all 3,000 to `end`.
-    let bytes = sweep.mean("log", 4, Metric::Bytes);
+    let bytes = sweep.mean("log", 4, MetricKey::Bytes);
     assert!((bytes - (9_000.0 + 5_000.0)).abs() < 1.0, "{bytes} bytes");
 }

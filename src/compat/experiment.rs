@@ -1,0 +1,139 @@
+//! Replicated runs and searches of a `Scenario`.
+
+use std::ops::{Range, RangeInclusive};
+
+use ceiling_core::internal::Convert;
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::Metric;
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment as current;
+pub use ceiling_study::experiment::*;
+pub use ceiling_study::released::experiment::{
+    Criterion, FoundBeside, FoundCeiling, Plan, Sensitivity, Tried, VariedScenario,
+};
+
+use super::scenario::{CeilingQuestion, Parameter, Scenario, Variation};
+
+type Outcome<T> = Result<T, ExperimentError>;
+
+pub fn execute(plan: &Plan<'_>, execution: &Execution<'_>) -> Outcome<Vec<CellResult>> {
+    plan.with_current(|plan| current::execute(plan, execution))
+}
+
+pub fn execute_replicates(
+    plan: &Plan<'_>,
+    replicates: Range<u32>,
+    execution: &Execution<'_>,
+) -> Outcome<Vec<CellResult>> {
+    plan.with_current(|plan| current::execute_replicates(plan, replicates, execution))
+}
+
+pub fn measuring_starts(plan: &Plan<'_>, execution: &Execution<'_>) -> Outcome<Vec<SimTime>> {
+    plan.with_current(|plan| current::measuring_starts(plan, execution))
+}
+
+pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {
+    current::pooled_estimate(runs, metric.into())
+}
+
+pub fn pooled_values(runs: &[RunResult], metric: Metric) -> Vec<f64> {
+    current::pooled_values(runs, metric.into())
+}
+
+pub fn find_ceiling(
+    scenario: &Scenario,
+    topology: usize,
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Outcome<FoundCeiling> {
+    Ok(current::find_ceiling(&scenario.convert(), topology, &question.convert(), execution)?.convert())
+}
+
+pub fn find_ceiling_and_law(
+    scenario: &Scenario,
+    topology: usize,
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Outcome<FoundCeiling> {
+    Ok(current::find_ceiling_and_law(&scenario.convert(), topology, &question.convert(), execution)?
+        .convert())
+}
+
+pub fn find_ceiling_beside(
+    scenario: &Scenario,
+    topology: usize,
+    question: &CeilingQuestion,
+    known: &FoundCeiling,
+    execution: &Execution<'_>,
+) -> Outcome<FoundBeside> {
+    Ok(current::find_ceiling_beside(
+        &scenario.convert(),
+        topology,
+        &question.convert(),
+        &known.convert(),
+        execution,
+    )?
+    .convert())
+}
+
+pub fn find_enough_agents(
+    scenario: &Scenario,
+    topology: usize,
+    ends: (f64, f64),
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Outcome<FoundCeiling> {
+    Ok(current::find_enough_agents(&scenario.convert(), topology, ends, &question.convert(), execution)?
+        .convert())
+}
+
+pub fn find_load(
+    varied: VariedScenario<'_>,
+    start: f64,
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Outcome<FoundCeiling> {
+    Ok(varied
+        .with_current(|varied| current::find_load(varied, start, &question.convert(), execution))?
+        .convert())
+}
+
+pub fn find_need(
+    varied: VariedScenario<'_>,
+    ends: (f64, f64),
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Outcome<FoundCeiling> {
+    Ok(varied
+        .with_current(|varied| current::find_need(varied, ends, &question.convert(), execution))?
+        .convert())
+}
+
+pub fn find_crossover(
+    scenario: &Scenario,
+    topologies: (usize, usize),
+    metric: Metric,
+    sizes: RangeInclusive<u32>,
+    question: &CeilingQuestion,
+    execution: &Execution<'_>,
+) -> Outcome<FoundCrossover> {
+    current::find_crossover(
+        &scenario.convert(),
+        topologies,
+        metric.into(),
+        sizes,
+        &question.convert(),
+        execution,
+    )
+}
+
+pub fn sensitivity(
+    scenario: &Scenario,
+    topology: usize,
+    parameters: Vec<Parameter>,
+    mut read: impl FnMut(&Variation) -> Option<Scenario>,
+    execution: &Execution<'_>,
+) -> Outcome<Sensitivity> {
+    let read = |variation: &Variation| read(variation).convert();
+    Ok(current::sensitivity(&scenario.convert(), topology, parameters, read, execution)?.convert())
+}

@@ -1,0 +1,123 @@
+//! Tables, files and charts of the released types of results.
+
+use ceiling_core::internal::Convert;
+pub use ceiling_report::released::{
+    CeilingRow, CeilingStudy, CrossoverRow, DatasetOf, Judged, RecordsOf, Study, SweepStudy, TestedScenario,
+};
+use ceiling_report::report as current;
+#[cfg(feature = "charts")]
+use ceiling_report::report::charts::ChartError;
+pub use ceiling_report::report::*;
+use serde_json::Value;
+
+use super::analysis::{Comparison, Precision};
+use super::experiment::Sensitivity;
+
+/// Declares wrappers that convert their first argument, and those after the `;`.
+macro_rules! wrappers {
+    ($first:ty { $(fn $name:ident($($same:ident: $same_type:ty),* $(; $other:ident: $other_type:ty)?) -> $result:ty;)* }) => {$(
+        pub fn $name(study: &$first, $($same: $same_type,)* $($other: $other_type)?) -> $result {
+            study.with_current(|study| current::$name(study, $($same,)* $(&$other.convert())?))
+        }
+    )*};
+}
+
+wrappers!(Study<'_> {
+    fn decisions() -> Option<Dataset>;
+    fn decisions_csv() -> Option<Vec<u8>>;
+    fn explanation() -> Dataset;
+    fn explanation_csv() -> Vec<u8>;
+    fn explanation_json() -> Value;
+    fn explanation_table() -> String;
+    fn groups() -> Option<Dataset>;
+    fn manifest(traces: &[TraceRecord], precision: Option<&Precision>, files: &[(&str, &[u8])]) -> Vec<u8>;
+    fn propagation() -> Dataset;
+    fn propagation_csv() -> Vec<u8>;
+    fn runs(kinds: &[&'static str]) -> Dataset;
+    fn runs_csv(kinds: &[&'static str]) -> Vec<u8>;
+    fn sensitivity(; sensitivities: &[Sensitivity]) -> Dataset;
+    fn sensitivity_csv(; sensitivities: &[Sensitivity]) -> Vec<u8>;
+    fn sensitivity_json(; sensitivities: &[Sensitivity]) -> Value;
+    fn sensitivity_table(; sensitivities: &[Sensitivity]) -> String;
+    fn summary() -> Dataset;
+    fn summary_csv() -> Vec<u8>;
+    fn synthesis_paths() -> Dataset;
+    fn synthesis_paths_csv() -> Vec<u8>;
+    fn table() -> String;
+    fn timeline() -> Dataset;
+    fn timeline_csv() -> Vec<u8>;
+    fn timing(memory_bytes_max: Option<u64>) -> Dataset;
+    fn timing_csv(memory_bytes_max: Option<u64>) -> Vec<u8>;
+    fn with_manifest(traces: &[TraceRecord], precision: Option<&Precision>, files: Vec<OutputFile>) -> Vec<OutputFile>;
+});
+
+wrappers!(CeilingStudy<'_> {
+    fn ceiling_table() -> String;
+    fn ceilings() -> Dataset;
+    fn ceilings_csv() -> Vec<u8>;
+    fn ceilings_json() -> String;
+    fn crossings() -> Dataset;
+    fn crossings_csv() -> Vec<u8>;
+    fn crossovers() -> Dataset;
+    fn crossovers_csv() -> Vec<u8>;
+    fn evaluations() -> Dataset;
+    fn evaluations_csv() -> Vec<u8>;
+});
+
+wrappers!(SweepStudy<'_> { fn run_answers() -> String; });
+
+#[cfg(feature = "charts")]
+wrappers!(Study<'_> {
+    fn pictures() -> Result<Vec<OutputFile>, ChartError>;
+    fn sensitivity_pictures(; sensitivities: &[Sensitivity]) -> Result<Vec<OutputFile>, ChartError>;
+    fn time_parts_pictures() -> Result<Vec<OutputFile>, ChartError>;
+});
+
+#[cfg(feature = "charts")]
+wrappers!(CeilingStudy<'_> { fn ceiling_pictures() -> Result<Vec<OutputFile>, ChartError>; });
+
+#[cfg(feature = "charts")]
+wrappers!(SweepStudy<'_> { fn sweep_pictures() -> Result<(Vec<OutputFile>, Option<String>), ChartError>; });
+
+pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
+    study.with_current(|study| Judged::with_current(judged, |judged| current::summary_json(study, judged)))
+}
+
+pub fn verdicts(judged: &[Judged<'_>], topologies: &[&str]) -> Dataset {
+    Judged::with_current(judged, |judged| current::verdicts(judged, topologies))
+}
+
+pub fn verdicts_csv(judged: &[Judged<'_>], topologies: &[&str]) -> Vec<u8> {
+    Judged::with_current(judged, |judged| current::verdicts_csv(judged, topologies))
+}
+
+pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
+    TestedScenario::with_current(scenarios, current::claims_markdown)
+}
+
+pub fn comparison_annotations(
+    comparison: &Comparison,
+    place: impl Fn(&str, &str) -> Option<(String, usize)>,
+) -> Vec<Annotation> {
+    current::comparison_annotations(&comparison.convert(), place)
+}
+
+pub fn comparison_json(comparison: &Comparison) -> String {
+    current::comparison_json(&comparison.convert())
+}
+
+pub fn comparison_junit(comparison: &Comparison) -> String {
+    current::comparison_junit(&comparison.convert())
+}
+
+pub fn comparison_lacking(comparison: &Comparison) -> String {
+    current::comparison_lacking(&comparison.convert())
+}
+
+pub fn comparison_markdown(comparison: &Comparison, bytes_max: usize) -> String {
+    current::comparison_markdown(&comparison.convert(), bytes_max)
+}
+
+pub fn comparison_table(comparison: &Comparison) -> String {
+    current::comparison_table(&comparison.convert())
+}
