@@ -1,12 +1,21 @@
 //! Computes the source hash of the run cache: the simulator crates, and the files here that store and start runs.
 
 /// The packages that compute results, or the random numbers and bytes behind them.
-const PACKAGES: [&str; 9] =
-    ["chacha20", "csv", "csv-core", "libm", "minicbor", "rand", "rand_chacha", "rand_core", "sha2"];
+const PACKAGES: [&str; 10] = [
+    "chacha20",
+    "csv",
+    "csv-core",
+    "libm",
+    "minicbor",
+    "postcard",
+    "rand",
+    "rand_chacha",
+    "rand_core",
+    "sha2",
+];
 
 fn main() {
     ceiling_source_hash::SourceHash::of_dependencies()
-        .with_sources("src/experiment/bytes.rs", &[])
         .with_sources("src/experiment/encoding.rs", &[])
         .with_sources("src/experiment/run_cache.rs", &[])
         .with_sources("src/experiment/start.rs", &[])

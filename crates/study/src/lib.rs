@@ -8,7 +8,7 @@ pub mod experiment;
 #[cfg(feature = "experiment")]
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::experiment::bytes::{Reader, Writer};
+    pub use crate::experiment::encoding::{decoded, encoded};
     pub use crate::experiment::failed_work::FailedWork;
     pub use crate::experiment::judgement::*;
     pub use crate::experiment::threads::each_on_threads;

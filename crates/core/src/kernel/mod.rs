@@ -30,4 +30,5 @@ pub use number_table::NumberTable;
 pub(crate) use pool::Pool;
 pub use prefetch::{prefetch_read, prefetch_whole};
 pub use queue::QueueKind;
+pub(crate) use time::Nanoseconds;
 pub use time::{NS_PER_S, SimDuration, SimTime};

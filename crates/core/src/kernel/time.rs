@@ -7,16 +7,23 @@
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
 
+use serde::{Deserialize, Serialize};
+
 /// Nanoseconds in one second.
 pub const NS_PER_S: u64 = 1_000_000_000;
 
 /// An instant of simulated time: nanoseconds since the start of the run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct SimTime(u64);
 
 /// A length of simulated time in nanoseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SimDuration(u64);
+
+/// For `#[serde(with)]`: a [`SimDuration`] as a number of nanoseconds. Its default form is text such as `"250 ms"`.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "SimDuration")]
+pub(crate) struct Nanoseconds(u64);
 
 impl SimTime {
     /// The start of every run.

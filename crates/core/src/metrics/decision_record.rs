@@ -1,9 +1,11 @@
 //! Decision record: a single decision about a problem, as in `decisions.csv`.
 
+use serde::{Deserialize, Serialize};
+
 use crate::kernel::{SimDuration, SimTime};
 
 /// How a task was decided.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Manner {
     /// From scratch.
     Solved,
@@ -14,7 +16,7 @@ pub enum Manner {
 }
 
 /// One decision.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DecisionRecord {
     /// The client of the task; `None` for an open process.
     pub client: Option<u32>,
@@ -29,6 +31,7 @@ pub struct DecisionRecord {
     /// Its signature.
     pub signature: u64,
     /// Nominal time to solve it from scratch, even if it was reused.
+    #[serde(with = "crate::kernel::Nanoseconds")]
     pub solve: SimDuration,
     /// Confidence of an answer from scratch, even if it was reused.
     pub confidence: f64,

@@ -3,6 +3,8 @@
 //! The columns of the CSV files, `ceiling list` and the tables are all made from this list: a metric that is added here
 //! appears in all of them.
 
+use serde::{Deserialize, Deserializer, Serialize, de};
+
 use super::{Observations, ResourceLoad};
 
 /// Declares [`Metric`] together with names, units and descriptions, so that they stay consistent.
@@ -200,8 +202,9 @@ impl Metric {
 }
 
 /// The values of all metrics of a run, the utilisation of each resource, and the distributions for pooling runs.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
+    #[serde(deserialize_with = "checked_values")]
     values: Vec<Option<f64>>,
     resources: Vec<ResourceLoad>,
     pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
@@ -243,6 +246,14 @@ impl Figures {
             self.set(metric, value);
         }
     }
+}
+
+/// Deserializes the values of [`Figures`]: one for each metric, and each finite or absent.
+fn checked_values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Option<f64>>, D::Error> {
+    let values = Vec::<Option<f64>>::deserialize(deserializer)?;
+    let is_valid = values.len() == Figures::default().values.len()
+        && values.iter().flatten().all(|value| value.is_finite());
+    if is_valid { Ok(values) } else { Err(de::Error::custom("invalid metric values")) }
 }
 
 #[cfg(test)]

@@ -6,6 +6,8 @@
 //! Between two of them the logarithm of the share above is interpolated linearly, as fits the tail of a queue. The
 //! error is below one percent of the share above.
 
+use serde::{Deserialize, Deserializer, Serialize, de};
+
 /// The share of values above each stored quantile.
 const SHARES_ABOVE: [f64; 49] = [
     1.0, 0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65, 0.6, 0.55, 0.5, 0.4, 0.315, 0.25, 0.2, 0.16, 0.125, //
@@ -16,11 +18,23 @@ const SHARES_ABOVE: [f64; 49] = [
 ];
 
 /// The distribution of some durations.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Observations {
     count: u64,
     /// The stored values in seconds, ascending, each at its [`rank`]. `f32` is precise enough for any interval.
     values_s: Box<[f32]>,
+}
+
+impl<'de> Deserialize<'de> for Observations {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        struct Unchecked {
+            count: u64,
+            values_s: Vec<f32>,
+        }
+        let Unchecked { count, values_s } = Unchecked::deserialize(deserializer)?;
+        Observations::from_parts(count, values_s).ok_or_else(|| de::Error::custom("invalid observations"))
+    }
 }
 
 /// The rank of the stored value at `index`: the number of values that are not larger, including itself.

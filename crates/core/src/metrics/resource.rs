@@ -1,7 +1,9 @@
 //! Resource: anything that work may have to wait for, and its utilisation.
 
+use serde::{Deserialize, Serialize};
+
 /// The kind of a resource.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ResourceKind {
     /// A station that coordinates: a hub, a shard, a partition of a log.
     Coordinator,
@@ -27,7 +29,7 @@ pub enum ResourceKind {
 }
 
 /// The utilisation of a resource in the window of a run.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ResourceLoad {
     /// Its kind.
     pub kind: ResourceKind,

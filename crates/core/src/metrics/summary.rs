@@ -1,9 +1,11 @@
 //! Summary: the results of a finished run.
 
+use serde::{Deserialize, Serialize};
+
 use super::{DecisionRecord, Figures, TimelineBin};
 
 /// How outcomes spread in a run.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct OutcomeSpread {
     /// The share of interested agents that packets had reached after each of [`super::Propagation::BOUNDS_S`].
     pub reached_ratios: Vec<f64>,
@@ -13,7 +15,7 @@ pub struct OutcomeSpread {
 }
 
 /// Synthesis paths at a number of completed tasks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PathCount {
     /// Completed tasks of the run ÷ agents.
     pub tasks_per_agent: u64,
@@ -22,7 +24,7 @@ pub struct PathCount {
 }
 
 /// How a run ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RunStatus {
     /// Every workflow that was released in the window was completed.
     Complete,
@@ -53,7 +55,7 @@ impl RunStatus {
 }
 
 /// Counts over the whole run, which are checked for consistency at its end.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunCounts {
     /// Workflows released.
     pub released: u64,
@@ -78,9 +80,12 @@ pub struct RunCounts {
 }
 
 /// Messages, bytes and CPU time of one kind of message.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct KindTraffic {
     /// The name of the kind. Planes that share a name mean the same kind.
+    ///
+    /// Serde skips this field, because a `&'static str` cannot be deserialized. The run cache stores it separately.
+    #[serde(skip)]
     pub kind: &'static str,
     /// Messages of this kind sent in the window per task completed in it.
     pub messages_per_task: Option<f64>,
@@ -92,7 +97,7 @@ pub struct KindTraffic {
 }
 
 /// A finished run.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RunSummary {
     /// How it ended.
     pub status: RunStatus,

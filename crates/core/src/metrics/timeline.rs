@@ -1,10 +1,12 @@
 //! Timeline: utilisation, queue and throughput of one run over simulated time.
 
+use serde::{Deserialize, Serialize};
+
 use super::BinnedLevel;
 use crate::kernel::{SimDuration, SimTime};
 
 /// One bin of a finished timeline.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TimelineBin {
     /// Middle of the bin, in seconds since the start.
     pub at_s: f64,

@@ -1,171 +1,59 @@
-//! Encoding: a finished run as bytes and back, every float to its last bit.
+//! Encoding: the records of the run cache as bytes, in the `postcard` format. Floats keep every bit.
 //!
-//! Fields have no names: they are only read by a program with the same sources as the one that wrote them. Structs are
-//! destructured completely, so that the compiler reports a new field that is not written.
+//! The format has no field names. That is safe for runs, because their cache keys include the hash of the sources.
 
-use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{
-    DecisionRecord, Figures, KindTraffic, Manner, Metric, Observations, OutcomeSpread, PathCount,
-    ResourceKind, ResourceLoad, RunCounts, RunStatus, RunSummary, TimelineBin,
-};
+use std::borrow::Cow;
+
+use ceiling_core::metrics::RunSummary;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
+use serde::{Deserialize, Serialize};
 
 use super::RunResult;
-use super::bytes::{Reader, Writer};
-use super::start::Start;
 
-const STATUSES: [RunStatus; 4] =
-    [RunStatus::Complete, RunStatus::Censored, RunStatus::NoSteadyState, RunStatus::Unstable];
-
-const MANNERS: [Manner; 3] = [Manner::Solved, Manner::Reused, Manner::SolvedAfterReuse];
-
-pub(super) fn encoded_start(start: Start) -> Vec<u8> {
-    let mut writer = Writer::default();
-    writer.number(start.opens_at.as_ns());
-    writer.flag(start.is_steady);
-    writer.into_bytes()
+/// A [`RunResult`] in the run cache.
+#[derive(Serialize, Deserialize)]
+struct StoredRun<'a> {
+    replicate: u32,
+    wall_ns: u64,
+    summary: Cow<'a, RunSummary>,
+    /// The `kind` of each entry of `summary.traffic`, which serde skips there.
+    #[serde(borrow)]
+    kinds: Vec<&'a str>,
 }
 
-/// `None` if the bytes are no such record.
-pub(super) fn decoded_start(bytes: &[u8]) -> Option<Start> {
-    let mut reader = Reader::new(bytes);
-    let start = Start { opens_at: SimTime::from_ns(reader.number()?), is_steady: reader.flag()? };
-    reader.is_at_end().then_some(start)
+/// Encodes a record of the run cache.
+pub fn encoded(record: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(record).expect("records hold only types that postcard supports")
+}
+
+/// Decodes a record of the run cache. Returns `None` unless `bytes` is exactly one valid `T`.
+pub fn decoded<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
+    let (record, rest) = postcard::take_from_bytes(bytes).ok()?;
+    rest.is_empty().then_some(record)
 }
 
 pub(super) fn encoded_run(run: &RunResult) -> Vec<u8> {
-    let mut writer = Writer::default();
-    let RunResult { replicate, summary, wall_ns } = run;
-    writer.number(u64::from(*replicate));
-    writer.number(*wall_ns);
-    write_summary(&mut writer, summary);
-    writer.into_bytes()
+    let RunResult { replicate, ref summary, wall_ns } = *run;
+    let kinds = summary.traffic.iter().map(|traffic| traffic.kind).collect();
+    encoded(&StoredRun { replicate, wall_ns, summary: Cow::Borrowed(summary), kinds })
 }
 
-/// `None` if the bytes are no such record.
+/// Decodes a run from the run cache. Returns `None` if the bytes are damaged or hold another kind of record.
 pub fn decoded_run(bytes: &[u8]) -> Option<RunResult> {
-    let mut reader = Reader::new(bytes);
-    let replicate = u32::try_from(reader.number()?).ok()?;
-    let wall_ns = reader.number()?;
-    let summary = read_summary(&mut reader)?;
-    reader.is_at_end().then_some(RunResult { replicate, summary, wall_ns })
-}
-
-fn write_summary(writer: &mut Writer, summary: &RunSummary) {
-    let RunSummary {
-        status,
-        is_growing,
-        figures,
-        traffic,
-        hottest_station,
-        counts,
-        warm_up_s,
-        digest,
-        spread,
-        decisions,
-        timeline,
-        groups,
-    } = summary;
-    writer.variant(&STATUSES, status);
-    writer.flag(*is_growing);
-    write_figures(writer, figures);
-    writer.list(traffic, write_traffic);
-    writer.text(hottest_station);
-    write_counts(writer, counts);
-    writer.float(*warm_up_s);
-    writer.number(*digest);
-    writer.list(spread.as_slice(), write_spread);
-    writer.list(decisions, write_decision);
-    writer.list(timeline, write_bin);
-    writer.list(groups, write_figures);
-}
-
-fn read_summary(reader: &mut Reader<'_>) -> Option<RunSummary> {
-    Some(RunSummary {
-        status: reader.variant(&STATUSES)?,
-        is_growing: reader.flag()?,
-        figures: read_figures(reader)?,
-        traffic: reader.list(read_traffic)?,
-        hottest_station: reader.text()?.to_owned(),
-        counts: read_counts(reader)?,
-        warm_up_s: reader.float()?,
-        digest: reader.number()?,
-        spread: reader.list(read_spread)?.pop(),
-        decisions: reader.list(read_decision)?,
-        timeline: reader.list(read_bin)?,
-        groups: reader.list(read_figures)?,
-    })
-}
-
-fn write_figures(writer: &mut Writer, figures: &Figures) {
-    for metric in Metric::ALL {
-        writer.optional_float(figures.get(*metric));
+    let StoredRun { replicate, wall_ns, summary, kinds } = decoded(bytes)?;
+    let mut summary = summary.into_owned();
+    if kinds.len() != summary.traffic.len() {
+        return None;
     }
-    writer.list(figures.resources(), write_resource);
-    for observed in figures.observations() {
-        writer.list(observed.as_slice(), write_observations);
+    for (traffic, name) in summary.traffic.iter_mut().zip(kinds) {
+        traffic.kind = kind_named(name)?;
     }
+    Some(RunResult { replicate, summary, wall_ns })
 }
 
-fn read_figures(reader: &mut Reader<'_>) -> Option<Figures> {
-    let values: Vec<Option<f64>> =
-        Metric::ALL.iter().map(|_| reader.optional_float()).collect::<Option<_>>()?;
-    let mut figures = Figures::default();
-    figures.set_resources(reader.list(read_resource)?);
-    Metric::ALL.iter().zip(values).for_each(|(metric, value)| figures.set(*metric, value));
-    let mut observations = figures.observations().clone();
-    for observed in &mut observations {
-        *observed = reader.list(read_observations)?.pop();
-    }
-    Some(figures.with_observations(observations))
-}
-
-fn write_observations(writer: &mut Writer, observed: &Observations) {
-    writer.number(observed.count());
-    writer.list(observed.values_s(), |writer, value_s| writer.short_float(*value_s));
-}
-
-fn read_observations(reader: &mut Reader<'_>) -> Option<Observations> {
-    Observations::from_parts(reader.number()?, reader.list(Reader::short_float)?)
-}
-
-fn write_traffic(writer: &mut Writer, traffic: &KindTraffic) {
-    let KindTraffic { kind, messages_per_task, bytes_per_task, cpu_s_per_task } = traffic;
-    writer.text(kind);
-    for figure in [messages_per_task, bytes_per_task, cpu_s_per_task] {
-        writer.optional_float(*figure);
-    }
-}
-
-fn read_traffic(reader: &mut Reader<'_>) -> Option<KindTraffic> {
-    Some(KindTraffic {
-        kind: kind_named(reader.text()?)?,
-        messages_per_task: reader.optional_float()?,
-        bytes_per_task: reader.optional_float()?,
-        cpu_s_per_task: reader.optional_float()?,
-    })
-}
-
-fn write_resource(writer: &mut Writer, load: &ResourceLoad) {
-    let ResourceLoad { kind, name, busy_ratio, wait_s } = load;
-    writer.variant(&ResourceKind::ALL, kind);
-    writer.text(name);
-    writer.float(*busy_ratio);
-    writer.optional_float(*wait_s);
-}
-
-fn read_resource(reader: &mut Reader<'_>) -> Option<ResourceLoad> {
-    Some(ResourceLoad {
-        kind: reader.variant(&ResourceKind::ALL)?,
-        name: reader.text()?.to_owned(),
-        busy_ratio: reader.float()?,
-        wait_s: reader.optional_float()?,
-    })
-}
-
-/// The name of a kind of messages, as the planes have it.
+/// Looks up the static name of a message kind among those of all planes.
 fn kind_named(name: &str) -> Option<&'static str> {
     let of_coordination = CoordinationChoice::PLANES.iter().flat_map(|plane| plane.kinds);
     let of_learning = LearningChoice::PLANES.iter().flat_map(|plane| plane.kinds);
@@ -173,134 +61,13 @@ fn kind_named(name: &str) -> Option<&'static str> {
     of_coordination.chain(of_context).chain(of_learning).copied().find(|known| *known == name)
 }
 
-fn write_counts(writer: &mut Writer, counts: &RunCounts) {
-    let RunCounts {
-        released,
-        completed,
-        lost,
-        in_progress,
-        censored,
-        sent,
-        delivered,
-        dropped,
-        in_flight,
-        events,
-    } = *counts;
-    let numbers =
-        [released, completed, lost, in_progress, censored, sent, delivered, dropped, in_flight, events];
-    for number in numbers {
-        writer.number(number);
-    }
-}
-
-fn read_counts(reader: &mut Reader<'_>) -> Option<RunCounts> {
-    Some(RunCounts {
-        released: reader.number()?,
-        completed: reader.number()?,
-        lost: reader.number()?,
-        in_progress: reader.number()?,
-        censored: reader.number()?,
-        sent: reader.number()?,
-        delivered: reader.number()?,
-        dropped: reader.number()?,
-        in_flight: reader.number()?,
-        events: reader.number()?,
-    })
-}
-
-fn write_spread(writer: &mut Writer, spread: &OutcomeSpread) {
-    let OutcomeSpread { reached_ratios, paths } = spread;
-    writer.list(reached_ratios, |writer, ratio| writer.float(*ratio));
-    writer.list(paths, |writer, PathCount { tasks_per_agent, realised }| {
-        writer.number(*tasks_per_agent);
-        writer.number(*realised);
-    });
-}
-
-fn read_spread(reader: &mut Reader<'_>) -> Option<OutcomeSpread> {
-    let reached_ratios = reader.list(Reader::float)?;
-    let paths = reader
-        .list(|reader| Some(PathCount { tasks_per_agent: reader.number()?, realised: reader.number()? }))?;
-    Some(OutcomeSpread { reached_ratios, paths })
-}
-
-fn write_decision(writer: &mut Writer, decision: &DecisionRecord) {
-    let DecisionRecord {
-        client,
-        number,
-        step,
-        agent,
-        problem,
-        signature,
-        solve,
-        confidence,
-        released_at,
-        decided_at,
-        manner,
-        is_right,
-    } = *decision;
-    writer.optional_number(client.map(u64::from));
-    writer.number(u64::from(number));
-    writer.optional_number(step.map(u64::from));
-    writer.number(u64::from(agent));
-    writer.number(problem);
-    writer.number(signature);
-    writer.number(solve.as_ns());
-    writer.float(confidence);
-    writer.number(released_at.as_ns());
-    writer.number(decided_at.as_ns());
-    writer.variant(&MANNERS, &manner);
-    writer.flag(is_right);
-}
-
-fn read_decision(reader: &mut Reader<'_>) -> Option<DecisionRecord> {
-    Some(DecisionRecord {
-        client: reader.optional_number()?.map(u32::try_from).transpose().ok()?,
-        number: reader.number()?.try_into().ok()?,
-        step: reader.optional_number()?.map(u16::try_from).transpose().ok()?,
-        agent: reader.number()?.try_into().ok()?,
-        problem: reader.number()?,
-        signature: reader.number()?,
-        solve: SimDuration::from_ns(reader.number()?),
-        confidence: reader.float()?,
-        released_at: SimTime::from_ns(reader.number()?),
-        decided_at: SimTime::from_ns(reader.number()?),
-        manner: reader.variant(&MANNERS)?,
-        is_right: reader.flag()?,
-    })
-}
-
-fn write_bin(writer: &mut Writer, bin: &TimelineBin) {
-    let TimelineBin {
-        at_s,
-        hub_cpu_ratio,
-        hub_queue_count,
-        in_progress_count,
-        agents_busy_ratio,
-        throughput_hz,
-    } = *bin;
-    writer.float(at_s);
-    writer.optional_float(hub_cpu_ratio);
-    writer.optional_float(hub_queue_count);
-    for figure in [in_progress_count, agents_busy_ratio, throughput_hz] {
-        writer.float(figure);
-    }
-}
-
-fn read_bin(reader: &mut Reader<'_>) -> Option<TimelineBin> {
-    Some(TimelineBin {
-        at_s: reader.float()?,
-        hub_cpu_ratio: reader.optional_float()?,
-        hub_queue_count: reader.optional_float()?,
-        in_progress_count: reader.float()?,
-        agents_busy_ratio: reader.float()?,
-        throughput_hz: reader.float()?,
-    })
-}
-
 #[cfg(test)]
 mod tests {
+    use ceiling_core::kernel::{SimDuration, SimTime};
+    use ceiling_core::metrics::*;
+
     use super::*;
+    use crate::experiment::start::Start;
 
     fn run() -> RunResult {
         let mut figures = Figures::default();
@@ -384,9 +151,24 @@ mod tests {
     }
 
     #[test]
+    fn damaged_bytes_never_give_a_run_with_missing_metrics() {
+        let whole = encoded_run(&run());
+        let huge_length = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f];
+        for at in 0..whole.len() {
+            for damage in [&[0][..], &[1], &[0x7f], &[0xff], &huge_length] {
+                if let Some(run) = decoded_run(&[&whole[..at], damage, &whole[at + 1..]].concat()) {
+                    let mut values = Metric::ALL.iter().filter_map(|metric| run.summary.figures.get(*metric));
+                    assert!(values.all(f64::is_finite));
+                }
+            }
+        }
+        assert_eq!(decoded::<Figures>(&vec![0; 2 + Metric::PERCENTILES.len()]), None);
+    }
+
+    #[test]
     fn a_start_reads_back_the_same() {
         let start = Start { opens_at: SimTime::from_ns(123), is_steady: false };
-        assert_eq!(decoded_start(&encoded_start(start)), Some(start));
-        assert_eq!(decoded_start(&[]), None);
+        assert_eq!(decoded(&encoded(&start)), Some(start));
+        assert_eq!(decoded::<Start>(&[]), None);
     }
 }

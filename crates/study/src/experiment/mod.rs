@@ -1,9 +1,8 @@
 //! Experiment: many runs, searches over them, and the judgement whether a size is supported.
 
-pub(crate) mod bytes;
 mod ceiling;
 mod cell_status;
-mod encoding;
+pub(crate) mod encoding;
 mod evidence;
 mod execute;
 mod execute_sweep;

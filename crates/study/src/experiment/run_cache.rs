@@ -7,6 +7,7 @@ use blake3::Hasher;
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::{CeilingQuestion, Loaded, Scenario, Topology};
 use ceiling_sim::RunRequest;
+use serde::{Deserialize, Serialize};
 
 use super::start::Start;
 
@@ -58,7 +59,7 @@ pub(super) struct CacheKeys {
 }
 
 /// A file that a scenario reads beside itself.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileHash {
     /// Its name.
     pub name: String,

@@ -3,12 +3,13 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
 use ceiling_sim::run_pilot;
+use serde::{Deserialize, Serialize};
 
 use super::execute::Execution;
 use super::work::{Failed, Work, in_parallel};
 
 /// When the measuring of a cell begins.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Start {
     pub(super) opens_at: SimTime,
     pub(super) is_steady: bool,

@@ -9,7 +9,7 @@ use super::execute::{Execution, Timelines};
 use super::run_cache::{CacheKeys, Key};
 use super::start::Start;
 use super::{Cell, ExperimentError, Plan, RunResult};
-use crate::experiment::encoding::{decoded_run, decoded_start, encoded_run, encoded_start};
+use crate::experiment::encoding::{decoded, decoded_run, encoded, encoded_run};
 
 /// Bins of the timelines, which the largest swarms of each topology get.
 const TIMELINE_BIN_COUNT: usize = 200;
@@ -95,12 +95,12 @@ impl<'a> Work<'a> {
     }
 
     pub(super) fn kept_start(&self, execution: &Execution<'_>) -> Option<Start> {
-        decoded_start(&execution.keeping?.keeper.kept(&self.start_key(execution)?)?)
+        decoded(&execution.keeping?.keeper.kept(&self.start_key(execution)?)?)
     }
 
     pub(super) fn keep_start(&self, execution: &Execution<'_>, start: Start) {
         if let (Some(keeping), Some(key)) = (execution.keeping, self.start_key(execution)) {
-            keeping.keeper.keep(&key, &encoded_start(start));
+            keeping.keeper.keep(&key, &encoded(&start));
         }
     }
 

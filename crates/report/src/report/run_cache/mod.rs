@@ -11,6 +11,7 @@
 
 mod cache_file;
 mod format;
+mod legacy;
 mod origin;
 mod store;
 mod store_error;

@@ -1,10 +1,14 @@
 //! Origin: the plan of cells that were computed one by one. It is cached with them, so that `ceiling merge` needs no
 //! other file.
+//!
+//! `ceiling merge` also reads these records from the cache files of other versions. A change to the fields of [`Origin`]
+//! or [`FileHash`] therefore needs a reader for the previous layout.
 
 use ceiling_study::experiment::{FileHash, Key, RunCache};
-use ceiling_study::internal::Reader;
-use ceiling_study::internal::Writer;
+use ceiling_study::internal::{decoded, encoded};
+use serde::{Deserialize, Serialize};
 
+use super::legacy;
 use super::store::RunStore;
 
 /// Prefix of the keys of origins; the first bytes of the plan's hash follow.
@@ -20,7 +24,7 @@ const FILES: &[u8; 8] = b"files\0\0\0";
 const HASH_BYTES: usize = 16;
 
 /// The plan that cells belong to: all that it takes to resolve it again.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
     /// Hash of the resolved scenario, of the files that it reads and of the chosen topologies.
     pub plan: [u8; 32],
@@ -38,45 +42,12 @@ pub struct Origin {
     pub logs_decisions: bool,
 }
 
-impl Origin {
-    fn encoded(&self) -> Vec<u8> {
-        let Origin { plan, scenario, folder, text, changes, topologies, logs_decisions } = self;
-        let mut writer = Writer::default();
-        writer.list(plan, |writer, byte| writer.number(u64::from(*byte)));
-        for text in [scenario, folder, text] {
-            writer.text(text);
-        }
-        writer.list(changes, |writer, (flag, change)| {
-            writer.text(flag);
-            writer.text(change);
-        });
-        writer.list(topologies, |writer, name| writer.text(name));
-        writer.flag(*logs_decisions);
-        writer.into_bytes()
-    }
-
-    fn decoded(bytes: &[u8]) -> Option<Origin> {
-        let mut reader = Reader::new(bytes);
-        let plan = reader.list(|reader| u8::try_from(reader.number()?).ok())?;
-        let owned = |reader: &mut Reader<'_>| reader.text().map(str::to_owned);
-        Some(Origin {
-            plan: plan.try_into().ok()?,
-            scenario: owned(&mut reader)?,
-            folder: owned(&mut reader)?,
-            text: owned(&mut reader)?,
-            changes: reader.list(|reader| Some((owned(reader)?, owned(reader)?)))?,
-            topologies: reader.list(owned)?,
-            logs_decisions: reader.flag()?,
-        })
-    }
-}
-
 impl RunStore {
     /// Marks the cell with this number of a plan as finished. Its runs must be in the cache by now.
     pub fn finish_cell(&self, origin: &Origin, index: u64) {
         let key = key(ORIGIN, &origin.plan[..24]);
         if self.kept(&key).is_none() {
-            self.keep(&key, &origin.encoded());
+            self.keep(&key, &encoded(origin));
         }
         let number = [&origin.plan[..HASH_BYTES], &index.to_be_bytes()].concat();
         let key = self::key(CELL, &number);
@@ -92,30 +63,20 @@ impl RunStore {
         if files.is_empty() || self.kept(&key).is_some() {
             return;
         }
-        let mut writer = Writer::default();
-        writer.list(files, |writer, file| {
-            writer.text(&file.name);
-            writer.list(&file.blake3, |writer, byte| writer.number(u64::from(*byte)));
-        });
-        self.keep(&key, &writer.into_bytes());
+        self.keep(&key, &encoded(&files));
     }
 
     /// What was in the files that a plan reads. Empty if there are none, or if an earlier version has computed its cells.
     pub fn files(&self, plan: &[u8; 32]) -> Vec<FileHash> {
-        let read = |bytes: Vec<u8>| {
-            Reader::new(&bytes).list(|reader| {
-                let name = reader.text()?.to_owned();
-                let blake3 = reader.list(|reader| u8::try_from(reader.number()?).ok())?;
-                Some(FileHash { name, blake3: blake3.try_into().ok()? })
-            })
-        };
+        let read = |bytes: Vec<u8>| legacy::files(&bytes).or_else(|| decoded(&bytes));
         self.kept(&key(FILES, &plan[..24])).and_then(read).unwrap_or_default()
     }
 
     /// The plans of the cells in this folder.
     pub fn origins(&self) -> Vec<Origin> {
         let keys = self.keys_with_prefix(ORIGIN).into_iter();
-        keys.filter_map(|key| Origin::decoded(&self.kept(&key)?)).collect()
+        let records = keys.filter_map(|key| self.kept(&key));
+        records.filter_map(|bytes| legacy::origin(&bytes).or_else(|| decoded(&bytes))).collect()
     }
 
     /// The numbers of the finished cells of a plan, ascending.
