@@ -1,10 +1,12 @@
 //! Computes the source hash of the run cache: the simulator crates, and the files here that store and start runs.
 
 /// The packages that compute results, or the random numbers and bytes behind them.
-const PACKAGES: [&str; 10] = [
+const PACKAGES: [&str; 12] = [
     "chacha20",
     "csv",
     "csv-core",
+    "jiff",
+    "jiff-core",
     "libm",
     "minicbor",
     "postcard",

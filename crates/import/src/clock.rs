@@ -1,47 +1,10 @@
-//! Clock: dates and times as logs spell them, as nanoseconds since 1970.
+//! Clock: reads the times in a log, given as numbers or as dates, as nanoseconds since 1970.
 //!
-//! Most logs write ISO 8601. Spreadsheets, web servers and people write the rest. A time without a zone is one of the
-//! clock's own zone: UTC, unless `--zone` says otherwise.
+//! A date without an offset is in the clock's time zone: UTC, unless `--zone` names another.
 
+use ceiling_tables::internal::Date;
 use jiff::Timestamp;
-use jiff::civil::DateTime;
-use jiff::fmt::{rfc2822, strtime};
 use jiff::tz::TimeZone;
-
-/// Spellings beside ISO 8601 and RFC 2822. Dates with slashes come in two orders.
-const SPELLINGS: [&str; 13] = [
-    "%d.%m.%Y %H:%M:%S%.f",
-    "%d.%m.%Y %H:%M",
-    "%Y/%m/%d %H:%M:%S%.f",
-    "%Y/%m/%d %H:%M",
-    "%d/%b/%Y:%H:%M:%S",
-    "%b %d, %Y %I:%M:%S %p",
-    "%b %d, %Y %H:%M:%S",
-    "%d %b %Y %H:%M:%S",
-    "%d.%m.%y %H:%M:%S",
-    "%d.%m.%y %H:%M",
-    "%d-%b-%Y %H:%M:%S",
-    "%b %d, %Y, %I:%M:%S %p",
-    "%a %b %d %H:%M:%S %Y",
-];
-/// Zones as people abbreviate them.
-const ZONES: [(&str, &str); 11] = [
-    (" CEST", " +0200"),
-    (" CET", " +0100"),
-    (" BST", " +0100"),
-    (" EDT", " -0400"),
-    (" EST", " -0500"),
-    (" CDT", " -0500"),
-    (" CST", " -0600"),
-    (" MDT", " -0600"),
-    (" MST", " -0700"),
-    (" PDT", " -0700"),
-    (" PST", " -0800"),
-];
-const MONTH_FIRST: [&str; 4] =
-    ["%m/%d/%Y %H:%M:%S%.f", "%m/%d/%Y %H:%M", "%m/%d/%Y %I:%M:%S %p", "%m/%d/%Y %I:%M %p"];
-const DAY_FIRST: [&str; 4] =
-    ["%d/%m/%Y %H:%M:%S%.f", "%d/%m/%Y %H:%M", "%d/%m/%Y %I:%M:%S %p", "%d/%m/%Y %I:%M %p"];
 
 /// From the zero of spreadsheets to 1970.
 const DAYS_TO_1970: f64 = 25_569.0;
@@ -112,37 +75,21 @@ impl Clock {
         if let Some(days) = text.parse::<f64>().ok().filter(|_| self.counts_days) {
             // To the millisecond: a day's fraction has no more digits.
             let local_ms = ((days - DAYS_TO_1970) * 86_400_000.0).round() as i64;
-            let local = TimeZone::UTC.to_datetime(Timestamp::from_millisecond(local_ms).ok()?);
-            return self.of_local(local);
+            return self.of_local(Timestamp::from_millisecond(local_ms).ok()?);
         }
         if let Some(ns) = counted_ns(&text) {
             return Some(Instant::exact(ns));
         }
-        let text = plain(&text);
-        if let Ok(timestamp) = text.parse::<Timestamp>() {
-            return ns_of(timestamp).map(Instant::exact);
+        let date = Date::parse(&text, self.is_day_first)?;
+        if date.has_offset {
+            return i64::try_from(date.ns).ok().map(Instant::exact);
         }
-        if let Ok(local) = text.parse::<DateTime>() {
-            return self.of_local(local);
-        }
-        if let Ok(zoned) = rfc2822::parse(&text) {
-            return ns_of(zoned.timestamp()).map(Instant::exact);
-        }
-        let slashes = if self.is_day_first { DAY_FIRST } else { MONTH_FIRST };
-        SPELLINGS.iter().chain(&slashes).find_map(|spelling| self.spelled(spelling, &text))
+        self.of_local(Timestamp::from_nanosecond(date.ns).ok()?)
     }
 
-    fn spelled(&self, spelling: &str, text: &str) -> Option<Instant> {
-        if let Ok(parts) = strtime::parse(format!("{spelling} %z"), text) {
-            return ns_of(parts.to_timestamp().ok()?).map(Instant::exact);
-        }
-        let local = strtime::parse(spelling, text).ok()?.to_datetime().ok()?;
-        // A year of two digits is read by a spelling of its own.
-        self.of_local(local).filter(|_| local.year() > 1_000)
-    }
-
-    fn of_local(&self, local: DateTime) -> Option<Instant> {
-        let instant = self.zone.to_ambiguous_timestamp(local);
+    /// Converts a wall-clock time in this clock's zone, given as if it were UTC.
+    fn of_local(&self, as_utc: Timestamp) -> Option<Instant> {
+        let instant = self.zone.to_ambiguous_timestamp(TimeZone::UTC.to_datetime(as_utc));
         let [ns, again_ns] = [instant.earlier(), instant.later()].map(|one| ns_of(one.ok()?));
         // Where a clock was set forward, the two readings are an hour apart the other way round.
         let (ns, again_ns) = (ns?, again_ns?);
@@ -181,34 +128,6 @@ pub(crate) fn slashed(text: &str) -> Option<(u32, u32)> {
     let (first, second) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
     let has_year = parts.next()?.bytes().take_while(u8::is_ascii_digit).count() == 4;
     has_year.then_some((first, second))
-}
-
-/// Spellings that differ in signs alone become one.
-fn plain(text: &str) -> String {
-    if let Some((stem, offset)) =
-        ZONES.iter().find_map(|(name, offset)| Some((text.strip_suffix(name)?, offset)))
-    {
-        return plain(&format!("{stem}{offset}"));
-    }
-    let text = text.strip_suffix(" UTC").or_else(|| text.strip_suffix(" GMT")).map_or_else(
-        || text.to_owned(),
-        |stem| match stem.as_bytes().get(4) {
-            _ if stem.contains(" +") => stem.to_owned(),
-            Some(b'-') => format!("{stem}Z"),
-            _ => format!("{stem} +0000"),
-        },
-    );
-    // Where the comma stands behind the seconds it begins their decimals.
-    let text = match text.rfind(',').filter(|comma| text[..*comma].rfind(':') == comma.checked_sub(3)) {
-        Some(comma) => format!("{}.{}", &text[..comma], &text[comma + 1..]),
-        None => text,
-    };
-    let is_iso = text.as_bytes().get(4) == Some(&b'-') && text.len() > 18;
-    if !is_iso {
-        return text;
-    }
-    let Some((date, time)) = text.split_at_checked(19) else { return text };
-    format!("{date}{}", time.replace(" +", "+").replace(" -", "-").replace(',', "."))
 }
 
 fn ns_of(timestamp: Timestamp) -> Option<i64> {

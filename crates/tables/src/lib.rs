@@ -2,6 +2,7 @@
 //! decimal commas.
 
 pub mod column;
+mod date;
 mod excerpt;
 mod folder;
 mod gzip;
@@ -18,6 +19,7 @@ pub use table::NumberDoubt;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::date::Date;
     pub use crate::excerpt::{excerpt, fields};
     pub use crate::lines::{LINE_BYTES_MAX, LineError, Lines};
     pub use crate::mutation::mutations;

@@ -3,10 +3,11 @@
 //! Logs have seconds or smaller units since 1970, or dates. None has to be converted, since a trace is replayed from
 //! its first row. The unit is detected from the first arrival and applies to all.
 
+use ceiling_tables::internal::Date;
+
 use super::columns::Field;
 use super::defect::TraceDefect;
 use super::number::time_ns;
-use super::stamp::stamp_ns;
 
 /// The unit of arrivals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,8 +23,8 @@ impl ArrivalUnit {
     /// Longer numbers are times since 1970 in smaller units: these have 13 digits in milliseconds, 16 in microseconds,
     /// 19 in nanoseconds.
     pub(super) fn of(first: &str) -> ArrivalUnit {
-        if let Some(first_ns) = stamp_ns(first) {
-            return ArrivalUnit::Dates { first_ns };
+        if let Some(date) = Date::parse_exact(first) {
+            return ArrivalUnit::Dates { first_ns: date.ns };
         }
         let digit_count = first.bytes().take_while(u8::is_ascii_digit).count();
         let decimals = match digit_count {
@@ -42,7 +43,7 @@ impl ArrivalUnit {
                 time_ns(arrival.column, &arrival.number()?, i64::from(9 - decimals)).map(i128::from)
             }
             ArrivalUnit::Dates { first_ns } => {
-                stamp_ns(arrival.text).map(|ns| ns - first_ns).ok_or_else(|| arrival.broken_stamp())
+                Ok(Date::parse_exact(arrival.text).ok_or_else(|| arrival.broken_stamp())?.ns - first_ns)
             }
         }
     }

@@ -8,12 +8,12 @@
 //! Stamps are dates in UTC, of seven decimals in 2023, of six and an offset in 2024. The first row
 //! arrives at zero. Source: Azure Public Dataset, `AzureLLMInferenceTrace_*.csv`, CC BY 4.0.
 
+use ceiling_tables::internal::Date;
 use ceiling_tables::internal::Lines;
 
 use super::columns::Columns;
 use super::defect::TraceDefect;
 use super::format::{Fields, Origin, RowSyntax};
-use super::stamp::stamp_ns;
 
 const COLUMNS: [&str; 3] = ["TIMESTAMP", "ContextTokens", "GeneratedTokens"];
 
@@ -41,7 +41,7 @@ impl RowSyntax for AzureLlm {
             return Ok(None);
         }
         let [stamp, input, output] = self.0.fields();
-        let instant_ns = stamp_ns(stamp.text).ok_or_else(|| stamp.broken_stamp())?;
+        let instant_ns = Date::parse_exact(stamp.text).ok_or_else(|| stamp.broken_stamp())?.ns;
         let tokens = Some((input.tokens()?, output.tokens()?));
         let (line, stamp) = (lines.line(), stamp.text);
         Ok(Some(Fields { line, stamp, instant_ns, tokens, work: None, problem: None, signature: None }))

@@ -15,7 +15,6 @@ mod mooncake;
 mod number;
 mod order;
 mod spread;
-mod stamp;
 mod summary;
 
 #[cfg(test)]
