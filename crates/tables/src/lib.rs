@@ -24,6 +24,8 @@ pub mod internal {
     pub use crate::lines::{LINE_BYTES_MAX, LineError, Lines};
     pub use crate::mutation::mutations;
     pub use crate::pipe_cache::reopen;
-    pub use crate::table::{Decimals, Table, TableDefect, is_same_name, readings};
-    pub use crate::text::text_of;
+    pub use crate::table::{
+        DecimalMark, Decimals, Notation, SeenMarks, Table, TableDefect, is_same_name, readings,
+    };
+    pub use crate::text::{text_of, utf_16};
 }

@@ -63,12 +63,12 @@ fn split_start(mut source: Source<'_>, size: u64) -> (Vec<u8>, Source<'_>) {
 }
 
 /// The byte order of UTF-16, if a file that begins with `start` is in it.
-fn utf_16(start: &[u8]) -> Option<&'static Encoding> {
+pub fn utf_16(start: &[u8]) -> Option<&'static Encoding> {
     match *start {
         [0xff, 0xfe, ..] => Some(UTF_16LE),
         [0xfe, 0xff, ..] => Some(UTF_16BE),
-        [1..=255, 0, 1..=255, 0] => Some(UTF_16LE),
-        [0, 1..=255, 0, 1..=255] => Some(UTF_16BE),
+        [1..=255, 0, 1..=255, 0, ..] => Some(UTF_16LE),
+        [0, 1..=255, 0, 1..=255, ..] => Some(UTF_16BE),
         _ => None,
     }
 }

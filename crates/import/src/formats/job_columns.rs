@@ -10,7 +10,7 @@ use ceiling_tables::internal::excerpt;
 
 pub(crate) use super::job_names::JobColumn;
 use super::job_names::{DATE_NAMES, USUAL_NAMES};
-use super::job_numbers::{DecimalMarks, plain};
+use super::job_numbers::DecimalMarks;
 use crate::clock::{Clock, Instant, counted_in};
 
 /// A column that the user has named: `started=began_at`.
@@ -165,7 +165,7 @@ impl Columns {
         let text = self.text(table, column);
         let mark = self.decimal_marks.get(&column).filter(|_| !text.contains(':'));
         let number = match mark {
-            Some(mark) => Cow::Owned(plain(text, *mark)),
+            Some(mark) => Cow::Owned(mark.plain_numbers(text)),
             None => table.decimals().number(text).ok()?,
         };
         let ns = match number.parse::<f64>() {

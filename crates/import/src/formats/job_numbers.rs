@@ -1,31 +1,27 @@
-//! Job numbers: whether a comma or a point in the durations of a job log is its decimal mark, or parts thousands.
+//! Job numbers: chooses the decimal mark of each duration column of a job log.
 //!
-//! `114,710` may be both. All numbers of the column decide: one like `24,3` has a decimal comma, one like `1,350,120` has
-//! commas between thousands, as has a column in which `850` has none. Else rows that tell the end as well decide. A column
-//! that remains in doubt is told, with what was taken.
+//! `114,710` may have a decimal comma or a thousands separator. The evidence, strongest first: unambiguous numbers in the
+//! column, the start and end times of the rows, numbers without any mark, and the other columns. Without evidence the
+//! mark is guessed from the unit, and a note reports the guess.
 
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::Table;
-use ceiling_tables::internal::TableDefect;
+use ceiling_tables::internal::{DecimalMark, Lines, Notation, SeenMarks, Table, TableDefect};
 
 use super::job_columns::{Columns, JobColumn, NamedColumn};
 use crate::clock::Clock;
 
 /// The decimal mark of each column that shows it.
-pub(crate) type DecimalMarks = BTreeMap<JobColumn, char>;
+pub(crate) type DecimalMarks = BTreeMap<JobColumn, DecimalMark>;
 
 /// What the numbers of a column show of its marks.
 #[derive(Clone, Debug, Default)]
 struct Shown {
-    /// Numbers that prove a decimal point, and a decimal comma.
-    points: u64,
-    commas: u64,
-    /// Numbers without any mark.
-    plain: u64,
-    /// The first number with one mark and three digits behind it, and whether that is a point.
-    doubtful: Option<(String, bool)>,
+    seen: SeenMarks,
+    /// Whether a number has no mark at all.
+    has_plain: bool,
+    /// The first ambiguous number, and its mark.
+    doubtful: Option<(String, DecimalMark)>,
     /// Rows by the end of which the mark is decimal, and by which it parts thousands.
     as_decimal: u64,
     as_thousands: u64,
@@ -44,7 +40,7 @@ pub(super) fn decimal_marks(
     let lasting = [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));
     let lasting: Vec<JobColumn> = lasting.collect();
     // What cannot be read is told when the jobs are.
-    while !lasting.iter().all(|column| shown.get(column).is_some_and(Shown::is_clear)) {
+    while !lasting.iter().all(|column| shown.get(column).is_some_and(|own| own.seen.is_mixed())) {
         match table.advance(lines) {
             Ok(true) => (),
             Err(TableDefect::WrongFieldCount { .. }) => continue,
@@ -60,15 +56,15 @@ pub(super) fn decimal_marks(
     }
     let (mut marks, mut notes) = (DecimalMarks::new(), Vec::new());
     for (column, own) in shown {
-        let Some((text, _)) = &own.doubtful else {
-            marks.extend(own.proven().map(|mark| (column, mark)));
+        let Some((text, doubtful)) = &own.doubtful else {
+            marks.extend(own.seen.only().map(|mark| (column, mark)));
             continue;
         };
-        let known = own.proven().or_else(|| own.likely(&table));
-        let mark = known.unwrap_or_else(|| own.guessed(columns.unit_ns(column)));
+        let known = own.seen.only().or_else(|| own.likely(*doubtful, &table));
+        let mark = known.unwrap_or_else(|| own.guessed(*doubtful, columns.unit_ns(column)));
         marks.insert(column, mark);
         if known.is_none() {
-            let (name, taken) = (columns.name(&table, column), plain(text, mark));
+            let (name, taken) = (columns.name(&table, column), mark.plain_numbers(text));
             notes.push(format!(
                 "`{name}` may have thousands or decimals behind its marks: `{text}` is taken as {taken}; numbers without \
                  marks between thousands leave no doubt"
@@ -84,17 +80,12 @@ impl Shown {
         let Some(number) = number_in(text) else { return };
         let unit = text.rsplit(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default();
         self.is_fine |= ["ms", "us", "µs", "ns"].contains(&unit);
-        let count = |mark: char| number.chars().filter(|letter| *letter == mark).count();
-        let is_point = number.rfind('.') > number.rfind(',');
-        match (count('.'), count(',')) {
-            (0, 0) => self.plain += 1,
-            (2.., 0) => self.commas += 1,
-            (0, 2..) => self.points += 1,
-            (0, 1) | (1, 0) if is_doubtful(number) => {
-                self.doubtful.get_or_insert_with(|| (number.to_owned(), is_point));
+        match Notation::from_marks(number) {
+            Notation::Plain => self.has_plain = true,
+            Notation::Doubtful(mark) if self.doubtful.is_none() => {
+                self.doubtful = Some((number.to_owned(), mark))
             }
-            _ if is_point => self.points += 1,
-            _ => self.commas += 1,
+            notation => self.seen.add(notation),
         }
     }
 
@@ -103,7 +94,8 @@ impl Shown {
         let at = |column: JobColumn| Some(columns.instant(table, column, clock)?.ns);
         let (Some(start_ns), Some(end_ns)) = (at(JobColumn::Started), at(JobColumn::Ended)) else { return };
         let text = columns.text(table, JobColumn::Duration);
-        let number = number_in(text).filter(|number| is_doubtful(number));
+        let number =
+            number_in(text).filter(|number| matches!(Notation::from_marks(number), Notation::Doubtful(_)));
         let value = number.and_then(|number| number.replace(',', ".").parse::<f64>().ok());
         let unit_ns = columns.unit_ns(JobColumn::Duration).unwrap_or(1_000_000_000);
         let Some(decimal_ns) = value.map(|value| value * unit_ns as f64) else { return };
@@ -112,41 +104,21 @@ impl Shown {
         *(if is_decimal { &mut self.as_decimal } else { &mut self.as_thousands }) += 1;
     }
 
-    /// Whether more rows can change nothing.
-    fn is_clear(&self) -> bool {
-        self.points > 0 && self.commas > 0
-    }
-
-    /// The decimal mark that numbers prove; `None` if there are none, or of both kinds.
-    fn proven(&self) -> Option<char> {
-        match (self.points, self.commas) {
-            (1.., 0) => Some('.'),
-            (0, 1..) => Some(','),
-            _ => None,
-        }
-    }
-
-    /// The decimal mark by the ends of jobs, by numbers without any, or by other columns.
-    fn likely(&self, table: &Table) -> Option<char> {
-        let is_point = self.doubtful.as_ref()?.1;
-        let (own, other) = if is_point { ('.', ',') } else { (',', '.') };
+    /// Infers the decimal mark from the end times, from numbers without a mark, or from the other columns.
+    fn likely(&self, doubtful: DecimalMark, table: &Table) -> Option<DecimalMark> {
         if self.as_decimal != self.as_thousands {
-            return Some(if self.as_decimal > self.as_thousands { own } else { other });
+            return Some(if self.as_decimal > self.as_thousands { doubtful } else { doubtful.other() });
         }
-        let by_others = table.decimals().number(if is_point { "1.234" } else { "1,234" }).ok();
-        let by_others = by_others.map(|text| if text.contains('.') { own } else { other });
-        // Programs write a point for decimals, and may leave it out where there are none.
-        let is_usual = is_point && by_others == Some(own);
-        if self.plain > 0 && !is_usual { Some(other) } else { by_others }
+        let by_others = table.decimals().resolve(doubtful);
+        // Programs write a decimal point, and may omit it for whole numbers.
+        let is_usual = doubtful == DecimalMark::Point && by_others == Some(doubtful);
+        if self.has_plain && !is_usual { Some(doubtful.other()) } else { by_others }
     }
 
-    /// Fractions of a millisecond are rarer than thousands of them; of seconds it is the other way round.
-    fn guessed(&self, unit_ns: Option<i64>) -> char {
+    /// Guesses that a comma separates thousands of milliseconds or smaller units, and the decimals of larger units.
+    fn guessed(&self, doubtful: DecimalMark, unit_ns: Option<i64>) -> DecimalMark {
         let is_fine = self.is_fine || unit_ns.is_some_and(|unit_ns| unit_ns <= 1_000_000);
-        match self.doubtful {
-            Some((_, false)) if !is_fine => ',',
-            _ => '.',
-        }
+        if is_fine { DecimalMark::Point } else { doubtful }
     }
 }
 
@@ -157,37 +129,14 @@ fn number_in(text: &str) -> Option<&str> {
     Some(rest[..rest.find(|letter| !is_part(letter)).unwrap_or(rest.len())].trim_end_matches(['.', ',']))
 }
 
-/// Whether three digits stand behind the only mark, and what may be thousands before it.
-fn is_doubtful(number: &str) -> bool {
-    number.split_once(['.', ',']).is_some_and(|(whole, rest)| {
-        (1..=3).contains(&whole.len()) && !whole.starts_with('0') && rest.len() == 3
-    })
-}
-
-/// A text with the numbers in it written as `1234.5`, where `mark` is the decimal mark: `1.234,5 ms` has a comma.
-pub(super) fn plain(text: &str, mark: char) -> String {
-    let letters: Vec<char> = text.chars().collect();
-    let is_digit =
-        |place: Option<usize>| place.and_then(|at| letters.get(at)).is_some_and(char::is_ascii_digit);
-    let mut plain = String::with_capacity(text.len());
-    for (place, letter) in letters.iter().enumerate() {
-        let is_mark = matches!(letter, '.' | ',' | '\'' | '’') || letter.is_whitespace();
-        let is_inside = is_digit(Some(place + 1)) && (is_digit(place.checked_sub(1)) || *letter == mark);
-        match *letter {
-            letter if !is_mark || !is_inside => plain.push(letter),
-            letter if letter == mark => plain.push('.'),
-            _ => (),
-        }
-    }
-    plain
-}
-
 #[cfg(test)]
 mod tests {
+    use DecimalMark::{Comma, Point};
+
     use super::*;
 
     /// The decimal mark of a column with these durations, and how many notes there are.
-    fn mark(header: &str, rows: &[&str]) -> (Option<char>, usize) {
+    fn mark(header: &str, rows: &[&str]) -> (Option<DecimalMark>, usize) {
         let text = rows.iter().fold(format!("{header}\n"), |text, row| text + row + "\n");
         let mut lines = Lines::new(Box::new(text.as_bytes()));
         let is_header = |names: &[String]| names[0] == "started";
@@ -201,37 +150,23 @@ mod tests {
     #[test]
     fn the_whole_column_tells_its_decimal_mark() {
         let started = "started;duration_ms";
-        assert_eq!(mark(started, &["7;114,710", "8;850"]), (Some('.'), 0));
-        assert_eq!(mark(started, &["7;114.710", "8;1.114.710"]), (Some(','), 0));
-        assert_eq!(mark(started, &["7;114,710 ms", "8;14,5 ms"]), (Some(','), 0));
-        assert_eq!(mark("started,duration_ms", &["7,\"114,710\"", "8,\"1,114,710\""]), (Some('.'), 0));
-        assert_eq!(mark("started,duration_s", &["7,14.710", "8,12"]), (Some('.'), 0));
+        assert_eq!(mark(started, &["7;114,710", "8;850"]), (Some(Point), 0));
+        assert_eq!(mark(started, &["7;114.710", "8;1.114.710"]), (Some(Comma), 0));
+        assert_eq!(mark(started, &["7;114,710 ms", "8;14,5 ms"]), (Some(Comma), 0));
+        assert_eq!(mark("started,duration_ms", &["7,\"114,710\"", "8,\"1,114,710\""]), (Some(Point), 0));
+        assert_eq!(mark("started,duration_s", &["7,14.710", "8,12"]), (Some(Point), 0));
     }
 
     #[test]
     fn an_end_decides_what_a_column_leaves_open() {
         let header = "started;ended;duration";
-        assert_eq!(mark(header, &["1780000000;1780000014;14,123"]), (Some(','), 0));
-        assert_eq!(mark(header, &["1780000000;1780014123;14,123"]), (Some('.'), 0));
+        assert_eq!(mark(header, &["1780000000;1780000014;14,123"]), (Some(Comma), 0));
+        assert_eq!(mark(header, &["1780000000;1780014123;14,123"]), (Some(Point), 0));
     }
 
     #[test]
     fn a_column_in_doubt_is_told() {
-        assert_eq!(mark("started;duration_ms", &["7;114,710", "8;14,123"]), (Some('.'), 1));
-        assert_eq!(mark("started;duration_s", &["7;114,710", "8;14,123"]), (Some(','), 1));
-    }
-
-    #[test]
-    fn numbers_are_written_plainly_wherever_they_stand() {
-        for (text, mark, expected) in [
-            ("109,798 ms", '.', "109798 ms"),
-            ("109 798,25", ',', "109798.25"),
-            ("1 h 5 min", '.', "1 h 5 min"),
-            ("1 day, 2:03:04", '.', "1 day, 2:03:04"),
-            ("1m 20,5s", ',', "1m 20.5s"),
-            (",5", ',', ".5"),
-        ] {
-            assert_eq!(plain(text, mark), expected);
-        }
+        assert_eq!(mark("started;duration_ms", &["7;114,710", "8;14,123"]), (Some(Point), 1));
+        assert_eq!(mark("started;duration_s", &["7;114,710", "8;14,123"]), (Some(Comma), 1));
     }
 }

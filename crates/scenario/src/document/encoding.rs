@@ -3,6 +3,8 @@
 //! What marks itself is read: UTF-8 and UTF-16, and line ends of every system. In an older encoding the same byte is
 //! another letter in every country, so nobody but the user can tell what is meant.
 
+use ceiling_tables::internal::utf_16;
+
 use super::mistake::Mistake;
 
 /// What begins like one of these is no text.
@@ -21,25 +23,17 @@ pub(super) fn text(bytes: Vec<u8>) -> Result<String, Mistake> {
     if let Some((_, kind, help)) = OTHER_FILES.iter().find(|(begin, ..)| bytes.starts_with(begin)) {
         return Err(Mistake::new(format!("the file is {kind}")).help(*help));
     }
-    let text = match &bytes[..] {
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => {
-            return Err(Mistake::new("the file is UTF-32").help("save it as UTF-8"));
+    if matches!(bytes[..], [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..]) {
+        return Err(Mistake::new("the file is UTF-32").help("save it as UTF-8"));
+    }
+    let text = match utf_16(&bytes).map(|encoding| encoding.decode_with_bom_removal(&bytes)) {
+        Some((text, false)) => text.into_owned(),
+        Some(_) => {
+            return Err(Mistake::new("the file is UTF-16, and damaged").help("save it again, as UTF-8"));
         }
-        [0xff, 0xfe, rest @ ..] => utf_16(rest, u16::from_le_bytes)?,
-        [0xfe, 0xff, rest @ ..] => utf_16(rest, u16::from_be_bytes)?,
-        // Without a mark, the zeros tell: TOML begins with a letter that needs one byte.
-        [1..=255, 0, 1..=255, 0, ..] => utf_16(&bytes, u16::from_le_bytes)?,
-        [0, 1..=255, 0, 1..=255, ..] => utf_16(&bytes, u16::from_be_bytes)?,
-        _ => String::from_utf8(bytes).map_err(|error| not_utf_8(error.as_bytes()))?,
+        None => String::from_utf8(bytes).map_err(|error| not_utf_8(error.as_bytes()))?,
     };
     Ok(with_line_ends(text))
-}
-
-fn utf_16(bytes: &[u8], unit: impl Fn([u8; 2]) -> u16) -> Result<String, Mistake> {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let text: Result<String, _> = char::decode_utf16(pairs.iter().map(|pair| unit(*pair))).collect();
-    let damaged = || Mistake::new("the file is UTF-16, and damaged").help("save it again, as UTF-8");
-    text.ok().filter(|_| rest.is_empty()).ok_or_else(damaged)
 }
 
 fn not_utf_8(bytes: &[u8]) -> Mistake {

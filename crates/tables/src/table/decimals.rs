@@ -10,16 +10,25 @@ use thiserror::Error;
 
 /// The decimal mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Mark {
+pub enum DecimalMark {
+    /// `1,234.5`
     Point,
+    /// `1.234,5`
     Comma,
+}
+
+/// The decimal marks that the unambiguous numbers of a file or a column have.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct SeenMarks {
+    has_point: bool,
+    has_comma: bool,
 }
 
 /// The number format of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decimals {
     /// The decimal mark; `None` if no number shows it, or if there are both.
-    mark: Option<Mark>,
+    mark: Option<DecimalMark>,
     /// Whether a number of the file shows it. Otherwise it is inferred from the separator of the fields.
     is_shown: bool,
 }
@@ -54,32 +63,29 @@ impl NumberDoubt {
 }
 
 /// What can be inferred from a number alone.
-#[derive(Debug, PartialEq, Eq)]
-enum Notation {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Notation {
     /// It has no marks, or is not a number.
     Plain,
     /// It is unambiguous, with this decimal mark if it has one.
-    Sure(Option<Mark>),
+    Sure(Option<DecimalMark>),
     /// It is ambiguous: its only mark is followed by three digits.
-    Doubtful(Mark),
+    Doubtful(DecimalMark),
 }
 
 impl Decimals {
     /// Detects the format from some numbers of a file with this separator between fields.
     pub(super) fn of<'text>(separator: u8, texts: impl Iterator<Item = &'text str>) -> Self {
-        let (mut has_point, mut has_comma) = (false, false);
-        for text in texts {
-            if let Notation::Sure(Some(mark)) = notation(text) {
-                *(if mark == Mark::Point { &mut has_point } else { &mut has_comma }) = true;
-            }
-        }
-        match (has_point, has_comma) {
-            (true, false) => Decimals { mark: Some(Mark::Point), is_shown: true },
-            (false, true) => Decimals { mark: Some(Mark::Comma), is_shown: true },
-            // With commas between fields, the decimal mark is a point.
-            (false, false) if separator == b',' => Decimals { mark: Some(Mark::Point), is_shown: false },
-            _ => Decimals { mark: None, is_shown: false },
-        }
+        let mut seen = SeenMarks::default();
+        texts.for_each(|text| seen.add(notation(text)));
+        // With commas between fields, the decimal mark is a point unless a number shows otherwise.
+        let default = (separator == b',' && !seen.is_mixed()).then_some(DecimalMark::Point);
+        Decimals { mark: seen.only().or(default), is_shown: seen.only().is_some() }
+    }
+
+    /// How an ambiguous `mark` is read in this file: returns the decimal mark, or `None` if the file does not decide it.
+    pub fn resolve(&self, mark: DecimalMark) -> Option<DecimalMark> {
+        self.mark.filter(|own| self.is_shown || *own == mark)
     }
 
     /// `text` as a plain number with a decimal point. Text that is not a number stays unchanged.
@@ -104,45 +110,78 @@ impl Decimals {
     }
 
     /// Reads `mark` as thousands separator, if other numbers show that it is not the decimal mark.
-    fn thousands<'text>(&self, text: &'text str, mark: Mark) -> Result<Cow<'text, str>, NumberDoubt> {
+    fn thousands<'text>(&self, text: &'text str, mark: DecimalMark) -> Result<Cow<'text, str>, NumberDoubt> {
         let whole = plain(text, None);
-        if self.is_shown && self.mark != Some(mark) {
+        if self.resolve(mark) == Some(mark.other()) {
             return Ok(whole);
         }
         Err(NumberDoubt::Thousands { readings: format!("{whole} or {}", plain(text, Some(mark))) })
     }
 }
 
-/// What can be inferred from `text` alone.
+impl SeenMarks {
+    /// Records the decimal mark of a number, if it is unambiguous.
+    pub fn add(&mut self, notation: Notation) {
+        self.has_point |= notation == Notation::Sure(Some(DecimalMark::Point));
+        self.has_comma |= notation == Notation::Sure(Some(DecimalMark::Comma));
+    }
+
+    /// Whether both marks were seen.
+    pub fn is_mixed(self) -> bool {
+        self.has_point && self.has_comma
+    }
+
+    /// The decimal mark, if exactly one was seen.
+    pub fn only(self) -> Option<DecimalMark> {
+        (self.has_point != self.has_comma).then_some(if self.has_point {
+            DecimalMark::Point
+        } else {
+            DecimalMark::Comma
+        })
+    }
+}
+
+impl Notation {
+    /// Classifies a number that consists of digits and marks. The sizes of its digit groups are not checked.
+    pub fn from_marks(number: &str) -> Notation {
+        let last =
+            if number.rfind('.') > number.rfind(',') { DecimalMark::Point } else { DecimalMark::Comma };
+        let is_doubtful = |(whole, rest): (&str, &str)| is_first_group(whole) && rest.len() == 3;
+        match (number.matches('.').count(), number.matches(',').count()) {
+            (0, 0) if number.contains(is_gap) => Notation::Sure(None),
+            (0, 0) => Notation::Plain,
+            // A mark that occurs several times is the thousands separator, so the other one is the decimal mark.
+            (2.., 0) | (0, 2..) => Notation::Sure(Some(last.other())),
+            (1, 0) | (0, 1) if number.split_once(last.letter()).is_some_and(is_doubtful) => {
+                Notation::Doubtful(last)
+            }
+            _ => Notation::Sure(Some(last)),
+        }
+    }
+}
+
+/// Classifies a whole field, which may have a sign and an exponent. A field with irregular digit groups is not a number.
 fn notation(text: &str) -> Notation {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Notation::Plain;
     }
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
-    let (number, has_exponent) = match unsigned.split_once(['e', 'E']) {
-        Some((number, _)) => (number, true),
-        None => (unsigned, false),
-    };
-    let count = |is_it: fn(char) -> bool| number.chars().filter(|letter| is_it(*letter)).count();
-    let (points, commas, gaps) = (count(|it| it == '.'), count(|it| it == ','), count(is_gap));
-    let is_number = points + commas + gaps + count(|it| it.is_ascii_digit()) == number.chars().count();
-    if !is_number || points + commas + gaps == 0 {
+    let number = unsigned.split_once(['e', 'E']).map_or(unsigned, |(number, _)| number);
+    if !number.chars().all(|letter| letter.is_ascii_digit() || is_mark(letter)) {
         return Notation::Plain;
     }
-    let last = if number.rfind('.') > number.rfind(',') { Mark::Point } else { Mark::Comma };
-    let (mark, whole) = match (points, commas) {
-        (0, 0) => (None, number),
-        // A mark that occurs several times is the thousands separator, so the other one is the decimal mark.
-        (2.., 0) => (Some(Mark::Comma), number),
-        (0, 2..) => (Some(Mark::Point), number),
-        _ => (Some(last), number.rsplit_once(last.letter()).map_or(number, |(whole, _)| whole)),
+    let notation = Notation::from_marks(number);
+    let whole = match notation {
+        Notation::Sure(Some(mark)) | Notation::Doubtful(mark) => {
+            number.rsplit_once(mark.letter()).map_or(number, |(whole, _)| whole)
+        }
+        _ => number,
     };
-    let is_grouped = whole.contains(|letter: char| !letter.is_ascii_digit());
-    if is_grouped {
-        return if are_thousands(whole) { Notation::Sure(mark) } else { Notation::Plain };
+    match notation {
+        _ if whole.contains(is_mark) && !are_thousands(whole) => Notation::Plain,
+        Notation::Doubtful(mark) if number.len() < unsigned.len() => Notation::Sure(Some(mark)),
+        _ => notation,
     }
-    let is_doubtful = number.len() == whole.len() + 4 && is_first_group(whole) && !has_exponent;
-    if is_doubtful { Notation::Doubtful(last) } else { Notation::Sure(mark) }
 }
 
 /// Whether `whole` consists of groups of three digits after a first one of up to three, all with the same separator.
@@ -165,26 +204,50 @@ fn is_gap(letter: char) -> bool {
     matches!(letter, ' ' | '\u{a0}' | '\u{2009}' | '\u{202f}' | '\'' | '’')
 }
 
-/// `text` with a point as decimal mark and without thousands separators.
-fn plain(text: &str, mark: Option<Mark>) -> Cow<'_, str> {
-    let is_mark = |letter: char| letter == '.' || letter == ',' || is_gap(letter);
-    if mark == Some(Mark::Point) && text.chars().filter(|letter| is_mark(*letter)).count() == 1 {
-        return Cow::Borrowed(text);
-    }
-    let letter = |letter: char| match letter {
-        _ if !is_mark(letter) => Some(letter),
-        _ if mark.is_some_and(|mark| mark.letter() == letter) => Some('.'),
-        _ => None,
-    };
-    Cow::Owned(text.chars().filter_map(letter).collect())
+fn is_mark(letter: char) -> bool {
+    letter == '.' || letter == ',' || is_gap(letter)
 }
 
-impl Mark {
+/// `text` with a point as decimal mark and without thousands separators.
+fn plain(text: &str, mark: Option<DecimalMark>) -> Cow<'_, str> {
+    if mark == Some(DecimalMark::Point) && text.matches(is_mark).count() == 1 {
+        return Cow::Borrowed(text);
+    }
+    Cow::Owned(text.chars().filter_map(|letter| plain_letter(letter, mark)).collect())
+}
+
+/// Maps the decimal mark to a point, and a thousands separator to `None`.
+fn plain_letter(letter: char, mark: Option<DecimalMark>) -> Option<char> {
+    if mark.map(DecimalMark::letter) == Some(letter) {
+        Some('.')
+    } else {
+        (!is_mark(letter)).then_some(letter)
+    }
+}
+
+impl DecimalMark {
+    /// The mark that separates thousands when this one is the decimal mark.
+    pub fn other(self) -> DecimalMark {
+        if self == DecimalMark::Point { DecimalMark::Comma } else { DecimalMark::Point }
+    }
+
+    /// Rewrites all numbers inside `text` from this decimal mark to plain form: `1.234,5 ms` becomes `1234.5 ms`.
+    pub fn plain_numbers(self, text: &str) -> String {
+        let is_digit = |letter: char| letter.is_ascii_digit();
+        let rewritten = text.char_indices().filter_map(|(at, letter)| {
+            let is_inside = text[at + letter.len_utf8()..].starts_with(is_digit)
+                && (text[..at].ends_with(is_digit) || letter == self.letter());
+            if is_inside {
+                plain_letter(letter, Some(self)).filter(|_| !letter.is_whitespace())
+            } else {
+                Some(letter)
+            }
+        });
+        rewritten.collect()
+    }
+
     fn letter(self) -> char {
-        match self {
-            Mark::Point => '.',
-            Mark::Comma => ',',
-        }
+        if self == DecimalMark::Point { '.' } else { ',' }
     }
 }
 
@@ -263,6 +326,20 @@ mod tests {
         for text in ["", "12 s", "31.01.2026", "1,23,456", "0,123,456", "1.2.3", "n/a", "-", "é,5", "1e5,5e"]
         {
             assert_eq!(read(b';', &[], text), text);
+        }
+    }
+
+    #[test]
+    fn numbers_are_written_plainly_wherever_they_stand() {
+        for (text, mark, expected) in [
+            ("109,798 ms", DecimalMark::Point, "109798 ms"),
+            ("109 798,25", DecimalMark::Comma, "109798.25"),
+            ("1 h 5 min", DecimalMark::Point, "1 h 5 min"),
+            ("1 day, 2:03:04", DecimalMark::Point, "1 day, 2:03:04"),
+            ("1m 20,5s", DecimalMark::Comma, "1m 20.5s"),
+            (",5", DecimalMark::Comma, ".5"),
+        ] {
+            assert_eq!(mark.plain_numbers(text), expected);
         }
     }
 }

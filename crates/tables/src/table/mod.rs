@@ -9,8 +9,7 @@ mod rows;
 
 use std::io::Cursor;
 
-pub use decimals::Decimals;
-pub use decimals::NumberDoubt;
+pub use decimals::{DecimalMark, Decimals, Notation, NumberDoubt, SeenMarks};
 use rows::Rows;
 
 use super::lines::{LineError, Lines};
