@@ -17,11 +17,7 @@ pub(super) fn rate(hz: f64) -> String {
     let units = [(1.0, "/s"), (60.0, "/min"), (3_600.0, "/h"), (86_400.0, "/d")];
     let (scale, unit) = units.into_iter().find(|(scale, _)| hz * scale >= 1.0).unwrap_or(units[3]);
     let value = hz * scale;
-    let decimals = match value {
-        100.0.. => 1,
-        10.0.. => 2,
-        _ => 3,
-    };
+    let decimals = 1 + ceiling_numbers::decimals(value, &[100.0, 10.0]);
     format!("{value:.decimals$} {unit}")
 }
 

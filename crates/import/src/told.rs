@@ -117,13 +117,8 @@ fn beside(value: f64, other: f64, unit: &str) -> String {
         unit => (1.0, unit),
     };
     let value = value * scale;
-    let decimals = match value {
-        _ if unit.is_empty() && value.fract() == 0.0 => 0,
-        100.0.. | 0.0 => 0,
-        10.0.. => 1,
-        1.0.. => 2,
-        _ => 3,
-    };
+    let is_whole = value == 0.0 || unit.is_empty() && value.fract() == 0.0;
+    let decimals = if is_whole { 0 } else { ceiling_numbers::decimals(value, &[100.0, 10.0, 1.0]) };
     format!("{value:.decimals$} {unit}").trim_end().to_owned()
 }
 

@@ -195,7 +195,7 @@ fn quantity(text: &str) -> Vec<Other> {
 
 /// A number without the last digits, which rounding has made.
 fn rounded(number: f64) -> f64 {
-    format!("{number:.11e}").parse().unwrap_or(number)
+    ceiling_numbers::rounded(number, 12)
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Crossings: where lines pass a limit, marked with the value of x that a reader would find there.
 
+use ceiling_numbers::rounded;
+
 use crate::description::{Colour, Guide, Panel, Scale, Series, Stroke, Unit};
 use crate::lines::runs::Run;
 use crate::sheet::frame::LABEL_PX;
@@ -8,7 +10,7 @@ use crate::sheet::placement::Obstacles;
 use crate::sheet::scene::{Ink, Scene, Spot, Words};
 use crate::sheet::typography::{Weight, width_px};
 use crate::sheet::{dash, inks};
-use crate::values::quantity::{rounded, wording};
+use crate::values::quantity::wording;
 
 /// If the points around a crossing are farther apart than this ratio, both are shown instead of one value.
 const RATIO_MAX: f64 = 4.0;

@@ -1,5 +1,7 @@
 //! Quantity: a value in base units as short words: `250 ms`, `1.5k`, `80 %`.
 
+use ceiling_numbers::{THREE_DIGITS, fixed, short};
+
 use crate::description::Unit;
 
 /// Seconds per unit of time, largest first.
@@ -13,23 +15,15 @@ pub(crate) fn wording(value: f64, unit: &Unit) -> String {
     wording_in(value, unit, scale_for(value, unit))
 }
 
-/// A value to so many digits.
-pub(crate) fn rounded(value: f64, digits: usize) -> f64 {
-    format!("{value:.*e}", digits.saturating_sub(1)).parse().unwrap_or(value)
-}
-
 /// A measured value: three digits, zeros included, so that neighbours compare digit by digit.
 pub(crate) fn measured(value: f64, unit: &Unit) -> String {
     let (size, symbol) = scale_for(value, unit);
-    let decimals = match value.abs() / size {
-        scaled if scaled >= 99.95 => 0,
-        scaled if scaled >= 9.995 => 1,
-        _ => 2,
-    };
     match unit {
         _ if value == 0.0 => "0".to_owned(),
         Unit::Count | Unit::Named(_) => wording(value, unit),
-        Unit::Seconds | Unit::Ratio | Unit::Bytes => format!("{:.decimals$} {symbol}", value / size),
+        Unit::Seconds | Unit::Ratio | Unit::Bytes => {
+            format!("{} {symbol}", fixed(value / size, &THREE_DIGITS))
+        }
     }
 }
 
@@ -55,9 +49,8 @@ impl Shared {
         let scaled = value / self.size;
         match digits {
             _ if value == 0.0 => "0".to_owned(),
-            2 if scaled.abs() >= 9.95 => format!("{scaled:.0}"),
-            2 if scaled.abs() >= 0.995 => format!("{scaled:.1}"),
-            _ => three_digits(scaled),
+            2 if scaled.abs() >= 0.995 => fixed(scaled, &[9.95]),
+            _ => short(scaled),
         }
     }
 }
@@ -102,34 +95,11 @@ fn wording_in(value: f64, unit: &Unit, (size, symbol): (f64, &str)) -> String {
     if value == 0.0 && *unit != Unit::Ratio {
         return "0".to_owned();
     }
-    let number = three_digits(value / size);
+    let number = short(value / size);
     match unit {
         Unit::Count | Unit::Named(_) => format!("{number}{symbol}"),
         Unit::Seconds | Unit::Ratio | Unit::Bytes => format!("{number} {symbol}"),
     }
-}
-
-/// A number to three significant digits without trailing zeros; exponents where it would be long.
-fn three_digits(value: f64) -> String {
-    let magnitude = value.abs();
-    // A hair of slack: 0.0001 %, born of rounding, is no shorter with an exponent.
-    if magnitude != 0.0 && !(0.999_999e-4..1e6).contains(&magnitude) {
-        return format!("{value:.2e}").replace(".00e", "e").replace("0e", "e").replace('-', "−");
-    }
-    let decimals = if magnitude >= 99.95 {
-        0
-    } else if magnitude >= 9.995 {
-        1
-    } else if magnitude >= 0.9995 {
-        2
-    } else if magnitude >= 0.09995 {
-        3
-    } else {
-        5
-    };
-    let digits = format!("{value:.decimals$}");
-    let trimmed = if decimals > 0 { digits.trim_end_matches('0').trim_end_matches('.') } else { &digits };
-    trimmed.replace('-', "−")
 }
 
 #[cfg(test)]

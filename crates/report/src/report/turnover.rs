@@ -1,6 +1,7 @@
 //! Turnover: the note in charts on the turnover of problems.
 
 use ceiling_model::workload::Pace;
+use ceiling_numbers::trimmed;
 use ceiling_scenario::Scenario;
 
 /// The turnover of problems, as an addition to a chart's source; empty if tasks have no problems. Figures depend on it:
@@ -12,9 +13,8 @@ pub(super) fn turnover(scenario: &Scenario) -> String {
         Pace::PerClient => "task of each client",
         Pace::PerSwarm => "task of the swarm",
     };
-    let percent = format!("{:.3}", catalogue.turnover * 100.0);
-    match percent.trim_end_matches('0').trim_end_matches('.') {
-        "0" | "" => " · problems stay".to_owned(),
+    match trimmed(catalogue.turnover * 100.0, 3).as_str() {
+        "0" => " · problems stay".to_owned(),
         percent => format!(" · {percent} % of the problems replaced per {step}"),
     }
 }

@@ -105,7 +105,7 @@ fn brief(value: f64, half: f64) -> String {
     if half == 0.0 {
         return super::exact(value);
     }
-    let decimals = [10.0, 1.0, 0.1, 0.01].iter().take_while(|step| half < **step).count();
+    let decimals = ceiling_numbers::decimals(half, &[10.0, 1.0, 0.1, 0.01]);
     let value_decimals = if value == libm::round(value) { 0 } else { decimals };
     format!("{value:.value_decimals$} ± {half:.decimals$}")
 }

@@ -187,16 +187,16 @@ fn fitted(fitted: Fitted) -> String {
 }
 
 fn four_digits(value: f64) -> String {
-    in_digits(value, 3)
+    in_digits(value, 4)
 }
 
 fn two_digits(value: f64) -> String {
-    in_digits(value, 1)
+    in_digits(value, 2)
 }
 
-/// A number with so many digits behind the first; powers of ten where it is very small.
-fn in_digits(value: f64, behind: usize) -> String {
-    let rounded: f64 = format!("{value:.behind$e}").parse().unwrap_or(value);
+/// Formats with at most `digits` significant digits, and with an exponent if the number is very small.
+fn in_digits(value: f64, digits: usize) -> String {
+    let rounded = ceiling_numbers::rounded(value, digits);
     if rounded != 0.0 && rounded.abs() < 1e-3 { format!("{rounded:e}") } else { rounded.to_string() }
 }
 

@@ -3,12 +3,13 @@
 use std::cmp::Ordering;
 
 use ceiling_core::metrics::Metric;
+use ceiling_numbers::{fixed, price};
 use ceiling_study::analysis::{
     CellComparison, Change, Comparison, ComparisonVerdict, OneSided, PairedStudy, Standing,
 };
 
 use super::sentences::place;
-use crate::report::table::numbers::{Notation, price};
+use crate::report::table::numbers::Notation;
 
 /// A change in a cell.
 pub(super) struct Row<'a> {
@@ -182,9 +183,7 @@ fn by_how_much(change: &Change) -> String {
 
 /// Percent with two decimals below ten, and fewer above.
 fn points(ratio: f64) -> String {
-    let percent = ratio * 100.0;
-    let decimals = [10.0, 100.0].iter().filter(|bound| percent < **bound).count();
-    format!("{percent:.decimals$}")
+    fixed(ratio * 100.0, &[100.0, 10.0])
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Sentences: the verdict of a comparison and its notes, in words.
 
 use ceiling_core::metrics::Metric;
+use ceiling_numbers::trimmed;
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Gate, Incomparable, PairedStudy, Standing,
 };
@@ -162,8 +163,7 @@ fn counted_agents(count: u64) -> String {
 /// A part of something in percent, with as many digits as it needs: `3 %`, `0.5 %`.
 pub(super) fn percent(ratio: f64) -> String {
     // What was written with a few digits comes back with the same.
-    let text = format!("{:.6}", ratio * 100.0);
-    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+    format!("{} %", trimmed(ratio * 100.0, 6))
 }
 
 /// A number of things: `1 cell`, `2 cells`, `3 pairs of runs`.

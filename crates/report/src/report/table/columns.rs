@@ -1,9 +1,10 @@
 //! Columns: the columns of the table of cells.
 
 use ceiling_core::metrics::Metric;
+use ceiling_numbers::price;
 use ceiling_study::experiment::CellResult;
 
-use super::numbers::{Notation, count, price};
+use super::numbers::{Notation, count};
 use crate::report::Study;
 
 /// The field of a cell; `None` without data.

@@ -1,5 +1,6 @@
 //! Numbers: their notation in tables, with few digits and a suitable unit.
 
+use ceiling_numbers::{significant, trimmed};
 use ceiling_study::analysis::Estimate;
 
 /// How a number is written.
@@ -38,14 +39,13 @@ impl Notation {
     /// A number in the unit that fits it.
     pub(in crate::report) fn number(self, value: f64, digits: usize) -> String {
         let (factor, symbol) = self.unit(value);
-        format!("{}{symbol}", plain(value * factor, digits))
+        format!("{}{symbol}", significant(value * factor, digits))
     }
 
     /// A level with no more digits than it needs.
     pub(in crate::report) fn level(self, value: f64) -> String {
         let (factor, symbol) = self.unit(value);
-        let digits = format!("{:.4}", value * factor);
-        format!("{}{symbol}", digits.trim_end_matches('0').trim_end_matches('.'))
+        format!("{}{symbol}", trimmed(value * factor, 4))
     }
 
     /// A distance, with its sign.
@@ -70,8 +70,9 @@ impl Notation {
     /// A mean and its half-width in one unit, which is written once.
     pub(in crate::report) fn short_estimate(self, estimate: Estimate) -> String {
         let (factor, symbol) = self.unit(estimate.mean);
-        let mean = plain(estimate.mean * factor, MEAN_DIGITS);
-        let half_width = estimate.half_width.map(|half_width| plain(half_width * factor, HALF_WIDTH_DIGITS));
+        let mean = significant(estimate.mean * factor, MEAN_DIGITS);
+        let half_width =
+            estimate.half_width.map(|half_width| significant(half_width * factor, HALF_WIDTH_DIGITS));
         match half_width.filter(|text| says_something(text)) {
             Some(half_width) => format!("{mean} ±{half_width}{symbol}"),
             None => format!("{mean}{symbol}"),
@@ -83,36 +84,13 @@ fn says_something(number: &str) -> bool {
     number.contains(|letter| ('1'..='9').contains(&letter))
 }
 
-/// A number with so many significant digits, and never more than four decimals.
-fn plain(value: f64, digits: usize) -> String {
-    // 9.99 is 10 in two digits.
-    let magnitude = value.abs() / (1.0 - 0.5 / pow10(digits));
-    let before_point = [1.0, 10.0, 100.0].iter().filter(|power| magnitude >= **power).count();
-    let decimals = match before_point {
-        0 if magnitude == 0.0 => 0,
-        0 if magnitude < 0.1 => digits + 1,
-        count => digits.saturating_sub(count),
-    };
-    format!("{value:.decimals$}", decimals = decimals.min(4))
-}
-
 /// A count in three digits: 63.5k for 63,493.
 pub(in crate::report) fn count(value: f64) -> String {
     let units = [(1e9, "G"), (1e6, "M"), (1e3, "k")];
     match units.into_iter().find(|(size, _)| value >= *size) {
-        Some((size, symbol)) => format!("{}{symbol}", plain(value / size, MEAN_DIGITS)),
-        None => plain(value, MEAN_DIGITS),
+        Some((size, symbol)) => format!("{}{symbol}", significant(value / size, MEAN_DIGITS)),
+        None => significant(value, MEAN_DIGITS),
     }
-}
-
-/// An amount of money: as many decimals as three digits take, since a task may cost very little.
-pub(in crate::report) fn price(value: f64) -> String {
-    let decimals = (2..12).find(|decimals| value.abs() >= 100.0 / pow10(*decimals)).unwrap_or(2);
-    format!("{value:.decimals$}")
-}
-
-fn pow10(exponent: usize) -> f64 {
-    (0..exponent).fold(1.0, |power, _| power * 10.0)
 }
 
 #[cfg(test)]
@@ -125,9 +103,6 @@ mod tests {
         assert_eq!(Notation::Seconds.number(12.345, 3), "12.3 s");
         assert_eq!(Notation::Seconds.number(14_800.0, 2), "4.1 h");
         assert_eq!(Notation::Percent.number(0.8123, 3), "81.2 %");
-        assert_eq!(plain(0.0558, 2), "0.056");
-        assert_eq!(plain(0.0, 3), "0");
-        assert_eq!(plain(9.97, 2), "10");
     }
 
     #[test]
@@ -139,8 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_are_short_and_prices_keep_three_digits() {
+    fn counts_are_short() {
         assert_eq!([42.0, 63_493.0, 1.25e6].map(count), ["42.0", "63.5k", "1.25M"]);
-        assert_eq!([1.5, 0.0123, 0.000_456_7, 0.0].map(price), ["1.50", "0.0123", "0.000457", "0.00"]);
     }
 }

@@ -52,7 +52,7 @@ impl Range {
 
 /// Rounds to six digits, so that the value is short in a scenario.
 fn in_six_digits(value: f64) -> f64 {
-    format!("{value:.5e}").parse().unwrap_or(value)
+    ceiling_numbers::rounded(value, 6)
 }
 
 /// The size of the swarm itself.
