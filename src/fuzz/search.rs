@@ -131,7 +131,8 @@ fn whole(extent: Extent) -> impl Strategy<Value = Whole> {
 }
 
 /// The scenario, with runs that are `times` as long as drawn.
-fn text((extras, scenario): &Whole, times: f64) -> String {
+fn text(whole: &Whole, times: f64) -> String {
+    let (extras, scenario) = whole;
     extras.added_to(scenario.text(times), times)
 }
 

@@ -32,8 +32,15 @@ pub enum Arrivals {
     },
 }
 
-/// How many clients there are, and how long they think; `None` if these works do not tell.
-type Tell = fn(&[&Work]) -> Option<(u32, Sample)>;
+/// The clients of a closed workload.
+struct Clients {
+    count: u32,
+    /// Think times, in seconds.
+    think: Sample,
+}
+
+/// Infers the clients from workflows; `None` if the workflows show none.
+type Tell = fn(&[&Work]) -> Option<Clients>;
 
 /// Ways to tell clients, the surest first.
 const WAYS: [(Tell, &str); 3] = [
@@ -75,18 +82,18 @@ impl Arrivals {
 
 /// The clients of all recordings; `None` if one does not tell them.
 fn closed(recordings: &[Vec<&Work>], tell: Tell, how: &'static str) -> Option<Arrivals> {
-    let told: Vec<(u32, Sample)> = recordings.iter().map(|works| tell(works)).collect::<Option<_>>()?;
+    let told: Vec<Clients> = recordings.iter().map(|works| tell(works)).collect::<Option<_>>()?;
     let _ = told.first()?;
     let mut think = Sample::default();
-    told.iter().for_each(|(_, own)| think.extend(own));
-    let mut client_counts: Vec<u32> = told.iter().map(|(count, _)| *count).collect();
+    told.iter().for_each(|clients| think.extend(&clients.think));
+    let mut client_counts: Vec<u32> = told.iter().map(|clients| clients.count).collect();
     client_counts.sort_unstable();
     client_counts.dedup();
     Some(Arrivals::Closed { client_counts, think, how })
 }
 
 /// Clients by the conversation that asked, if these last: how many there are, and how long they think.
-fn by_session(works: &[&Work]) -> Option<(u32, Sample)> {
+fn by_session(works: &[&Work]) -> Option<Clients> {
     let mut sessions: BTreeMap<u64, Vec<&Work>> = BTreeMap::new();
     works.iter().for_each(|work| sessions.entry(work.session).or_default().push(work));
     let length_ns = works.last()?.start_ns - works.first()?.start_ns;
@@ -103,11 +110,11 @@ fn by_session(works: &[&Work]) -> Option<(u32, Sample)> {
     let overlap_count = thinks.iter().filter(|think_ns| **think_ns < 0).count();
     let think = thinks.iter().filter(|think_ns| **think_ns >= 0).map(|think_ns| *think_ns as f64 / 1e9);
     (overlap_count * 20 <= thinks.len() && !thinks.is_empty())
-        .then(|| (sessions.len() as u32, think.collect()))
+        .then(|| Clients { count: sessions.len() as u32, think: think.collect() })
 }
 
 /// Clients that ask again at once: then work begins when other work has ended, and as much is always under way.
-fn by_restart(works: &[&Work]) -> Option<(u32, Sample)> {
+fn by_restart(works: &[&Work]) -> Option<Clients> {
     let mut ends: Vec<i64> = works.iter().map(|work| work.end_ns).collect();
     ends.sort_unstable();
     let (mut ended_count, mut delays, mut levels) = (0, Vec::new(), Vec::new());
@@ -134,11 +141,12 @@ fn by_restart(works: &[&Work]) -> Option<(u32, Sample)> {
     let delays: Sample = delays.into_iter().collect();
     let gap_s = length_s / later.len() as f64;
     // Of work that comes by chance, half begins more than 0.69 mean gaps after the last end.
-    (is_steady && delays.quantile(0.5) < 0.1 * gap_s).then_some((level.max(1) as u32, delays))
+    (is_steady && delays.quantile(0.5) < 0.1 * gap_s)
+        .then_some(Clients { count: level.max(1) as u32, think: delays })
 }
 
 /// One client, if two of its workflows would have met by chance.
-fn by_turns(works: &[&Work]) -> Option<(u32, Sample)> {
+fn by_turns(works: &[&Work]) -> Option<Clients> {
     const MEETING_COUNT: f64 = 10.0;
     let busy_ns: i64 = works.iter().map(|work| work.end_ns - work.start_ns).sum();
     let length_ns = works.last()?.end_ns - works.first()?.start_ns;
@@ -146,7 +154,7 @@ fn by_turns(works: &[&Work]) -> Option<(u32, Sample)> {
     let has_met = thinks.clone().any(|think_ns| think_ns < 0);
     let meeting_count = works.len() as f64 * busy_ns as f64 / length_ns.max(1) as f64;
     (!has_met && meeting_count > MEETING_COUNT)
-        .then(|| (1, thinks.map(|think_ns| think_ns as f64 / 1e9).collect()))
+        .then(|| Clients { count: 1, think: thinks.map(|think_ns| think_ns as f64 / 1e9).collect() })
 }
 
 fn open(recordings: &[Vec<&Work>]) -> Arrivals {

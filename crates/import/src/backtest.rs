@@ -108,7 +108,8 @@ pub(super) fn backtest(
     system: &System,
     scenario: &ImportedScenario,
     known: &[Recording],
-    (held, names): (&mut [Recording], &Names),
+    held: &mut [Recording],
+    names: &Names,
     table_name: &str,
 ) -> Result<Option<Backtest>, ImportError> {
     // One size of the swarm at a time.
@@ -160,7 +161,7 @@ fn forecast(
         format!("warm_up=\"{}\"", duration(warm_up_s)),
     ];
     if let Some(load) = &measured.load {
-        changes.extend(load.changes(system.process(), measured.from_ns, (warm_up_s, measured.length_s)));
+        changes.extend(load.changes(system.process(), measured.from_ns, warm_up_s, measured.length_s));
     }
     let sources = Sources::from_text("the imported scenario", &scenario.text);
     let sources = changes.iter().fold(sources, |sources, change| sources.with_override(change));

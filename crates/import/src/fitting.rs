@@ -7,6 +7,7 @@ use super::arrivals::Arrivals;
 use super::coordinator::Coordinator;
 use super::correlation::{Epochs, within_workflows};
 use super::crowding;
+use super::privacy::Naming;
 use super::provider::Provider;
 use super::record::{Name, Names};
 use super::recording::Recording;
@@ -28,10 +29,11 @@ impl System {
         let shapes = shapes(recordings, are_runs);
         let shape = &shapes[0];
         let roles = roles(shape, names, is_anonymous);
+        let naming = Naming { names, is_anonymous };
         let mut provider = Provider::take_out(recordings, shape);
         let is_log = recordings.iter().all(|recording| recording.is_of_jobs);
         let with_tools_s = provider.limit.map(|_| steps_s(recordings, shape));
-        let tool_pools = ToolPool::take_out(recordings, shape, (names, is_anonymous));
+        let tool_pools = ToolPool::take_out(recordings, shape, naming);
         // Of steps without their tools, the calls of the model are a larger part.
         if let Some((limit, with_tools_s)) = provider.limit.as_mut().zip(with_tools_s) {
             limit.call_ratio *= with_tools_s / steps_s(recordings, shape);
@@ -77,7 +79,7 @@ impl System {
             ..System::without_steps(if is_queue { WorkKind::Jobs } else { WorkKind::Workflows }, arrivals)
         };
         for shape in &shapes {
-            system.add_kind(recordings, shape, &roles, (names, is_anonymous));
+            system.add_kind(recordings, shape, &roles, naming);
         }
         system.token_law = TokenLaw::of(&system.samples);
         system.epochs = system.find_epochs(recordings, shape);
@@ -99,7 +101,7 @@ impl System {
         recordings: &[Recording],
         shape: &Shape,
         roles: &BTreeMap<Name, String>,
-        naming: (&Names, bool),
+        naming: Naming<'_>,
     ) {
         let settled = recordings.iter().flat_map(Recording::settled);
         let answered = settled.filter(|work| !self.gives_up(work));
@@ -118,7 +120,7 @@ impl System {
             _ => Timing::Own,
         };
         let first = self.steps.len();
-        add_steps((&mut self.steps, &mut self.samples), (shape, &of_shape), roles, naming, timing);
+        add_steps(self, shape, &of_shape, roles, naming, timing);
         self.kinds.push((first..self.steps.len(), shape.share / self.shape_share));
     }
 

@@ -42,12 +42,7 @@ impl HeldLoad {
     }
 
     /// Changes of the scenario for a run that is measured from `from_ns` on.
-    pub(super) fn changes(
-        &self,
-        process: &str,
-        from_ns: i64,
-        (warm_up_s, length_s): (f64, f64),
-    ) -> [String; 2] {
+    pub(super) fn changes(&self, process: &str, from_ns: i64, warm_up_s: f64, length_s: f64) -> [String; 2] {
         let (HeldLoad::Forecast(profile) | HeldLoad::Given { own: profile, .. }) = self;
         let rates = match self {
             HeldLoad::Forecast(_) => profile.rates_from(from_ns - (warm_up_s * 1e9) as i64),

@@ -48,6 +48,7 @@ mod steps;
 mod stragglers;
 mod system;
 mod token_law;
+mod tokens;
 mod told;
 mod tool_calls;
 mod tools;
@@ -207,7 +208,7 @@ impl Import {
             system.profile = Some(profile);
         }
         let scenario = ImportedScenario::of(&system, &source(&record), table_name);
-        let backtest = backtest::backtest(&system, &scenario, &known, (&mut held, &held_names), table_name)?;
+        let backtest = backtest::backtest(&system, &scenario, &known, &mut held, &held_names, table_name)?;
         Ok(Imported { record, system, scenario, backtest })
     }
 

@@ -1,5 +1,7 @@
 //! Privacy: what of a name may be written. Programs call their spans after addresses, files, queries and prompts.
 
+use super::record::Names;
+
 /// What has more words is a sentence.
 const WORDS_MAX: usize = 6;
 const LETTERS_MAX: usize = 60;
@@ -33,6 +35,13 @@ fn is_private(word: &str) -> bool {
 fn ends_host_or_file(ending: &str) -> bool {
     let is_short = ending.len() == 2 && ending.bytes().all(|letter| letter.is_ascii_alphabetic());
     is_short || DOMAINS.iter().chain(&EXTENSIONS).any(|known| known.eq_ignore_ascii_case(ending))
+}
+
+/// The names in a record, and whether they may appear in the scenario.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Naming<'a> {
+    pub(super) names: &'a Names,
+    pub(super) is_anonymous: bool,
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::record::Name;
+use super::tokens::Tokens;
 use super::work::{Piece, Work};
 
 /// Workflows with more pieces than this are one step: a scenario has 64 at most.
@@ -110,9 +111,8 @@ impl Shape {
     /// The pieces of a workflow, one for each step; `None` if it has another shape.
     pub(super) fn pieces(&self, work: &Work) -> Option<Vec<Piece>> {
         if self.is_whole {
-            let tokens = work.pieces.iter().fold((0_u32, 0_u32), |(read, written), piece| {
-                (read.saturating_add(piece.tokens.0), written.saturating_add(piece.tokens.1))
-            });
+            let tokens =
+                work.pieces.iter().map(|piece| piece.tokens).fold(Tokens::default(), Tokens::saturating_add);
             let first = work.pieces.first()?;
             let (start_ns, end_ns) = (work.start_ns, work.end_ns);
             return Some(vec![Piece {

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::privacy::public_name;
+use super::privacy::{Naming, public_name};
 use super::record::{Name, Names};
 use super::sample::Sample;
 use super::shape::Shape;
 use super::spelling::unique;
+use super::system::System;
+use super::tokens::Tokens;
 use super::work::Piece;
 
 /// A step of its workflows.
@@ -24,7 +26,7 @@ pub(super) struct FittedStep {
 pub(super) struct NamedSample {
     pub(super) name: String,
     pub(super) seconds: Sample,
-    pub(super) tokens: Vec<(u32, u32)>,
+    pub(super) tokens: Vec<Tokens>,
 }
 
 /// What roles are called: as their agents, or by numbers.
@@ -57,12 +59,15 @@ pub(super) enum Timing {
 
 /// Adds the steps of a shape with their times. Steps of one role that take equally long share their sample.
 pub(super) fn add_steps(
-    (steps, samples): (&mut Vec<FittedStep>, &mut Vec<NamedSample>),
-    (shape, of_shape): (&Shape, &[Vec<Piece>]),
+    system: &mut System,
+    shape: &Shape,
+    of_shape: &[Vec<Piece>],
     roles: &BTreeMap<Name, String>,
-    (names, is_anonymous): (&Names, bool),
+    naming: Naming<'_>,
     timing: Timing,
 ) {
+    let System { steps, samples, .. } = system;
+    let Naming { names, is_anonymous } = naming;
     let first = steps.len();
     let count_of = |agent: Name| shape.steps.iter().filter(|step| step.agent == agent).count();
     for (place, step) in shape.steps.iter().enumerate() {

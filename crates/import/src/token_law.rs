@@ -5,11 +5,6 @@ use super::steps::NamedSample;
 /// The share of the variance that the law has to explain.
 const EXPLAINED_MIN: f64 = 0.9;
 
-/// Whether a call tells its tokens: one that failed or was cut does not, and an answer has at least one.
-pub(super) fn has_tokens((_, written): &(u32, u32)) -> bool {
-    *written > 0
-}
-
 /// seconds = base + per_input × tokens read + per_output × tokens written.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct TokenLaw {
@@ -29,8 +24,8 @@ impl TokenLaw {
         let rows: Vec<[f64; 3]> = samples
             .iter()
             .flat_map(|sample| sample.seconds.values().iter().zip(&sample.tokens))
-            .filter(|(_, tokens)| has_tokens(tokens))
-            .map(|(seconds, (read, written))| [f64::from(*read), f64::from(*written), *seconds])
+            .filter(|(_, tokens)| tokens.is_reported())
+            .map(|(seconds, tokens)| [f64::from(tokens.input), f64::from(tokens.output), *seconds])
             .collect();
         let call_count: usize = samples.iter().map(|sample| sample.tokens.len()).sum();
         if rows.len() < 30 || rows.len() * 10 < call_count * 9 {
@@ -93,13 +88,16 @@ impl TokenLaw {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::tokens::Tokens;
 
     #[test]
     fn a_law_that_holds_is_found() {
-        let tokens: Vec<(u32, u32)> =
-            (0..60).map(|place| (100 + place * 37 % 50, 20 + place * 17 % 41)).collect();
-        let seconds =
-            tokens.iter().map(|(read, written)| 0.5 + 0.001 * f64::from(*read) + 0.01 * f64::from(*written));
+        let tokens: Vec<Tokens> = (0..60)
+            .map(|place| Tokens { input: 100 + place * 37 % 50, output: 20 + place * 17 % 41 })
+            .collect();
+        let seconds = tokens
+            .iter()
+            .map(|tokens| 0.5 + 0.001 * f64::from(tokens.input) + 0.01 * f64::from(tokens.output));
         let sample = NamedSample { name: String::new(), seconds: seconds.collect(), tokens };
         let law = TokenLaw::of(&[sample]).expect("it explains all");
         assert!((law.base_s - 0.5).abs() < 1e-9 && (law.per_input_s - 0.001).abs() < 1e-9, "{law:?}");

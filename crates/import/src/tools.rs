@@ -6,9 +6,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::hidden_queue::{Slots, Stay, WAITED_MIN, slots, waits_ns};
-use super::privacy::public_name;
+use super::privacy::{Naming, public_name};
 use super::provider::covered_ns;
-use super::record::{Name, Names};
+use super::record::Name;
 use super::recording::Recording;
 use super::sample::Sample;
 use super::shape::Shape;
@@ -35,11 +35,7 @@ pub(super) struct ToolPool {
 
 impl ToolPool {
     /// Finds all, and notes their calls as idle time of pieces.
-    pub(super) fn take_out(
-        recordings: &mut [Recording],
-        shape: &Shape,
-        naming: (&Names, bool),
-    ) -> Vec<ToolPool> {
+    pub(super) fn take_out(recordings: &mut [Recording], shape: &Shape, naming: Naming<'_>) -> Vec<ToolPool> {
         let mut pools: Vec<ToolPool> = Vec::new();
         for tools in groups(&busiest_tools(recordings)) {
             if pools.iter().any(|pool| !pool.tools.is_disjoint(&tools)) {
@@ -148,7 +144,8 @@ fn note_idle(work: &mut Work, shape: &Shape, tools: &BTreeSet<Name>) {
     }
 }
 
-fn name(tools: &BTreeSet<Name>, (names, is_anonymous): (&Names, bool)) -> String {
+fn name(tools: &BTreeSet<Name>, naming: Naming<'_>) -> String {
+    let Naming { names, is_anonymous } = naming;
     let public: Option<BTreeSet<String>> = tools.iter().map(|tool| public_name(names.text(*tool))).collect();
     let noun = if tools.len() == 1 { "tool" } else { "tools" };
     match public.filter(|_| !is_anonymous && tools.len() <= COMBINED_MAX) {

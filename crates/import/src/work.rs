@@ -14,6 +14,7 @@ use super::model_calls::{ModelCall, model_calls};
 use super::record::{LeftOut, Name, Record, Span, SpanKind};
 use super::recording::Recording;
 use super::services::{Tree, adopt};
+use super::tokens::Tokens;
 use super::tool_calls::{ToolCall, tool_calls};
 
 /// What one agent did of a workflow without interruption.
@@ -35,7 +36,7 @@ pub(super) struct Piece {
     pub(super) transit_ns: Option<i64>,
     /// From when until when its caller waited.
     pub(super) asked_ns: (i64, i64),
-    pub(super) tokens: (u32, u32),
+    pub(super) tokens: Tokens,
     pub(super) has_failed: bool,
     /// What it was found to have waited for a worker before it began.
     pub(super) wait_before_ns: i64,
@@ -305,19 +306,16 @@ pub(super) fn piece_of(span: &Span, inner: Option<&Span>) -> Piece {
         end_ns: worked.end_ns,
         queued_ns: worked.queued_ns,
         asked_ns: (worked.queued_ns.unwrap_or(i64::MAX).min(span.start_ns), span.end_ns),
-        tokens: span.tokens,
+        tokens: span.tokens.into(),
         has_failed: span.has_failed || worked.has_failed,
         wait_before_ns: 0,
         idle_ns: 0,
     }
 }
 
-pub(super) fn tokens_below(span: &Span, tree: &Tree, depth: u32) -> (u32, u32) {
+pub(super) fn tokens_below(span: &Span, tree: &Tree, depth: u32) -> Tokens {
     let below = tree.below(span).iter().filter(|_| depth < DEPTH_MAX);
-    below.fold(span.tokens, |(read, written), child| {
-        let (of_read, of_written) = tokens_below(child, tree, depth + 1);
-        (read.saturating_add(of_read), written.saturating_add(of_written))
-    })
+    below.map(|child| tokens_below(child, tree, depth + 1)).fold(span.tokens.into(), Tokens::saturating_add)
 }
 
 /// The pieces with those in one that who leads did one after the other: a call, a tool, a call.
@@ -328,8 +326,7 @@ pub(super) fn in_one(pieces: &[Piece], lead: Option<Name>) -> Vec<Piece> {
         match joined.last_mut() {
             Some(last) if is_own(last) && is_own(piece) && last.end_ns <= piece.start_ns => {
                 (last.end_ns, last.asked_ns.1) = (piece.end_ns, piece.asked_ns.1);
-                last.tokens.0 = last.tokens.0.saturating_add(piece.tokens.0);
-                last.tokens.1 = last.tokens.1.saturating_add(piece.tokens.1);
+                last.tokens = last.tokens.saturating_add(piece.tokens);
                 last.has_failed = piece.has_failed;
             }
             _ => joined.push(*piece),

@@ -10,7 +10,8 @@ use super::scenario_text::Writer;
 use super::spelling::{duration, quoted, unique};
 use super::steps::NamedSample;
 use super::system::WorkKind;
-use super::token_law::{TokenLaw, has_tokens};
+use super::token_law::TokenLaw;
+use super::tokens::Tokens;
 
 /// Less than this within a workflow is as good as none.
 const CORRELATION_MIN: f64 = 0.05;
@@ -235,11 +236,10 @@ impl Writer<'_> {
             let solve = self.distribution_once(&sample.name, &self.drawn(&sample.seconds));
             return self.line(format!("solve = {solve}"));
         }
-        for (key, of) in [
-            ("input", (|tokens: &(u32, u32)| tokens.0) as fn(&(u32, u32)) -> u32),
-            ("output", |tokens| tokens.1),
-        ] {
-            let written = sample.tokens.iter().filter(|tokens| has_tokens(tokens));
+        for (key, of) in
+            [("input", (|tokens| tokens.input) as fn(&Tokens) -> u32), ("output", |tokens| tokens.output)]
+        {
+            let written = sample.tokens.iter().filter(|tokens| tokens.is_reported());
             let tokens: Sample = written.map(|tokens| f64::from(of(tokens))).collect();
             let name = format!("{} {key}", sample.name);
             let mean = tokens.mean().map_or(0.0, |mean| mean.mean);

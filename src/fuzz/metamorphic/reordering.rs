@@ -30,14 +30,15 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
     let reordered = resolved(&file, trial)?;
     let first = run_like(trial, &reordered, 0)?;
     let differences = METRICS.into_iter().flat_map(|metric| [(metric, true), (metric, false)]);
-    let factors = differences.map(|difference| (factor(difference, trial.summary, &first), difference));
+    let factors =
+        differences.map(|(metric, rises)| (factor(metric, rises, trial.summary, &first), metric, rises));
     let largest =
-        factors.filter(|(factor, _)| *factor >= FACTOR_MIN).max_by(|one, other| one.0.total_cmp(&other.0));
-    let Some((first_factor, difference @ (metric, rises))) = largest else { return Ok(()) };
+        factors.filter(|(factor, ..)| *factor >= FACTOR_MIN).max_by(|one, other| one.0.total_cmp(&other.0));
+    let Some((first_factor, metric, rises)) = largest else { return Ok(()) };
     let differs_again = |number: u32| {
         let before = run_like(trial, &trial.loaded.scenario, 2 * number)?;
         let after = run_like(trial, &reordered, 2 * number + 1)?;
-        Ok(factor(difference, &before, &after) >= FACTOR_MIN)
+        Ok(factor(metric, rises, &before, &after) >= FACTOR_MIN)
     };
     if !is_confirmed(CHANCE, differs_again)? {
         return Ok(());
@@ -47,7 +48,7 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
 }
 
 /// The factor by which a metric rises, or falls; 1 if a run has no such figure.
-fn factor((metric, rises): (Metric, bool), before: &RunSummary, after: &RunSummary) -> f64 {
+fn factor(metric: Metric, rises: bool, before: &RunSummary, after: &RunSummary) -> f64 {
     match (before.figures.get(metric), after.figures.get(metric)) {
         (Some(before), Some(after)) if before != after => {
             if rises {

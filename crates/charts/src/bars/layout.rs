@@ -193,8 +193,7 @@ fn draw_row(
         if let Some(titles_px) = titles_px {
             let plot = placed.frame.plot;
             let at = Spot::new(plot.left, plot.top - titles_px + 0.85 * PANEL_TITLE_PX);
-            let room = (plot.width(), panel_title::LINES_MAX);
-            panel_title::draw(scene, &panel.title, panel.colour, at, room);
+            panel_title::draw(scene, &panel.title, panel.colour, at, plot.width(), panel_title::LINES_MAX);
         }
         placed.draw(scene, totals.as_ref());
     }

@@ -7,7 +7,7 @@ use crate::sheet::scene::{Anchor, Area, Ink, Scene, Spot, Words};
 use crate::sheet::typography::{Weight, shorten, width_px};
 use crate::sheet::{hatching, markers};
 use crate::values::mapping::Mapping;
-use crate::values::quantity::{self, Shared};
+use crate::values::quantity::{self, DisplayUnit};
 use crate::values::ticks::{Tick, Ticks};
 
 /// Width of a bar as a share of its place.
@@ -169,7 +169,7 @@ pub(crate) enum Totals {
     /// Each in the unit that fits it.
     Measured(Unit),
     /// All in one unit, which is told once, to so many digits.
-    In(Shared, usize),
+    In(DisplayUnit, usize),
 }
 
 impl Totals {
@@ -178,7 +178,7 @@ impl Totals {
         let highest = row.iter().flat_map(|placed| placed.bars).map(Bar::total).fold(0.0, f64::max);
         let mut candidates = vec![Totals::Measured(measure.unit.clone())];
         if measure.may_share_unit {
-            let shared = Shared::fitting(highest, &measure.unit);
+            let shared = DisplayUnit::fitting(highest, &measure.unit);
             candidates.extend([3, 2].map(|digits| Totals::In(shared, digits)));
         }
         candidates.into_iter().find(|totals| row.iter().all(|placed| placed.fit_totals(totals)))

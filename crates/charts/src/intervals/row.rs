@@ -106,8 +106,8 @@ impl PlacedBar<'_> {
             scene.disc(dot, DOT_PX + DOT_RIM_PX, Ink::solid(WHITE));
             scene.disc(dot, DOT_PX, Ink::solid(self.bar.colour.rgb()));
         }
-        if let Some(ends) = interval.and_then(|(lower, upper)| x_px(lower).zip(x_px(upper))) {
-            strokes::whisker(scene, ends, self.middle());
+        if let Some((from, to)) = interval.and_then(|(lower, upper)| x_px(lower).zip(x_px(upper))) {
+            strokes::whisker(scene, from, to, self.middle());
         }
         self.write_note(scene);
     }

@@ -33,7 +33,8 @@ pub(crate) fn draw<'a>(
     scene: &mut Scene,
     panel: &Panel,
     lines: &(impl Iterator<Item = &'a (&'a Series, Vec<Run>)> + Clone),
-    (frame, x_unit): (&PanelFrame, &Unit),
+    frame: &PanelFrame,
+    x_unit: &Unit,
     obstacles: &mut Obstacles,
 ) {
     let levels = panel.guides.iter().filter_map(|guide| match guide {
@@ -54,7 +55,7 @@ pub(crate) fn draw<'a>(
     }
     let mut told: Vec<(String, Crossing)> = Vec::new();
     for crossing in crossings {
-        let text = crossing.words(frame, (x_unit, &panel.y.unit));
+        let text = crossing.words(frame, x_unit, &panel.y.unit);
         match told.iter_mut().find(|(known, _)| *known == text) {
             // What is true of several lines is said once, and is no line's own.
             Some((_, first)) => first.colour = Colour::Guide,
@@ -77,7 +78,7 @@ fn crossing(series: &Series, runs: &[Run], level: f64) -> Option<Crossing> {
 
 impl Crossing {
     /// The value of x, or the two between which it lies.
-    fn words(&self, frame: &PanelFrame, (unit, y_unit): (&Unit, &Unit)) -> String {
+    fn words(&self, frame: &PanelFrame, unit: &Unit, y_unit: &Unit) -> String {
         let value = |spot: Spot| frame.x.value((spot.x - frame.inner.left) / frame.inner.width());
         let (from, to) = (value(self.between.0), value(self.between.1));
         let is_close = frame.x.scale == Scale::Linear || to <= RATIO_MAX * from * (1.0 + 1e-9);
@@ -120,7 +121,7 @@ mod tests {
         let frame = PanelFrame { plot, inner: plot, x, y };
         let run = Run { spots: spots.map(|(x, y)| Spot::new(x, y)).to_vec(), ..Run::default() };
         let series = Series::new("hub", Colour::Topology(0));
-        crossing(&series, &[run], 20.0).map(|crossing| crossing.words(&frame, (&Unit::Count, y_unit)))
+        crossing(&series, &[run], 20.0).map(|crossing| crossing.words(&frame, &Unit::Count, y_unit))
     }
 
     #[test]

@@ -50,7 +50,7 @@ pub(crate) fn lay_out(heading: &Heading, size: Size, chart: &LineChart) -> Resul
     if !grid.has_room(&plots) {
         return Err(ChartError::NoRoom { width_px: size.width_px, height_px: size.height_px });
     }
-    draw_panels(&mut scene, chart, &plans, &plots, (naming, &hidden));
+    draw_panels(&mut scene, chart, &plans, &plots, naming, &hidden);
     for (index, plan) in plans.iter().enumerate() {
         let area = grid.caption_area(&plots, &gutters, naming.room_px(), index);
         let right = if chart.shares_y { content.right } else { area.right };
@@ -140,7 +140,8 @@ fn draw_panels(
     chart: &LineChart,
     plans: &[Plan<'_>],
     plots: &[Area],
-    (naming, hidden): (Naming, &Hidden<'_>),
+    naming: Naming,
+    hidden: &Hidden<'_>,
 ) {
     let x = x_range(chart);
     let has_markers = |panel: &Panel| panel.series.iter().any(|series| series.has_markers);

@@ -68,7 +68,7 @@ pub(crate) fn draw(
     };
     let seen = lines.iter().enumerate().filter(|(index, _)| !place.hidden.is_hidden(place.index, *index));
     let seen = seen.map(|(_, line)| line).filter(|(series, _)| !series.label.is_empty());
-    crossings::draw(scene, panel, &seen, (frame, place.x_unit), &mut obstacles);
+    crossings::draw(scene, panel, &seen, frame, place.x_unit, &mut obstacles);
     rows.draw(scene, &panel.series, frame, &mut obstacles);
     guides::label(scene, &panel.guides, frame, &mut obstacles);
     end_labels::draw_early(scene, &early, &frame.plot, &mut obstacles);

@@ -28,7 +28,8 @@ pub(crate) fn draw(scene: &mut Scene, chart: &MapChart, cells: &PlacedCells<'_>,
     let is_drawn = |level: &&f64| scale == Scale::Linear || **level > 0.0;
     let mut lines: Vec<(f64, Vec<Spot>)> = Vec::new();
     for level in chart.levels.iter().filter(is_drawn) {
-        let spots = |line: Vec<(f64, f64)>| line.into_iter().map(|place| spot(cells, place)).collect();
+        let spots =
+            |line: Vec<(f64, f64)>| line.into_iter().map(|(column, row)| spot(cells, column, row)).collect();
         lines.extend(grid.lines(along(*level)).into_iter().map(|line| (*level, spots(line))));
     }
     let mut obstacles = Obstacles::default();
@@ -60,7 +61,7 @@ pub(crate) fn draw(scene: &mut Scene, chart: &MapChart, cells: &PlacedCells<'_>,
 }
 
 /// Where a place in parts of the grid's steps lies in the picture.
-fn spot(cells: &PlacedCells<'_>, (column, row): (f64, f64)) -> Spot {
+fn spot(cells: &PlacedCells<'_>, column: f64, row: f64) -> Spot {
     Spot::new(
         cells.x_px(between(&cells.columns.centres, column)),
         cells.y_px(between(&cells.rows.centres, row)),

@@ -63,8 +63,7 @@ pub(crate) fn lay_out(heading: &Heading, size: Size, chart: &MapChart) -> Result
             },
         );
         let at = Spot::new(plot.left, plot.top - grid.title_px[index] + 0.85 * PANEL_TITLE_PX);
-        let room = (plot.width(), panel_title::LINES_MAX);
-        panel_title::draw(&mut scene, &panel.title, panel.colour, at, room);
+        panel_title::draw(&mut scene, &panel.title, panel.colour, at, plot.width(), panel_title::LINES_MAX);
     }
     Ok(scene)
 }

@@ -54,13 +54,13 @@ impl Coverage {
         for row in first..end {
             let height = lower.1.min((row + 1) as f32) - upper.1.max(row as f32);
             let next = (x + slope * height).clamp(0.0, self.width as f32);
-            self.add_to_row(row, (x.min(next), x.max(next)), sign * height);
+            self.add_to_row(row, x.min(next), x.max(next), sign * height);
             x = next;
         }
     }
 
     /// Adds a piece of an edge that stays within a row, between two places along it.
-    fn add_to_row(&mut self, row: usize, (left, right): (f32, f32), height: f32) {
+    fn add_to_row(&mut self, row: usize, left: f32, right: f32, height: f32) {
         let first = left as usize;
         let end = (right.ceil() as usize).max(first + 1);
         let touched = &mut self.touched[row];

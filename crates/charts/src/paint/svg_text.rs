@@ -12,16 +12,16 @@ const UNITS_PER_PX: u32 = 10;
 
 /// The document of a scene.
 pub(crate) fn render(scene: &Scene, title: &str) -> Result<String, ChartError> {
-    let size = (scene.width_px * UNITS_PER_PX, scene.height_px * UNITS_PER_PX);
+    let (width, height) = (scene.width_px * UNITS_PER_PX, scene.height_px * UNITS_PER_PX);
     let mut drawn = String::new();
     let painter = Painter { units_per_px: f64::from(UNITS_PER_PX) };
-    painter.paint(scene, &mut SVGBackend::with_string(&mut drawn, size))?;
+    painter.paint(scene, &mut SVGBackend::with_string(&mut drawn, (width, height)))?;
     let body = drawn.split_once('\n').map_or("", |(_, body)| body);
-    Ok(format!("{}{}", head(scene, size, title), tidied(body)))
+    Ok(format!("{}{}", head(scene, width, height, title), tidied(body)))
 }
 
 /// The opening tag at nominal size, with what all marks share, the title for those who cannot see, and white paper.
-fn head(scene: &Scene, (width, height): (u32, u32), title: &str) -> String {
+fn head(scene: &Scene, width: u32, height: u32, title: &str) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{}\" height=\"{}\" viewBox=\"0 0 {width} {height}\" \
          role=\"img\" stroke-linejoin=\"round\" font-family=\"{FAMILY}\">\n<title>{}</title>\n\

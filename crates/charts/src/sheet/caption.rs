@@ -51,7 +51,7 @@ impl<'a> Caption<'a> {
         let mut at = Spot::new(area.left, area.top + 0.85 * PANEL_TITLE_PX);
         if let Some(topology) = self.topology {
             let lines_max = (line_count - 1).max(1);
-            panel_title::draw(scene, self.title, topology, at, (area.width(), lines_max));
+            panel_title::draw(scene, self.title, topology, at, area.width(), lines_max);
         } else {
             let shown = shorten(self.title, PANEL_TITLE_PX, Weight::Semibold, area.width());
             scene.words(Words::new(shown, at, PANEL_TITLE_PX, TITLE).semibold());

@@ -124,7 +124,7 @@ fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Spot) {
             scene.fill_area(box_of(5.5), Ink::translucent(entry.colour.rgb(), 0.22));
         }
         Swatch::OpenMarker => markers::open(scene, at.moved(SQUARE_PX / 2.0, 0.0), entry.colour),
-        Swatch::Interval => strokes::whisker(scene, (at.x, end.x), at.y),
+        Swatch::Interval => strokes::whisker(scene, at.x, end.x, at.y),
         Swatch::Stroke => strokes::across(scene, at.x + SQUARE_PX / 2.0, box_of(CELL_PX / 2.0)),
         Swatch::Cell(mark) => draw_cell(scene, box_of(CELL_PX / 2.0), mark),
     }

@@ -32,10 +32,10 @@ fn lines(name: &str, width_px_max: f64, lines_max: usize) -> Vec<String> {
     lines
 }
 
-/// Draws marker and name in a width and so many lines; the baseline of the first line begins at a spot.
-pub(crate) fn draw(scene: &mut Scene, name: &str, colour: Colour, at: Spot, room: (f64, usize)) {
+/// Draws the marker and the name, wrapped to `width_px`. The baseline of the first line starts at `at`.
+pub(crate) fn draw(scene: &mut Scene, name: &str, colour: Colour, at: Spot, width_px: f64, lines_max: usize) {
     markers::filled(scene, at.moved(MARKER_PX / 2.0, -0.35 * PANEL_TITLE_PX), colour);
-    for (index, line) in lines(name, room.0, room.1).into_iter().enumerate() {
+    for (index, line) in lines(name, width_px, lines_max).into_iter().enumerate() {
         let baseline = at.moved(MARKER_PX + GAP_PX, CAPTION_LINE_PX * index as f64);
         scene.words(Words::new(line, baseline, PANEL_TITLE_PX, colour.text_rgb()).semibold());
     }

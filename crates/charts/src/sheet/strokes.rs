@@ -11,7 +11,7 @@ const RIM_PX: f64 = 1.2;
 const END_PX: f64 = 4.5;
 
 /// An interval from one end to the other at a height.
-pub(crate) fn whisker(scene: &mut Scene, (from, to): (f64, f64), y: f64) {
+pub(crate) fn whisker(scene: &mut Scene, from: f64, to: f64, y: f64) {
     let ends = [from, to].map(|x| (Spot::new(x, y - END_PX), Spot::new(x, y + END_PX)));
     let lines = [(Spot::new(from, y), Spot::new(to, y)), ends[0], ends[1]];
     for (ink, width_px) in

@@ -4,6 +4,14 @@ use ceiling_numbers::{THREE_DIGITS, fixed, short};
 
 use crate::description::Unit;
 
+/// A display unit, such as `ms` or `k`.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct DisplayUnit {
+    /// The size of the unit in base units.
+    size: f64,
+    pub(crate) symbol: &'static str,
+}
+
 /// Seconds per unit of time, largest first.
 const TIME_UNITS: [(f64, &str); 6] =
     [(3600.0, "h"), (60.0, "min"), (1.0, "s"), (1e-3, "ms"), (1e-6, "µs"), (1e-9, "ns")];
@@ -17,7 +25,7 @@ pub(crate) fn wording(value: f64, unit: &Unit) -> String {
 
 /// A measured value: three digits, zeros included, so that neighbours compare digit by digit.
 pub(crate) fn measured(value: f64, unit: &Unit) -> String {
-    let (size, symbol) = scale_for(value, unit);
+    let DisplayUnit { size, symbol } = scale_for(value, unit);
     match unit {
         _ if value == 0.0 => "0".to_owned(),
         Unit::Count | Unit::Named(_) => wording(value, unit),
@@ -27,21 +35,13 @@ pub(crate) fn measured(value: f64, unit: &Unit) -> String {
     }
 }
 
-/// A unit that several values share, so that it need be told only once.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Shared {
-    size: f64,
-    pub(crate) symbol: &'static str,
-}
-
-impl Shared {
+impl DisplayUnit {
     /// The unit that fits the largest of some values; `1k` is no unit, so plain numbers have none.
     pub(crate) fn fitting(largest: f64, unit: &Unit) -> Self {
-        let (size, symbol) = match unit {
-            Unit::Count | Unit::Named(_) => (1.0, ""),
+        match unit {
+            Unit::Count | Unit::Named(_) => Self { size: 1.0, symbol: "" },
             Unit::Seconds | Unit::Bytes | Unit::Ratio => scale_for(largest, unit),
-        };
-        Self { size, symbol }
+        }
     }
 
     /// A value in this unit, to two digits or to three.
@@ -64,7 +64,7 @@ pub(crate) fn wordings(values: &[f64], unit: &Unit, is_linear: bool) -> Vec<Stri
 
 /// The unit that fits the largest of some times, or the next smaller one in which all are whole or halves:
 /// 10 min, not 0.167 h.
-fn shared_time_unit(values: &[f64]) -> (f64, &'static str) {
+fn shared_time_unit(values: &[f64]) -> DisplayUnit {
     const SHORT_MAX: f64 = 1_000.0;
     let largest = values.iter().fold(0.0_f64, |largest, value| largest.max(value.abs()));
     let fitting = scale_for(largest, &Unit::Seconds);
@@ -74,24 +74,31 @@ fn shared_time_unit(values: &[f64]) -> (f64, &'static str) {
             (halves - halves.round()).abs() < 1e-6
         })
     };
-    let smaller = TIME_UNITS.into_iter().filter(|(size, _)| *size <= fitting.0 && largest < SHORT_MAX * size);
-    smaller.into_iter().find(|(size, _)| is_plain(*size)).unwrap_or(fitting)
+    let smaller =
+        TIME_UNITS.into_iter().filter(|(size, _)| *size <= fitting.size && largest < SHORT_MAX * size);
+    smaller
+        .into_iter()
+        .find(|(size, _)| is_plain(*size))
+        .map_or(fitting, |(size, symbol)| DisplayUnit { size, symbol })
 }
 
 /// Size and symbol of the unit that fits a value: the largest one that is not larger than the value.
-fn scale_for(value: f64, unit: &Unit) -> (f64, &'static str) {
+fn scale_for(value: f64, unit: &Unit) -> DisplayUnit {
     let units: &[(f64, &'static str)] = match unit {
         Unit::Seconds => &TIME_UNITS,
         Unit::Bytes => &BYTE_UNITS,
         Unit::Count | Unit::Named(_) => &COUNT_UNITS,
-        Unit::Ratio => return (0.01, "%"),
+        Unit::Ratio => return DisplayUnit { size: 0.01, symbol: "%" },
     };
     let smallest = units[units.len() - 1];
     // A hair of slack: 0.9999999 ms, born of rounding, is 1 ms.
-    units.iter().copied().find(|&(size, _)| value.abs() >= size * 0.999_999).unwrap_or(smallest)
+    let (size, symbol) =
+        units.iter().copied().find(|&(size, _)| value.abs() >= size * 0.999_999).unwrap_or(smallest);
+    DisplayUnit { size, symbol }
 }
 
-fn wording_in(value: f64, unit: &Unit, (size, symbol): (f64, &str)) -> String {
+fn wording_in(value: f64, unit: &Unit, scale: DisplayUnit) -> String {
+    let DisplayUnit { size, symbol } = scale;
     if value == 0.0 && *unit != Unit::Ratio {
         return "0".to_owned();
     }
@@ -120,11 +127,11 @@ mod tests {
 
     #[test]
     fn values_in_a_shared_unit_are_numbers_alone() {
-        let shared = Shared::fitting(0.0408, &Unit::Seconds);
+        let shared = DisplayUnit::fitting(0.0408, &Unit::Seconds);
         assert_eq!(shared.symbol, "ms");
         assert_eq!([0.0408, 0.00125, 0.0].map(|value| shared.number(value, 3)), ["40.8", "1.25", "0"]);
         assert_eq!([0.0408, 0.00125, 0.0].map(|value| shared.number(value, 2)), ["41", "1.2", "0"]);
-        assert_eq!(Shared::fitting(40_000.0, &Unit::Count).number(40_000.0, 2), "40000");
+        assert_eq!(DisplayUnit::fitting(40_000.0, &Unit::Count).number(40_000.0, 2), "40000");
     }
 
     #[test]

@@ -68,7 +68,7 @@ impl Entry for Key {
     type Payload = ();
 
     #[inline(always)]
-    fn new(key: Key, (): ()) -> Self {
+    fn new(key: Key, _event: ()) -> Self {
         key
     }
 
@@ -83,7 +83,7 @@ impl Entry for Key {
     }
 
     #[inline]
-    fn lay_down(key: Key, (): (), _slab: &mut Slab<()>) -> Key {
+    fn lay_down(key: Key, _event: (), _slab: &mut Slab<()>) -> Key {
         key
     }
 

@@ -57,7 +57,7 @@ impl PairCounter {
         let (lower, upper) = (one.min(other), one.max(other));
         match &self.pairs {
             Pairs::Exact(set) => {
-                let pair = packed((lower, upper));
+                let pair = packed(lower, upper);
                 let segment = &set.segments[PairSet::segment_of(pair)];
                 prefetch_read(&segment.slots[segment.home_of(pair)]);
             }
@@ -81,7 +81,7 @@ impl PairCounter {
         let party_count = self.last_partner.len() as u32;
         match &mut self.pairs {
             Pairs::Exact(set) => {
-                set.insert(packed((lower, upper)));
+                set.insert(packed(lower, upper));
                 if set.count > EXACT_PAIRS_MAX {
                     self.pairs = Pairs::Estimated(sketch(set.iter()));
                 } else if set.count as u64 * BYTES_PER_PAIR > PairMatrix::bytes(party_count) {
@@ -91,10 +91,11 @@ impl PairCounter {
             Pairs::Dense(matrix) => {
                 matrix.insert(lower, upper);
                 if matrix.count > EXACT_PAIRS_MAX {
-                    self.pairs = Pairs::Estimated(sketch(matrix.iter().map(packed)));
+                    self.pairs =
+                        Pairs::Estimated(sketch(matrix.iter().map(|(lower, upper)| packed(lower, upper))));
                 }
             }
-            Pairs::Estimated(sketch) => sketch.insert(packed((lower, upper))),
+            Pairs::Estimated(sketch) => sketch.insert(packed(lower, upper)),
         }
     }
 
@@ -118,7 +119,7 @@ impl PairCounter {
     }
 }
 
-fn packed((lower, upper): (u32, u32)) -> u64 {
+fn packed(lower: u32, upper: u32) -> u64 {
     (u64::from(lower) << 32) | u64::from(upper)
 }
 

@@ -21,7 +21,9 @@ impl EventLog {
     /// The job that an event ends: when it began, and its round. `None` if it ends none.
     pub(super) fn ended(
         &mut self,
-        (parent, worker, kind): (&str, &str, &str),
+        parent: &str,
+        worker: &str,
+        kind: &str,
         now: Instant,
     ) -> Option<(Instant, u64)> {
         let parent = id_of(parent);
@@ -54,7 +56,7 @@ mod tests {
         let mut log = EventLog::default();
         let at = |ns: i64| Instant { ns, again_ns: ns };
         let mut began = |worker: &str, kind: &str, ns: i64| {
-            log.ended(("run", worker, kind), at(ns)).map(|(began, _)| began.ns)
+            log.ended("run", worker, kind, at(ns)).map(|(began, _)| began.ns)
         };
         assert_eq!(began("", "round_start", 5), None);
         assert_eq!(
@@ -68,7 +70,7 @@ mod tests {
     fn a_start_of_a_worker_is_its_own() {
         let mut log = EventLog::default();
         let mut began = |worker: &str, kind: &str, ns: i64| {
-            log.ended(("", worker, kind), Instant::exact(ns)).map(|(began, _)| began.ns)
+            log.ended("", worker, kind, Instant::exact(ns)).map(|(began, _)| began.ns)
         };
         assert_eq!([began("a", "start", 0), began("b", "start", 5)], [None, None]);
         assert_eq!([began("a", "done", 10), began("b", "done", 12)], [Some(0), Some(5)]);
@@ -78,7 +80,7 @@ mod tests {
     fn without_starts_a_job_lasts_since_the_last_event() {
         let mut log = EventLog::default();
         let at = |ns: i64| Instant { ns, again_ns: ns };
-        assert_eq!(log.ended(("", "a", "done"), at(5)), None);
-        assert_eq!(log.ended(("", "a", "done"), at(9)).map(|(began, _)| began.ns), Some(5));
+        assert_eq!(log.ended("", "a", "done", at(5)), None);
+        assert_eq!(log.ended("", "a", "done", at(9)).map(|(began, _)| began.ns), Some(5));
     }
 }

@@ -33,7 +33,8 @@ struct Shown {
 pub(super) fn decimal_marks(
     mut table: Table,
     lines: &mut Lines<'_>,
-    (named, clock): (&[NamedColumn], &Clock),
+    named: &[NamedColumn],
+    clock: &Clock,
 ) -> (DecimalMarks, Vec<String>) {
     let Some(columns) = Columns::of(table.names(), named) else { return Default::default() };
     let mut shown: BTreeMap<JobColumn, Shown> = BTreeMap::new();
@@ -143,7 +144,7 @@ mod tests {
         let all = |names: &[String]| is_header(names).then(|| (0..names.len()).collect());
         let table = Table::open(&mut lines, all).expect("it is a table");
         let clock = Clock::in_zone("").expect("UTC is a zone");
-        let (marks, notes) = decimal_marks(table, &mut lines, (&[], &clock));
+        let (marks, notes) = decimal_marks(table, &mut lines, &[], &clock);
         (marks.get(&JobColumn::Duration).copied(), notes.len())
     }
 

@@ -148,7 +148,9 @@ pub(super) enum Dates {
 pub(super) fn read_jobs(
     mut table: Table,
     lines: &mut Lines<'_>,
-    (named, clock, marks): (&[NamedColumn], &Clock, &DecimalMarks),
+    named: &[NamedColumn],
+    clock: &Clock,
+    marks: &DecimalMarks,
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
     let mut dates = Dates::AsRead;
@@ -290,8 +292,9 @@ impl Rows {
             Rows::Jobs => Some(times),
             Rows::Changes(lifecycle) => lifecycle.ended(table, times.ended?),
             Rows::Events(events) => {
-                let who = (text(JobColumn::Parent), text(JobColumn::Worker), text(JobColumn::Kind));
-                let (began, round) = events.ended(who, times.ended?)?;
+                let (parent, worker, kind) =
+                    (text(JobColumn::Parent), text(JobColumn::Worker), text(JobColumn::Kind));
+                let (began, round) = events.ended(parent, worker, kind, times.ended?)?;
                 Some(Times { started: Some(began), round, ..times })
             }
         }

@@ -22,7 +22,8 @@ pub(super) fn is_job(document: &Value) -> bool {
 /// Takes in a job, or the jobs of a run of GitHub Actions.
 pub(super) fn add_jobs(
     document: &Value,
-    (named, clock): (&[NamedColumn], &Clock),
+    named: &[NamedColumn],
+    clock: &Clock,
     keys: &mut JobKeys,
     record: &mut Record,
 ) {

@@ -172,7 +172,7 @@ fn read_documents(
             }
             Some(Format::Atif) => transcripts.atif(&document, clock, record),
             Some(Format::Github | Format::Jobs) => {
-                add_jobs(&document, (&reading.columns, clock), &mut keys, record);
+                add_jobs(&document, &reading.columns, clock, &mut keys, record);
             }
             Some(Format::K6) => add_k6(&document, clock, &mut requests, record),
             Some(Format::Vllm) => add_vllm(&document, record),
@@ -203,7 +203,7 @@ fn with_decimal_marks(mut lines: Lines<'_>, reading: &Reading, record: &mut Reco
     let is_log =
         |table: &Table| reading.format.unwrap_or_else(|| Format::of_columns(table.names())) == Format::Jobs;
     let Some(table) = table.filter(is_log) else { return reading.clone() };
-    let (decimal_marks, notes) = decimal_marks(table, &mut lines, (&reading.columns, &reading.clock));
+    let (decimal_marks, notes) = decimal_marks(table, &mut lines, &reading.columns, &reading.clock);
     if !record.is_anonymous {
         record.notes.extend(notes);
     }
@@ -235,8 +235,8 @@ fn read_table(
         Format::K6 => read_k6(table, &mut lines, record).map_err(defect)?,
         Format::Locust => read_locust(table, &mut lines, record).map_err(defect)?,
         Format::Jobs => {
-            let how = (&reading.columns[..], &reading.clock, &reading.decimal_marks);
-            dates = read_jobs(table, &mut lines, how, record).map_err(defect)?;
+            let Reading { columns, clock, decimal_marks, .. } = reading;
+            dates = read_jobs(table, &mut lines, columns, clock, decimal_marks, record).map_err(defect)?;
         }
         _ => read_span_rows(table, &mut lines, &reading.clock, record).map_err(defect)?,
     }

@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::fields::{attribute, field, number, number_of, plain_text, text};
 use crate::clock::{Clock, counted_in};
 use crate::record::{LeftOut, Name, Record, Span, SpanKind, id_of};
+use crate::tokens::Tokens;
 
 const AGENT: [&str; 4] = ["gen_ai.agent.name", "agent.name", "graph.node.id", "langgraph_node"];
 const PARENT: [&str; 6] = [
@@ -132,7 +133,7 @@ fn add(value: &Value, service: &str, clock: &Clock, record: &mut Record) {
         name: name_of(model.as_deref().or(Some(short(&name)))),
         step: name_of(own_text(&["ceiling.step"]).as_deref()),
         tool: name_of(tool.as_deref()),
-        tokens: if kind == SpanKind::Model { tokens(value) } else { (0, 0) },
+        tokens: if kind == SpanKind::Model { tokens(value).into() } else { (0, 0) },
         file: 0,
     };
     record.add(span);
@@ -194,7 +195,7 @@ fn has_failed(value: &Value) -> bool {
 }
 
 /// Tokens that were read and that no cache held, and tokens that were written.
-fn tokens(value: &Value) -> (u32, u32) {
+fn tokens(value: &Value) -> Tokens {
     let usage = attribute(value, &["mlflow.chat.tokenUsage"]);
     let usage = usage.as_deref().or_else(|| field(value, &["usage_details", "usageDetails", "usage"]));
     let count = |names: &[&str], own: &[&str]| {
@@ -205,5 +206,6 @@ fn tokens(value: &Value) -> (u32, u32) {
     let read = count(&READ, &["input", "input_tokens", "prompt_tokens"]);
     // Attributes count cached tokens among those that were read; the usage that providers and tools tell does not.
     let cached = attribute(value, &CACHED).as_deref().and_then(number_of).map_or(0, |count| count as u32);
-    (read.saturating_sub(cached), count(&WRITTEN, &["output", "output_tokens", "completion_tokens"]))
+    let output = count(&WRITTEN, &["output", "output_tokens", "completion_tokens"]);
+    Tokens { input: read.saturating_sub(cached), output }
 }

@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::fields::{field, number, text};
 use crate::clock::Clock;
 use crate::record::{LeftOut, Name, Record, Span, SpanKind, id_of};
+use crate::tokens::Tokens;
 
 /// The transcripts of a file: several may have been joined.
 #[derive(Clone, Debug)]
@@ -93,11 +94,11 @@ struct Call {
     request: u64,
     from_ns: i64,
     until_ns: i64,
-    tokens: (u32, u32),
+    tokens: Tokens,
 }
 
 impl Transcript {
-    fn span(&self, (start_ns, end_ns): (i64, i64), kind: SpanKind, agent: Name) -> Span {
+    fn span(&self, start_ns: i64, end_ns: i64, kind: SpanKind, agent: Name) -> Span {
         Span {
             trace: self.trace(),
             id: id_of(&format!("{} {} {}", self.session, start_ns, self.spans.len())),
@@ -139,12 +140,13 @@ impl Transcript {
     }
 
     /// A part of the model's answer.
-    fn answer(&mut self, ns: i64, request: u64, tokens: Option<(u32, u32)>) {
+    fn answer(&mut self, ns: i64, request: u64, tokens: Option<Tokens>) {
         if self.call.as_ref().is_some_and(|call| call.request != request) {
             self.asked(self.call.as_ref().map_or(ns, |call| call.until_ns));
         }
         let from_ns = self.asked_ns.min(ns);
-        let call = self.call.get_or_insert(Call { request, from_ns, until_ns: ns, tokens: (0, 0) });
+        let call =
+            self.call.get_or_insert(Call { request, from_ns, until_ns: ns, tokens: Tokens::default() });
         call.until_ns = ns;
         call.tokens = tokens.unwrap_or(call.tokens);
         self.touch(ns);
@@ -152,8 +154,8 @@ impl Transcript {
 
     fn end_call(&mut self) {
         let Some(call) = self.call.take() else { return };
-        let span = self.span((call.from_ns, call.until_ns), SpanKind::Model, Name::NONE);
-        self.spans.push(Span { tokens: call.tokens, ..span });
+        let span = self.span(call.from_ns, call.until_ns, SpanKind::Model, Name::NONE);
+        self.spans.push(Span { tokens: call.tokens.into(), ..span });
     }
 
     fn use_tool(&mut self, ns: i64, id: &str, kind: SpanKind, agent: Name) {
@@ -163,7 +165,7 @@ impl Transcript {
     fn tool_result(&mut self, ns: i64, id: &str) {
         self.end_call();
         if let Some((from_ns, agent, kind)) = self.tools.remove(id) {
-            let span = self.span((from_ns.min(ns), ns), kind, agent);
+            let span = self.span(from_ns.min(ns), ns, kind, agent);
             self.spans.push(span);
         }
         self.touch(ns);
@@ -180,8 +182,8 @@ impl Transcript {
     fn end_turn(&mut self, record: &mut Record) {
         self.end_call();
         let lead = record.names.of(if self.is_of_subagent { "subagent" } else { "lead" });
-        if let Some(times) = self.turn.take().filter(|(from_ns, until_ns)| until_ns > from_ns) {
-            let root = self.span(times, SpanKind::Workflow, lead);
+        if let Some((from_ns, until_ns)) = self.turn.take().filter(|(from_ns, until_ns)| until_ns > from_ns) {
+            let root = self.span(from_ns, until_ns, SpanKind::Workflow, lead);
             let (parent, kind) =
                 if self.is_of_subagent { (SUBAGENT, SpanKind::Other) } else { (0, SpanKind::Workflow) };
             record.add(Span { id: self.trace(), parent, kind, ..root });
@@ -206,7 +208,8 @@ impl Transcript {
             {
                 let usage = field(line, &["message.usage"]).map(|usage| {
                     let count = |name: &str| number(usage, &[name]).unwrap_or(0.0) as u32;
-                    (count("input_tokens") + count("cache_creation_input_tokens"), count("output_tokens"))
+                    let input = count("input_tokens") + count("cache_creation_input_tokens");
+                    Tokens { input, output: count("output_tokens") }
                 });
                 let request = text(line, &["requestId", "message.id"]).unwrap_or_default();
                 self.answer(at_ns, id_of(&request), usage);
@@ -251,7 +254,7 @@ impl Transcript {
                 let count = |name: &str| usage.and_then(|usage| number(usage, &[name])).unwrap_or(0.0) as u32;
                 if let (Some(call), Some(_)) = (&mut self.call, usage) {
                     let read = count("input_tokens").saturating_sub(count("cached_input_tokens"));
-                    call.tokens = (read, count("output_tokens"));
+                    call.tokens = Tokens { input: read, output: count("output_tokens") };
                 }
             }
             ("response_item", "function_call" | "custom_tool_call" | "local_shell_call") => {
@@ -279,7 +282,11 @@ impl Transcript {
             if text(step, &["source"]).is_some_and(|source| source == "agent") {
                 let count = |name: &str| number(step, &[name]).unwrap_or(0.0) as u32;
                 let read = count("metrics.prompt_tokens").saturating_sub(count("metrics.cached_tokens"));
-                self.answer(at.ns, at.ns as u64, Some((read, count("metrics.completion_tokens"))));
+                self.answer(
+                    at.ns,
+                    at.ns as u64,
+                    Some(Tokens { input: read, output: count("metrics.completion_tokens") }),
+                );
             } else {
                 self.prompt(at.ns, record);
             }

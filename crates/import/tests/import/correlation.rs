@@ -13,10 +13,10 @@ fn record([own, workflow, epoch]: [f64; 3]) -> String {
         for name in ["invoke_agent writer", "invoke_agent critic"] {
             let end_s =
                 at_s + chance.lognormal(mean_s, own) * Chance((at_s / 30.0) as u64).lognormal(1.0, epoch);
-            text += &span(number, (name, "r"), ("app", name), (at_s, end_s), false);
+            text += &span(number, name, "r", "app", name, at_s..end_s, false);
             at_s = end_s;
         }
-        text += &span(number, ("r", ""), ("app", "invoke_workflow w"), (start_s, at_s), false);
+        text += &span(number, "r", "", "app", "invoke_workflow w", start_s..at_s, false);
     }
     text
 }

@@ -1,6 +1,7 @@
 //! Generator: records of systems whose truth is known. It shares no code with the simulator.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Midnight before 2 June 2026, in seconds since 1970.
 pub(super) const MIDNIGHT_S: f64 = 1_780_358_400.0;
@@ -43,13 +44,21 @@ impl Pool {
     }
 
     /// When work that comes now begins and ends, and who does it.
-    pub(super) fn serve(&mut self, at_s: f64, work_s: f64) -> (f64, f64, usize) {
+    pub(super) fn serve(&mut self, at_s: f64, work_s: f64) -> Served {
         let first = self.0.iter_mut().enumerate().min_by(|one, other| one.1.total_cmp(other.1));
         let (worker, free_s) = first.expect("there is a worker");
         let start_s = at_s.max(*free_s);
         *free_s = start_s + work_s;
-        (start_s, *free_s, worker)
+        Served { start_s, end_s: *free_s, worker }
     }
+}
+
+/// When and by which worker a job was served.
+#[derive(Clone, Copy)]
+pub(super) struct Served {
+    pub(super) start_s: f64,
+    pub(super) end_s: f64,
+    pub(super) worker: usize,
 }
 
 /// Takes the turns of all arrivals in the order of time. `act` gets the number of one, that of its turn and the time, and
@@ -67,13 +76,15 @@ pub(super) fn in_turns(arrivals: &[f64], mut act: impl FnMut(usize, usize, f64) 
 /// A span on a line of its own.
 pub(super) fn span(
     trace: usize,
-    (id, parent): (&str, &str),
-    (service, name): (&str, &str),
-    (start_s, end_s): (f64, f64),
+    id: &str,
+    parent: &str,
+    service: &str,
+    name: &str,
+    time_s: Range<f64>,
     has_failed: bool,
 ) -> String {
     let [start_ns, end_ns] =
-        [start_s, end_s].map(|at_s| MIDNIGHT_S as i64 * 1_000_000_000 + (at_s * 1e9) as i64);
+        [time_s.start, time_s.end].map(|at_s| MIDNIGHT_S as i64 * 1_000_000_000 + (at_s * 1e9) as i64);
     let code = 1 + u8::from(has_failed);
     format!(
         r#"{{"trace_id":"t{trace}","span_id":"{id}","parent_span_id":"{parent}","name":"{name}","start_time_unix_nano":{start_ns},"end_time_unix_nano":{end_ns},"resource_attributes":{{"service.name":"{service}"}},"status":{{"code":{code}}}}}"#
@@ -81,7 +92,8 @@ pub(super) fn span(
 }
 
 /// The fields `queued,started,ended,worker` of a job that a pool has served.
-pub(super) fn job(queued_s: f64, (start_s, end_s, worker): (f64, f64, usize)) -> String {
+pub(super) fn job(queued_s: f64, served: Served) -> String {
+    let Served { start_s, end_s, worker } = served;
     let [queued, started, ended] = [queued_s, start_s, end_s].map(|at_s| MIDNIGHT_S + at_s);
     format!("{queued:.1},{started:.1},{ended:.1},w{worker}")
 }

@@ -2,7 +2,7 @@
 
 use ceiling_import::Import;
 
-use crate::generator::{Chance, Pool, in_turns, span};
+use crate::generator::{Chance, Pool, Served, in_turns, span};
 use crate::helpers::{Files, assert_lacks, assert_near, forecast, imported};
 
 const SOLVE: &str = "workload.workflow.step.bot.solve";
@@ -29,18 +29,13 @@ impl Model {
                 (self.refuses && pool.is_full(at_s), chance.uniform() < self.failure_ratio);
             let mean_s = Chance((at_s / 20.0) as u64).lognormal(2.0, self.spell_sigma);
             let work_s = self.failure_s.filter(|_| fails).unwrap_or(chance.lognormal(mean_s, 0.5));
-            let end_s = if is_refused { at_s + 0.02 } else { pool.serve(at_s, work_s).1 };
-            text += &span(
-                number,
-                (&format!("c{turn}"), "r"),
-                ("app", "chat m"),
-                (at_s, end_s),
-                is_refused || fails,
-            );
+            let end_s = if is_refused { at_s + 0.02 } else { pool.serve(at_s, work_s).end_s };
+            text +=
+                &span(number, &format!("c{turn}"), "r", "app", "chat m", at_s..end_s, is_refused || fails);
             if (is_refused || fails) && turn < 2 {
                 return Some(end_s + (turn + 1) as f64 * (1.0 + 0.5 * chance.uniform()));
             }
-            text += &span(number, ("r", ""), ("app", "invoke_agent bot"), (arrivals[number], end_s), false);
+            text += &span(number, "r", "", "app", "invoke_agent bot", arrivals[number]..end_s, false);
             None
         });
         text
@@ -99,13 +94,13 @@ enum Wait {
 fn gateway(worker_count: usize, wait: Wait) -> String {
     let (mut chance, mut pool, mut text) = (Chance(3), Pool::of(worker_count), String::new());
     for (number, at_s) in chance.arrivals(15.0, 70.0).into_iter().enumerate() {
-        let (start_s, end_s, _) = pool.serve(at_s + 0.006, chance.lognormal(0.2, 0.5));
-        text += &span(number, ("r", ""), ("gateway", "GET /"), (at_s, end_s + 0.006), false);
+        let Served { start_s, end_s, .. } = pool.serve(at_s + 0.006, chance.lognormal(0.2, 0.5));
+        text += &span(number, "r", "", "gateway", "GET /", at_s..end_s + 0.006, false);
         if wait != Wait::Nobodys {
-            text += &span(number, ("c", "r"), ("gateway", "GET"), (at_s + 0.005, end_s + 0.001), false);
+            text += &span(number, "c", "r", "gateway", "GET", at_s + 0.005..end_s + 0.001, false);
         }
         let start_s = if wait == Wait::Servers { at_s + 0.006 } else { start_s };
-        text += &span(number, ("s", "c"), ("payment", "GET /pay"), (start_s, end_s), false);
+        text += &span(number, "s", "c", "payment", "GET /pay", start_s..end_s, false);
     }
     text
 }

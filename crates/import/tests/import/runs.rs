@@ -2,7 +2,7 @@
 
 use ceiling_import::Import;
 
-use crate::generator::{Chance, MIDNIGHT_S, Pool, in_turns, job};
+use crate::generator::{Chance, MIDNIGHT_S, Pool, Served, in_turns, job};
 use crate::helpers::{Files, assert_near, forecast, imported};
 
 type Stages = &'static [&'static [(&'static str, f64)]];
@@ -21,7 +21,7 @@ fn airflow() -> String {
         let ends_s = stages.get(stage)?.iter().map(|(name, mean_s)| {
             let served = pool.serve(at_s, chance.lognormal(*mean_s, 0.4));
             text += &format!("{dag},{run},{name},{}\n", job(at_s, served));
-            served.1
+            served.end_s
         });
         Some(ends_s.fold(0.0, f64::max) + 5.0)
     });
@@ -46,7 +46,7 @@ fn a_parent_may_be_a_job_and_a_retry_is_no_step() {
     for run in 0..40 {
         let times = |from_s: f64| {
             let at_s = f64::from(run) * 100.0 + from_s;
-            job(at_s, (at_s, at_s + 10.0, 0))
+            job(at_s, Served { start_s: at_s, end_s: at_s + 10.0, worker: 0 })
         };
         text += &format!("a{run},,fetch,ok,{}\nb{run},a{run},parse,ok,{}\n", times(0.0), times(10.0));
         text +=
@@ -81,7 +81,11 @@ fn github_has_a_file_for_each_run() {
 fn runs_that_all_differ_stay_single_jobs() {
     let row = |number: u32| {
         let at_s = f64::from(number) * 20.0;
-        format!("{},job {number},{}\n", number / 3, job(at_s, (at_s, at_s + 10.0, 0)))
+        format!(
+            "{},job {number},{}\n",
+            number / 3,
+            job(at_s, Served { start_s: at_s, end_s: at_s + 10.0, worker: 0 })
+        )
     };
     let imported = imported(format!(
         "run_id,name,queued,started,ended,worker\n{}",

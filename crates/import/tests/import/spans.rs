@@ -91,7 +91,7 @@ fn nothing_of_a_name_is_left_if_it_is_not_wanted() {
 }
 
 /// A span on a line of its own, as a program writes it: from when until when, in milliseconds of its workflow.
-fn line(service: &str, number: u64, (id, parent): (&str, &str), name: &str, ms: (i64, i64)) -> String {
+fn line(service: &str, number: u64, id: &str, parent: &str, name: &str, ms: (i64, i64)) -> String {
     let at = |ms: i64| (1_797_530_000_000 + number as i64 * 3_000 + ms) * 1_000_000;
     let service = format!(r#"{{"key":"service.name","value":{{"stringValue":"{service}"}}}}"#);
     format!(
@@ -108,11 +108,11 @@ fn request(number: u64) -> Vec<String> {
     let second_ms = 10 + took_ms + 20;
     let end_ms = second_ms + took_ms + 30;
     vec![
-        line("gateway", number, ("a1", ""), "GET /", (0, end_ms)),
-        line("gateway", number, ("b1", "a1"), "GET", (10, 10 + took_ms)),
-        line("stock", number, ("c1", "b1"), "GET /stock", (12, 8 + took_ms)),
-        line("gateway", number, ("b2", "a1"), "POST", (second_ms, second_ms + took_ms)),
-        line("payment", number, ("c2", "b2"), "POST /payment", (second_ms + 2, second_ms + took_ms - 2)),
+        line("gateway", number, "a1", "", "GET /", (0, end_ms)),
+        line("gateway", number, "b1", "a1", "GET", (10, 10 + took_ms)),
+        line("stock", number, "c1", "b1", "GET /stock", (12, 8 + took_ms)),
+        line("gateway", number, "b2", "a1", "POST", (second_ms, second_ms + took_ms)),
+        line("payment", number, "c2", "b2", "POST /payment", (second_ms + 2, second_ms + took_ms - 2)),
     ]
 }
 
@@ -125,7 +125,7 @@ fn the_service_at_the_root_coordinates_those_that_it_calls() {
     // Whoever sends the requests has no part in the work; the way there and back is 5 ms each.
     let sent = |number: u64| {
         let end_ms = 60 + 2 * (200 + (number as i64 * 37) % 100);
-        let client = line("load generator", number, ("a0", ""), "GET", (-5, end_ms + 5));
+        let client = line("load generator", number, "a0", "", "GET", (-5, end_ms + 5));
         let below = |line: String| line.replace(r#"Id":"","name":"GET /""#, r#"Id":"a0","name":"GET /""#);
         let mut lines: Vec<String> = request(number).into_iter().map(below).collect();
         lines.push(client.replace(r#""name":"GET""#, r#""name":"GET","kind":3"#));
@@ -153,9 +153,9 @@ fn calls(root: &str, number: u64, count: i64, gap_ms: i64) -> Vec<String> {
     let end_ms = count * every_ms + gap_ms;
     let call = |place: i64| {
         let (id, from_ms) = (format!("b{place}"), gap_ms + place * every_ms);
-        line("bot", number, (&id, "a1"), "chat gpt-4", (from_ms, from_ms + call_ms))
+        line("bot", number, &id, "a1", "chat gpt-4", (from_ms, from_ms + call_ms))
     };
-    std::iter::once(line("bot", number, ("a1", ""), root, (0, end_ms))).chain((0..count).map(call)).collect()
+    std::iter::once(line("bot", number, "a1", "", root, (0, end_ms))).chain((0..count).map(call)).collect()
 }
 
 #[test]
@@ -207,9 +207,9 @@ fn paths_hosts_users_and_prompts_in_names_are_not_written() {
 
 #[test]
 fn work_that_the_end_of_the_record_cut_is_counted_as_left_out() {
-    let whole = (0..60).map(|number| line("bot", number, ("a", ""), "invoke_agent bot", (0, 900)));
+    let whole = (0..60).map(|number| line("bot", number, "a", "", "invoke_agent bot", (0, 900)));
     let cut = (60..66)
-        .map(|number| line("bot", number, ("a", ""), "invoke_agent bot", (0, (70 - number as i64) * 3_000)));
+        .map(|number| line("bot", number, "a", "", "invoke_agent bot", (0, (70 - number as i64) * 3_000)));
     let record = imported(whole.chain(cut).collect::<Vec<String>>().join("\n")).record;
     assert_eq!((record.read_count, record.used_count()), (66, 60));
 }

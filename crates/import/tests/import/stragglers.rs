@@ -2,7 +2,7 @@
 
 use ceiling_import::{Import, Imported};
 
-use crate::generator::{Chance, Pool, job};
+use crate::generator::{Chance, Pool, Served, job};
 use crate::helpers::{Files, assert_lacks, assert_near, found, imported};
 
 const DAY_S: f64 = 86_400.0;
@@ -49,7 +49,7 @@ fn stragglers_do_not_change_the_arrival_rate() {
         (straggler(-14.0 * DAY_S, -14.0 * DAY_S), 1),
         (straggler(14.0 * DAY_S, 14.0 * DAY_S), 1),
         (straggler(600.0, 14.0 * DAY_S), 1),
-        (job(START_S, (START_S, START_S + 14.0 * DAY_S, 0)) + "\n", 1),
+        (job(START_S, Served { start_s: START_S, end_s: START_S + 14.0 * DAY_S, worker: 0 }) + "\n", 1),
         (scattered, 5),
     ];
     for (stragglers, left_out) in cases {

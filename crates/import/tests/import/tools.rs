@@ -9,14 +9,14 @@ use crate::helpers::{Files, assert_lacks, assert_near, forecast, imported};
 fn agents(tools: &[&str], slot_count: usize, rate_hz: f64) -> String {
     let (mut chance, mut pool, mut text) = (Chance(5), Pool::of(slot_count), String::new());
     for (number, at_s) in chance.arrivals(rate_hz, 900.0 / rate_hz).into_iter().enumerate() {
-        let served_s = pool.serve(at_s, chance.lognormal(1.0, 0.5)).1;
+        let served_s = pool.serve(at_s, chance.lognormal(1.0, 0.5)).end_s;
         let found_s = served_s + chance.lognormal(2.0, 0.5);
         let end_s = found_s + chance.lognormal(2.0, 0.5);
         let tool = format!("execute_tool {}", tools[number % tools.len()]);
-        text += &span(number, ("r", ""), ("app", "invoke_agent bot"), (at_s, end_s), false);
-        text += &span(number, ("t", "r"), ("app", &tool), (at_s, served_s), false);
-        text += &span(number, ("s", "r"), ("app", "execute_tool search"), (served_s, found_s), false);
-        text += &span(number, ("c", "r"), ("app", "chat m"), (found_s, end_s), false);
+        text += &span(number, "r", "", "app", "invoke_agent bot", at_s..end_s, false);
+        text += &span(number, "t", "r", "app", &tool, at_s..served_s, false);
+        text += &span(number, "s", "r", "app", "execute_tool search", served_s..found_s, false);
+        text += &span(number, "c", "r", "app", "chat m", found_s..end_s, false);
     }
     text
 }
@@ -64,6 +64,6 @@ fn warns(mut work_s: impl FnMut(f64) -> f64) -> bool {
 #[test]
 fn jobs_behind_a_lock_are_warned_of_and_slow_spells_are_not() {
     let mut lock = Pool::of(1);
-    assert!(warns(|at_s| lock.serve(at_s + 1.0, 2.0).1 - at_s));
+    assert!(warns(|at_s| lock.serve(at_s + 1.0, 2.0).end_s - at_s));
     assert!(!warns(|at_s| Chance((at_s / 60.0) as u64).lognormal(5.0, 0.5)));
 }

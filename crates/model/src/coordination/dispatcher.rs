@@ -162,7 +162,7 @@ impl Dispatcher {
     }
 
     /// Queues `task` for the agent that it is bound to or, if it is bound to none, for any agent of the group.
-    pub(super) fn wait(&mut self, (task, priority): (TaskId, u8), group: usize, partner: Option<AgentId>) {
+    pub(super) fn wait(&mut self, task: TaskId, priority: u8, group: usize, partner: Option<AgentId>) {
         match partner {
             Some(agent) => self.bound[agent.index()].push(task, priority),
             None => self.groups[group].waiting.push(task, priority),
@@ -175,7 +175,7 @@ impl Dispatcher {
         let partner = self.bind(task, group, fabric);
         let agent = self.reserve(group, partner);
         if agent.is_none() {
-            self.wait((task, fabric.task(task).work.priority), group, partner);
+            self.wait(task, fabric.task(task).work.priority, group, partner);
         }
         agent
     }

@@ -53,9 +53,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use self::granting::Request;
-use self::tree::Tree;
+use self::tree::{Tree, TreeSize};
 use super::hubs::{HubParameters, Hubs, Transfer};
 use super::{Bottleneck, PlaneParameters};
+use crate::coordination::registry::ParameterError;
 use crate::swarm::{Assignment, ContextFlow, Costs, Kind, Message, Source, TaskId};
 
 /// A tree of hubs as a scenario writes it.
@@ -142,8 +143,8 @@ impl Default for HierarchyParameters {
 
 impl HierarchyParameters {
     /// How many hubs and leaves there are, if they fit into a run.
-    fn counts(&self) -> Option<(u32, u32)> {
-        Tree::counts(self.fan_out.get(), self.levels.get()).filter(|(hubs, _)| *hubs <= HUBS_MAX)
+    fn counts(&self) -> Option<TreeSize> {
+        Tree::counts(self.fan_out.get(), self.levels.get()).filter(|size| size.hub_count <= HUBS_MAX)
     }
 }
 
@@ -162,7 +163,7 @@ result = { exponential = { mean = "40 ms" } }
         &[Assignment::AnyIdle, Assignment::Fixed, Assignment::RoundRobin, Assignment::LeastLoaded];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
-    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn mistake(&self) -> Option<ParameterError> {
         if self.counts().is_none() {
             let message = "so many hubs do not fit into one run";
             return Some((
@@ -183,7 +184,8 @@ result = { exponential = { mean = "40 ms" } }
     }
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> Hierarchy {
-        let tree = Tree::new(self.fan_out.get(), self.counts().unwrap_or((1, 1)), self.quota.get());
+        let tree =
+            Tree::new(self.fan_out.get(), self.counts().unwrap_or(TreeSize::ROOT_ONLY), self.quota.get());
         let bytes = Message::length(self.transfer_bytes);
         let transfer = Transfer { demand: self.transfer.clone(), bytes };
         Hierarchy {

@@ -31,6 +31,7 @@ use ceiling_core::random::Samplers;
 
 use super::hubs::{HubParameters, Hubs, Layout, Transfer};
 use super::{Bottleneck, PlaneParameters};
+use crate::coordination::registry::ParameterError;
 use crate::swarm::{AgentId, Assignment, ContextFlow, Costs, Fabric, Ports, Source};
 
 /// The hub in a run.
@@ -54,7 +55,7 @@ result = { exponential = { mean = "40 ms" } }
         &[Assignment::AnyIdle, Assignment::Fixed, Assignment::RoundRobin, Assignment::LeastLoaded];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
-    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn mistake(&self) -> Option<ParameterError> {
         self.contradiction()
     }
 

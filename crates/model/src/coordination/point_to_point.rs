@@ -42,6 +42,7 @@ use self::standing::preceding;
 use self::waiting::{Waiter, Waiting, ancestors};
 use super::dispatcher::{Partners, partner};
 use super::{Bottleneck, PlaneParameters};
+use crate::coordination::registry::ParameterError;
 use crate::swarm::{
     AgentId, Assignment, Blueprint, ContextFlow, Coordination, Costs, Fabric, Kind, Message, Owner, Party,
     PollEnd, Ports, Source, StationId, StationShape, StepSet, Tag, TaskId, Team, Timer,
@@ -102,7 +103,7 @@ max_outstanding = 1
     const ASSIGNMENTS: &'static [Assignment] = &[Assignment::Fixed];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
-    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn mistake(&self) -> Option<ParameterError> {
         let message = "polls would follow each other without end at one instant";
         let mistake = ("poll_interval", message, "write a duration above zero, such as \"200 ms\"");
         self.poll_interval.is_zero().then_some(mistake)
@@ -165,7 +166,7 @@ impl PointToPoint {
             let is_other = |step: &u16| partners.at(*step, fabric) != asker;
             let unknown = watched.iter().filter(is_other).fold(StepSet::EMPTY, StepSet::with);
             if !unknown.is_empty() {
-                let slot = self.waiting.wait((first_place, step), (asker, partners), unknown);
+                let slot = self.waiting.wait(first_place, step, asker, partners, unknown);
                 let phase = fabric.phase_of_step(self.poll_interval, task, step);
                 fabric.set_timer(phase, timer(OF_STEP, slot));
             }

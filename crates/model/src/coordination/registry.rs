@@ -11,6 +11,9 @@ use super::{
 };
 use crate::swarm::{Assignment, Blueprint, ContextFlow, Coordination, Costs, Kind, Source, Team};
 
+/// An invalid parameter of a plane: its key, the error message and a help text.
+pub(super) type ParameterError = (&'static str, &'static str, &'static str);
+
 /// What a plane's file holds beside its handlers.
 pub trait PlaneParameters {
     /// The plane in a run.
@@ -27,7 +30,7 @@ pub trait PlaneParameters {
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack];
 
     /// What makes no sense though its type allows it: the key, what is wrong, and what would fit.
-    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn mistake(&self) -> Option<ParameterError> {
         None
     }
 
@@ -162,7 +165,7 @@ macro_rules! coordination_planes {
             }
 
             /// What makes no sense in the chosen plane's parameters: the key, what is wrong, and what would fit.
-            pub fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+            pub fn mistake(&self) -> Option<ParameterError> {
                 match self { $(CoordinationChoice::$plane(parameters) => parameters.mistake(),)* }
             }
 

@@ -44,6 +44,7 @@ use serde::{Deserialize, Serialize};
 use self::ring::Ring;
 use super::hubs::{HubParameters, Hubs, Layout, Transfer};
 use super::{Bottleneck, PlaneParameters};
+use crate::coordination::registry::ParameterError;
 use crate::swarm::{AgentId, Assignment, ContextFlow, Costs, Fabric, Message, Ports, Source};
 
 /// A sharded hub as a scenario writes it.
@@ -105,7 +106,7 @@ result = { exponential = { mean = "40 ms" } }
         &[Assignment::AnyIdle, Assignment::Fixed, Assignment::RoundRobin, Assignment::LeastLoaded];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
-    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn mistake(&self) -> Option<ParameterError> {
         if self.shards.get() > SHARDS_MAX {
             return Some(("shards", "so many hubs do not fit into one run", "write 10000 or less"));
         }

@@ -43,6 +43,7 @@ use self::waiting::Waiting;
 use self::workers::Workers;
 use super::bottleneck::JobDemand;
 use super::{Bottleneck, PlaneParameters};
+use crate::coordination::registry::ParameterError;
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Part,
     Party, Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
@@ -87,7 +88,7 @@ impl PlaneParameters for WorkQueueParameters {
     const ASSIGNMENTS: &'static [Assignment] = &[Assignment::AnyIdle];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
-    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    fn mistake(&self) -> Option<ParameterError> {
         self.contradiction()
     }
 

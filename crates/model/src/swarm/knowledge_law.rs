@@ -107,7 +107,8 @@ impl KnowledgeLaw {
         &self,
         packet: &Packet,
         task: &Task,
-        (likeness, verification): (Likeness, Option<Verification>),
+        likeness: Likeness,
+        verification: Option<Verification>,
     ) -> (bool, SimDuration) {
         let at_best = if packet.is_right() { self.works_right_ratio } else { self.works_wrong_ratio };
         let factor = self.policy.similarity_factor(likeness.similarity) * likeness.works_ratio;
@@ -122,37 +123,50 @@ impl KnowledgeLaw {
     }
 
     /// What the agent of `task` finds out if it solves it, and how sure it is.
-    pub(super) fn solution(&self, task: &Task, misleads: bool) -> (Answer, f64) {
+    pub(super) fn solution(&self, task: &Task, misleads: bool) -> Belief {
         let mistaken = self.misleading.as_ref().filter(|law| misleads && !law.is_deliberate);
         let error_ratio = mistaken.map_or(self.error_ratio, |law| law.wrong_ratio);
         if chance(task, Stream::IS_WRONG) >= error_ratio {
-            return (Answer::RIGHT, confidence(task, &self.confidence_right, Stream::CONFIDENCE_RIGHT));
+            return Belief {
+                answer: Answer::RIGHT,
+                confidence: confidence(task, &self.confidence_right, Stream::CONFIDENCE_RIGHT),
+            };
         }
         match mistaken {
             Some(law) => law.lie(task),
             None => {
                 let answer = Answer::alone(Stream::WRONG_ANSWER.draw(task.work.key));
-                (answer, confidence(task, &self.confidence_wrong, Stream::CONFIDENCE_WRONG))
+                Belief {
+                    answer,
+                    confidence: confidence(task, &self.confidence_wrong, Stream::CONFIDENCE_WRONG),
+                }
             }
         }
     }
 
     /// What the agent of `task` tells others if it believes `believed`.
-    pub(super) fn statement(&self, task: &Task, misleads: bool, believed: (Answer, f64)) -> (Answer, f64) {
+    pub(super) fn statement(&self, task: &Task, misleads: bool, believed: Belief) -> Belief {
         let liar = self.misleading.as_ref().filter(|law| misleads && law.is_deliberate);
         let lies = liar.filter(|law| chance(task, Stream::MISLEADS) < law.wrong_ratio);
         lies.map_or(believed, |law| law.lie(task))
     }
 }
 
+/// An answer and the confidence in it, from 0 to 1.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Belief {
+    pub(super) answer: Answer,
+    pub(super) confidence: f64,
+}
+
 impl MisleadingLaw {
     /// A wrong answer, and the confidence that is put into it.
-    fn lie(&self, task: &Task) -> (Answer, f64) {
+    fn lie(&self, task: &Task) -> Belief {
         let answer = match self.agrees {
             true => Answer::AGREED,
             false => Answer::alone(Stream::WRONG_ANSWER.draw(task.work.key)),
         };
-        (answer, confidence(task, &self.confidence, Stream::CONFIDENCE_MISLEADING))
+        Belief { answer, confidence: confidence(task, &self.confidence, Stream::CONFIDENCE_MISLEADING) }
     }
 
     /// By agent, whether it misleads others. Who does at one share does at each larger one, too.

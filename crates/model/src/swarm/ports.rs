@@ -195,7 +195,8 @@ pub trait Workload {
     fn step_work(&self, client: u32, number: u32, step: u16) -> Work;
 
     /// The same, if the workflow is of a kind.
-    fn step_work_of(&self, client: u32, number: u32, (step, _kind): (u16, u8)) -> Work {
+    fn step_work_of(&self, client: u32, number: u32, step_and_kind: (u16, u8)) -> Work {
+        let (step, _kind) = step_and_kind;
         self.step_work(client, number, step)
     }
 

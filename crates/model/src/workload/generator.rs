@@ -105,7 +105,7 @@ impl<'a> Generator<'a> {
         let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
         if row.work.is_none() && row.tokens.is_none() {
             let problem = self.arrival_problem(&block, number);
-            return Work { problem, ..self.work_of(kind, &block, (self.round(number), 0)) };
+            return Work { problem, ..self.work_of(kind, &block, self.round(number), 0) };
         }
         let (input_tokens, output_tokens) = row.tokens.unwrap_or((0, 0));
         let by_tokens = || self.plan.task.trace_law.duration(input_tokens, output_tokens);
@@ -149,15 +149,15 @@ impl<'a> Generator<'a> {
 
     /// A task, or a workflow before its first step, with these draws, of a prompt that is so many tokens longer.
     #[inline(always)]
-    fn work(&self, block: &Block, (round, read_tokens): (u32, u32)) -> Work {
-        self.work_of(self.plan.kinds.of(block), block, (round, read_tokens))
+    fn work(&self, block: &Block, round: u32, read_tokens: u32) -> Work {
+        self.work_of(self.plan.kinds.of(block), block, round, read_tokens)
     }
 
     /// The same, of a certain kind.
     #[inline(always)]
-    fn work_of(&self, kind: u8, block: &Block, (round, read_tokens): (u32, u32)) -> Work {
+    fn work_of(&self, kind: u8, block: &Block, round: u32, read_tokens: u32) -> Work {
         let shared = Round::of_tasks(self.seed, round);
-        self.plan.kinds.marked(self.law(kind).work_beside(shared, block, (round, read_tokens)), kind)
+        self.plan.kinds.marked(self.law(kind).work_beside(shared, block, round, read_tokens), kind)
     }
 
     /// The law of the tasks of a kind.
@@ -166,7 +166,7 @@ impl<'a> Generator<'a> {
     }
 
     /// Tokens that a step of the workflow at `address`, of a kind, reads of what others have written, and no cache holds.
-    fn read_tokens(&self, (address, kind): (Address, u8), shared: Address, step: u16) -> u32 {
+    fn read_tokens(&self, address: Address, kind: u8, shared: Address, step: u16) -> u32 {
         let Some(Reading { of, uncached_ratio }) = self.plan.reads.get(usize::from(step)) else { return 0 };
         if of.is_empty() {
             return 0;
@@ -240,7 +240,7 @@ impl Workload for Generator<'_> {
         let block = Address { seed: self.seed, purpose: Purpose::Task, entity, index }.block();
         let problem = self.client_problem(&block, client, number);
         let read_tokens = self.plan.history.map_or(0, |history| history.tokens(number));
-        let work = Work { problem, ..self.work(&block, (number, read_tokens)) };
+        let work = Work { problem, ..self.work(&block, number, read_tokens) };
         ClosedTask { think: think.duration(block.draw(draw::GAP)), work }
     }
 
@@ -248,7 +248,8 @@ impl Workload for Generator<'_> {
         self.step_work_of(client, number, (step, 0))
     }
 
-    fn step_work_of(&self, client: u32, number: u32, (step, kind): (u16, u8)) -> Work {
+    fn step_work_of(&self, client: u32, number: u32, step_and_kind: (u16, u8)) -> Work {
+        let (step, kind) = step_and_kind;
         let (purpose, entity) = match client {
             Task::NO_CLIENT => (Purpose::Arrival, 0),
             client => (Purpose::Task, u64::from(client)),
@@ -266,8 +267,8 @@ impl Workload for Generator<'_> {
             client => (self.client_problem(&block, client, number), number),
         };
         let shared = Round::of_workflow(self.seed, client, number);
-        let read_tokens = self.read_tokens((address, kind), shared, step);
-        let work = Work { problem, ..law.work_beside(shared, &block, (round, read_tokens)) };
+        let read_tokens = self.read_tokens(address, kind, shared, step);
+        let work = Work { problem, ..law.work_beside(shared, &block, round, read_tokens) };
         self.plan.kinds.marked(work, kind)
     }
 
@@ -303,7 +304,7 @@ impl Workload for Generator<'_> {
             ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => unreachable!("they have no rate"),
         }
         let problem = self.arrival_problem(&block, number);
-        let work = Work { problem, ..self.work(&block, (self.round(number), 0)) };
+        let work = Work { problem, ..self.work(&block, self.round(number), 0) };
         Ok(Some(Arrival { at: self.arrived_at, work }))
     }
 

@@ -74,17 +74,12 @@ impl TokenLaw {
 impl TaskLaw {
     /// The task with the random draws of `block`, in `round` of the run with `seed`.
     pub fn work(&self, seed: u64, block: &Block, round: u32) -> Work {
-        self.work_beside(Round::of_tasks(seed, round), block, (round, 0))
+        self.work_beside(Round::of_tasks(seed, round), block, round, 0)
     }
 
     /// The same, correlated with all that share the draw at an address, of a prompt that is so many tokens longer.
     #[inline(always)]
-    pub(super) fn work_beside(
-        &self,
-        shared: Address,
-        block: &Block,
-        (round, read_tokens): (u32, u32),
-    ) -> Work {
+    pub(super) fn work_beside(&self, shared: Address, block: &Block, round: u32, read_tokens: u32) -> Work {
         let own_tokens = drawn_tokens(self.input_tokens.as_ref(), block.draw(draw::INPUT_TOKENS));
         let input_tokens = own_tokens.saturating_add(read_tokens);
         let output_tokens = self.written_tokens(shared, block);

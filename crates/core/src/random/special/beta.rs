@@ -90,7 +90,7 @@ impl BetaLaw {
             let (lower, upper) = self.split(x, y, density);
             Point { lower, upper, density, slope: self.a * y - self.b * x }
         };
-        invert(law, u, v, (-LOG_ODDS_MAX, LOG_ODDS_MAX), guess())
+        invert(law, u, v, -LOG_ODDS_MAX, LOG_ODDS_MAX, guess())
     }
 }
 

@@ -121,7 +121,7 @@ impl GammaLaw {
             let (lower, upper) = self.split(x, density);
             Point { lower, upper, density, slope: self.shape - x }
         };
-        invert(law, u, v, (floor.min(ceiling) - MARGIN, ceiling + MARGIN), guess())
+        invert(law, u, v, floor.min(ceiling) - MARGIN, ceiling + MARGIN, guess())
     }
 
     /// ln x that P(a, x) = u cannot exceed: x ≤ a + √(2aL) + L with L = −ln v (a gamma variable is

@@ -30,7 +30,8 @@ pub(super) fn invert(
     law: impl Fn(f64) -> Point,
     u: f64,
     v: f64,
-    (mut floor, mut ceiling): (f64, f64),
+    mut floor: f64,
+    mut ceiling: f64,
     guess: f64,
 ) -> f64 {
     let is_lower_half = u <= v;

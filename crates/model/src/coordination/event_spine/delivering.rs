@@ -42,7 +42,7 @@ impl EventSpine {
                         self.queue_delivery(task, fabric);
                     }
                     // A log is read in its order, whatever is urgent.
-                    None => self.dispatcher.wait((task, 0), group, None),
+                    None => self.dispatcher.wait(task, 0, group, None),
                 }
             }
         }

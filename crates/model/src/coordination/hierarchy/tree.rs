@@ -21,6 +21,17 @@ pub(super) struct Tree {
     pub(super) leaf_states: Vec<LeafState>,
 }
 
+/// The number of hubs in a tree, and how many of them are leaves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct TreeSize {
+    pub(super) hub_count: u32,
+    leaf_count: u32,
+}
+
+impl TreeSize {
+    pub(super) const ROOT_ONLY: TreeSize = TreeSize { hub_count: 1, leaf_count: 1 };
+}
+
 /// The permits, held tasks and requests of a leaf.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeafState {
@@ -42,16 +53,16 @@ pub(super) struct LeafState {
 
 impl Tree {
     /// How many hubs a tree has, and how many of them are leaves; `None` if they cannot be counted.
-    pub(super) fn counts(fan_out: u32, level_count: u32) -> Option<(u32, u32)> {
-        (1..level_count).try_fold((1_u32, 1_u32), |(hubs, leaves), _| {
-            let leaves = leaves.checked_mul(fan_out)?;
-            Some((hubs.checked_add(leaves)?, leaves))
+    pub(super) fn counts(fan_out: u32, level_count: u32) -> Option<TreeSize> {
+        (1..level_count).try_fold(TreeSize::ROOT_ONLY, |size, _| {
+            let leaf_count = size.leaf_count.checked_mul(fan_out)?;
+            Some(TreeSize { hub_count: size.hub_count.checked_add(leaf_count)?, leaf_count })
         })
     }
 
     /// A tree with the numbers of hubs and leaves from [`Tree::counts`].
-    pub(super) fn new(fan_out: u32, (hub_count, leaf_count): (u32, u32), quota: u32) -> Self {
-        let (hub_count, leaf_count) = (hub_count as usize, leaf_count as usize);
+    pub(super) fn new(fan_out: u32, size: TreeSize, quota: u32) -> Self {
+        let (hub_count, leaf_count) = (size.hub_count as usize, size.leaf_count as usize);
         Tree {
             fan_out: fan_out as usize,
             hub_count,
@@ -204,7 +215,7 @@ mod tests {
         assert_eq!(tree.agents_by_level(10), [vec![3, 3, 2, 2], vec![6, 4], vec![10]]);
         let leaves: Vec<usize> = (0..5).map(|agent| tree.hub_of(AgentId(agent))).collect();
         assert_eq!(leaves, [3, 4, 5, 6, 3]);
-        assert_eq!(Tree::counts(1, 4), Some((4, 1)));
+        assert_eq!(Tree::counts(1, 4), Some(TreeSize { hub_count: 4, leaf_count: 1 }));
         assert_eq!(Tree::counts(1_000, 9), None);
     }
 }

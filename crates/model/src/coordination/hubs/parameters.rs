@@ -8,6 +8,7 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::coordination::registry::ParameterError;
 use crate::swarm::Discipline;
 
 /// The hub as a scenario writes it.
@@ -81,9 +82,7 @@ pub enum Dispatch {
 
 impl HubParameters {
     /// What makes no sense though its type allows it: the key, what is wrong, and what would fit.
-    pub(in crate::coordination) fn contradiction(
-        &self,
-    ) -> Option<(&'static str, &'static str, &'static str)> {
+    pub(in crate::coordination) fn contradiction(&self) -> Option<ParameterError> {
         if self.heartbeat_interval.is_some_and(SimDuration::is_zero) {
             let message = "heartbeats would follow each other without end at one instant";
             return Some(("heartbeat_interval", message, "write a duration above zero, or leave it out"));
@@ -111,9 +110,7 @@ impl HubParameters {
     }
 
     /// The same, of a table `hub` that is part of another.
-    pub(in crate::coordination) fn contradiction_below_hub(
-        &self,
-    ) -> Option<(&'static str, &'static str, &'static str)> {
+    pub(in crate::coordination) fn contradiction_below_hub(&self) -> Option<ParameterError> {
         let (key, message, help) = self.contradiction()?;
         let key = match key {
             "heartbeat_interval" => "hub.heartbeat_interval",

@@ -46,11 +46,12 @@ impl Supervisor {
         deviation_s / self.decision_s_mean(agent_count).max(f64::MIN_POSITIVE)
     }
 
-    /// Decides on the result of `task` among `agent_count` agents, with a history of so many tokens: counts the tokens, and
+    /// Decides on the result of `task` among `agent_count` agents, with a history of `history_tokens`: counts the tokens, and
     /// returns the time.
     fn decide<P: Ports>(
         &self,
-        (agent_count, history_tokens): (u32, u32),
+        agent_count: u32,
+        history_tokens: u32,
         task: TaskId,
         fabric: &mut Fabric<P>,
     ) -> SimDuration {
@@ -110,7 +111,7 @@ impl<L: Layout> Hubs<L> {
             Some(supervisor) => {
                 let history_tokens = queue.history_tokens;
                 queue.history_tokens = supervisor.next_history(history_tokens);
-                supervisor.decide((queue.agent_count, history_tokens), task, fabric)
+                supervisor.decide(queue.agent_count, history_tokens, task, fabric)
             }
             None => fabric.sample(&self.result, task, RESULT) + queue.agents_cpu,
         }

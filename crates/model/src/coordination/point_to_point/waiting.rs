@@ -57,8 +57,10 @@ impl Waiting {
     /// `step` of that workflow waits, and polls for `unknown`. Returns its slot, for which the caller sets a timer.
     pub(super) fn wait(
         &mut self,
-        (first_place, step): (usize, u16),
-        (asker, partners): (AgentId, Partners),
+        first_place: usize,
+        step: u16,
+        asker: AgentId,
+        partners: Partners,
         unknown: StepSet,
     ) -> u32 {
         let waiter = Waiter {

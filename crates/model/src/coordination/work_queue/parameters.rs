@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::scaling::ScalingParameters;
+use crate::coordination::registry::ParameterError;
 
 /// The work queue as a scenario writes it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -125,7 +126,7 @@ impl Default for WorkQueueParameters {
 
 impl WorkQueueParameters {
     /// What makes no sense though its type allows it: the key, what is wrong, and what would fit.
-    pub(super) fn contradiction(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    pub(super) fn contradiction(&self) -> Option<ParameterError> {
         let endless = "agents would ask without end at one instant";
         let above_zero = "write a duration above zero, such as \"1 s\"";
         if let Some(refusal) = self.scaling.and_then(|scaling| scaling.contradiction()) {

@@ -13,6 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{WorkQueue, timer};
+use crate::coordination::registry::ParameterError;
 use crate::swarm::{AgentId, Fabric, Owner, Ports, Timer};
 
 /// Further purposes of timers: a role looks at its queue, an agent is there.
@@ -54,7 +55,7 @@ impl Default for ScalingParameters {
 }
 
 impl ScalingParameters {
-    pub(super) fn contradiction(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    pub(super) fn contradiction(&self) -> Option<ParameterError> {
         if self.every.is_zero() {
             let help = "write a duration above zero, such as \"15 s\"";
             return Some(("scaling.every", "the queue would be looked at without end at one instant", help));

@@ -19,6 +19,7 @@ use self::archive::Archive;
 use self::memory::Memories;
 use self::views::Views;
 use super::decisions::work_time::WorkTime;
+use crate::swarm::knowledge_law::Belief;
 use crate::swarm::task::Tokens;
 use crate::swarm::{AgentId, Answer, Emission, KnowledgeLaw, Packet, Problem, Task};
 
@@ -162,7 +163,7 @@ impl Knowledge {
             Some(views) => views.verification(task, self.law.verification),
             None => self.law.verification,
         };
-        let (works, time) = self.law.trial(&packet, task, (likeness, verification));
+        let (works, time) = self.law.trial(&packet, task, likeness, verification);
         self.trials.reserve_sparingly();
         task.trial = self.trials.insert(Trial { packet, confidence: confidence as f32, works });
         WorkTime { reuse: toll + time, solve: if works { SimDuration::ZERO } else { task.work.solve } }
@@ -220,20 +221,24 @@ impl Knowledge {
         let misleads = task.agent().is_some_and(|agent| self.misleads(agent));
         let has_failed = trial.is_some_and(|trial| !trial.works);
         let is_solved = trial.is_none() || has_failed;
-        let (solution, confidence_from_scratch) = self.law.solution(task, misleads);
-        let (answer, confidence) = match trial {
-            Some(Trial { works: true, packet, confidence }) => (packet.answer(), confidence.into()),
-            _ => (solution, confidence_from_scratch),
+        let solution = self.law.solution(task, misleads);
+        let belief = match trial {
+            Some(Trial { works: true, packet, confidence }) => {
+                Belief { answer: packet.answer(), confidence: confidence.into() }
+            }
+            _ => solution,
         };
         let is_told = is_solved || self.law.emission == Emission::Always;
         Decision {
             reused: trial.map(|trial| trial.packet),
             has_failed,
             solve_began_at: is_solved.then_some(task.solve_begins_at),
-            answer,
-            confidence,
-            confidence_from_scratch,
-            told: is_told.then(|| self.law.statement(task, misleads, (answer, confidence))),
+            answer: belief.answer,
+            confidence: belief.confidence,
+            confidence_from_scratch: solution.confidence,
+            told: is_told
+                .then(|| self.law.statement(task, misleads, belief))
+                .map(|told| (told.answer, told.confidence)),
             is_mistaken: misleads && self.law.misleading.as_ref().is_some_and(|law| !law.is_deliberate),
         }
     }
