@@ -2,6 +2,7 @@
 //! decimal commas.
 
 pub mod column;
+mod date;
 mod excerpt;
 mod folder;
 mod gzip;
@@ -18,10 +19,13 @@ pub use table::NumberDoubt;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::date::Date;
     pub use crate::excerpt::{excerpt, fields};
     pub use crate::lines::{LINE_BYTES_MAX, LineError, Lines};
     pub use crate::mutation::mutations;
     pub use crate::pipe_cache::reopen;
-    pub use crate::table::{Decimals, Table, TableDefect, is_same_name, readings};
-    pub use crate::text::text_of;
+    pub use crate::table::{
+        DecimalMark, Decimals, Notation, SeenMarks, Table, TableDefect, is_same_name, readings,
+    };
+    pub use crate::text::{text_of, utf_16};
 }

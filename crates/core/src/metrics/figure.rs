@@ -1,10 +1,13 @@
 //! The metric values of one run.
 
+use serde::{Deserialize, Deserializer, Serialize, de};
+
 use super::{Metric, MetricKey, Observations, ResourceLoad};
 
 /// The values of all metrics of a run, the utilisation of each resource, and the distributions for pooling runs.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
+    #[serde(deserialize_with = "checked_values")]
     values: Vec<Option<f64>>,
     resources: Vec<ResourceLoad>,
     pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
@@ -50,6 +53,13 @@ impl Figures {
             self.set(metric, value);
         }
     }
+}
+
+/// Deserializes the values of [`Figures`]: one for each metric, and each finite or absent.
+fn checked_values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Option<f64>>, D::Error> {
+    let values = Vec::<Option<f64>>::deserialize(deserializer)?;
+    let is_valid = values.len() == MetricKey::ALL.len() && values.iter().flatten().all(|value| value.is_finite());
+    if is_valid { Ok(values) } else { Err(de::Error::custom("invalid metric values")) }
 }
 
 #[cfg(test)]
