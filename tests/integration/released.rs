@@ -11,12 +11,28 @@ use std::process::{Command, Output};
 use serde_json::Value;
 use tempfile::TempDir;
 
+#[path = "../released/programs/before_release.rs"]
+mod before_release;
 #[path = "../released/programs/experiment.rs"]
 mod experiment;
+#[path = "../released/programs/fabric_signatures.rs"]
+mod fabric_signatures;
+#[path = "../released/programs/import.rs"]
+mod import;
+#[path = "../released/programs/planes.rs"]
+mod planes;
+#[path = "../released/programs/recorder.rs"]
+mod recorder;
 #[path = "../released/programs/router.rs"]
 mod router;
 #[path = "../released/programs/search.rs"]
 mod search;
+#[path = "../released/programs/signatures.rs"]
+mod signatures;
+#[path = "../released/programs/study.rs"]
+mod study;
+#[path = "../released/programs/traits.rs"]
+mod traits;
 // Names the whole public API of d83aa13. The test is that it compiles.
 #[path = "../released/surface.rs"]
 #[rustfmt::skip]
@@ -37,6 +53,46 @@ fn a_program_that_searches_still_does() {
 #[test]
 fn a_program_with_routers_still_works() {
     router::main().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn planes_written_outside_the_crate_still_run() {
+    planes::main().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn a_recorder_written_outside_the_crate_still_records() {
+    recorder::main().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn a_plane_written_before_the_release_still_runs() {
+    before_release::main().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn a_program_that_imports_still_does() {
+    import::main().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn a_study_still_runs() {
+    study::runs().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn a_study_still_judges_statements() {
+    study::statements().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn a_study_still_finds_ceilings() {
+    study::ceilings().unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn recorded_studies_are_still_compared() {
+    study::comparison().unwrap_or_else(|error| panic!("{error}"));
 }
 
 /// All lines are run one after the other in one folder, since some need what others leave.

@@ -2,6 +2,7 @@
 //!
 //! The methods in this folder only delegate. The subsystems in `runtime` hold the state and the rules.
 
+mod deprecated;
 mod draws;
 pub(crate) mod event_loop;
 mod knowledge;
