@@ -2,13 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
+use ceiling_report::internal::{FolderScan, scan_result_folders};
 use clap::Args;
 
 use super::exit::{Failure, Outcome};
 use super::output::{tell, write_to};
 use super::overwrite::FileType;
+use super::suggested;
 use crate::page::{Page, Shown};
-use crate::report::{ResultsError, result_folders};
+use crate::report::ResultsError;
 use crate::session::STARTER;
 
 /// Options of `report`.
@@ -35,9 +37,9 @@ pub(super) fn report(options: &ReportOptions) -> Outcome {
     let is_kept = |folder: &PathBuf| folder.extension().is_some_and(|extension| extension == "cells");
     let is_only = options.results.len() == 1;
     for folder in options.results.iter().filter(|folder| is_only || !is_kept(folder)) {
-        results.extend(
-            result_folders(folder).map_err(|error| unreadable(&error))?.into_iter().map(Shown::of_folder),
-        );
+        let scan = scan_result_folders(folder).map_err(|error| unreadable(&error))?;
+        report_missing_files(folder, &scan)?;
+        results.extend(scan.folders.into_iter().map(Shown::of_folder));
     }
     let has_results = !results.is_empty();
     let page = if results.is_empty() { Page::playground(STARTER) } else { Page::of(results) };
@@ -53,6 +55,28 @@ pub(super) fn report(options: &ReportOptions) -> Outcome {
     write_to(&path, &page.to_html(), FileType::Html, flag)?;
     tell(format_args!("wrote {}", path.display()));
     if options.open { show(&path) } else { Ok(()) }
+}
+
+/// Names the files that the page needs and `folder` lacks. Fails if nothing in `folder` can be shown.
+fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
+    let remedy = |folder: &Path| {
+        format!("run `ceiling reproduce {}`, or repeat the command that wrote it", suggested::path(folder))
+    };
+    if let Some(first) = scan.missing_summaries.first() {
+        let (message, incomplete) = match scan.missing_summaries.len() {
+            1 => (format!("{} is missing", first.display()), first.parent().unwrap_or(folder)),
+            count => (format!("{count} folders lack summary.csv, such as {}", first.display()), folder),
+        };
+        if scan.folders.is_empty() {
+            return Err(Failure::input_output(message).help(remedy(incomplete)));
+        }
+        tell(format_args!("note: {message}, so the page omits those results: {}", remedy(incomplete)));
+    }
+    for path in &scan.missing_figures {
+        let remedy = remedy(path.parent().unwrap_or(folder));
+        tell(format_args!("note: {} is missing, so the page omits that chart: {remedy}", path.display()));
+    }
+    Ok(())
 }
 
 fn show(path: &Path) -> Outcome {

@@ -3,6 +3,10 @@
 //! A line `<!-- table: SCENARIO; SIZES; METRIC, … -->` stands above each table; `UPDATE_RESULTS=1` writes
 //! the tables anew. Of a swept scenario SIZES are values of its first axis. With `combinations` in place of `table` they are sizes,
 //! and each combination of swept values has a row for each topology.
+//!
+//! Most `summary.csv` files are not committed. The tables are built from excerpts of them in `results/cited`.
+
+mod excerpt;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -41,15 +45,15 @@ fn wanted(line: &str) -> Option<Wanted> {
     Some(Wanted { has_combinations, scenario, sizes, metrics })
 }
 
-fn summary(Wanted { scenario, has_combinations, .. }: &Wanted) -> Summary {
-    let path = of_package(&format!("results/{scenario}/summary.csv"));
-    let mut reader = csv::Reader::from_path(&path).unwrap_or_else(|error| panic!("{path:?}: {error}"));
+/// Reads `csv`, which is a `summary.csv` or an excerpt of it.
+fn summary(Wanted { scenario, has_combinations, .. }: &Wanted, csv: &str) -> Summary {
+    let mut reader = csv::Reader::from_reader(csv.as_bytes());
     let headers = reader.headers().expect("it has a header").clone();
     let of = |name: &str| {
         headers
             .iter()
             .position(|header| header == name)
-            .unwrap_or_else(|| panic!("{path:?} has a column {name}"))
+            .unwrap_or_else(|| panic!("the summary of {scenario} has a column {name}"))
     };
     // A swept scenario is told by the values of its first axis, any other by its sizes.
     let size = if of("topology") > 0 && !has_combinations { 0 } else { of("agents") };
@@ -83,8 +87,8 @@ fn short(number: &str) -> String {
     }
 }
 
-fn table(wanted: &Wanted) -> String {
-    let summary = summary(wanted);
+fn table(wanted: &Wanted, csv: &str) -> String {
+    let summary = summary(wanted, csv);
     let heads = wanted.metrics.iter().flat_map(|metric| {
         wanted.sizes.iter().map(move |size| match wanted.sizes.len() {
             1 => metric.clone(),
@@ -128,7 +132,7 @@ fn written_anew(text: &str) -> String {
         written.push('\n');
         if let Some(wanted) = wanted(line) {
             while lines.next_if(|line| line.starts_with('|')).is_some() {}
-            written.push_str(&table(&wanted));
+            written.push_str(&table(&wanted, &excerpt::read(&wanted.scenario)));
         }
     }
     written
@@ -136,12 +140,21 @@ fn written_anew(text: &str) -> String {
 
 #[test]
 fn their_tables_are_those_of_the_results() {
+    let is_update = std::env::var_os("UPDATE_RESULTS").is_some();
+    let pages = FILES.map(|file| fs::read_to_string(of_package(file)).expect("the page exists"));
+    let mut by_scenario: BTreeMap<String, Vec<Wanted>> = BTreeMap::new();
+    for wanted in pages.iter().flat_map(|page| page.lines()).filter_map(wanted) {
+        by_scenario.entry(wanted.scenario.clone()).or_default().push(wanted);
+    }
+    for (scenario, tables) in &by_scenario {
+        excerpt::check(scenario, tables, is_update);
+    }
     for file in FILES {
         let path = of_package(file);
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{file}: {error}"));
         let expected = written_anew(&text);
         assert!(expected.contains("<!-- table: "), "{file} has tables");
-        if std::env::var_os("UPDATE_RESULTS").is_some() {
+        if is_update {
             fs::write(&path, &expected).expect("it can be written");
         } else {
             assert!(text == expected, "{file} is not what the results say: run results/reproduce");

@@ -3,9 +3,11 @@
 //! They are one binary, so that the library is linked once.
 
 mod cli;
+mod committed;
 mod docs;
 mod findings;
 mod import;
+mod licenses;
 mod oracles;
 mod ordinary_files;
 mod own_plane;

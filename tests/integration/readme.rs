@@ -109,7 +109,7 @@ fn every_scenario_is_listed() {
 }
 
 /// All pages of the package.
-fn pages() -> Vec<PathBuf> {
+pub(crate) fn pages() -> Vec<PathBuf> {
     let folders = ["", "docs", "scenarios", "results"].map(of_package);
     let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).expect("the folder is there"));
     let paths = entries.map(|entry| entry.expect("it can be read").path());
@@ -117,7 +117,7 @@ fn pages() -> Vec<PathBuf> {
 }
 
 /// Where the links and images of a page lead, blocks of code left out.
-fn links(page: &str) -> Vec<&str> {
+pub(crate) fn links(page: &str) -> Vec<&str> {
     let prose = page.split("```").step_by(2);
     let targets = prose.flat_map(|text| text.split("](").skip(1));
     targets.filter_map(|rest| rest.split_once(')').map(|(target, _)| target)).collect()

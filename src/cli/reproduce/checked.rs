@@ -80,7 +80,7 @@ fn events(kind: Kind, row: Row<'_>) -> u64 {
     row.field(column).parse().unwrap_or(0)
 }
 
-/// The first file that is not the same.
+/// The first file that is not the same. A file that is not in the folder is compared by its hash in the manifest.
 fn whole(
     one: &Standing,
     input: &Input,
@@ -89,7 +89,13 @@ fn whole(
 ) -> Result<Option<String>, Failure> {
     for file in files(one, input, execution, progress)?.iter().filter(|file| is_compared(&file.name)) {
         let Ok(committed) = std::fs::read(one.folder.join(&file.name)) else {
-            return Ok(Some(format!("{} is missing", file.name)));
+            match one.hash_of(&file.name) {
+                Some(hash) if blake3::hash(&file.bytes).to_hex().as_str() == hash => continue,
+                Some(_) => {
+                    return Ok(Some(format!("{}: it differs from its hash in manifest.json", file.name)));
+                }
+                None => return Ok(Some(format!("{} is missing", file.name))),
+            }
         };
         if committed == file.bytes {
             continue;

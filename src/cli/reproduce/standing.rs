@@ -1,12 +1,13 @@
 //! Standing results: which command has left a folder, and of which scenario.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::is_hash_of;
+use ceiling_report::internal::{file_hashes, is_hash_of};
 use serde_json::Value;
 
-use super::unreadable;
+use super::{VERDICTS, unreadable};
 use crate::cli::exit::Failure;
 use crate::cli::input::Input;
 use crate::cli::output::tell;
@@ -26,18 +27,27 @@ impl Standing {
         self.manifest["trace"]["file"].as_str()
     }
 
-    /// A file that is not as the command has left it, or is of another scenario than there is today.
+    /// The hash that the manifest has for a file.
+    pub(super) fn hash_of(&self, file: &str) -> Option<&str> {
+        file_hashes(&self.manifest).find(|(name, _)| *name == file).map(|(_, hash)| hash)
+    }
+
+    /// The first file that does not match the manifest, or the manifest if the scenario has changed.
+    ///
+    /// Only the main table and the verdicts must exist. A repository may keep just the hashes of the other files.
     pub(super) fn stale(&self, input: &Input) -> Option<String> {
         if self.manifest["resolved_scenario"] != input.first().as_toml() {
             return Some("manifest.json: the scenario has changed since".to_owned());
         }
-        let files = self.manifest["files_blake3"].as_object()?;
-        let is_as_left = |name: &str, hash: &Value| {
-            let text = fs::read_to_string(self.folder.join(name)).unwrap_or_default();
-            hash.as_str().is_some_and(|hash| is_hash_of(hash, &text))
-        };
-        let stale = files.iter().find(|(name, hash)| !is_as_left(name, hash));
-        stale.map(|(name, _)| format!("{name}: it is damaged, or of another run"))
+        file_hashes(&self.manifest).find_map(|(name, hash)| {
+            match fs::read_to_string(self.folder.join(name)) {
+                Ok(text) if is_hash_of(hash, &text) => None,
+                Err(error) if error.kind() == ErrorKind::NotFound => {
+                    [self.kind.table(), VERDICTS].contains(&name).then(|| format!("{name} is missing"))
+                }
+                _ => Some(format!("{name}: it is damaged, or of another run")),
+            }
+        })
     }
 
     /// Whether it replayed a trace that the scenario does not name.

@@ -120,3 +120,83 @@ fn results_that_were_not_asked_about_fail_nothing() {
     assert_eq!(told.code, Some(0), "{}", told.stderr);
     assert!(told.stderr.contains("results/mine is out of date"), "{}", told.stderr);
 }
+
+/// Results without the files that a repository may leave out.
+fn partial() -> Sandbox {
+    let sandbox = reproduced();
+    let is_kept = |name: &String| ["manifest.json", "runs.csv", "verdicts.csv"].contains(&name.as_str());
+    for name in sandbox.names("results/small").iter().filter(|name| !is_kept(name)) {
+        fs::remove_file(sandbox.path(&format!("results/small/{name}"))).expect("the folder is ours");
+    }
+    sandbox
+}
+
+#[test]
+fn a_file_that_is_left_out_is_checked_by_its_hash() {
+    let sandbox = partial();
+    let check = ["reproduce", "results/small", "--check", "--quiet"];
+    assert!(sandbox.ceiling(&check).data().starts_with("compared 4 of 4 rows"));
+    let text = fs::read_to_string(sandbox.path("results/small/manifest.json")).expect("it is written");
+    let manifest: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
+    for (key, name) in [("files_blake3", "timeline.csv"), ("charts_blake3", "latency.svg")] {
+        let hash = manifest[key][name].as_str().expect("the file has a hash");
+        sandbox.write("results/small/manifest.json", text.replace(hash, &"0".repeat(64)));
+        let told = sandbox.ceiling(&check);
+        assert_eq!(told.code, Some(70));
+        assert!(told.stderr.contains(&format!("{name}: it differs from its hash")), "{}", told.stderr);
+    }
+}
+
+#[test]
+fn a_partial_folder_with_a_wrong_file_or_without_verdicts_is_rejected() {
+    let sandbox = partial();
+    let check = ["reproduce", "results/small", "--check", "--quiet"];
+    for (name, bytes) in [("summary.csv", &b""[..]), ("timeline.csv", b"\xff"), ("latency.svg", b"<svg/>")] {
+        let path = format!("results/small/{name}");
+        sandbox.write(&path, bytes);
+        let told = sandbox.ceiling(&check);
+        assert_eq!(told.code, Some(70));
+        assert!(told.stderr.contains(&format!("{name}: it is damaged")), "{}", told.stderr);
+        fs::remove_file(sandbox.path(&path)).expect("the folder is ours");
+    }
+    fs::remove_file(sandbox.path("results/small/verdicts.csv")).expect("the folder is ours");
+    let told = sandbox.ceiling(&check);
+    assert!(told.code != Some(0) && told.stderr.contains("verdicts.csv"), "{}", told.stderr);
+}
+
+#[test]
+fn a_partial_folder_is_compared_and_completed_and_report_names_what_it_lacks() {
+    let sandbox = partial();
+    assert_eq!(sandbox.ceiling(&["compare", "results/small", "results/small"]).code, Some(0));
+    let report = ["report", "results/small"];
+    let told = sandbox.ceiling(&report);
+    assert_eq!(told.code, Some(74));
+    for words in ["results/small/summary.csv is missing", "`ceiling reproduce results/small`"] {
+        assert!(told.stderr.contains(words), "{}", told.stderr);
+    }
+    let told = sandbox.ceiling(&["report", "results"]);
+    assert_eq!(told.code, Some(0), "the ceilings can be shown: {}", told.stderr);
+    assert!(told.stderr.contains("note: results/small/summary.csv is missing"), "{}", told.stderr);
+
+    let manifest = || fs::read(sandbox.path("results/small/manifest.json")).expect("it is written");
+    let before = manifest();
+    sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
+    assert!(manifest() == before && sandbox.path("results/small/latency.svg").is_file());
+    assert_eq!(sandbox.ceiling(&report).code, Some(0));
+    sandbox.write("results/small/summary.csv", "topology\n");
+    assert!(sandbox.ceiling(&["report", "results"]).refusal().contains("damaged"));
+}
+
+#[test]
+fn a_page_omits_a_missing_chart_and_rejects_a_wrong_one() {
+    let topologies =
+        r#"[{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]"#;
+    let sandbox = Sandbox::with(&format!("agents = [2, 4]\nduration = \"60 s\"\ntopology = {topologies}\n"));
+    sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
+    sandbox.write("out/ceiling.svg", "<svg/>");
+    assert!(sandbox.ceiling(&["report", "out"]).refusal().contains("ceiling.svg: it is not as the run"));
+    fs::remove_file(sandbox.path("out/ceiling.svg")).expect("the folder is ours");
+    let told = sandbox.ceiling(&["report", "out"]);
+    assert_eq!(told.code, Some(0));
+    assert!(told.stderr.contains("note: out/ceiling.svg is missing"), "{}", told.stderr);
+}

@@ -20,7 +20,10 @@ pub(super) const RUNS: &str = "runs.csv";
 /// Files with their hashes.
 pub(super) const HASHED: &str = "files_blake3";
 
-/// Names of files without a hash: charts, and files that depend on the machine.
+/// SVG charts with their hashes. Version 0.1.0 did not write this key.
+pub(super) const CHARTS: &str = "charts_blake3";
+
+/// Names of the files that are not in `HASHED`: charts, and files that depend on the machine.
 pub(super) const OTHERS: &str = "other_files";
 
 /// The file with the times of runs, which has no hash.
@@ -56,8 +59,7 @@ fn whole(
     files: &[(&str, &[u8])],
 ) -> Value {
     let resolved = study.loaded.as_toml();
-    let hashes =
-        files.iter().map(|(name, bytes)| ((*name).to_owned(), json!(blake3::hash(bytes).to_hex().as_str())));
+    let hashes = files.iter().map(|(name, bytes)| hash_entry(name, bytes));
     let mut whole = json!({
         "program": "coordination-ceiling",
         "version": env!("CARGO_PKG_VERSION"),
@@ -81,8 +83,12 @@ fn whole(
     whole
 }
 
-/// Adds the manifest to `files`: with the hashes of all tables, which are the same on every machine, and the names of
-/// the other files.
+fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {
+    (name.to_owned(), json!(blake3::hash(bytes).to_hex().as_str()))
+}
+
+/// Adds the manifest to `files`. It has the hashes of all tables and SVG charts, which are the same on every machine,
+/// and the names of the other files.
 pub fn with_manifest(
     study: &Study<'_>,
     traces: &[TraceRecord],
@@ -96,6 +102,8 @@ pub fn with_manifest(
     let names: Vec<&str> = others.iter().map(|file| file.name.as_str()).collect();
     let mut whole = whole(study, traces, precision, &hashed);
     whole[OTHERS] = json!(names);
+    let charts = others.iter().filter(|file| file.name.ends_with(".svg"));
+    whole[CHARTS] = Value::Object(charts.map(|file| hash_entry(&file.name, &file.bytes)).collect());
     files.push(OutputFile { name: MANIFEST.to_owned(), bytes: bytes(&whole) });
     files
 }
@@ -115,6 +123,12 @@ pub fn with_text(mut files: Vec<OutputFile>, key: &str, text: &str) -> Vec<Outpu
         file.bytes = bytes(&whole);
     }
     files
+}
+
+/// The name and hash of each table and chart in a manifest.
+pub fn file_hashes(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
+    let entries = [HASHED, CHARTS].into_iter().filter_map(|key| manifest[key].as_object()).flatten();
+    entries.map(|(name, hash)| (name.as_str(), hash.as_str().unwrap_or_default()))
 }
 
 /// The files that the same command has written to `folder` before, and that are not among the new `files`.

@@ -19,7 +19,7 @@ mod groups;
 mod headline_chart;
 mod headline_metric;
 mod latency_parts;
-mod manifest;
+pub(crate) mod manifest;
 mod markdown_text;
 mod metric_words;
 #[cfg(feature = "files")]
@@ -33,7 +33,7 @@ mod records;
 #[cfg(feature = "charts")]
 mod replicates;
 mod resource_sorts;
-mod result_folder;
+pub(crate) mod result_folder;
 mod run_answer;
 mod run_cache;
 #[cfg(test)]

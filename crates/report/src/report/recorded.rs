@@ -118,6 +118,8 @@ fn study(folder: &Path) -> Result<RecordedStudy, ResultsError> {
     Ok(RecordedStudy { scenario, seed, version, columns, axis_count, cells })
 }
 
+pub(super) const MISSING: &str = "it is missing";
+
 pub(super) const DAMAGED: &str = "it is not as the run has left it, whose hash is in manifest.json: it is damaged, of another \
                        run, or a spreadsheet has saved it";
 
@@ -130,9 +132,7 @@ pub fn is_hash_of(hash: &str, text: &str) -> bool {
 
 pub(super) fn text(path: &Path) -> Result<String, ResultsError> {
     let what = |source: io::Error| match source.kind() {
-        io::ErrorKind::NotFound => {
-            ResultsError::Invalid { path: path.to_owned(), what: "it is missing".to_owned() }
-        }
+        io::ErrorKind::NotFound => ResultsError::Invalid { path: path.to_owned(), what: MISSING.to_owned() },
         _ => ResultsError::Unreadable { path: path.to_owned(), source },
     };
     let bytes = fs::read(path).map_err(what)?;

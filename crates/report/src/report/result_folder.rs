@@ -8,11 +8,14 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use super::ResultsError;
-use super::manifest::{HASHED, MANIFEST, OTHERS};
-use super::recorded::{DAMAGED, is_hash_of, text};
+use super::manifest::{CHARTS, HASHED, MANIFEST, OTHERS};
+use super::recorded::{DAMAGED, MISSING, is_hash_of, text};
+
+/// The table with the means of runs. It is large, so a repository may leave it out.
+const SUMMARY: &str = "summary.csv";
 
 /// The tables that pages show.
-const TABLES: [&str; 3] = ["summary.csv", "ceilings.csv", "verdicts.csv"];
+const TABLES: [&str; 3] = [SUMMARY, "ceilings.csv", "verdicts.csv"];
 
 /// The chart with which a page opens.
 const FIGURE: &str = "ceiling.svg";
@@ -29,13 +32,37 @@ pub struct ResultFolder {
     pub(crate) figure: Option<String>,
 }
 
+/// The result folders at a path, some of which may lack files that their manifests list.
+#[derive(Debug, Default)]
+pub struct FolderScan {
+    /// The folders that have all their tables.
+    pub folders: Vec<ResultFolder>,
+    /// The missing `summary.csv` of each of the other folders.
+    pub missing_summaries: Vec<PathBuf>,
+    /// The missing `ceiling.svg` of any of `folders`.
+    pub missing_figures: Vec<PathBuf>,
+}
+
 /// The results of `ceiling run` and `ceiling find` in `folder`, or in each of its folders, sorted.
 ///
 /// # Errors
-/// If there are none, or if a file is damaged.
+/// If there are none, if a table is missing, or if a file is damaged.
 pub fn result_folders(folder: &Path) -> Result<Vec<ResultFolder>, ResultsError> {
+    let scan = scan_result_folders(folder)?;
+    match scan.missing_summaries.into_iter().next() {
+        Some(path) => Err(ResultsError::Invalid { path, what: MISSING.to_owned() }),
+        None => Ok(scan.folders),
+    }
+}
+
+/// Like [`result_folders`], but lists missing summaries instead of failing.
+///
+/// # Errors
+/// If there are no results, if another table is missing, or if a file is damaged.
+pub fn scan_result_folders(folder: &Path) -> Result<FolderScan, ResultsError> {
+    let mut scan = FolderScan::default();
     if folder.join(MANIFEST).is_file() {
-        return result_folder(folder).map(|only| vec![only]);
+        return scan.add(folder).map(|()| scan);
     }
     let missing = || ResultsError::Missing { path: folder.to_owned() };
     let entries = fs::read_dir(folder).map_err(|source| match source.kind() {
@@ -50,31 +77,53 @@ pub fn result_folders(folder: &Path) -> Result<Vec<ResultFolder>, ResultsError> 
     let mut folders: Vec<PathBuf> = folders.into_iter().chain(within).collect();
     folders.retain(|path| path.join(MANIFEST).is_file());
     folders.sort();
-    let read = folders.iter().map(|path| result_folder(path));
-    // Other commands leave folders, too.
-    let read: Vec<ResultFolder> =
-        read.filter(|read| !matches!(read, Err(ResultsError::Missing { .. }))).collect::<Result<_, _>>()?;
-    if read.is_empty() { Err(missing()) } else { Ok(read) }
+    for path in &folders {
+        match scan.add(path) {
+            // Other commands leave folders, too.
+            Ok(()) | Err(ResultsError::Missing { .. }) => (),
+            Err(error) => return Err(error),
+        }
+    }
+    if scan.folders.is_empty() && scan.missing_summaries.is_empty() { Err(missing()) } else { Ok(scan) }
 }
 
-fn result_folder(folder: &Path) -> Result<ResultFolder, ResultsError> {
-    let path = folder.join(MANIFEST);
-    let manifest: Value = serde_json::from_str(&text(&path)?)
-        .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })?;
-    let mut tables = BTreeMap::new();
-    for name in TABLES {
-        let Some(hash) = manifest[HASHED][name].as_str() else { continue };
-        let path = folder.join(name);
-        let table = text(&path)?;
-        if !is_hash_of(hash, &table) {
-            return Err(ResultsError::Invalid { path, what: DAMAGED.to_owned() });
+impl FolderScan {
+    fn add(&mut self, folder: &Path) -> Result<(), ResultsError> {
+        let path = folder.join(MANIFEST);
+        let manifest: Value = serde_json::from_str(&text(&path)?)
+            .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })?;
+        let lacks_summary = manifest[HASHED][SUMMARY].is_string() && !folder.join(SUMMARY).exists();
+        let mut tables = BTreeMap::new();
+        for name in TABLES.into_iter().filter(|name| !(lacks_summary && *name == SUMMARY)) {
+            let Some(hash) = manifest[HASHED][name].as_str() else { continue };
+            tables.insert(name.to_owned(), verified_text(folder.join(name), Some(hash))?);
         }
-        tables.insert(name.to_owned(), table);
+        if lacks_summary {
+            self.missing_summaries.push(folder.join(SUMMARY));
+            return Ok(());
+        }
+        if tables.is_empty() {
+            return Err(ResultsError::Missing { path: folder.to_owned() });
+        }
+        let mut figure = None;
+        if manifest[OTHERS].as_array().is_some_and(|names| names.contains(&FIGURE.into())) {
+            let path = folder.join(FIGURE);
+            if path.exists() {
+                figure = Some(verified_text(path, manifest[CHARTS][FIGURE].as_str())?);
+            } else {
+                self.missing_figures.push(path);
+            }
+        }
+        self.folders.push(ResultFolder { manifest, tables, figure });
+        Ok(())
     }
-    if tables.is_empty() {
-        return Err(ResultsError::Missing { path: folder.to_owned() });
+}
+
+/// Reads a file, and rejects it if it does not have `hash`.
+fn verified_text(path: PathBuf, hash: Option<&str>) -> Result<String, ResultsError> {
+    let text = text(&path)?;
+    if hash.is_some_and(|hash| !is_hash_of(hash, &text)) {
+        return Err(ResultsError::Invalid { path, what: DAMAGED.to_owned() });
     }
-    let is_listed = manifest[OTHERS].as_array().is_some_and(|names| names.contains(&FIGURE.into()));
-    let figure = is_listed.then(|| fs::read_to_string(folder.join(FIGURE)).ok()).flatten();
-    Ok(ResultFolder { manifest, tables, figure })
+    Ok(text)
 }

@@ -1,0 +1,75 @@
+//! The committed files: `results/` is small, intact and complete enough for the documents.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+use crate::readme::{links, pages};
+use crate::sweep::of_package;
+
+const RESULTS_BYTES_MAX: u64 = 8_000_000;
+
+/// Runs git in the repository, and returns the paths that it prints.
+fn git<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+    let output =
+        Command::new("git").args(arguments).current_dir(of_package("")).output().expect("git starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned).collect()
+}
+
+#[test]
+#[ignore = "needs git"]
+fn results_stay_within_their_size_limit_with_tools() {
+    let size = |name: &String| fs::metadata(of_package(name)).expect("a committed file exists").len();
+    let bytes: u64 = git(["ls-files", "results"]).iter().map(size).sum();
+    assert!((1..=RESULTS_BYTES_MAX).contains(&bytes), "results/ has {bytes} committed bytes");
+    let forced = git(["ls-files", "--cached", "--ignored", "--exclude-standard", "results"]);
+    assert!(forced.is_empty(), "these files need an exception in .gitignore: {forced:?}");
+}
+
+#[test]
+#[ignore = "needs git"]
+fn every_linked_file_is_committed_with_tools() {
+    let committed = git(["ls-files"]).into_iter().filter_map(|name| of_package(&name).canonicalize().ok());
+    let committed: Vec<PathBuf> = committed.collect();
+    for page in pages() {
+        let text = fs::read_to_string(&page).expect("the page can be read");
+        let paths = links(&text).into_iter().filter_map(|link| link.split('#').next());
+        for link in paths.filter(|link| !link.is_empty() && !link.contains("://")) {
+            let target = page.with_file_name(link).canonicalize();
+            let is_committed =
+                target.is_ok_and(|target| committed.iter().any(|file| file.starts_with(&target)));
+            assert!(is_committed, "{} links {link}, which is not committed", page.display());
+        }
+    }
+}
+
+/// Otherwise `results/reproduce` would leave untracked files, or a file that no check covers.
+#[test]
+#[ignore = "needs git"]
+fn every_file_of_a_manifest_is_committed_with_its_hash_or_ignored_with_tools() {
+    let committed: BTreeSet<String> = git(["ls-files", "results"]).into_iter().collect();
+    let mut omitted = Vec::new();
+    for folder in committed.iter().filter_map(|name| name.strip_suffix("/manifest.json")) {
+        let bytes = fs::read(of_package(&format!("{folder}/manifest.json"))).expect("the manifest exists");
+        let manifest: serde_json::Value = serde_json::from_slice(&bytes).expect("a manifest is JSON");
+        let tables = manifest["files_blake3"].as_object().expect("a manifest has hashes").keys();
+        let others =
+            manifest["other_files"].as_array().into_iter().flatten().filter_map(|name| name.as_str());
+        for name in tables.map(String::as_str).chain(others) {
+            let path = format!("{folder}/{name}");
+            let hash = manifest["files_blake3"][name].as_str().or(manifest["charts_blake3"][name].as_str());
+            assert!(hash.is_some() || name.ends_with(".png") || name == "timing.csv", "{path} has no hash");
+            if committed.contains(&path) {
+                let bytes = fs::read(of_package(&path)).expect("a committed file exists");
+                assert_eq!(Some(blake3::hash(&bytes).to_hex().as_str()), hash, "{path}");
+            } else {
+                omitted.push(path);
+            }
+        }
+    }
+    let ignored = git(["check-ignore"].into_iter().chain(omitted.iter().map(String::as_str)));
+    omitted.retain(|path| !ignored.contains(path));
+    assert!(omitted.is_empty(), "neither committed nor ignored: {omitted:?}");
+}

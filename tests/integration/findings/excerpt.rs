@@ -1,0 +1,125 @@
+//! Excerpts: the rows of a `summary.csv` that the findings cite, in `results/cited/<scenario>.csv`.
+//!
+//! The first line of an excerpt has the hash of the whole summary. An excerpt is always checked against the manifest
+//! and `runs.csv`, and also against the summary if that exists.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::PathBuf;
+
+use csv::StringRecord;
+
+use super::{Wanted, table};
+use crate::sweep::of_package;
+
+const HEADING: &str = "# Rows of summary.csv with the BLAKE3 hash ";
+
+struct Csv {
+    header: StringRecord,
+    rows: Vec<StringRecord>,
+}
+
+impl Csv {
+    fn parse(text: &str) -> Csv {
+        let mut reader = csv::Reader::from_reader(text.as_bytes());
+        let header = reader.headers().expect("a table has a header").clone();
+        Csv { header, rows: reader.records().map(|row| row.expect("the row is valid")).collect() }
+    }
+
+    fn column(&self, name: &str) -> usize {
+        self.header.iter().position(|column| column == name).unwrap_or_else(|| panic!("no column {name}"))
+    }
+
+    /// The values of the axes, the topology and the agent count of a row.
+    fn cell<'a>(&self, row: &'a StringRecord) -> Vec<&'a str> {
+        row.iter().take(self.column("agents") + 1).collect()
+    }
+}
+
+fn path(scenario: &str) -> PathBuf {
+    of_package(&format!("results/cited/{scenario}.csv"))
+}
+
+fn result_file(scenario: &str, name: &str) -> Option<String> {
+    fs::read_to_string(of_package(&format!("results/{scenario}/{name}"))).ok()
+}
+
+/// The excerpt without its first line.
+pub(super) fn read(scenario: &str) -> String {
+    let text = fs::read_to_string(path(scenario)).expect("the excerpt exists");
+    text.split_once('\n').expect("the excerpt has rows").1.to_owned()
+}
+
+/// Asserts that the excerpt has the current results for `tables`. With `is_update` it is written first.
+pub(super) fn check(scenario: &str, tables: &[Wanted], is_update: bool) {
+    let remedy = format!(
+        "run `ceiling reproduce results/{scenario}`, then `UPDATE_RESULTS=1 cargo test --test integration findings`"
+    );
+    let manifest = result_file(scenario, "manifest.json").expect("the scenario has results");
+    let manifest: serde_json::Value = serde_json::from_str(&manifest).expect("a manifest is JSON");
+    let hash = manifest["files_blake3"]["summary.csv"].as_str().expect("the summary has a hash");
+    // The heading also lists the cited figures, so a table cannot cite a row that the excerpt lacks.
+    let heading = format!("{HEADING}{hash}, for {}\n", citations(tables));
+    // An ignored summary may be left over from an earlier commit.
+    let summary = result_file(scenario, "summary.csv");
+    if let Some(summary) = summary.filter(|text| blake3::hash(text.as_bytes()).to_hex().as_str() == hash) {
+        let rows = cited_rows(&Csv::parse(&summary), tables);
+        if is_update {
+            fs::create_dir_all(of_package("results/cited")).expect("the folder can be made");
+            fs::write(path(scenario), format!("{heading}{rows}")).expect("the excerpt can be written");
+        }
+        let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();
+        assert!(excerpt.ends_with(&rows), "the excerpt of {scenario} differs from its summary: {remedy}");
+        tables.iter().for_each(|wanted| assert_eq!(table(wanted, &rows), table(wanted, &summary)));
+    }
+    let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();
+    assert!(excerpt.starts_with(&heading), "the excerpt of {scenario} is out of date: {remedy}");
+    let runs = result_file(scenario, "runs.csv").expect("runs are committed");
+    assert_means(scenario, &Csv::parse(&read(scenario)), &Csv::parse(&runs));
+}
+
+fn citations(tables: &[Wanted]) -> String {
+    let one = |wanted: &Wanted| format!("{} at {}", wanted.metrics.join(" "), wanted.sizes.join(" "));
+    tables.iter().map(one).collect::<Vec<_>>().join("; ")
+}
+
+/// The header, the cited rows, and the first row of each topology and combination, which fixes their order.
+fn cited_rows(summary: &Csv, tables: &[Wanted]) -> String {
+    let [topology, agents, metric] = ["topology", "agents", "metric"].map(|name| summary.column(name));
+    let cites = |wanted: &Wanted, row: &StringRecord| {
+        let size = if topology > 0 && !wanted.has_combinations { 0 } else { agents };
+        wanted.metrics.iter().any(|name| *name == row[metric])
+            && wanted.sizes.iter().any(|one| *one == row[size])
+    };
+    let mut seen = BTreeSet::new();
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    writer.write_record(&summary.header).expect("memory can be written");
+    for row in &summary.rows {
+        let is_first = seen.insert(row.iter().take(topology + 1).collect::<Vec<_>>());
+        if is_first || tables.iter().any(|wanted| cites(wanted, row)) {
+            writer.write_record(row).expect("memory can be written");
+        }
+    }
+    String::from_utf8(writer.into_inner().expect("memory can be written")).expect("the rows are text")
+}
+
+/// Asserts that each figure is the mean of its runs. Percentiles are skipped, because they pool observations.
+fn assert_means(scenario: &str, excerpt: &Csv, runs: &Csv) {
+    let mut by_cell: BTreeMap<Vec<&str>, Vec<&StringRecord>> = BTreeMap::new();
+    runs.rows.iter().for_each(|run| by_cell.entry(runs.cell(run)).or_default().push(run));
+    for row in &excerpt.rows {
+        let metric = &row[excerpt.column("metric")];
+        let is_percentile = metric.rsplit_once("_p").is_some_and(|(_, rank)| rank.parse::<u8>().is_ok());
+        let cited = row[excerpt.column("mean")].parse::<f64>().ok().filter(|_| !is_percentile);
+        let (Some(cited), Some(column)) = (cited, runs.header.iter().position(|name| name == metric)) else {
+            continue;
+        };
+        let values: Vec<f64> =
+            by_cell[&excerpt.cell(row)].iter().filter_map(|run| run[column].parse().ok()).collect();
+        let mean = values.iter().sum::<f64>() / values.len() as f64;
+        assert!(
+            (cited - mean).abs() <= 1e-5 * mean.abs(),
+            "{scenario}: {row:?} has runs with the mean {mean}"
+        );
+    }
+}
