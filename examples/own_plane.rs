@@ -1,27 +1,19 @@
-//! A coordination plane of your own beside the shipped hub: what is a hub worth that knows who is idle?
+//! Compares a coordination plane of your own with the built-in hub.
 //!
-//! ```text
-//! client ──task──▶ the agent with less to do, of two drawn at random ──done──▶ client
-//! ```
+//! client ──task──▶ the less loaded of two random agents ──done──▶ client
 //!
-//! Nobody leads these agents. Whoever sends a task looks at two of them and takes the one with fewer tasks; that
-//! it can see so much costs nothing here. A plane draws whatever it needs from an address of its own, through
-//! `rand`'s traits: the same seed gives the same run, event by event.
+//! The plane has no coordinator, and assumes that a client sees the load of an agent at no cost.
 
-use coordination_ceiling::kernel::{QueueKind, SimTime, TieOrder};
-use coordination_ceiling::learning;
-use coordination_ceiling::metrics::{Metric, RunSummary};
-use coordination_ceiling::random::{Address, ChaCha8Rng, Purpose};
-use coordination_ceiling::scenario::{Loaded, NoFiles, document::Sources};
-use coordination_ceiling::simulation::{RunRequest, run, run_planes};
-use coordination_ceiling::swarm::{
-    AgentId, Coordination, Fabric, Kind, Message, Party, Ports, StationId, StationShape, TaskId,
+use coordination_ceiling::plane::{
+    Address, AgentId, ChaCha8Rng, Coordination, Fabric, Kind, Message, MetricKey, Model, NoLearning, Party,
+    Ports, Purpose, RunSummary, Simulation, StationId, StationShape, TaskId,
 };
 use rand::RngExt;
 
 const SCENARIO: &str = r#"
 agents = [100]
 duration = "3000 s"
+warm_up = "200 s"
 drain = "600 s"
 workload.task.solve = { exponential = { mean = "8 s" } }
 workload.arrivals.poisson.rate_per_agent = "0.1 /s"
@@ -31,11 +23,11 @@ name = "hub"
 coordination.hub = { cores = 8, result = { exponential = { mean = "40 ms" } } }
 "#;
 
-/// Two agents are drawn, and the one with less to do gets the task.
+/// Draws two agents, and gives the task to the one with fewer tasks.
 #[derive(Clone)]
 struct TwoChoices {
     random: ChaCha8Rng,
-    /// Tasks that each agent has been sent and has not decided.
+    /// By agent: the tasks that it has been given and has not finished.
     task_counts: Vec<u32>,
 }
 
@@ -83,31 +75,20 @@ impl Coordination for TwoChoices {
 }
 
 fn print(name: &str, summary: &RunSummary) {
-    let figure = |metric| summary.figures.get(metric).unwrap_or(0.0);
+    let figure = |metric| summary.figures.value(metric).unwrap_or(0.0);
     println!(
         "{name:<12} {:>10.2} s {:>14.2} s {:>13.1}",
-        figure(Metric::TaskLatencyMean),
-        figure(Metric::WaitForAgentMean),
-        figure(Metric::Messages)
+        figure(MetricKey::TaskLatencyMean),
+        figure(MetricKey::WaitForAgentMean),
+        figure(MetricKey::Messages)
     );
 }
 
 /// The same work under the hub and under two choices.
 pub(crate) fn compared() -> Result<[RunSummary; 2], Box<dyn std::error::Error>> {
-    let sources = Sources::from_text("own_plane.toml", SCENARIO);
-    let Loaded { scenario, .. } = Loaded::from_sources(sources, "own_plane", &mut NoFiles)?;
-    let request = RunRequest {
-        scenario: &scenario,
-        topology: &scenario.topologies[0],
-        agent_count: 100,
-        replicate: 0,
-        opens_at: SimTime::from_ns(200_000_000_000),
-        timeline_bin_count: 0,
-        logs_decisions: false,
-        queue_kind: QueueKind::Auto,
-        tie_order: TieOrder::Schedule,
-    };
-    Ok([run(&request)?, run_planes(&request, &TwoChoices::new(scenario.seed), &learning::None)?])
+    let model = Model::from_text(SCENARIO)?;
+    let simulation = Simulation::new(&model, "hub", 100).ok_or("no such topology")?;
+    Ok([simulation.run()?, simulation.run_with(&TwoChoices::new(model.seed), &NoLearning)?])
 }
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {

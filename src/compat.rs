@@ -45,7 +45,7 @@ pub mod analysis {
 }
 
 #[cfg(feature = "search")]
-pub mod session {
+pub(crate) mod session {
     use ceiling_core::internal::Convert;
     use ceiling_report::session as current;
     pub use ceiling_report::session::*;

@@ -1,19 +1,30 @@
-//! How many agents can this architecture carry, and what breaks first?
+//! A deterministic discrete-event simulator of multi-agent systems. It answers one question: how many agents does this
+//! architecture support, and what saturates first?
 //!
-//! A deterministic discrete-event simulator of multi-agent systems. The command `ceiling` runs scenario
-//! files under several topologies and leaves latency, hub CPU, throughput and where the time goes
-//! against the number of agents. This library is what it is made of; without its default features it is
-//! the simulator alone: no threads, clock or files.
+//! | to | use |
+//! | --- | --- |
+//! | run a scenario, or find its ceilings, as the `ceiling` command does | [`session`] |
+//! | make a scenario from traces, transcripts or job logs | [`import`] |
+//! | simulate a coordination or learning strategy of your own | [`plane`] |
+//! | share outcomes between real agents | [`outcome`] |
 //!
-//! From text to figures:
+//! Each of these modules begins with an example. `docs/scenarios.md` in the repository describes the scenario format.
 //!
-//! ```
-#![doc = include_str!("../examples/first_run.rs")]
-//! ```
+//! # Features
 //!
-//! The folders stand in one total order, and a module uses only those above it in
-//! `ARCHITECTURE.md`'s list. Start with [`scenario::Scenario`] (what is asked), [`swarm::Fabric`] (what a
-//! plane may do), [`simulation::run`] (one run) and [`metrics::MetricKey`] (what is measured).
+//! | feature | adds |
+//! | --- | --- |
+//! | none | [`plane`] and [`outcome`] |
+//! | `search` | [`session`] |
+//! | `cli` (default) | [`import`] and the command |
+//! | `charts` (default) | SVG and PNG charts |
+//!
+//! Without `cli` the library compiles for `wasm32-unknown-unknown`.
+//!
+//! # Stability
+//!
+//! The documented items are the supported API. Every other path of version 0.1.0 still compiles, and is hidden from this
+//! documentation. The crates `ceiling-*` are internal and may change in any release, except `ceiling-outcome`.
 
 #[cfg(feature = "cli")]
 #[doc(hidden)]
@@ -23,12 +34,14 @@ mod compat;
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod fuzz;
+#[cfg(feature = "cli")]
+pub mod import;
+pub mod plane;
+#[cfg(feature = "search")]
+pub mod session;
 
 #[doc(hidden)]
 pub use ceiling_core::{kernel, metrics, quantities, random, stations};
-#[cfg(feature = "cli")]
-#[doc(inline)]
-pub use ceiling_import as import;
 #[doc(hidden)]
 pub use ceiling_model::{coordination, learning, swarm, workload};
 #[doc(inline)]
@@ -42,4 +55,4 @@ pub use ceiling_tables as tables;
 pub use compat::{analysis, scenario, simulation};
 #[cfg(feature = "search")]
 #[doc(hidden)]
-pub use compat::{experiment, report, session};
+pub use compat::{experiment, report};

@@ -235,7 +235,7 @@ impl Study {
             let plan = Plan::new(&study.base().scenario, &topologies)?;
             let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
             indices.dedup();
-            let found = study.ceilings(indices, &attended_execution(watch, jobs)).map_err(failed)?;
+            let found = study.search_topologies(indices, &attended_execution(watch, jobs)).map_err(failed)?;
             Ok(Found::Ceilings(found.ceilings))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))

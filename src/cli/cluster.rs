@@ -60,7 +60,8 @@ pub(super) struct Remote<'a> {
 pub(super) fn compute(
     input: &Input,
     plan: &SweepPlan,
-    (topologies, logs_decisions): (&[String], bool),
+    topologies: &[String],
+    logs_decisions: bool,
     keeping: Keeping<'_>,
     remote: &Remote<'_>,
 ) -> Outcome {

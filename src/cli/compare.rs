@@ -6,6 +6,7 @@ mod options;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_report::report::{
     ResultsError, comparison_json, comparison_lacking, comparison_table, recorded_studies,
 };
@@ -39,7 +40,16 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
 fn outcome(comparison: &Comparison, options: &CompareOptions) -> Outcome {
     let (base, new) = (options.base.display(), options.new.display());
     match comparison.verdict() {
-        ComparisonVerdict::Identical | ComparisonVerdict::Within => Ok(()),
+        ComparisonVerdict::Identical | ComparisonVerdict::Within => {
+            match newer_than_baseline(comparison, options) {
+                None => Ok(()),
+                Some(metric) => {
+                    Err(Failure::no_baseline(format!("{base} has no values of `{}`", metric.name())).help(
+                        "an older version wrote the baseline: run its scenario again with this version",
+                    ))
+                }
+            }
+        }
         ComparisonVerdict::Regressed => Err(Failure::regression(format!("{new} regressed against {base}"))
             .help(format!("if that is wanted, make it the new baseline: put {new} in the place of {base}"))),
         ComparisonVerdict::Incomplete => {
@@ -58,6 +68,16 @@ fn outcome(comparison: &Comparison, options: &CompareOptions) -> Outcome {
             })
         }
     }
+}
+
+/// A metric that `--metric` names, that version 0.1.0 did not write, and that only the new results have.
+fn newer_than_baseline(comparison: &Comparison, options: &CompareOptions) -> Option<MetricKey> {
+    let is_only_new = |metric: &MetricKey| {
+        let mut one_sided = comparison.cells().flat_map(|cell| &cell.one_sided);
+        one_sided.any(|one| one.metric == *metric && one.figure_counts[0] == 0)
+            && comparison.changes().all(|change| change.metric != *metric)
+    };
+    options.metric.iter().copied().filter(|metric| metric.released().is_none()).find(is_only_new)
 }
 
 /// Pairs the studies of both sides by name. If each side has a single one, they are paired whatever their names.

@@ -111,7 +111,7 @@ pub(super) fn find(options: &FindOptions) -> Outcome {
         return cheapest::find(options, &interrupt);
     }
     search(options, &interrupt, |study, input, folder, words| {
-        write_results(study, input, (folder, words), options, &interrupt)
+        write_results(study, input, folder, words, options, &interrupt)
     })
 }
 

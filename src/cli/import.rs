@@ -156,7 +156,7 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
     let files: Vec<OutputFile> =
         files.into_iter().map(|(path, bytes)| OutputFile { name: name(&path), bytes }).collect();
     let scenario = (options.out.as_path(), imported.scenario.text.as_bytes());
-    OutputFile::write_beside(&files, scenario, &stale).map_err(|(path, error)| {
+    OutputFile::write_beside(&files, scenario.0, scenario.1, &stale).map_err(|(path, error)| {
         let help = match error.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
                 "make room, or choose a place on another disk with `--out FILE`"

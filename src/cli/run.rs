@@ -111,7 +111,7 @@ fn run_one(
     let keeping = keeper.map(|keeper| Keeping { keeper, files: &input.files });
     if let (Some(address), Some(keeping)) = (&options.dask, keeping) {
         let remote = Remote { cluster, address, interrupt, folder: folder.path(), is_quiet: options.quiet };
-        cluster::compute(input, &plan, (&options.topology, options.decisions), keeping, &remote)?;
+        cluster::compute(input, &plan, &options.topology, options.decisions, keeping, &remote)?;
     }
     let job_count = Capacity::for_plan(input, &plan)?.job_count(options.jobs, options.quiet);
     let progress = Arc::new(Progress::new(options.quiet, job_count));

@@ -9,15 +9,22 @@ const LINE_COUNT_MAX: usize = 400;
 
 /// A Rust file of the package.
 struct SourceFile {
-    /// Its path in the package, such as `src/kernel/time.rs`.
+    /// Its path in the package, such as `crates/core/src/kernel/time.rs`.
     name: String,
     text: String,
 }
 
 impl SourceFile {
-    /// The folder of src/ in which it lies; the roots of library and command lie in none.
+    /// Its layer: the folder of `src/` that it lies in if ARCHITECTURE.md lists that, and otherwise its crate.
     fn folder(&self) -> Option<&str> {
-        self.name.strip_prefix("src/")?.split_once('/').map(|(folder, _)| folder)
+        let (package, path) = self.name.split_once("src/")?;
+        let package = package.strip_prefix("crates/").map(|name| name.trim_end_matches('/'));
+        let folder = path.split_once('/').map(|(folder, _)| folder);
+        if package.is_none_or(|name| ["core", "model", "study", "report"].contains(&name)) {
+            folder
+        } else {
+            package
+        }
     }
 
     /// Its lines of code, numbered from one: comments are left out.
@@ -112,14 +119,18 @@ fn rust_files(folder: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
-/// The folders of src/ in the order of ARCHITECTURE.md's list, which this test reads.
+/// The layers in the order of ARCHITECTURE.md's list, which this test reads.
 fn folders() -> Vec<String> {
-    let text = fs::read_to_string(of_package("ARCHITECTURE.md")).expect("the house has a plan");
-    let list =
-        text.lines().skip_while(|line| *line != "src/").skip(1).take_while(|line| line.starts_with(' '));
-    // A folder stands two columns in; what is said of it goes on further in.
-    let names = list.filter(|line| !line.starts_with("   "));
-    names.filter_map(|line| Some(line.trim().split_once('/')?.0.to_owned())).collect()
+    let text = fs::read_to_string(of_package("ARCHITECTURE.md")).expect("the file is there");
+    let list = text.lines().skip_while(|line| *line != "crates/").skip(1).take_while(|line| *line != "```");
+    let names = list.filter(|line| line.starts_with("  ")).filter_map(|line| line.split_whitespace().next());
+    names.filter_map(|name| Some(name.strip_suffix('/')?.to_owned())).collect()
+}
+
+/// The files of the libraries and the command, without build scripts and their library.
+fn sources() -> Vec<SourceFile> {
+    let is_source = |file: &SourceFile| file.name.contains("src/") && file.folder() != Some("source_hash");
+    files(&["src", "crates"]).into_iter().filter(is_source).collect()
 }
 
 fn assert_none(breaches: impl IntoIterator<Item = String>) {
@@ -130,7 +141,7 @@ fn assert_none(breaches: impl IntoIterator<Item = String>) {
 /// Every line of code in src/ of which something is wrong.
 fn lines_where(is_wrong: impl Fn(&SourceFile, &str) -> bool) -> Vec<String> {
     let mut lines = Vec::new();
-    for file in files(&["src"]) {
+    for file in sources() {
         let wrong = file.code().filter(|(_, line)| is_wrong(&file, line));
         lines.extend(wrong.map(|(number, line)| format!("{}:{number}: {}", file.name, line.trim())));
     }
@@ -148,16 +159,18 @@ fn the_plan_lists_every_folder() {
     assert!(folders.len() > 12, "the plan lists too few folders: {folders:?}");
     let is_listed =
         |file: &SourceFile| file.folder().is_none_or(|folder| folders.iter().any(|f| f == folder));
-    assert_none(files(&["src"]).into_iter().filter(|file| !is_listed(file)).map(|file| file.name));
+    assert_none(sources().into_iter().filter(|file| !is_listed(file)).map(|file| file.name));
 }
 
 #[test]
 fn a_folder_uses_only_those_above_it() {
     let folders = folders();
+    // The compiler orders the crates. This test orders the folders within a crate.
     let place = |name: &str| folders.iter().position(|folder| folder == name);
     let mut breaches = Vec::new();
-    for file in files(&["src"]) {
-        let Some(own) = file.folder().and_then(place) else { continue };
+    for file in sources() {
+        let is_folder = |name: &&str| file.name.contains(&format!("src/{name}/"));
+        let Some(own) = file.folder().filter(is_folder).and_then(place) else { continue };
         let below = file.uses().into_iter().filter(|(_, used)| place(used).is_some_and(|used| used > own));
         breaches.extend(below.map(|(number, used)| format!("{}:{number} uses {used}", file.name)));
     }
@@ -175,13 +188,13 @@ fn uses_are_found_wherever_they_stand() {
 
 #[test]
 fn a_file_opens_with_what_it_is() {
-    let files = files(&["src", "tests", "benches", "examples", "python/src"]);
+    let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
     assert_none(files.into_iter().filter(|file| !file.text.starts_with("//! ")).map(|file| file.name));
 }
 
 #[test]
 fn a_file_stays_short() {
-    let files = files(&["src", "tests", "benches", "examples", "python/src"]);
+    let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
     // The list of the released API is generated, and never edited.
     let written = files.into_iter().filter(|file| file.name != "tests/released/surface.rs");
     let lengths = written.map(|file| (file.line_count_without_tests(), file.name));
@@ -193,14 +206,16 @@ fn a_file_stays_short() {
 fn nothing_is_left_for_later() {
     let later = [["TO", "DO"].concat(), ["FIX", "ME"].concat(), ["todo", "!("].concat()];
     let is_left = |file: &SourceFile| later.iter().any(|word| file.text.contains(word));
-    let files = files(&["src", "tests", "benches", "examples", "python/src"]);
+    let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
     assert_none(files.into_iter().filter(is_left).map(|file| file.name));
 }
 
 /// The one place is the prefetch hint of the calendar.
 #[test]
 fn nothing_is_unsafe_but_the_hint() {
-    assert_none(lines_with(&["unsafe ", "unsafe_code"], |file| file.name == "src/kernel/prefetch.rs"));
+    assert_none(lines_with(&["unsafe ", "unsafe_code"], |file| {
+        file.name == "crates/core/src/kernel/prefetch.rs"
+    }));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use coordination_ceiling::outcome::Policy;
+use ceiling_outcome::Policy;
 use transports::{Result, Transport, connect};
 
 use crate::server::Server;

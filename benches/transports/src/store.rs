@@ -2,8 +2,8 @@
 
 use std::io::Write as _;
 
-use coordination_ceiling::outcome::{ContextHash, Outcome as _, OutcomePacket, PacketParts, Signature};
-use coordination_ceiling::random::mixed;
+use ceiling_outcome::{ContextHash, Outcome as _, OutcomePacket, PacketParts, Signature};
+use ceiling_core::random::mixed;
 use postgres::{Client, NoTls};
 use transports::{Result, Transport, connect};
 

@@ -86,7 +86,7 @@ const WORKS_TO_SPLIT: usize = 30;
 /// Something has to be left to learn from.
 pub const HOLDOUT_MAX: f64 = 0.9;
 
-/// How records are to be imported.
+/// The options of an import.
 #[derive(Clone, Debug)]
 pub struct Import {
     reading: Reading,
@@ -94,16 +94,18 @@ pub struct Import {
     is_anonymous: bool,
 }
 
-/// What came of a record.
+/// The result of an import.
 #[derive(Clone, Debug)]
 pub struct Imported {
     /// What was read, without its spans.
+    #[doc(hidden)]
     pub record: Record,
     /// What it says of the system.
+    #[doc(hidden)]
     pub system: System,
     /// The system as a scenario.
     pub scenario: ImportedScenario,
-    /// The forecast of what was held back; `None` if that was nothing, or too little.
+    /// The forecast of the part that was held back; `None` if that part is too small.
     pub backtest: Option<Backtest>,
 }
 
@@ -117,17 +119,17 @@ impl Default for Import {
 }
 
 impl Import {
-    /// Reads files in this format, in place of recognising it.
+    /// Reads the files in this format, and does not detect their format.
     #[must_use]
     pub fn with_format(mut self, format: Format) -> Self {
         self.reading.format = Some(format);
         self
     }
 
-    /// Finds a column of job logs under this name: `started`, and `began_at`.
+    /// Reads the job-log column `column`, such as `started`, from the header `name`.
     ///
     /// # Errors
-    /// With the columns that there are, if there is no such one.
+    /// If `column` is unknown. The message lists the known columns.
     pub fn with_column(mut self, column: &str, name: &str) -> Result<Self, String> {
         let known = formats::job_column(column).ok_or_else(|| {
             format!("there is no column `{column}`: {}", formats::job_column_names().join(", "))
@@ -136,7 +138,7 @@ impl Import {
         Ok(self)
     }
 
-    /// Takes times without a zone to be of this one, such as `Europe/Berlin`; else they are UTC.
+    /// Sets the time zone, such as `Europe/Berlin`, of timestamps that have none. The default is UTC.
     ///
     /// # Errors
     /// If there is no such zone.
@@ -147,7 +149,7 @@ impl Import {
         Ok(self)
     }
 
-    /// Holds back this share of each recording, its end, to compare the forecast with.
+    /// Holds back this fraction at the end of each recording, to test the forecast.
     #[must_use]
     pub fn with_holdout(mut self, share: f64) -> Self {
         self.holdout = share.clamp(0.0, HOLDOUT_MAX);
@@ -165,7 +167,7 @@ impl Import {
     /// `table_name` is the file beside the scenario from which it will draw its times.
     ///
     /// # Errors
-    /// If a file cannot be read, or nothing in them tells how long work takes.
+    /// If a file cannot be read, or the files contain no durations.
     pub fn run(
         &self,
         files: &[PathBuf],
@@ -216,6 +218,7 @@ impl Import {
     ///
     /// # Errors
     /// If one cannot be read.
+    #[doc(hidden)]
     pub fn record(&self, files: &[PathBuf]) -> Result<Record, ImportError> {
         let mut record = Record { is_anonymous: self.is_anonymous, ..Record::default() };
         for path in files {

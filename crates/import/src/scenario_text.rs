@@ -67,6 +67,7 @@ const AGENTS_MAX: u32 = 4_000_000;
 
 impl ImportedScenario {
     /// The scenario of a system. `source` says what it was made of, `table_name` how the table beside it will be called.
+    #[doc(hidden)]
     pub fn of(system: &System, source: &str, table_name: &str) -> ImportedScenario {
         let mut writer = Writer {
             system,

@@ -1,9 +1,11 @@
-//! Outcome: outcome packets, semantic signatures and the router between them, for programs with real agents.
+//! Share outcomes between real agents: outcome packets, semantic signatures and the router.
 //!
-//! An agent that has decided something tells the others in a packet of at most 512 bytes: what the problem
-//! was like, what came of it, how sure it is, and what it would do differently. Another agent, before it
-//! decides, asks what is known of problems *like* its own. This folder is that and nothing more: it
-//! knows nothing of simulation, opens no connection, reads no clock and starts no thread.
+//! An agent that has solved a problem publishes a packet of at most 512 bytes: a signature of the problem, the result,
+//! its confidence and its adjustments. Before another agent starts on a problem, it asks the router for outcomes of
+//! similar problems. The router opens no connection, reads no clock and starts no thread.
+//!
+//! The crate `ceiling-outcome` contains only this module, so a program can use the router without compiling the
+//! simulator. `coordination_ceiling::outcome` is the same module.
 //!
 //! # In one process
 //!
@@ -131,5 +133,6 @@ pub use signature::Signature;
 pub use synthesis::Synthesis;
 
 /// The former name of [`LruCache`].
+#[doc(hidden)]
 #[deprecated(note = "it is called `LruCache`")]
 pub type Shelf<T> = LruCache<T>;

@@ -25,6 +25,7 @@ const SOLVE: &str = "workload.task.solve";
 pub struct DefaultValue {
     /// The key, as `--set` takes it.
     pub key: String,
+    /// The value as a scenario file writes it.
     pub value: String,
 }
 
@@ -34,7 +35,8 @@ pub(super) fn defaults(
     document: &Document,
     loaded: &Loaded,
     topology: usize,
-    (bottleneck, cpu_s): (&ResourceLoad, f64),
+    bottleneck: &ResourceLoad,
+    cpu_s: f64,
 ) -> Vec<DefaultValue> {
     let parameters = loaded.file.parameters(topology);
     let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");

@@ -16,7 +16,6 @@ mod parameters;
 #[doc(hidden)]
 pub mod released;
 mod resolve;
-#[expect(clippy::module_inception, reason = "the folder is named after what it makes")]
 mod scenario;
 mod statement;
 mod steady;

@@ -1,7 +1,8 @@
 //! The closed types of version 0.1.0 that contain a [`Metric`], and the methods that take or return them.
 //!
 //! A limit or a statement on a newer metric has the nearest released metric here, such as p99 for p95. The conversion
-//! back restores the metric from the text of the limit, or from the file of the statement.
+//! back restores the metric of a limit from its text, and that of a statement from the file in its [`Loaded`]. A statement
+//! or a sweep map that is converted alone keeps the released metric.
 
 use std::borrow::Cow;
 use std::fmt;

@@ -28,7 +28,8 @@ impl ElectionRecord {
     pub(super) fn on_networks_compared(
         &mut self,
         now: SimTime,
-        (first_count, has_moved): (u32, bool),
+        first_count: u32,
+        has_moved: bool,
         window: Window,
     ) {
         let network = self.network.get_or_insert_with(|| {
@@ -43,7 +44,8 @@ impl ElectionRecord {
 
     pub(super) fn figures(
         &self,
-        (window, agent_count): (Window, u32),
+        window: Window,
+        agent_count: u32,
         completed_count: u64,
         figures: &mut Figures,
     ) {

@@ -131,7 +131,7 @@ impl LearningRecorder {
     }
 
     pub(super) fn on_networks_compared(&mut self, now: SimTime, first_count: u32, has_moved: bool) {
-        self.elections.on_networks_compared(now, (first_count, has_moved), self.window);
+        self.elections.on_networks_compared(now, first_count, has_moved, self.window);
     }
 
     pub(super) fn on_completed(&mut self, now: SimTime) {
@@ -212,7 +212,7 @@ impl LearningRecorder {
             figures.set(ProblemsMastered, mastered_ratio);
             figures.set(MasteredMean, mastered_s);
         }
-        self.elections.figures((self.window, self.agent_count), completed_count, figures);
+        self.elections.figures(self.window, self.agent_count, completed_count, figures);
     }
 
     /// How outcomes spread.

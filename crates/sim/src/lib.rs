@@ -16,6 +16,7 @@ mod record_updates;
 mod recorder;
 mod request;
 mod resources;
+mod simulation;
 mod start_record;
 mod summarise;
 mod trace;
@@ -24,6 +25,7 @@ mod until_done;
 pub use difference::{Difference, first_difference};
 pub use pilot::run_pilot;
 pub use request::{RunError, RunRequest, replicate_seed};
+pub use simulation::Simulation;
 pub use summarise::{run, run_planes};
 pub use trace::{Trace, TraceRequest, trace};
 

@@ -1,6 +1,6 @@
 //! Transports: outcome packets between processes, over a server that a system has anyway.
 //!
-//! An agent keeps a [`SharedRouter`](coordination_ceiling::outcome::SharedRouter) of its own. It publishes what it emits,
+//! An agent keeps a [`SharedRouter`](ceiling_outcome::SharedRouter) of its own. It publishes what it emits,
 //! and absorbs what it receives: so it asks its own memory before a decision, and no server. What was published
 //! before it came it reads from the beginning (Redis), or looks up when it needs it (Postgres).
 
@@ -10,7 +10,7 @@ mod redis;
 use std::error::Error;
 use std::time::Duration;
 
-use coordination_ceiling::outcome::{OutcomePacket, Policy};
+use ceiling_outcome::{OutcomePacket, Policy};
 
 pub use self::postgres::Postgres;
 pub use self::redis::Redis;

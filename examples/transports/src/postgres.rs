@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use coordination_ceiling::outcome::{Outcome as _, OutcomePacket, Policy, Signature};
+use ceiling_outcome::{Outcome as _, OutcomePacket, Policy, Signature};
 use postgres::fallible_iterator::FallibleIterator as _;
 use postgres::{Client, NoTls, Row, Statement};
 

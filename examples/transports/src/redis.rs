@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use coordination_ceiling::outcome::{ContextHash, OutcomePacket, Policy};
+use ceiling_outcome::{ContextHash, OutcomePacket, Policy};
 use redis::streams::{StreamReadOptions, StreamReadReply};
 use redis::{Commands, Connection};
 

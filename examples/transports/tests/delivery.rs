@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::Duration;
 
-use coordination_ceiling::outcome::{
+use ceiling_outcome::{
     ContextHash, Outcome as _, OutcomePacket, PacketParts, Policy, Signature,
 };
 use transports::{Transport, connect};

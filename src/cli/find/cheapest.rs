@@ -72,7 +72,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
                 failures.extend(study.failure(row).map(|failure| format!("{topology}: {failure}\n")));
                 needs.push(need(study.loaded, &row.found, knob, topology)?);
             }
-            write_files(study, input, (folder, combination), interrupt).map(drop)
+            write_files(study, input, folder, combination, interrupt).map(drop)
         })?;
     }
     needs.sort_by(|one, other| {
@@ -154,13 +154,13 @@ fn told(needs: &[Need]) -> String {
 mod tests {
     use super::*;
 
-    fn need_of(key: &str, (now, needed, price): (f64, Option<f64>, f64)) -> Need {
+    fn need_of(key: &str, now: f64, needed: Option<f64>, price: f64) -> Need {
         Need { topology: "hub".to_owned(), key: key.to_owned(), now, needed, price }
     }
 
     #[test]
     fn the_cheapest_is_told_first() {
-        let needs = [need_of("cores", (8.0, Some(10.0), 40.0)), need_of("agents", (5.0, None, 1.0))];
+        let needs = [need_of("cores", 8.0, Some(10.0), 40.0), need_of("agents", 5.0, None, 1.0)];
         let told = told(&needs);
         assert!(
             told.starts_with("With hub, the cheapest is cores = 10 in place of 8, which costs 80.\n"),

@@ -17,11 +17,12 @@ use crate::cli::output::{print, tell};
 pub(super) fn write_results(
     study: &CeilingStudy<'_>,
     input: &Input,
-    (folder, combination): (&OutputFolder, &str),
+    folder: &OutputFolder,
+    combination: &str,
     options: &FindOptions,
     interrupt: &Interrupt,
 ) -> Outcome {
-    let file_count = write_files(study, input, (folder, combination), interrupt)?;
+    let file_count = write_files(study, input, folder, combination, interrupt)?;
     print(&match options.format {
         Format::Table if combination.is_empty() => ceiling_table(study),
         Format::Table => format!("{combination}\n{}\n", ceiling_table(study)),
@@ -39,7 +40,8 @@ pub(super) fn write_results(
 pub(super) fn write_files(
     study: &CeilingStudy<'_>,
     input: &Input,
-    (folder, combination): (&OutputFolder, &str),
+    folder: &OutputFolder,
+    combination: &str,
     interrupt: &Interrupt,
 ) -> Result<usize, Failure> {
     let files = with_combination(input.files_of_search(study).map_err(Failure::internal)?, combination);

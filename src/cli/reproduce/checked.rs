@@ -180,7 +180,7 @@ fn ceilings(input: &Input, before: &Table, execution: &Execution<'_>) -> Result<
         .min_by_key(|place| before.row(*place).map(|row| events(Kind::Ceilings, row)))
         .filter(|_| before.rows().len() == input.base().scenario.topologies.len());
     let Some(place) = quickest else { return Ok(None) };
-    let study = input.ceilings([place], execution).map_err(|error| failed(&error, ""))?;
+    let study = input.search_topologies([place], execution).map_err(|error| failed(&error, ""))?;
     Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![place])))
 }
 

@@ -40,7 +40,7 @@ pub(super) fn files(
         }
         Kind::Ceilings => {
             let topologies = 0..input.base().scenario.topologies.len();
-            let study = input.ceilings(topologies, execution).map_err(|error| failed(&error, ""))?;
+            let study = input.search_topologies(topologies, execution).map_err(|error| failed(&error, ""))?;
             (input.files_of_search(&study).map_err(Failure::internal)?, ceiling_table(&study))
         }
         Kind::Coverage => {

@@ -27,23 +27,27 @@ impl Figures {
     }
 
     /// Sets the value of `metric`. A value that is not finite is treated as `None`.
+    #[doc(hidden)]
     pub fn set(&mut self, metric: impl Into<MetricKey>, value: impl Into<Option<f64>>) {
         self.values[metric.into() as usize] = value.into().filter(|value| value.is_finite());
     }
 
     /// The utilisation of all resources that work may have waited for. Of several stations with one name, only the
     /// busiest.
+    #[doc(hidden)]
     pub fn resources(&self) -> &[ResourceLoad] {
         &self.resources
     }
 
     /// Sets the utilisation of each resource, and the metric for the busiest.
+    #[doc(hidden)]
     pub fn set_resources(&mut self, resources: Vec<ResourceLoad>) {
         self.set(MetricKey::BusiestResource, resources.iter().map(|load| load.busy_ratio).reduce(f64::max));
         self.resources = resources;
     }
 
     /// Sets the values of several metrics.
+    #[doc(hidden)]
     pub fn set_all<const COUNT: usize>(
         &mut self,
         metrics: [impl Into<MetricKey>; COUNT],
@@ -58,7 +62,8 @@ impl Figures {
 /// Deserializes the values of [`Figures`]: one for each metric, and each finite or absent.
 fn checked_values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Option<f64>>, D::Error> {
     let values = Vec::<Option<f64>>::deserialize(deserializer)?;
-    let is_valid = values.len() == MetricKey::ALL.len() && values.iter().flatten().all(|value| value.is_finite());
+    let is_valid =
+        values.len() == MetricKey::ALL.len() && values.iter().flatten().all(|value| value.is_finite());
     if is_valid { Ok(values) } else { Err(de::Error::custom("invalid metric values")) }
 }
 

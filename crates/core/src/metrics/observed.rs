@@ -56,11 +56,13 @@ impl Figures {
     }
 
     /// The stored distributions, by the rows of [`Metric::PERCENTILES`].
+    #[doc(hidden)]
     pub fn observations(&self) -> &[Option<Observations>; Metric::PERCENTILES.len()] {
         &self.observations
     }
 
     /// The same figures with these distributions, such as those read from the run cache.
+    #[doc(hidden)]
     pub fn with_observations(
         mut self,
         observations: [Option<Observations>; Metric::PERCENTILES.len()],

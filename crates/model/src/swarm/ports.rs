@@ -12,103 +12,102 @@ use super::{
     StationShape, Task, TaskId, Timer, Work,
 };
 
-/// The types that one run is made of.
+/// The types of one run. A plane only passes this parameter on.
 pub trait Ports: Sized {
     /// Where the work comes from.
+    #[doc(hidden)]
     type Workload: Workload;
     /// Who watches.
+    #[doc(hidden)]
     type Recorder: Recorder;
     /// Whether the run is known to be plain: single tasks of one priority, without problems, gates, a provider, resources,
     /// records, faults or a trace. The loop is then compiled without these.
     const IS_PLAIN: bool = false;
 }
 
-/// Who tells an agent what to do next, and collects what it did.
+/// A coordination plane: it assigns tasks to agents and collects their results.
 pub trait Coordination {
-    /// The names of the messages it sends, by [`Kind`].
+    /// The names of the plane's messages, by [`Kind`].
     const KINDS: &'static [&'static str];
 
-    /// Whether somebody notices that an agent has failed, and has it do its work again.
+    /// Whether the plane detects a crashed agent, which then redoes its work. Otherwise that work is lost.
     const WATCHES_AGENTS: bool = false;
 
-    /// The stations it needs for a swarm of `agent_count`: they coordinate.
+    /// The plane's coordinators, such as a hub, for `agent_count` agents.
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape>;
 
-    /// The run begins: no time has passed, no task is released.
+    /// Called once at time zero, before any task is released.
     fn start<P: Ports>(&mut self, _fabric: &mut Fabric<P>) {}
 
-    /// A client has released a task.
+    /// Called when a client releases a task.
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>);
 
-    /// Whether handling `message` costs nothing, ever: then it does not queue.
+    /// Whether handling `message` never costs CPU time. Such a message does not queue.
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
         fabric.inbox_handling(message.bytes).is_zero()
     }
 
-    /// The handling of `message` begins at its receiver: what does it cost? The plane may decide now
-    /// what the job will do, and note it in the message's tag.
+    /// The CPU time to handle `message`, called when its handling starts. The plane may decide now what the job will
+    /// do, and record that in the message's tag.
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         fabric.inbox_handling(message.bytes)
     }
 
-    /// `message` has been handled.
+    /// Called when the receiver has handled `message`.
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>);
 
-    /// A job of the plane's own has been served.
+    /// Called when a job from [`Fabric::serve`] is done.
     fn on_served<P: Ports>(&mut self, _job: Message, _fabric: &mut Fabric<P>) {}
 
-    /// `message` was lost, and will not be sent again.
+    /// Called when an expendable message is lost. Other messages are sent again.
     fn on_lost<P: Ports>(&mut self, _message: Message, _fabric: &mut Fabric<P>) {}
 
-    /// `agent` has decided `task`.
+    /// Called when `agent` has finished the work on `task`.
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>);
 
-    /// The coordinator that alone knows how far the work of `task` is: if it crashes, that is lost. `None` if others know,
-    /// or a log.
+    /// The coordinator that has the only copy of the state of `task`, if any. The task is lost if it crashes.
     fn memory_of<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> Option<StationId> {
         None
     }
 
-    /// A timer that the plane set has gone off.
+    /// Called when a timer from [`Fabric::set_timer`] expires.
     fn on_timer_fired<P: Ports>(&mut self, _timer: Timer, _fabric: &mut Fabric<P>) {}
 }
 
 /// Whether an agent can begin a decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Readiness {
-    /// It knows what it can know: the task goes to its mind now.
+    /// The task is queued at the agent now.
     Ready,
-    /// It asks others first: the plane calls [`Fabric::queue_decision`] when it has the answer.
+    /// The agent first asks for outcomes. The plane calls [`Fabric::queue_decision`] when it has the answer.
     Asking,
 }
 
-/// How what one agent found out reaches another.
+/// A learning plane: it carries the outcomes of one agent to the others.
 pub trait Learning {
-    /// The names of the messages it sends, by [`Kind`], counted from [`Kind::LEARNING`].
+    /// The names of the plane's messages, by [`Kind`], counted from [`Kind::LEARNING`].
     const KINDS: &'static [&'static str];
 
-    /// The same, of a plane that stands for one of several.
+    /// The names of the messages, for a plane that delegates to one of several others.
     fn kinds(&self) -> &'static [&'static str] {
         Self::KINDS
     }
 
-    /// The stations it needs for a swarm of `agent_count`, beside those of the coordination plane and the
-    /// agents' own ([`Fabric::store`]). They coordinate nothing.
+    /// The plane's own stations for `agent_count` agents. [`Fabric::store`] returns their ids.
     fn stores(&self, _agent_count: u32) -> Vec<StationShape> {
         Vec::new()
     }
 
-    /// The run begins.
+    /// Called once at time zero, before the coordination plane starts.
     fn start<P: Ports>(&mut self, _fabric: &mut Fabric<P>) {}
 
-    /// `agent` consults what it knows before it decides `task`.
+    /// Called before `agent` starts on `task`, so that it can look up outcomes.
     fn on_consult<P: Ports>(&mut self, _agent: AgentId, _task: TaskId, _fabric: &mut Fabric<P>) -> Readiness {
         Readiness::Ready
     }
 
-    /// `agent` has decided a task about `problem`, and its coordination plane has had its say. If it has
-    /// something to tell, there is a packet. Where agents tell what became of reuses, it is called once more before, with
-    /// the packet that was reused.
+    /// Called when `agent` has finished a task about `problem`, after the coordination plane's `on_decided`. The packet is
+    /// the outcome to publish, if any. With feedback, an earlier call passes the packet that was reused.
     fn on_concluded<P: Ports>(
         &mut self,
         _agent: AgentId,
@@ -118,31 +117,31 @@ pub trait Learning {
     ) {
     }
 
-    /// Whether handling `message` costs nothing, ever: then it does not queue.
+    /// Whether handling `message` never costs CPU time. Such a message does not queue.
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
         fabric.inbox_handling(message.bytes).is_zero()
     }
 
-    /// The handling of `message` begins at its receiver: what does it cost?
+    /// The CPU time to handle `message`, called when its handling starts.
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         fabric.inbox_handling(message.bytes)
     }
 
-    /// `message` has been handled.
+    /// Called when the receiver has handled `message`.
     fn on_handled<P: Ports>(&mut self, _message: Message, _fabric: &mut Fabric<P>) {}
 
-    /// A job of the plane's own has been served.
+    /// Called when a job from [`Fabric::serve`] is done.
     fn on_served<P: Ports>(&mut self, _job: Message, _fabric: &mut Fabric<P>) {}
 
-    /// `message` was lost, and will not be sent again.
+    /// Called when an expendable message is lost. Other messages are sent again.
     fn on_lost<P: Ports>(&mut self, _message: Message, _fabric: &mut Fabric<P>) {}
 
-    /// Unordered pairs of agents that can come to use what the other found out, whoever passes it on.
+    /// The number of unordered pairs of agents that can receive each other's outcomes, directly or not.
     fn synthesis_paths(&self, _agent_count: u32) -> u64 {
         0
     }
 
-    /// A timer that the plane set has gone off.
+    /// Called when a timer from [`Fabric::set_timer`] expires.
     fn on_timer_fired<P: Ports>(&mut self, _timer: Timer, _fabric: &mut Fabric<P>) {}
 }
 

@@ -1,7 +1,7 @@
 //! The subsystems of a running simulation. Each keeps its state in private fields.
 //!
-//! A subsystem receives the [`engine::Engine`] and the subsystems that it calls as arguments. It calls only those
-//! above it in this table. Where it needs one below, it returns the next action to its caller.
+//! A subsystem receives the [`engine::Engine`] and the subsystems that it calls as arguments. It changes only those
+//! above it in this table, and the engine. Where one below has to act, it returns the next action to its caller.
 //!
 //! | subsystem | state |
 //! | --- | --- |

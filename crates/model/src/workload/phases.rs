@@ -26,6 +26,7 @@ pub struct Phases {
 /// A phase in which more work arrives than a system can do.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PhaseOverload {
+    /// The name of the phase.
     pub phase: String,
     /// The time from the end of the phase until its backlog is gone, in seconds; `None` if it never is.
     pub drain_s: Option<f64>,

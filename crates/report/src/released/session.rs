@@ -12,7 +12,7 @@ use crate::page::Shown;
 #[cfg(feature = "files")]
 use crate::report::OutputFile;
 use crate::report::Searched;
-use crate::session::{Results, Study, StudyError};
+use crate::session::{Results, Study, StudyError, execution};
 
 #[doc(hidden)]
 impl Study {
@@ -21,7 +21,15 @@ impl Study {
     }
 
     pub fn find(&self) -> Result<CeilingStudy<'_>, StudyError> {
-        let found = self.find_ceilings()?.0;
+        self.ceilings(0..self.base().scenario.topologies.len(), &execution()).map_err(StudyError::Search)
+    }
+
+    pub fn ceilings(
+        &self,
+        topologies: impl IntoIterator<Item = usize>,
+        execution: &Execution<'_>,
+    ) -> Result<CeilingStudy<'_>, ExperimentError> {
+        let found = self.search_topologies(topologies, execution)?;
         let (ceilings, crossovers) = (found.ceilings.convert(), found.crossovers.convert());
         Ok(CeilingStudy { loaded: self.first(), searched: found.searched, ceilings, crossovers })
     }

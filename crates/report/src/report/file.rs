@@ -38,7 +38,8 @@ impl OutputFile {
     #[cfg(feature = "files")]
     pub fn write_beside(
         companions: &[OutputFile],
-        (path, bytes): (&Path, &[u8]),
+        path: &Path,
+        bytes: &[u8],
         stale: &[PathBuf],
     ) -> Result<(), (PathBuf, io::Error)> {
         let all = companions.iter().map(|file| (path.with_file_name(&file.name), &file.bytes[..]));
@@ -152,10 +153,10 @@ mod tests {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let [main, first, second] = ["main", "first", "second"].map(|name| folder.path().join(name));
         let file = |name: &str, text: &str| OutputFile { name: name.to_owned(), bytes: text.into() };
-        OutputFile::write_beside(&[file("first", "old")], (&main, b"old"), &[]).expect("they can be written");
+        OutputFile::write_beside(&[file("first", "old")], &main, b"old", &[]).expect("they can be written");
         fs::create_dir(&second).expect("a folder in the way");
         let outcome =
-            OutputFile::write_beside(&[file("first", "new"), file("second", "new")], (&main, b"new"), &[]);
+            OutputFile::write_beside(&[file("first", "new"), file("second", "new")], &main, b"new", &[]);
         assert_eq!(outcome.expect_err("it is in the way").0, second);
         assert_eq!([main, first].map(|path| fs::read_to_string(path).expect("it is there")), ["old", "old"]);
         assert_eq!(fs::read_dir(folder.path()).expect("it is there").count(), 3);

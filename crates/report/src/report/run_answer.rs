@@ -104,7 +104,7 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Strin
     if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
         let cpu_s = named.cell.estimate_of(MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
         text +=
-            &defaults("\n  ", &swept.loaded.defaults(loaded, named.cell.cell.topology, (bottleneck, cpu_s)));
+            &defaults("\n  ", &swept.loaded.defaults(loaded, named.cell.cell.topology, bottleneck, cpu_s));
     }
     Some(text)
 }

@@ -246,7 +246,7 @@ impl<'a> SweepCharts<'a> {
         let axis = subject.axis(figures(subject.metric));
         let panels = self.sweep_panels.iter().map(|sweep_panel| {
             let panel = Panel::new(sweep_panel.title.clone(), axis.clone());
-            self.filled(panel, subject.metric, subject.limits.clone(), (sweep_panel, largest))
+            self.filled(panel, subject.metric, subject.limits.clone(), sweep_panel, largest)
         });
         let title = format!("{}, {largest} agents", subject.caption());
         let chart = self.chart(&title, panels.filter(has_a_figure).collect(), true)?;
@@ -312,7 +312,7 @@ impl<'a> SweepCharts<'a> {
     fn panel(&self, measure: &Measure, sweep_panel: &SweepPanel, agent_count: u32, title: String) -> Panel {
         let line = measure.line.map(|at| Guide::horizontal(at, format!("{:.0} %", at * 100.0)));
         let panel = Panel::new(title, (measure.axis)());
-        self.filled(panel, measure.metric, line, (sweep_panel, agent_count))
+        self.filled(panel, measure.metric, line, sweep_panel, agent_count)
     }
 
     /// The panel with a metric of every topology that has it, and with guides.
@@ -321,7 +321,8 @@ impl<'a> SweepCharts<'a> {
         panel: Panel,
         metric: MetricKey,
         guides: impl IntoIterator<Item = Guide>,
-        (sweep_panel, agent_count): (&SweepPanel, u32),
+        sweep_panel: &SweepPanel,
+        agent_count: u32,
     ) -> Panel {
         let topologies = self.studies[0].topologies().into_iter();
         let series = topologies
@@ -335,7 +336,7 @@ impl<'a> SweepCharts<'a> {
         let studies = self.studies_of(sweep_panel);
         let places = self.x.places.iter().zip(&studies);
         let points = places.map(|(place, study)| match study {
-            Some(study) => point(study, metric, of, *place),
+            Some(study) => point(study, metric, of.0, of.1, *place),
             None => Point::missing(*place),
         });
         let mut points: Vec<Point> = points.map(|point| within(point, axis.covers)).collect();
@@ -351,7 +352,7 @@ fn has_a_figure(panel: &Panel) -> bool {
     points.any(|point| point.value().is_some())
 }
 
-fn point(study: &Study<'_>, metric: MetricKey, (topology, agent_count): (usize, u32), place: f64) -> Point {
+fn point(study: &Study<'_>, metric: MetricKey, topology: usize, agent_count: u32, place: f64) -> Point {
     let Some(cell) = study.cell_of(topology, agent_count) else { return Point::missing(place) };
     match study.estimate(cell, metric) {
         Some(Estimate { mean, half_width: Some(half_width), .. }) => {

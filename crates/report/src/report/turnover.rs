@@ -1,8 +1,8 @@
 //! Turnover: the note in charts on the turnover of problems.
 
 use ceiling_model::workload::Pace;
-use ceiling_scenario::Model;
 use ceiling_numbers::trimmed;
+use ceiling_scenario::Model;
 
 /// The turnover of problems, as an addition to a chart's source; empty if tasks have no problems. Figures depend on it:
 /// if problems are replaced after a number of tasks of each client, a larger swarm meets a problem more often before

@@ -15,7 +15,7 @@ impl Study {
     /// If a run has no result.
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
         let topologies = 0..self.base().scenario.topologies.len();
-        self.ceilings(topologies, &execution()).map(Ceilings).map_err(StudyError::Search)
+        self.search_topologies(topologies, &execution()).map(Ceilings).map_err(StudyError::Search)
     }
 }
 

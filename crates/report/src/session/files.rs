@@ -24,6 +24,7 @@ impl Study {
     ///
     /// # Errors
     /// If a chart cannot be drawn.
+    #[doc(hidden)]
     pub fn files_of_runs(
         &self,
         runs: &SweepStudy<'_>,
@@ -41,6 +42,7 @@ impl Study {
     ///
     /// # Errors
     /// If a chart cannot be drawn.
+    #[doc(hidden)]
     pub fn files_of_search(&self, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
         let mut files = written(ceiling_tables(found));
         let loaded = &self.for_charts(found.loaded);
@@ -53,6 +55,7 @@ impl Study {
     ///
     /// # Errors
     /// If a chart cannot be drawn.
+    #[doc(hidden)]
     pub fn files_of_explanation(
         &self,
         cells: &Cells<'_>,

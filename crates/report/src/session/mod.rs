@@ -1,12 +1,4 @@
-//! Session: what every front end does with a scenario: open it, run it, and read typed results. It prints nothing.
-//!
-//! ```no_run
-//! use ceiling_report::session::Study;
-//!
-//! let summary = Study::from_path("scenarios/hub_ceiling.toml")?.run()?.summary();
-//! println!("{}", String::from_utf8_lossy(&summary.to_csv()));
-//! # Ok::<(), ceiling_report::session::StudyError>(())
-//! ```
+//! Opens a scenario, runs it and returns typed results, for every front end. It prints nothing.
 
 mod ceilings;
 #[cfg(feature = "files")]

@@ -16,12 +16,12 @@ impl<'a> Results<'a> {
         Results { loaded, cells }
     }
 
-    /// The cells of each combination of what is swept.
+    /// The cells of each combination of a sweep. A scenario without a sweep has one combination.
     pub fn cells(&self) -> &[Vec<CellResult>] {
         &self.cells
     }
 
-    /// A row for each cell: means over its runs, with their 95 % intervals.
+    /// One row for each cell and metric: the mean over the replicates, with its 95 % interval.
     pub fn summary(&self) -> Dataset {
         self.study().dataset(&summary)
     }
@@ -32,7 +32,7 @@ impl<'a> Results<'a> {
         (!judged.is_empty()).then(|| verdicts(&judged, &self.study().first().topology_names()))
     }
 
-    /// What the runs say about the question: a line for each topology, as `ceiling run` prints it.
+    /// The answer for each topology, as `ceiling run` prints it.
     pub fn answer(&self) -> String {
         run_answers(&self.study())
     }

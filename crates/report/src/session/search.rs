@@ -19,6 +19,7 @@ impl Study {
     ///
     /// # Panics
     /// If there is no such topology.
+    #[doc(hidden)]
     pub fn search_topology(
         &self,
         loaded: &Loaded,
@@ -55,7 +56,7 @@ impl Study {
         let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);
         if let Some(bottleneck) = fullest_resource(runs) {
             let cpu_s = pooled_estimate(runs, MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
-            let mut defaults = self.loaded.defaults(loaded, topology, (&bottleneck, cpu_s));
+            let mut defaults = self.loaded.defaults(loaded, topology, &bottleneck, cpu_s);
             if let Searched::Load(varied) | Searched::Need(varied, _) = searched {
                 let name = |key: &str| key.rsplit('.').next().map(str::to_owned);
                 defaults.retain(|default| name(&default.key) != name(&varied.key));

@@ -26,12 +26,16 @@ pub struct Study {
     /// Where the files are that it names.
     places: FilesIn,
     /// The scenario, at every combination of what it sweeps.
+    #[doc(hidden)]
     pub loaded: LoadedSweep,
     /// The traces that it replays, without duplicates. Only a sweep has more than one.
+    #[doc(hidden)]
     pub traces: Vec<TraceRecord>,
     /// Hashes of all files that it reads, over all combinations.
+    #[doc(hidden)]
     pub files: Vec<FileHash>,
     /// Number of failed calls in each trace that has any; they are left out and make no tasks.
+    #[doc(hidden)]
     pub calls_failed: BTreeMap<String, u64>,
 }
 
@@ -67,7 +71,7 @@ impl Study {
     /// Opens the scenario at `path`.
     ///
     /// # Errors
-    /// If it cannot be read, or has mistakes.
+    /// If the file cannot be read, or the scenario is invalid.
     pub fn from_path(path: impl AsRef<Path>) -> Result<Study, StudyError> {
         let path = path.as_ref();
         Study::from_sources(Sources::read(path).map_err(StudyError::Mistakes)?, path)
@@ -76,7 +80,7 @@ impl Study {
     /// Opens a scenario from its text. The files that it names are looked for in `folder`.
     ///
     /// # Errors
-    /// If it has mistakes.
+    /// If the scenario is invalid.
     pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
         Study::from_sources(Sources::from_text("scenario", text), &folder.as_ref().join("scenario"))
     }
@@ -84,7 +88,7 @@ impl Study {
     /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.
     ///
     /// # Errors
-    /// If it has mistakes.
+    /// If the scenario is invalid.
     pub fn from_sources(sources: Sources, path: &Path) -> Result<Study, StudyError> {
         Study::with_files(sources, path, FilesIn::new(path.parent().unwrap_or(Path::new(""))))
     }
@@ -92,7 +96,7 @@ impl Study {
     /// The same scenario from other sources, such as with more overrides.
     ///
     /// # Errors
-    /// If it has mistakes.
+    /// If the scenario is invalid.
     pub fn with_sources(&self, sources: Sources) -> Result<Study, StudyError> {
         Study::with_files(sources, &self.path, self.places.renewed())
     }
@@ -100,7 +104,8 @@ impl Study {
     /// The same, with the files that it names among `files`.
     ///
     /// # Errors
-    /// If it has mistakes.
+    /// If the scenario is invalid.
+    #[doc(hidden)]
     pub fn with_files(sources: Sources, path: &Path, files: FilesIn) -> Result<Study, StudyError> {
         let stem = path.file_stem().map_or_else(|| "scenario".into(), |stem| stem.to_string_lossy());
         let places = files.clone();
@@ -120,7 +125,7 @@ impl Study {
         Ok(Study { sources, path, places, loaded, traces, files, calls_failed: calls_failed.counts() })
     }
 
-    /// Runs every cell, on all cores. Results are the same on any number of them.
+    /// Runs every topology at every size, on all cores. The results do not depend on the number of cores.
     ///
     /// # Errors
     /// If a run fails.
@@ -128,7 +133,7 @@ impl Study {
         self.run_topologies(&[])
     }
 
-    /// Runs the cells of the topologies with these names, or of all if there is none.
+    /// Runs the topologies with these names, or all if `names` is empty.
     ///
     /// # Errors
     /// If there is no such topology, or a run fails.
@@ -142,7 +147,8 @@ impl Study {
     ///
     /// # Errors
     /// If a run fails.
-    pub fn ceilings(
+    #[doc(hidden)]
+    pub fn search_topologies(
         &self,
         topologies: impl IntoIterator<Item = usize>,
         execution: &Execution<'_>,
@@ -158,12 +164,14 @@ impl Study {
     ///
     /// # Errors
     /// If a file that it reads has changed since.
+    #[doc(hidden)]
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {
         let loaded = self.loaded.combination(combination);
         self.with_sources(self.resolved(&loaded).unwrap_or_else(|| self.sources.clone()))
     }
 
     /// Its scenario at a combination of what is swept, with another assignment; `None` if the result is invalid.
+    #[doc(hidden)]
     pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Model> {
         // Statements may name sizes and values that this combination does not have.
         let mut unstated = loaded.clone();
@@ -185,21 +193,25 @@ impl Study {
     }
 
     /// Its text, with what was changed on top of it.
+    #[doc(hidden)]
     pub fn sources(&self) -> &Sources {
         &self.sources
     }
 
     /// Where it is, or as if it were there.
+    #[doc(hidden)]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
     /// Where the file is that it names so.
+    #[doc(hidden)]
     pub fn place(&self, file: &str) -> PathBuf {
         self.places.place(file)
     }
 
     /// The scenario at every combination of what it sweeps.
+    #[doc(hidden)]
     pub fn loaded(&self) -> &LoadedSweep {
         &self.loaded
     }
@@ -211,16 +223,19 @@ impl Study {
     }
 
     /// The traces that it replays.
+    #[doc(hidden)]
     pub fn traces(&self) -> &[TraceRecord] {
         &self.traces
     }
 
     /// Hashes of all files that it reads.
+    #[doc(hidden)]
     pub fn files(&self) -> &[FileHash] {
         &self.files
     }
 
     /// The number of failed calls in each trace that has any.
+    #[doc(hidden)]
     pub fn calls_failed(&self) -> &BTreeMap<String, u64> {
         &self.calls_failed
     }

@@ -115,7 +115,7 @@ fn poisson_arrivals(
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<ArrivalPlan> {
-    let rate = open_rate("poisson", (file.rate, file.rate_per_agent), may_be_none, findings)?;
+    let rate = open_rate("poisson", file.rate, file.rate_per_agent, may_be_none, findings)?;
     let one = Number::new(1.0)?;
     let gap = unit_gap(&Distribution::Exponential { mean: one }, findings, files);
     Some(ArrivalPlan::Open { gap, rate })
@@ -126,7 +126,7 @@ fn gamma_arrivals(
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<ArrivalPlan> {
-    let rate = open_rate("gamma", (file.rate, file.rate_per_agent), false, findings)?;
+    let rate = open_rate("gamma", file.rate, file.rate_per_agent, false, findings)?;
     let one = Number::new(1.0)?;
     let gap = unit_gap(&Distribution::Gamma { mean: one, cv: Number::new(file.cv.get())? }, findings, files);
     Some(ArrivalPlan::Open { gap, rate })
@@ -139,7 +139,8 @@ fn unit_gap(gap: &Distribution<Number>, findings: &mut Findings, files: &mut dyn
 
 fn open_rate(
     process: &str,
-    (rate, rate_per_agent): (Option<Rate>, Option<Rate>),
+    rate: Option<Rate>,
+    rate_per_agent: Option<Rate>,
     may_be_none: bool,
     findings: &mut Findings,
 ) -> Option<OpenRate> {

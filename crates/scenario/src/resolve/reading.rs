@@ -9,7 +9,8 @@ use crate::file::workflow::{ReadsFile, StepFile};
 /// What each step reads of what others have written.
 pub(crate) fn reads<'a>(
     blueprint: &Blueprint,
-    (origins, widths): (&[u16], &[u32]),
+    origins: &[u16],
+    widths: &[u32],
     written: impl Fn(u16) -> &'a StepFile,
 ) -> Vec<Reading> {
     let heard = heard(blueprint, origins, widths);

@@ -66,7 +66,7 @@ impl Checks<'_> {
             return None;
         };
         let law = (rework.share.get(), rework.at_most.get());
-        Some(Loop::between((entry, sender), self.blueprint, law))
+        Some(Loop::between(entry, sender, self.blueprint, law.0, law.1))
     }
 
     /// Of two loops one is in the other, or they have nothing in common.

@@ -28,11 +28,7 @@ pub(super) struct Loop {
 
 impl Loop {
     /// The loop of a workflow without copies from `entry` to `sender`.
-    pub(crate) fn between(
-        (entry, sender): (u16, u16),
-        blueprint: &Blueprint,
-        (share, at_most): (f64, u32),
-    ) -> Self {
+    pub(crate) fn between(entry: u16, sender: u16, blueprint: &Blueprint, share: f64, at_most: u32) -> Self {
         let ancestors = blueprint.ancestors();
         let is_behind = |step: &u16| *step == entry || ancestors[usize::from(*step)].contains(entry);
         let before = ancestors[usize::from(sender)].with(sender);
@@ -70,7 +66,7 @@ impl Unrolling {
 
     fn with_repetitions(self, own: &Loop) -> Unrolling {
         let ends = (self.first(own.entry), self.first(own.sender));
-        let own = Loop::between(ends, &self.blueprint, (own.share, own.at_most));
+        let own = Loop::between(ends.0, ends.1, &self.blueprint, own.share, own.at_most);
         let passes = Passes::of(&self.blueprint, own);
         let steps = passes.order.iter().map(|(step, pass)| passes.copy(&self.blueprint, *step, *pass));
         let origins = passes.order.iter().map(|(step, _)| self.origins[usize::from(*step)]).collect();

@@ -156,8 +156,7 @@ pub(super) fn workflows(
     let needs: Vec<Needs> = needs.collect();
     let holds = held(file, &workflow.holds, "workload.workflow.holds", findings);
     // What is done again has the work of the first time, and holds the same.
-    let reads =
-        reads(&blueprint, (&origins, &widths), |step| &workflow.step[order.places[usize::from(step)]]);
+    let reads = reads(&blueprint, &origins, &widths, |step| &workflow.step[order.places[usize::from(step)]]);
     let needs = origins.iter().map(|origin| needs[usize::from(*origin)].clone()).collect();
     Some(Workflows { blueprint, gates, steps: laws, steps_of_kinds, reads, needs, holds })
 }

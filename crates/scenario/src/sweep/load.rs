@@ -160,13 +160,14 @@ impl LoadedSweep {
         &self,
         loaded: &Loaded,
         topology: usize,
-        bottleneck: (&ResourceLoad, f64),
+        bottleneck: &ResourceLoad,
+        cpu_s: f64,
     ) -> Vec<DefaultValue> {
         let Some(swept) = &self.checked.swept else {
-            return defaults(&self.document, loaded, topology, bottleneck);
+            return defaults(&self.document, loaded, topology, bottleneck, cpu_s);
         };
         let document = self.document.with(&swept.axes.settings(&self.value_indices(0)), &OF_THE_WHOLE);
-        defaults(&document, loaded, topology, bottleneck)
+        defaults(&document, loaded, topology, bottleneck, cpu_s)
     }
 
     /// The `--set` overrides, such as `agent.send=1ms`. Sizes, seed and replicates are left out, since charts show them

@@ -64,9 +64,8 @@ fn kind_named(name: &str) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use ceiling_core::kernel::{SimDuration, SimTime};
-    use ceiling_core::metrics::*;
-
     use ceiling_core::metrics::MetricKey;
+    use ceiling_core::metrics::*;
 
     use super::*;
     use crate::experiment::start::Start;
@@ -159,7 +158,8 @@ mod tests {
         for at in 0..whole.len() {
             for damage in [&[0][..], &[1], &[0x7f], &[0xff], &huge_length] {
                 if let Some(run) = decoded_run(&[&whole[..at], damage, &whole[at + 1..]].concat()) {
-                    let mut values = MetricKey::ALL.iter().filter_map(|metric| run.summary.figures.value(*metric));
+                    let mut values =
+                        MetricKey::ALL.iter().filter_map(|metric| run.summary.figures.value(*metric));
                     assert!(values.all(f64::is_finite));
                 }
             }

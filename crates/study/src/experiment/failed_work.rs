@@ -11,7 +11,9 @@ const RATIO_MIN: f64 = 0.01;
 /// The workflows that were not completed.
 #[derive(Clone, Copy, Debug)]
 pub struct FailedWork {
+    /// The fraction that was lost in crashes.
     pub lost_ratio: f64,
+    /// The fraction that was abandoned.
     pub given_up_ratio: f64,
 }
 

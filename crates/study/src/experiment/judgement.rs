@@ -27,9 +27,13 @@ const BACKLOG_RATIO_MAX: f64 = 0.05;
 /// The runs of one topology at one size.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample<'a> {
+    /// The model that was run.
     pub scenario: &'a Model,
+    /// The index of the topology.
     pub topology: usize,
+    /// The number of agents.
     pub agent_count: u32,
+    /// The replicates.
     pub runs: &'a [RunResult],
     /// The throughput per agent of the smallest swarm, if it was run. A limit on efficiency needs it.
     pub solo_throughput_hz: Option<f64>,
@@ -38,8 +42,11 @@ pub struct Sample<'a> {
 /// The verdict on a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Support {
+    /// All limits and demands hold.
     Supported,
+    /// A limit or a demand is violated.
     Unsupported,
+    /// The runs do not decide.
     Unknown,
 }
 
@@ -69,17 +76,20 @@ pub enum Doubt {
 /// The position of a metric relative to its limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
+    /// The limit holds.
     Holds,
     /// The mean breaks the limit, but chance may explain that.
     Borderline,
     /// Only an upper bound of a utilization breaks the limit.
     Unknown,
+    /// The limit is exceeded.
     Broken,
 }
 
 /// One limit with the value of its metric.
 #[derive(Clone, Debug)]
 pub struct LimitCheck {
+    /// The limit that was checked.
     pub limit: Limit,
     /// For a utilization, the value at the peak of the phases and after lasting faults.
     pub value: Estimate,
@@ -93,6 +103,7 @@ pub struct LimitCheck {
 pub struct Judgement {
     /// The demands of the scenario that the work does not meet, the most serious first.
     pub violations: Vec<Violation>,
+    /// The reason why the runs do not decide, if any.
     pub doubt: Option<Doubt>,
     /// The limits whose metrics the runs have.
     pub checks: Vec<LimitCheck>,
@@ -128,6 +139,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
 }
 
 impl Judgement {
+    /// Whether the size is supported.
     pub fn support(&self) -> Support {
         if !self.violations.is_empty() || self.first(Standing::Broken).is_some() {
             Support::Unsupported

@@ -16,6 +16,7 @@ use crate::analysis::Precision;
 impl CellResult {
     /// Whether the interval of every mean that is asked for is narrow enough. An unstable cell has no means, so more
     /// replicates would not help.
+    #[doc(hidden)]
     pub fn meets(&self, precision: &Precision) -> bool {
         self.status() == RunStatus::Unstable
             || Precision::METRICS.iter().all(|metric| precision.is_met(&self.figures(*metric)))

@@ -33,6 +33,7 @@ impl CellResult {
 
     /// The same cell as it is for one kind of work or phase, in the order of [`ceiling_model::workload::WorkloadPlan::groups`]:
     /// with its latencies alone.
+    #[doc(hidden)]
     pub fn of_group(&self, group: usize) -> CellResult {
         let mut cell = self.clone();
         for run in &mut cell.runs {
@@ -42,6 +43,7 @@ impl CellResult {
     }
 
     /// Whether any task arrived in any of its runs. Without arrivals a run is complete, but has no figures.
+    #[doc(hidden)]
     pub fn has_arrivals(&self) -> bool {
         self.runs.iter().any(|run| run.summary.counts.released > 0)
     }
@@ -59,11 +61,13 @@ impl CellResult {
 
     /// How busy the busiest resource of a sort was, with its 95 % interval; `None` if the cell is unstable or any run
     /// lacks it.
+    #[doc(hidden)]
     pub fn busy_share(&self, sort: &str) -> Option<Estimate> {
         self.estimate_of_resource(sort, |load| Some(load.busy_ratio))
     }
 
     /// The mean wait for a unit of a resource that work holds, in seconds, with its 95 % interval.
+    #[doc(hidden)]
     pub fn wait_for(&self, sort: &str) -> Option<Estimate> {
         self.estimate_of_resource(sort, |load| load.wait_s)
     }

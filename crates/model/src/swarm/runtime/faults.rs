@@ -18,6 +18,7 @@ use self::stops::Stops;
 use super::decisions::Decisions;
 use super::engine::Engine;
 use super::messaging::Messaging;
+use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
     AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Message, Party, Ports, Recorder,
@@ -116,7 +117,7 @@ impl Faults {
         let agent =
             matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_)).then_some(AgentId(fault.entity));
         let stations = agent.map_or(vec![StationId(fault.entity)], |agent| vec![agent.inbox(), agent.mind()]);
-        let provider = run.decisions.calls.get_mut().map(|calls| calls.provider_mut());
+        let provider = run.decisions.calls.get_mut().map(CallClient::provider_mut);
         match *effect {
             FaultEffect::Crash { keeps_work } if begins => {
                 stations.iter().for_each(|station| self.stops.stop(run, *station, keeps_work));
@@ -124,7 +125,7 @@ impl Faults {
                     .then(|| agent.map_or(Crash::OfCoordinator(stations[0]), Crash::OfAgent));
             }
             FaultEffect::Crash { .. } => {
-                stations.iter().for_each(|station| self.stops.restart(run, *station))
+                stations.iter().for_each(|station| self.stops.restart(run, *station));
             }
             FaultEffect::Slow(speed) => {
                 let factor = if begins { speed } else { 1.0 / speed };

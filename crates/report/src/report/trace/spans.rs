@@ -72,7 +72,7 @@ fn service(trace: &Trace, job: &ServedJob) -> String {
 }
 
 fn root(task: &CompletedTask, run: u64) -> Value {
-    let mut span = base(task, run, 1, "task", CLIENT, (task.released_at, task.completed_at));
+    let mut span = base(task, run, 1, "task", CLIENT, task.released_at, task.completed_at);
     let mut attributes = vec![text("ceiling.task", &address(task.task))];
     // Whoever asks again when it has its answer holds a conversation.
     attributes
@@ -86,7 +86,7 @@ fn span(trace: &Trace, task: &CompletedTask, job: &ServedJob, number: u64, names
         job.occupation == Occupation::Decision && trace.station(job.station).starts_with("mind ");
     let (name, kind) =
         if is_decision { ("chat".to_owned(), CLIENT) } else { (trace.occupation(job.occupation), INTERNAL) };
-    let mut span = base(task, names.run, number, &name, kind, (job.began_at, job.ended_at));
+    let mut span = base(task, names.run, number, &name, kind, job.began_at, job.ended_at);
     span["parentSpanId"] = json!(span_id(1));
     let mut attributes = vec![json!({
         "key": "ceiling.wait_s", "value": { "doubleValue": (job.began_at - job.arrived_at).as_s() },
@@ -115,7 +115,8 @@ fn base(
     number: u64,
     name: &str,
     kind: u32,
-    (from, until): (SimTime, SimTime),
+    from: SimTime,
+    until: SimTime,
 ) -> Value {
     let at = |instant: SimTime| (EPOCH_NS + instant.as_ns()).to_string();
     let TaskAddress { client, number: of_client } = task.task;

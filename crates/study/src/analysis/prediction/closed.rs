@@ -33,8 +33,7 @@ pub(super) fn approximation(
     mix: Mix,
 ) -> Option<Approximation> {
     let bottlenecks = bottlenecks(scenario, topology, agent_count)?;
-    let runs =
-        bottlenecks.iter().map(|bottleneck| of_run(scenario, topology, (agent_count, mix), bottleneck));
+    let runs = bottlenecks.iter().map(|bottleneck| of_run(scenario, topology, agent_count, mix, bottleneck));
     let runs = runs.collect::<Option<Vec<Approximation>>>()?;
     let mean_of =
         |value: &dyn Fn(&Prediction) -> f64| mean(runs.iter().map(|run| (value(&run.prediction), 1.0)));
@@ -51,7 +50,8 @@ pub(super) fn approximation(
 fn of_run(
     scenario: &Scenario,
     topology: &Topology,
-    (agent_count, mix): (u32, Mix),
+    agent_count: u32,
+    mix: Mix,
     bottleneck: &Bottleneck,
 ) -> Option<Approximation> {
     let cycle = Cycle::of(scenario, topology, bottleneck, mix)?;

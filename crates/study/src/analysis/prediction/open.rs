@@ -24,7 +24,7 @@ pub(super) fn approximation(
 ) -> Option<Approximation> {
     let rate_hz = scenario.workload.arrivals.rate_hz(agent_count)?;
     let runs = stations(scenario, topology, agent_count)?;
-    let keeps_up = |run: &OfRun| agents_keep_up(scenario, topology, agent_count, rate_hz, (run, 0.0));
+    let keeps_up = |run: &OfRun| agents_keep_up(scenario, topology, agent_count, rate_hz, run, 0.0);
     if !runs.iter().all(keeps_up) {
         return None;
     }
@@ -55,7 +55,8 @@ fn agents_keep_up(
     topology: &Topology,
     agent_count: u32,
     rate_hz: f64,
-    (run, wait_s): (&OfRun, f64),
+    run: &OfRun,
+    wait_s: f64,
 ) -> bool {
     let cycle =
         run.iter().find_map(|station| Cycle::of(scenario, topology, station, Mix::Dealt(agent_count)));
@@ -102,7 +103,7 @@ pub(in crate::analysis) fn is_surely_steady(
     station_load(&runs, agent_count, rate_hz) < 1.0
         && runs.iter().all(|run| {
             let wait_s = WAIT_MARGIN * run.iter().map(wait_s).sum::<f64>();
-            run.len() == 1 && agents_keep_up(scenario, topology, agent_count, rate_hz, (run, wait_s))
+            run.len() == 1 && agents_keep_up(scenario, topology, agent_count, rate_hz, run, wait_s)
         })
 }
 

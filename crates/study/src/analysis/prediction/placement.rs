@@ -30,7 +30,7 @@ pub fn excess_of_placement(
     replicate: u32,
 ) -> Option<f64> {
     let load = |seed| load_of_placement(scenario, topology, agent_count, seed);
-    own_and_mean(scenario, topology, (agent_count, replicate), load).map(|(own, mean)| own - mean)
+    own_and_mean(scenario, topology, agent_count, replicate, load).map(|(own, mean)| own - mean)
 }
 
 /// How much busier the busiest coordinator of a replicate is for its placement.
@@ -56,7 +56,7 @@ impl Excess {
                 let station = topology.coordination.bottleneck(&scenario.costs, source, agent_count, seed)?;
                 station.agent_counts.into_iter().max().map(f64::from)
             };
-            let (own, mean) = own_and_mean(scenario, topology, (agent_count, replicate), largest)?;
+            let (own, mean) = own_and_mean(scenario, topology, agent_count, replicate, largest)?;
             Some(Excess::Agents(own / mean))
         };
         match is_of_tasks_alone(scenario) {
@@ -81,7 +81,8 @@ impl Excess {
 fn own_and_mean(
     scenario: &Scenario,
     topology: &Topology,
-    (agent_count, replicate): (u32, u32),
+    agent_count: u32,
+    replicate: u32,
     figure: impl Fn(u64) -> Option<f64>,
 ) -> Option<(f64, f64)> {
     let draw_count = topology.coordination.draws_of_placement(agent_count);

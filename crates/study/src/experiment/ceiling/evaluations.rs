@@ -229,7 +229,7 @@ impl<'a> Evaluations<'a> {
                     let further = self.further_runs(&scenario, one, replicate_count)?;
                     self.done[place].runs.extend(further);
                 }
-                None => self.add(&scenario, (value, agent_count), replicate_count)?,
+                None => self.add(&scenario, value, agent_count, replicate_count)?,
             }
         }
         Ok(&self.done[place].runs[..replicate_count as usize])
@@ -239,7 +239,8 @@ impl<'a> Evaluations<'a> {
     fn add(
         &mut self,
         scenario: &Model,
-        (value, agent_count): (f64, u32),
+        value: f64,
+        agent_count: u32,
         replicate_count: u32,
     ) -> Result<(), Halt> {
         let is_chosen = self.settled_length(value, agent_count).is_none();

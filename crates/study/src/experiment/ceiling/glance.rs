@@ -53,7 +53,7 @@ impl Evaluations<'_> {
         let latency_s =
             followed.filter_map(|run| run.figures.value(MetricKey::TaskLatencyMean)).reduce(f64::min)?;
         let (before, within) = LATENCY_COUNTS;
-        let glance = Length::of_window((before * latency_s, within * latency_s), 0.0, whole.as_s());
+        let glance = Length::of_window(before * latency_s, within * latency_s, 0.0, whole.as_s());
         let share = self.length(scenario, value, agent_count).share;
         let is_long = share * self.volume(value, agent_count)?.event_count >= LONG_EVENT_COUNT;
         (is_long && latency_s > 0.0 && glance.share <= share / 2.0).then_some(glance)

@@ -145,7 +145,7 @@ impl Length {
     }
 
     /// Runs with this warm-up, window and drain, of a scenario whose own last `whole_s`.
-    pub(super) fn of_window((warm_up_s, window_s): (f64, f64), drain_s: f64, whole_s: f64) -> Length {
+    pub(super) fn of_window(warm_up_s: f64, window_s: f64, drain_s: f64, whole_s: f64) -> Length {
         let [duration, warm_up, drain] =
             [warm_up_s + window_s, warm_up_s, drain_s].map(SimDuration::from_s).map(Some);
         let share = (warm_up_s + window_s) / whole_s;
@@ -241,8 +241,7 @@ impl LengthChoice<'_> {
         }
         let window_s = window_s(warm_up_s);
         let knows_tail = self.references.iter().any(|run| is_followed(run));
-        let length =
-            Length::of_window((warm_up_s, window_s), if knows_tail { 0.0 } else { window_s }, whole_s);
+        let length = Length::of_window(warm_up_s, window_s, if knows_tail { 0.0 } else { window_s }, whole_s);
         let is_too_short = precise_s > 2.0 * own_s
             || bias(given_s, own_s) > TOLERATED_BIAS_MAX.max(bias(warm_up_s, window_s));
         (length.share <= SHORTER_RATIO_MAX || is_too_short).then_some(length)

@@ -17,18 +17,22 @@ const EXTRAPOLATED_FACTOR_MAX: f64 = 1.1;
 
 /// A cell with its judgement.
 pub struct SizeJudgement<'a> {
+    /// The runs at this size.
     pub cell: &'a CellResult,
+    /// The verdict on them.
     pub judgement: Judgement,
 }
 
 /// The judgements of one topology, by ascending size.
 pub struct SupportedSizes<'a> {
+    /// The verdict on each size.
     pub all: Vec<SizeJudgement<'a>>,
     /// The first and the last index of the first unbroken run of supported sizes.
     range: Option<(usize, usize)>,
 }
 
 impl SizeJudgement<'_> {
+    /// The number of agents.
     pub fn agent_count(&self) -> u32 {
         self.cell.cell.agent_count
     }

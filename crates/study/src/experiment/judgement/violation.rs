@@ -36,6 +36,7 @@ const HUNG_CLIENT_TOLERANCE: f64 = 0.1;
 
 /// A demand that is not met.
 #[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "the comment of each variant describes its fields")]
 pub enum Violation {
     /// A component is down or faulty for good, which stops this fraction of the work, if that is known.
     Outage { target: FaultTarget, is_down: bool, from: SimDuration, stopped_ratio: Option<f64> },

@@ -5,6 +5,7 @@ use ceiling_core::metrics::{RunCounts, TimeWeightedLevel};
 
 use crate::swarm::books::balance;
 use crate::swarm::runtime::accounting::poll_spans::Growth;
+use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::runtime::engine::{Engine, locks};
 use crate::swarm::state::busiest::BusyStation;
 use crate::swarm::state::crew::CrewsOfAgents;
@@ -67,7 +68,7 @@ pub(super) fn close<P: Ports>(fabric: Fabric<P>) -> Result<Remains<P::Recorder>,
     engine.tasks.iter_mut().for_each(|task| task.charge(until, Part::WaitForAgent));
     in_progress(&engine.tasks, &engine.workflows).for_each(|task| engine.recorder.on_censored(until, task));
     let plant = engine.plant.close(now, CrewsOfAgents { teams: &teams, speeds: engine.agents.speeds() })?;
-    let provider = decisions.calls.get_mut().map(|calls| calls.provider_mut());
+    let provider = decisions.calls.get_mut().map(CallClient::provider_mut);
     Ok(Remains {
         busiest: engine
             .plant

@@ -71,7 +71,7 @@ pub struct TraceEntry {
 pub struct TracedDecision {
     /// When it was made.
     pub at: SimTime,
-    /// Who made it.
+    /// The agent that made it.
     pub agent: AgentId,
     /// Whose outcome was tried, and whether that helped.
     pub reused: Option<(AgentId, bool)>,
@@ -80,7 +80,7 @@ pub struct TracedDecision {
 /// A task that was completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CompletedTask {
-    /// Which one.
+    /// The task.
     pub task: TaskAddress,
     /// When it was released.
     pub released_at: SimTime,

@@ -19,7 +19,7 @@ pub struct TraceOrder {
     pub followed: Option<TaskAddress>,
     /// Whether the first that was lost is found, and not the slowest that was completed.
     pub finds_lost: bool,
-    /// Jobs are logged that were served at some time from the one instant to the other.
+    /// The interval in which jobs are logged.
     pub span: (SimTime, SimTime),
     /// The most jobs that are logged.
     pub job_count_max: usize,
@@ -31,9 +31,9 @@ pub struct TraceLog {
     order: TraceOrder,
     /// What the present event is about.
     present: Option<EventSubject>,
-    /// Of the followed task and its steps, by place in the table of tasks.
+    /// Of the followed task and its steps, by slot in the table of tasks.
     accounts: BTreeMap<u32, Vec<TraceEntry>>,
-    /// When messages under way left their sender, by place in the table of jobs.
+    /// When messages under way left their sender, by slot in the table of jobs.
     sent_at: BTreeMap<usize, SimTime>,
     /// The followed task, or the slowest.
     pub completed: Option<CompletedTask>,
@@ -45,7 +45,7 @@ pub struct TraceLog {
     pub tasks: Vec<CompletedTask>,
     /// The jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
-    /// Jobs that were too many.
+    /// The number of jobs beyond `job_count_max`.
     pub left_out_count: u64,
 }
 

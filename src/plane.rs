@@ -1,0 +1,30 @@
+//! Simulate a coordination or learning strategy of your own.
+//!
+//! A *plane* is such a strategy. A [`Coordination`] plane decides which agent gets a task and which messages that
+//! takes. A [`Learning`] plane decides how the outcome of one agent reaches the others. The simulator calls the plane
+//! when something has happened, and the plane acts through the [`Fabric`]. It has no clock or queue of its own.
+//!
+//! A [`Simulation`] runs a plane on the workload of a scenario. The built-in topologies get the same tasks, so the
+//! results are directly comparable:
+//!
+//! ```
+#![doc = include_str!("../examples/own_plane.rs")]
+//! ```
+
+#[doc(inline)]
+pub use ceiling_core::kernel::{SimDuration, SimTime};
+#[doc(inline)]
+pub use ceiling_core::metrics::{Figures, MetricKey, RunStatus, RunSummary};
+#[doc(inline)]
+pub use ceiling_core::random::{Address, ChaCha8Rng, Purpose};
+#[doc(inline)]
+pub use ceiling_model::learning::None as NoLearning;
+#[doc(inline)]
+pub use ceiling_model::swarm::{
+    AgentId, Coordination, Costs, Discipline, Fabric, Kind, Learning, Message, Owner, Packet, Party, Ports,
+    Problem, Readiness, StationId, StationShape, Tag, Task, TaskId, Timer,
+};
+#[doc(inline)]
+pub use ceiling_scenario::Model;
+#[doc(inline)]
+pub use ceiling_sim::{RunError, Simulation};
