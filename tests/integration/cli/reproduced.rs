@@ -191,7 +191,7 @@ fn a_partial_folder_is_compared_and_completed_and_report_names_what_it_lacks() {
 fn a_page_omits_a_missing_chart_and_rejects_a_wrong_one() {
     let topologies =
         r#"[{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]"#;
-    let sandbox = Sandbox::with(&format!("agents = [2, 4]\nduration = \"60 s\"\ntopology = {topologies}\n"));
+    let sandbox = Sandbox::with(format!("agents = [2, 4]\nduration = \"60 s\"\ntopology = {topologies}\n"));
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
     sandbox.write("out/ceiling.svg", "<svg/>");
     assert!(sandbox.ceiling(&["report", "out"]).refusal().contains("ceiling.svg: it is not as the run"));
