@@ -64,7 +64,7 @@ impl Results {
                 let runs = self.runs(cells, searched);
                 Ok(self.study.files_of_runs(&runs, precision.as_ref(), memory_bytes_max())?.0)
             }
-            Found::Ceilings(rows) => self.study.files_of_search(&self.search_topologies(rows)),
+            Found::Ceilings(rows) => self.study.files_of_search(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 self.study.files_of_explanation(&self.cells(cells), sensitivities.as_deref())
             }
@@ -76,7 +76,7 @@ impl Results {
             Found::Runs { cells, searched, .. } => {
                 run_tables(&self.runs(cells, searched), memory_bytes_max())
             }
-            Found::Ceilings(rows) => ceiling_tables(&self.search_topologies(rows)),
+            Found::Ceilings(rows) => ceiling_tables(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 explanation_tables(&self.cells(cells), sensitivities.as_deref())
             }
@@ -91,7 +91,7 @@ impl Results {
         match &self.found {
             Found::Runs { cells, searched, .. } => run_answers(&self.runs(cells, searched)),
             Found::Ceilings(rows) => {
-                let table = ceiling_table(&self.search_topologies(rows));
+                let table = ceiling_table(&self.ceilings(rows));
                 let sentences = table.lines().take_while(|line| !line.is_empty());
                 sentences.map(|line| format!("{line}\n")).collect()
             }
@@ -113,7 +113,7 @@ impl Results {
                 let answers = run_answers(&runs);
                 if answers.is_empty() { runs.table() } else { format!("{answers}\n{}", runs.table()) }
             }
-            Found::Ceilings(rows) => ceiling_table(&self.search_topologies(rows)),
+            Found::Ceilings(rows) => ceiling_table(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 let study = self.cells(cells);
                 match sensitivities {

@@ -202,7 +202,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("", "1/3", &[
         concat!(
             r#"expect += { says = "Work is fast", why = "Nothing is full", topology = "drawn", metric = "task latency", "#,
-            r#"aggregation = "$(mean|p50|p90|p99|max)", $(at_least|at_most|above|below) = "$(1..9) s" }"#,
+            r#"aggregation = "$(mean|p50|p90|p95|p99|max)", $(at_least|at_most|above|below) = "$(1..9) s" }"#,
         ),
     ]),
     extra("", "1/2 workload.kind !preempts", &[

@@ -84,7 +84,7 @@ impl Shown {
         match Notation::from_marks(number) {
             Notation::Plain => self.has_plain = true,
             Notation::Doubtful(mark) if self.doubtful.is_none() => {
-                self.doubtful = Some((number.to_owned(), mark))
+                self.doubtful = Some((number.to_owned(), mark));
             }
             notation => self.seen.add(notation),
         }
