@@ -28,6 +28,7 @@
 
 #[cfg(feature = "cli")]
 #[doc(hidden)]
+#[allow(rustdoc::invalid_html_tags, reason = "the comments of options are help texts, with placeholders")]
 pub mod cli;
 #[doc(hidden)]
 mod compat;

@@ -226,7 +226,7 @@ fn the_clock_on_the_wall_is_read_by_the_command_alone() {
 
 #[test]
 fn files_are_touched_where_they_may_be() {
-    let may = ["tables", "scenario", "report", "cli"];
+    let may = ["tables", "scenario", "charts", "report", "cli"];
     let words = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];
     assert_none(lines_with(&words, |file| file.folder().is_some_and(|folder| may.contains(&folder))));
 }

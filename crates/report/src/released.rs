@@ -20,7 +20,10 @@ pub struct Study<'a> {
     pub cells: &'a [CellResult],
 }
 
-#[expect(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
+#[expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "a method path is not generic over the lifetime"
+)]
 impl<'a> Study<'a> {
     pub fn with_current<T>(&self, call: impl FnOnce(&current::Study<'_>) -> T) -> T {
         call(&current::Study { loaded: &self.loaded.convert(), cells: self.cells })

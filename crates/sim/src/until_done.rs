@@ -37,7 +37,7 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
 }
 
 /// Whether a run is unstable because its work can never finish, and not because of its budget. Only such a run reports
-/// more than the one event that [`until_done`] leaves to the others.
+/// more than the one event that `until_done` leaves to the others.
 pub fn is_stuck(scenario: &Model, run: &RunSummary) -> bool {
     run.status == RunStatus::Unstable && scenario.lasts_until_done() && run.counts.events > 1
 }

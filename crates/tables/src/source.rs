@@ -97,7 +97,7 @@ impl From<io::Error> for SourceError {
     }
 }
 
-/// Opens a file for [`TraceReader::from_reader`](ceiling_model::workload::trace::TraceReader::from_reader) or
+/// Opens a file for `TraceReader::from_reader` or
 /// [`read_cells`](super::column::read_cells).
 ///
 /// # Errors

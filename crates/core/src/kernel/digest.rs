@@ -39,6 +39,7 @@ impl Digest {
     }
 
     /// The hash of all words so far.
+    #[inline]
     pub fn value(&self) -> u64 {
         let mixed = folded_product(self.fold ^ FACTOR_FOLD, self.turn ^ FACTOR_TURN);
         folded_product(mixed ^ self.turn, SINGLE) ^ self.fold

@@ -32,26 +32,31 @@ impl SimTime {
     pub const MAX: SimTime = SimTime(i64::MAX as u64);
 
     /// The instant `ns` nanoseconds after the start.
+    #[inline]
     pub const fn from_ns(ns: u64) -> Self {
         SimTime(ns)
     }
 
     /// Nanoseconds since the start.
+    #[inline]
     pub const fn as_ns(self) -> u64 {
         self.0
     }
 
     /// Seconds since the start, for output and statistics.
+    #[inline]
     pub fn as_s(self) -> f64 {
         self.0 as f64 / NS_PER_S as f64
     }
 
     /// How long after `earlier` this is; zero if it is not after it.
+    #[inline]
     pub const fn since(self, earlier: SimTime) -> SimDuration {
         SimDuration(self.0.saturating_sub(earlier.0))
     }
 
     /// This instant, limited to the closed interval `[lower, upper]`.
+    #[inline]
     pub fn clamp_to(self, lower: SimTime, upper: SimTime) -> SimTime {
         SimTime(self.0.clamp(lower.0, upper.0))
     }
@@ -64,22 +69,26 @@ impl SimDuration {
     pub const MAX: SimDuration = SimDuration(i64::MAX as u64);
 
     /// `ns` nanoseconds.
+    #[inline]
     pub const fn from_ns(ns: u64) -> Self {
         SimDuration(ns)
     }
 
     /// `us` microseconds.
+    #[inline]
     pub const fn from_us(us: u64) -> Self {
         SimDuration(us * 1_000)
     }
 
     /// `ms` milliseconds.
+    #[inline]
     pub const fn from_ms(ms: u64) -> Self {
         SimDuration(ms * 1_000_000)
     }
 
     /// `seconds`, rounded to the nearest nanosecond. Negative, not-a-number and infinite values are
     /// clamped into `[0, SimDuration::MAX]`: a sampler's far tail must not wrap around.
+    #[inline]
     pub fn from_s(seconds: f64) -> Self {
         let ns = seconds * NS_PER_S as f64 + 0.5;
         // `as` saturates and maps not-a-number to zero.
@@ -87,31 +96,37 @@ impl SimDuration {
     }
 
     /// Nanoseconds.
+    #[inline]
     pub const fn as_ns(self) -> u64 {
         self.0
     }
 
     /// Seconds, for output and statistics.
+    #[inline]
     pub fn as_s(self) -> f64 {
         self.0 as f64 / NS_PER_S as f64
     }
 
     /// Whether this is no time at all.
+    #[inline]
     pub const fn is_zero(self) -> bool {
         self.0 == 0
     }
 
     /// This length `factor` times, `None` beyond [`SimDuration::MAX`].
+    #[inline]
     pub fn checked_mul(self, factor: u64) -> Option<SimDuration> {
         self.0.checked_mul(factor).filter(|ns| *ns <= Self::MAX.0).map(SimDuration)
     }
 
     /// This length minus `other`; zero if `other` is longer.
+    #[inline]
     pub const fn saturating_sub(self, other: SimDuration) -> SimDuration {
         SimDuration(self.0.saturating_sub(other.0))
     }
 
     /// This length times a non-negative factor, rounded to the nearest nanosecond.
+    #[inline]
     pub fn scaled(self, factor: f64) -> SimDuration {
         SimDuration(((self.0 as f64 * factor + 0.5) as u64).min(Self::MAX.0))
     }
@@ -119,12 +134,14 @@ impl SimDuration {
 
 impl Add<SimDuration> for SimTime {
     type Output = SimTime;
+    #[inline]
     fn add(self, duration: SimDuration) -> SimTime {
         SimTime(self.0.saturating_add(duration.0))
     }
 }
 
 impl AddAssign<SimDuration> for SimTime {
+    #[inline]
     fn add_assign(&mut self, duration: SimDuration) {
         *self = *self + duration;
     }
@@ -134,6 +151,7 @@ impl Sub for SimTime {
     type Output = SimDuration;
     /// # Panics
     /// If `earlier` is after `self`: time does not run backwards, so that is a bug of the caller.
+    #[inline]
     fn sub(self, earlier: SimTime) -> SimDuration {
         assert!(earlier.0 <= self.0, "an interval ends before it begins");
         SimDuration(self.0 - earlier.0)
@@ -142,12 +160,14 @@ impl Sub for SimTime {
 
 impl Add for SimDuration {
     type Output = SimDuration;
+    #[inline]
     fn add(self, other: SimDuration) -> SimDuration {
         SimDuration(self.0.saturating_add(other.0))
     }
 }
 
 impl AddAssign for SimDuration {
+    #[inline]
     fn add_assign(&mut self, other: SimDuration) {
         *self = *self + other;
     }

@@ -44,16 +44,19 @@ impl TimeWeightedLevel {
     }
 
     /// The level now.
+    #[inline]
     pub fn level(&self) -> u64 {
         self.level
     }
 
     /// Time average over the window, up to the last change.
+    #[inline]
     pub fn mean(&self, window: Window) -> f64 {
         self.area as f64 / window.length().as_ns() as f64
     }
 
     /// Time average over the window, if the level stays as it is until the end of it.
+    #[inline]
     pub fn mean_to_the_end(&self, window: Window) -> f64 {
         let closes_at = window.closes_at();
         let rest_ns = window.overlap_ns(self.changed_at.min(closes_at), closes_at);
@@ -62,6 +65,7 @@ impl TimeWeightedLevel {
     }
 
     /// The largest level that lasted for any time within the window.
+    #[inline]
     pub fn max(&self) -> u64 {
         self.level_max
     }
@@ -105,11 +109,13 @@ impl BinnedLevel {
     }
 
     /// Raises (or, with a negative amount, lowers) the level at `now`.
+    #[inline]
     pub fn change(&mut self, now: SimTime, amount: i64) {
         self.set(now, self.level.saturating_add_signed(amount));
     }
 
     /// Time average in each bin, once the run has ended at `now`.
+    #[inline]
     pub fn means(&mut self, now: SimTime) -> Vec<f64> {
         self.set(now, self.level);
         self.areas.iter().map(|area| *area as f64 / self.bin.as_ns() as f64).collect()

@@ -49,27 +49,32 @@ impl Timeline {
     }
 
     /// Records a change in the busy cores and waiting jobs of a coordinator.
+    #[inline]
     pub fn change_coordinator(&mut self, now: SimTime, busy_cores: i64, waiting_jobs: i64) {
         self.busy_cores.change(now, busy_cores);
         self.waiting_jobs.change(now, waiting_jobs);
     }
 
     /// Records the begin (+1) or end (−1) of a mind's decision.
+    #[inline]
     pub fn change_minds(&mut self, now: SimTime, busy_minds: i64) {
         self.busy_minds.change(now, busy_minds);
     }
 
     /// Records the release of a workflow.
+    #[inline]
     pub fn count_released(&mut self, now: SimTime) {
         self.in_progress.change(now, 1);
     }
 
     /// Records a workflow that ends without being completed.
+    #[inline]
     pub fn count_lost(&mut self, now: SimTime) {
         self.in_progress.change(now, -1);
     }
 
     /// Records the completion of a workflow.
+    #[inline]
     pub fn count_completed(&mut self, now: SimTime) {
         self.in_progress.change(now, -1);
         let index = (now.as_ns() / self.bin.as_ns()) as usize;

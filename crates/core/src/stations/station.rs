@@ -50,16 +50,19 @@ impl Station {
     }
 
     /// Jobs present: waiting and in service.
+    #[inline]
     pub fn level(&self) -> u32 {
         self.level
     }
 
     /// Jobs that wait for a core.
+    #[inline]
     pub fn waiting_count(&self) -> u32 {
         self.waiting_count
     }
 
     /// Busy cores, those between two jobs included.
+    #[inline]
     pub fn busy_cores(&self) -> u32 {
         self.busy_cores
     }
@@ -89,6 +92,7 @@ impl Station {
     }
 
     /// Adds a job like [`Station::arrive`], but behind another that waits, or before all.
+    #[inline]
     pub fn arrive_behind(
         &mut self,
         now: SimTime,
@@ -164,6 +168,7 @@ impl Station {
     ///
     /// # Panics
     /// If the job is in service.
+    #[inline]
     pub fn leave(&mut self, now: SimTime, job: JobId, jobs: &mut impl VisitTable, window: Window) {
         let visit = jobs.visit_mut(job);
         assert!(!visit.is_in_service(), "only a job that waits can leave the queue");
@@ -174,17 +179,20 @@ impl Station {
     }
 
     /// Removes and returns the first link of the queue, if its job has left.
+    #[inline]
     pub fn unlink_left(&mut self, jobs: &mut impl VisitTable) -> Option<JobId> {
         let has_left = self.head != JobId::NONE && jobs.visit(self.head).has_left;
         if has_left { self.unlink_first(jobs) } else { None }
     }
 
     /// The first job that waits.
+    #[inline]
     pub fn first_waiting(&self) -> Option<JobId> {
         (self.head != JobId::NONE).then_some(self.head)
     }
 
     /// Takes all free cores out of use, so that what comes waits. Returns how many: [`Station::take_turn`] frees each.
+    #[inline]
     pub fn block(&mut self) -> u32 {
         let blocked_count = self.cores - self.busy_cores;
         self.busy_cores = self.cores;
@@ -192,6 +200,7 @@ impl Station {
     }
 
     /// Stops a job in service, which keeps its core. Returns how much of its demand is left.
+    #[inline]
     pub fn interrupt(
         &mut self,
         now: SimTime,
@@ -207,6 +216,7 @@ impl Station {
     }
 
     /// Goes on with a job that was interrupted. Returns when it departs.
+    #[inline]
     pub fn go_on(
         &mut self,
         now: SimTime,
@@ -233,6 +243,7 @@ impl Station {
 
     /// Adds the stay of a job that is still here at the end of the run. Call it once for every such
     /// job, then [`Station::close`].
+    #[inline]
     pub fn cut_off(&mut self, now: SimTime, job: JobId, jobs: &impl VisitTable, window: Window) {
         let visit = jobs.visit(job);
         self.integrals.add_stay(visit.arrived_at, now, window);
@@ -245,6 +256,7 @@ impl Station {
     ///
     /// # Errors
     /// If the integrals contradict each other.
+    #[inline]
     pub fn close(&mut self, now: SimTime, window: Window) -> Result<StationAccount, StationError> {
         self.change_level(now, self.level, window);
         self.integrals.close(self.cores, window)

@@ -21,16 +21,19 @@ impl Window {
     }
 
     /// The first instant that is measured.
+    #[inline]
     pub fn opens_at(self) -> SimTime {
         self.opens_at
     }
 
     /// The first instant that is measured no more.
+    #[inline]
     pub fn closes_at(self) -> SimTime {
         self.closes_at
     }
 
     /// How long is measured.
+    #[inline]
     pub fn length(self) -> SimDuration {
         self.closes_at - self.opens_at
     }

@@ -17,20 +17,24 @@ pub struct Costs {
 
 impl Costs {
     /// Whether nothing costs any CPU.
+    #[inline]
     pub fn are_zero(&self) -> bool {
         [self.send, self.handle, self.cpu_per_kib, self.step_cpu].into_iter().all(SimDuration::is_zero)
     }
 
     /// CPU to send a message of `bytes` at a station whose sending costs `send`.
+    #[inline]
     pub fn sending(&self, send: SimDuration, bytes: u32) -> SimDuration {
         send + self.bytes(bytes)
     }
 
     /// CPU to handle a message of `bytes` at a station whose handling costs `handle`.
+    #[inline]
     pub fn handling(&self, handle: SimDuration, bytes: u32) -> SimDuration {
         handle + self.bytes(bytes)
     }
 
+    #[inline]
     fn bytes(&self, bytes: u32) -> SimDuration {
         SimDuration::from_ns(self.cpu_per_kib.as_ns() * u64::from(bytes) / 1024)
     }

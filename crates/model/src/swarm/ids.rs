@@ -24,16 +24,19 @@ pub enum Party {
 
 impl AgentId {
     /// Place in tables of agents.
+    #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 
     /// The station that handles the agent's messages.
+    #[inline]
     pub const fn inbox(self) -> StationId {
         StationId(2 * self.0)
     }
 
     /// The station at which it decides.
+    #[inline]
     pub const fn mind(self) -> StationId {
         StationId(2 * self.0 + 1)
     }
@@ -44,11 +47,13 @@ impl TaskId {
     pub const NONE: TaskId = TaskId(u32::MAX);
 
     /// Place in the table of tasks.
+    #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 
     /// Whether this names a task.
+    #[inline]
     pub fn is_some(self) -> bool {
         self != TaskId::NONE
     }
@@ -60,6 +65,7 @@ impl StationId {
     pub const CLIENT: StationId = StationId(u32::MAX);
 
     /// Place in the table of stations.
+    #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize
     }

@@ -16,6 +16,7 @@ impl Kind {
     pub const COUNT: usize = 32;
 
     /// Place in tables of kinds.
+    #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -30,6 +31,7 @@ impl Tag {
     pub const NONE: Tag = Tag(u32::MAX);
 
     /// The attached word, if there is one.
+    #[inline]
     pub fn get(self) -> Option<u32> {
         (self != Tag::NONE).then_some(self.0)
     }
@@ -78,6 +80,7 @@ impl Message {
     }
 
     /// A length as messages carry it; what is longer than 4 GiB counts as 4 GiB.
+    #[inline]
     pub fn length(bytes: Bytes) -> u32 {
         u32::try_from(bytes.get()).unwrap_or(u32::MAX)
     }

@@ -51,6 +51,7 @@ impl Part {
     ];
 
     /// Whether coordination latency is without it.
+    #[inline]
     pub fn is_outside_coordination(self) -> bool {
         matches!(self, Part::Decide | Part::WaitForAgent | Part::Human | Part::Provider)
     }
@@ -85,6 +86,7 @@ pub(super) struct Tokens {
 }
 
 impl Tokens {
+    #[inline]
     pub(super) fn total(self) -> u64 {
         u64::from(self.input) + u64::from(self.output)
     }
@@ -92,6 +94,7 @@ impl Tokens {
 
 impl Work {
     /// The tokens of a solution from scratch.
+    #[inline]
     pub(super) fn own_tokens(&self) -> Tokens {
         Tokens { input: self.input_tokens, output: self.output_tokens }
     }
@@ -187,22 +190,26 @@ impl Task {
     }
 
     /// How its agent sees its problem.
+    #[inline]
     pub fn view(&self) -> View {
         self.view
     }
 
     /// From now on its problem is seen in this way, with this signature.
+    #[inline]
     pub(super) fn see(&mut self, view: View, signature: Signature) {
         (self.view, self.work.problem.signature) = (view, signature);
     }
 
     /// Whether anybody has begun with the workflow, or the task alone, that it is of.
+    #[inline]
     pub fn has_begun(&self) -> bool {
         let parts = [Part::Decide, Part::Human, Part::Provider];
         self.before().is_some() || parts.into_iter().any(|part| self.parts_ns[part as usize] > 0)
     }
 
     /// The task of a later step of the same workflow: it carries on the account of this one.
+    #[inline]
     pub(super) fn followed_by(&self, step: u16, work: Work) -> Self {
         let task = Task::new(work, self.released_at, self.client, self.number);
         let (workflow, before) = (self.workflow, self.step);
@@ -212,6 +219,7 @@ impl Task {
     }
 
     /// Takes over the account of another step of the same workflow.
+    #[inline]
     pub(super) fn carry_on(&mut self, other: &Task) {
         self.accounted_until = other.accounted_until;
         self.parts_ns = other.parts_ns;
@@ -228,45 +236,54 @@ impl Task {
     }
 
     /// The agent that executes it, once one does.
+    #[inline]
     pub fn agent(&self) -> Option<AgentId> {
         (self.agent != Task::NOBODY).then_some(self.agent)
     }
 
+    #[inline]
     pub(super) fn let_go(&mut self) {
         self.agent = Task::NOBODY;
     }
 
+    #[inline]
     pub(super) fn set_agent(&mut self, agent: AgentId) {
         self.agent = agent;
     }
 
     /// Its client, or [`Task::NO_CLIENT`].
+    #[inline]
     pub fn client(&self) -> u32 {
         self.client
     }
 
     /// Which step of its workflow it is; none of a workflow before its first, and of a task alone.
+    #[inline]
     pub fn step(&self) -> Option<u16> {
         (self.step != Task::ENTRY).then_some(self.step.into())
     }
 
     /// The step whose account it carries on, if there is one.
+    #[inline]
     pub(super) fn before(&self) -> Option<u16> {
         (self.before != Task::ENTRY).then_some(self.before.into())
     }
 
     /// Which of its client's tasks it is, or which arrival of the open process, from zero.
+    #[inline]
     pub fn number(&self) -> u32 {
         self.number
     }
 
     /// It is passed on without any work.
+    #[inline]
     pub(super) fn skip_work(&mut self) {
         self.work.solve = SimDuration::ZERO;
         (self.work.input_tokens, self.work.output_tokens) = (0, 0);
     }
 
     /// Notes the tokens that its decision took.
+    #[inline]
     pub(super) fn spend_tokens(&mut self, decision: &Decision, reuse_output_tokens: u32) {
         let (is_reused, is_solved) = (decision.reused.is_some(), decision.solve_began_at.is_some());
         Tokens { input: self.work.input_tokens, output: self.work.output_tokens } =
@@ -274,6 +291,7 @@ impl Task {
     }
 
     /// Up to when the latency has been accounted for.
+    #[inline]
     pub fn accounted_until(&self) -> SimTime {
         self.accounted_until
     }
@@ -284,6 +302,7 @@ impl Task {
     }
 
     /// Nanoseconds of latency that are coordination.
+    #[inline]
     pub fn coordination_ns(&self) -> u64 {
         Part::ALL
             .iter()
@@ -318,6 +337,7 @@ impl Tasks {
     }
 
     /// Ends a task. It can be looked at until its place is used again.
+    #[inline]
     pub(super) fn end(&mut self, task: TaskId) -> &Task {
         assert!(self.is_present[task.index()], "a task ends once");
         self.is_present[task.index()] = false;
@@ -326,38 +346,45 @@ impl Tasks {
     }
 
     /// Tasks in the table now.
+    #[inline]
     pub(super) fn count(&self) -> usize {
         self.table.count()
     }
 
     /// Hints that a task is needed soon.
+    #[inline]
     pub(super) fn prefetch(&self, task: TaskId) {
         if let Some(task) = self.table.get(task.index()) {
             prefetch_whole(task);
         }
     }
 
+    #[inline]
     pub(super) fn get(&self, task: TaskId) -> &Task {
         &self.table[task.index()]
     }
 
+    #[inline]
     pub(super) fn get_mut(&mut self, task: TaskId) -> &mut Task {
         &mut self.table[task.index()]
     }
 
     /// By place: whether a task is there that has been released.
+    #[inline]
     pub(super) fn released(&self) -> Vec<bool> {
         let all = self.table.iter().zip(&self.is_present);
         all.map(|(task, is_present)| *is_present && task.is_released).collect()
     }
 
     /// The same, to be changed.
+    #[inline]
     pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Task> {
         let all = self.table.iter_mut().zip(&self.is_present);
         all.filter(|(_, present)| **present).map(|(task, _)| task)
     }
 
     /// All tasks that are there.
+    #[inline]
     pub(super) fn iter(&self) -> impl Iterator<Item = &Task> {
         self.table.iter().zip(&self.is_present).filter(|(_, present)| **present).map(|(task, _)| task)
     }

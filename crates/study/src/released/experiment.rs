@@ -27,7 +27,10 @@ impl<'a> Plan<'a> {
         Ok(Plan { scenario, cells: current::Plan::new(&scenario.convert(), names)?.cells })
     }
 
-    #[expect(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
+    #[expect(
+        clippy::redundant_closure_for_method_calls,
+        reason = "a method path is not generic over the lifetime"
+    )]
     pub fn run_count(&self) -> usize {
         self.with_current(|plan| plan.run_count())
     }

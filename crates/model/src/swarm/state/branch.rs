@@ -29,11 +29,13 @@ impl Branch {
     const PARTS: [Part; 4] = [Part::StationWait, Part::StationService, Part::Wire, Part::Retry];
 
     /// Whose it is.
+    #[inline]
     pub(in crate::swarm) fn parent(&self) -> TaskId {
         self.parent
     }
 
     /// Charges the time since the last charge to `part`.
+    #[inline]
     pub(in crate::swarm) fn charge(&mut self, until: SimTime, part: Part) {
         if until > self.accounted_until {
             let place = Branch::PARTS.iter().position(|own| *own == part);
@@ -44,6 +46,7 @@ impl Branch {
     }
 
     /// Each part with its nanoseconds.
+    #[inline]
     pub(in crate::swarm) fn parts(&self) -> impl Iterator<Item = (Part, u64)> {
         Branch::PARTS.into_iter().zip(self.parts_ns)
     }
@@ -59,22 +62,26 @@ impl TaskId {
     }
 
     /// Whether this names a branch of a task, or the span of a poll.
+    #[inline]
     pub(in crate::swarm) fn is_branch(self) -> bool {
         self.is_some() && self.0 & TaskId::BRANCH != 0
     }
 
+    #[inline]
     fn branch_index(self) -> usize {
         (self.0 & !TaskId::BRANCH) as usize
     }
 }
 
 impl Branches {
+    #[inline]
     pub(in crate::swarm) fn insert(&mut self, parent: TaskId, now: SimTime) -> TaskId {
         let branch = Branch { parent, accounted_until: now, parts_ns: [0; Branch::PARTS.len()] };
         let index = self.table.insert(branch);
         TaskId(index | TaskId::BRANCH)
     }
 
+    #[inline]
     pub(in crate::swarm) fn remove(&mut self, branch: TaskId) -> Branch {
         let index = branch.branch_index();
         let ended = self.table[index];
@@ -84,15 +91,18 @@ impl Branches {
         ended
     }
 
+    #[inline]
     pub(in crate::swarm) fn get(&self, branch: TaskId) -> &Branch {
         &self.table[branch.branch_index()]
     }
 
+    #[inline]
     pub(in crate::swarm) fn get_mut(&mut self, branch: TaskId) -> &mut Branch {
         &mut self.table[branch.branch_index()]
     }
 
     /// All branches that are there.
+    #[inline]
     pub(in crate::swarm) fn iter(&self) -> impl Iterator<Item = &Branch> {
         self.table.iter().filter(|branch| branch.parent.is_some())
     }

@@ -37,11 +37,13 @@ pub(crate) enum Stage {
 
 impl Stage {
     /// Whether the job is a decision, or what it needs: no CPU of a plane's is spent on it.
+    #[inline]
     pub(crate) fn is_decision(self) -> bool {
         matches!(self, Stage::Deciding | Stage::Calling | Stage::Holding)
     }
 
     /// Whether the job stays at a station.
+    #[inline]
     pub(crate) fn is_at_station(self) -> bool {
         match self {
             Stage::Sending | Stage::Handling | Stage::Serving => true,
@@ -52,6 +54,7 @@ impl Stage {
     }
 
     /// Whether a job is in the place.
+    #[inline]
     fn is_present(self) -> bool {
         !matches!(self, Stage::Free | Stage::Void)
     }
@@ -72,6 +75,7 @@ const _: () = assert!(size_of::<Job>() == 64, "a job fills one cache line");
 
 impl Job {
     /// Moves the job to `stage`, in which it waits for a retry. Returns the number of the failed attempt, from 0.
+    #[inline]
     pub(in crate::swarm) fn await_retry(&mut self, stage: Stage) -> u16 {
         self.stage = stage;
         let attempt = self.attempt;
@@ -80,6 +84,7 @@ impl Job {
     }
 
     /// The station at which the job stays, if its stage says that it does.
+    #[inline]
     pub(in crate::swarm) fn station(&self) -> StationId {
         match (self.stage, self.message.from) {
             (Stage::Sending, Party::Station(sender)) => sender,
@@ -103,6 +108,7 @@ impl Jobs {
     }
 
     /// Jobs in the table now.
+    #[inline]
     pub(in crate::swarm) fn count(&self) -> usize {
         self.table.count()
     }
@@ -129,6 +135,7 @@ impl Jobs {
     }
 
     /// Moves a job to another place, since an event or a queue still names the present one.
+    #[inline]
     pub(in crate::swarm) fn leave_behind(&mut self, job: JobId) -> JobId {
         let entry = self.table[job.index()];
         self.table[job.index()].stage = Stage::Void;
@@ -143,6 +150,7 @@ impl Jobs {
     }
 
     /// Frees a place that nothing names any more, if it is void. Returns whether it was.
+    #[inline]
     pub(in crate::swarm) fn free_void(&mut self, job: JobId) -> bool {
         let is_void = self.table[job.index()].stage == Stage::Void;
         if is_void {
@@ -154,32 +162,38 @@ impl Jobs {
     }
 
     /// Hints that a job is needed soon.
+    #[inline]
     pub(in crate::swarm) fn prefetch(&self, job: JobId) {
         if let Some(entry) = self.table.get(job.index()) {
             prefetch_read(entry);
         }
     }
 
+    #[inline]
     pub(in crate::swarm) fn get(&self, job: JobId) -> &Job {
         &self.table[job.index()]
     }
 
+    #[inline]
     pub(in crate::swarm) fn get_mut(&mut self, job: JobId) -> &mut Job {
         &mut self.table[job.index()]
     }
 
     /// Places of the table, free ones included.
+    #[inline]
     pub(in crate::swarm) fn place_count(&self) -> usize {
         self.table.len()
     }
 
     /// The job in a place, if one is there.
+    #[inline]
     pub(in crate::swarm) fn at(&self, place: usize) -> Option<(JobId, Job)> {
         let job = self.table[place];
         job.stage.is_present().then(|| (JobId::from_index(place as u32), job))
     }
 
     /// All jobs that are there, with their ids.
+    #[inline]
     pub(in crate::swarm) fn iter(&self) -> impl Iterator<Item = (JobId, &Job)> {
         let numbered = self.table.iter().enumerate();
         let present = numbered.filter(|(_, job)| job.stage.is_present());
@@ -188,10 +202,12 @@ impl Jobs {
 }
 
 impl VisitTable for Jobs {
+    #[inline]
     fn visit(&self, job: JobId) -> &Visit {
         &self.table[job.index()].visit
     }
 
+    #[inline]
     fn visit_mut(&mut self, job: JobId) -> &mut Visit {
         &mut self.table[job.index()].visit
     }
@@ -205,6 +221,7 @@ impl Message {
     }
 
     /// The call at `provider` by which `task` is decided, as a job.
+    #[inline]
     pub(in crate::swarm) fn call(task: TaskId, provider: StationId, tag: Tag) -> Message {
         Message { tag, ..Message::new(Party::Client, provider, task, 0, Kind(0)) }
     }

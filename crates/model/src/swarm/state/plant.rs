@@ -83,16 +83,19 @@ impl Plant {
     }
 
     /// Inboxes and minds, those of gates included, coordinators, stores, the provider, and what work holds.
+    #[inline]
     pub(in crate::swarm) fn station_count(&self) -> usize {
         self.members.len() + self.of_planes.len()
     }
 
     /// How many kinds of things work holds.
+    #[inline]
     pub(in crate::swarm) fn resource_count(&self) -> usize {
         self.resource_names.len()
     }
 
     /// Agents and gates.
+    #[inline]
     pub(in crate::swarm) fn member_count(&self) -> u32 {
         self.members.len() as u32 / 2
     }
@@ -104,52 +107,62 @@ impl Plant {
     }
 
     /// Which gate the people of a station are at.
+    #[inline]
     pub(in crate::swarm) fn gate_index(&self, station: StationId) -> usize {
         station.index() / 2 - self.agent_count as usize
     }
 
     /// Whether anybody coordinates.
+    #[inline]
     pub(in crate::swarm) fn has_coordinators(&self) -> bool {
         self.coordinator_count > 0
     }
 
     /// The station of the coordinator at `index`.
+    #[inline]
     pub(in crate::swarm) fn coordinator(&self, index: usize) -> StationId {
         StationId((self.members.len() + index) as u32)
     }
 
     /// The station of the store at `index`.
+    #[inline]
     pub(in crate::swarm) fn store(&self, index: usize) -> StationId {
         self.coordinator(self.coordinator_count + index)
     }
 
     /// The station of the provider, if there is one.
+    #[inline]
     pub(in crate::swarm) fn provider(&self) -> StationId {
         self.store(self.store_count)
     }
 
     /// The station of the resource at `index`.
+    #[inline]
     pub(in crate::swarm) fn resource(&self, index: usize) -> StationId {
         StationId((self.station_count() - self.resource_count() + index) as u32)
     }
 
     /// Which resource's units a station has, if it has any.
+    #[inline]
     pub(in crate::swarm) fn resource_index(&self, station: StationId) -> Option<usize> {
         let index = station.index().checked_sub(self.station_count() - self.resource_count())?;
         (index < self.resource_count()).then_some(index)
     }
 
     /// Which coordinator a station is, if it is one.
+    #[inline]
     pub(in crate::swarm) fn coordinator_index(&self, station: StationId) -> Option<usize> {
         self.plane_index(station).filter(|index| *index < self.coordinator_count)
     }
 
     /// Which of the planes' stations it is, if it is one: the coordinators come first.
+    #[inline]
     pub(super) fn plane_index(&self, station: StationId) -> Option<usize> {
         station.index().checked_sub(self.members.len())
     }
 
     /// CPU of a station to send a message, lengths aside; `None`: as at an inbox.
+    #[inline]
     pub(in crate::swarm) fn send_of(&self, station: StationId) -> Option<SimDuration> {
         self.of_planes[self.plane_index(station)?].shape.send
     }
@@ -181,6 +194,7 @@ impl Plant {
     }
 
     /// Whether a job that came now would be served at once.
+    #[inline]
     pub(in crate::swarm) fn has_free_core(&self, station: StationId) -> bool {
         let cores = self.plane_index(station).map_or(1, |index| self.of_planes[index].shape.cores);
         self.load(station).busy_cores < i64::from(cores)
@@ -197,6 +211,7 @@ impl Plant {
     }
 
     /// Hints that a member's station is needed soon.
+    #[inline]
     pub(in crate::swarm) fn prefetch(&self, station: StationId) {
         if let Some(station) = self.members.get(station.index()) {
             prefetch_read(station);
@@ -241,6 +256,7 @@ impl Plant {
     }
 
     /// A job that waits leaves its station.
+    #[inline]
     pub(in crate::swarm) fn leave(&mut self, now: SimTime, station: StationId, job: JobId) {
         let window = self.window;
         if let (LineMut::Fifo(line), jobs) = self.line(station) {
@@ -273,6 +289,7 @@ impl Plant {
     }
 
     /// Books the departure from a shared station, if the announcement of `incarnation` is still valid.
+    #[inline]
     pub(in crate::swarm) fn depart_shared(
         &mut self,
         now: SimTime,
@@ -287,6 +304,7 @@ impl Plant {
     }
 
     /// The next departure from a shared station.
+    #[inline]
     pub(in crate::swarm) fn next_shared(&mut self, station: StationId) -> Option<(SimTime, Event)> {
         match self.line(station) {
             (LineMut::Shared(line), _) => Self::announcement(line, station),
@@ -323,10 +341,12 @@ impl Plant {
     }
 
     /// Whether the station of a member is its inbox, and not its mind.
+    #[inline]
     pub(super) fn is_inbox(&self, station: StationId) -> bool {
         station.0.is_multiple_of(2)
     }
 
+    #[inline]
     fn announcement(line: &ProcessorSharing, station: StationId) -> Option<(SimTime, Event)> {
         let (at, incarnation) = line.next_departure()?;
         Some((at, Event::ShareServed { station, epoch: incarnation }))
