@@ -2,8 +2,8 @@
 
 use std::io::Write as _;
 
-use ceiling_outcome::{ContextHash, Outcome as _, OutcomePacket, PacketParts, Signature};
 use ceiling_core::random::mixed;
+use ceiling_outcome::{ContextHash, Outcome as _, OutcomePacket, PacketParts, Signature};
 use postgres::{Client, NoTls};
 use transports::{Result, Transport, connect};
 

@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use ceiling_outcome::{Adjustment, Policy, SharedRouter, Synthesis};
 use ceiling_core::random::mixed;
+use ceiling_outcome::{Adjustment, Policy, SharedRouter, Synthesis};
 use transports::{Result, Transport, connect};
 
 use crate::told;

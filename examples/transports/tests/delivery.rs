@@ -3,9 +3,7 @@
 use std::thread;
 use std::time::Duration;
 
-use ceiling_outcome::{
-    ContextHash, Outcome as _, OutcomePacket, PacketParts, Policy, Signature,
-};
+use ceiling_outcome::{ContextHash, Outcome as _, OutcomePacket, PacketParts, Policy, Signature};
 use transports::{Transport, connect};
 
 const CONTEXT: &str =
