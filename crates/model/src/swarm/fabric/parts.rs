@@ -65,7 +65,7 @@ pub struct FabricParts<P: Ports> {
     pub kinds: Vec<(u8, bool)>,
     /// Where the work comes from.
     pub workload: P::Workload,
-    /// Who watches.
+    /// The recorder that measures the run.
     pub recorder: P::Recorder,
 }
 

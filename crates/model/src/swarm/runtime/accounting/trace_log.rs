@@ -31,7 +31,7 @@ pub struct TraceLog {
     order: TraceOrder,
     /// What the present event is about.
     present: Option<EventSubject>,
-    /// Of the followed task and its steps, by slot in the table of tasks.
+    /// The trace entries of the followed task and its steps, by task slot.
     accounts: BTreeMap<u32, Vec<TraceEntry>>,
     /// When messages under way left their sender, by slot in the table of jobs.
     sent_at: BTreeMap<usize, SimTime>,
