@@ -8,7 +8,7 @@
 //! | simulate a coordination or learning strategy of your own | [`plane`] |
 //! | share outcomes between real agents | [`outcome`] |
 //!
-//! Each of these modules begins with an example. `docs/scenarios.md` in the repository describes the scenario format.
+//! Each of these modules begins with an example. `docs/reference/scenarios.md` in the repository describes the scenario format.
 //!
 //! # Features
 //!

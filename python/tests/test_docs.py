@@ -1,4 +1,4 @@
-"""What docs/python.md shows works as it stands there, from its first block to its last."""
+"""What docs/how-to/use-python.md shows works as it stands there, from its first block to its last."""
 
 import re
 import subprocess
@@ -9,7 +9,7 @@ ROOT = Path(__file__).parents[2]
 
 
 def test_every_block_runs(starter: Path, tmp_path: Path) -> None:
-    page = (ROOT / "docs/python.md").read_text()
+    page = (ROOT / "docs/how-to/use-python.md").read_text()
     blocks = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
     assert len(blocks) >= 6
     lines = "".join(blocks).splitlines(keepends=True)

@@ -109,7 +109,7 @@ pub(super) enum Verb {
     },
     /// Make a scenario of what a system recorded: traces, transcripts, job logs, load tests.
     #[command(
-        after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\nwrites mine.toml with the times of mine.csv, and says how well it forecasts the last third\nof the record.\n\nThen:\n  ceiling find mine.toml\nsearches how many agents that system carries. More: docs/import.md"
+        after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\nwrites mine.toml with the times of mine.csv, and says how well it forecasts the last third\nof the record.\n\nThen:\n  ceiling find mine.toml\nsearches how many agents that system carries. More: docs/how-to/import-your-system.md"
     )]
     Import(super::import::ImportOptions),
     /// Run twice, on one and on several threads and with cells in the opposite order, and compare.
@@ -124,7 +124,7 @@ pub(super) enum Verb {
     Fuzz(super::fuzz::FuzzOptions),
     /// Hold results against a baseline, run by run, and fail if something got worse.
     #[command(
-        after_help = "Example:\n  ceiling compare baseline results/hub_ceiling --max-increase 3%\nfails with exit code 98 if a metric got worse by more than 3 %, and 97 if there is\nnothing to compare with. What it does in CI: docs/ci.md"
+        after_help = "Example:\n  ceiling compare baseline results/hub_ceiling --max-increase 3%\nfails with exit code 98 if a metric got worse by more than 3 %, and 97 if there is\nnothing to compare with. What it does in CI: docs/how-to/compare-in-ci.md"
     )]
     Compare(super::compare::CompareOptions),
     /// Compute one cell of a scenario, for batch systems: `merge` puts cells together.
@@ -220,7 +220,7 @@ pub(super) struct RunOptions {
     #[arg(long)]
     pub(super) verbose: bool,
     /// Have the runs computed on the Dask cluster with this scheduler, such as tcp://10.0.0.5:8786. It takes the Python
-    /// package: docs/python.md
+    /// package: docs/how-to/use-python.md
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["precision", "list_cells", "dry_run"])]
     pub(super) dask: Option<String>,
     /// Print the cells that would be run, in their order, and end.

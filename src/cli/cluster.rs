@@ -68,7 +68,7 @@ pub(super) fn compute(
     let Remote { cluster, address, interrupt, folder, is_quiet } = *remote;
     let cluster = cluster.ok_or_else(|| {
         Failure::usage("this `ceiling` cannot reach a Dask cluster: that takes the one of the Python package")
-            .help("`pip install '.[dask]'`, or compute cells one by one: docs/batch.md")
+            .help("`pip install '.[dask]'`, or compute cells one by one: docs/how-to/run-on-a-cluster.md")
     })?;
     let failed = |message: String| {
         Failure::input_output(format!("{address}: {message}"))

@@ -84,7 +84,12 @@ fn exchanges(block: &str) -> Vec<(String, String)> {
 #[test]
 #[ignore = "needs bash and GNU sed"]
 fn the_commands_of_a_page_print_what_is_shown_with_tools() {
-    for page in ["docs/ci.md", "docs/import.md", "docs/pages.md", "docs/tracing.md"] {
+    for page in [
+        "docs/how-to/compare-in-ci.md",
+        "docs/how-to/import-your-system.md",
+        "docs/how-to/share-a-report.md",
+        "docs/how-to/follow-one-task.md",
+    ] {
         let folder = folder();
         let consoles = blocks(page).into_iter().filter(|block| block.language == "console");
         for (typed, shown) in consoles.flat_map(|block| exchanges(&block.text)) {
@@ -100,7 +105,7 @@ fn the_commands_of_a_page_print_what_is_shown_with_tools() {
 
 /// The first YAML block of the page is the workflow, the second is for GitLab.
 fn yaml(index: usize) -> YamlOwned {
-    let block = blocks_in("docs/ci.md", "yaml").swap_remove(index);
+    let block = blocks_in("docs/how-to/compare-in-ci.md", "yaml").swap_remove(index);
     YamlOwned::load_from_str(&block).expect("it is YAML").remove(0)
 }
 
@@ -160,7 +165,7 @@ fn the_page_on_ci_tells_the_exit_codes() {
     let codes =
         Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("exit-codes").output().expect("the program starts");
     let known = String::from_utf8_lossy(&codes.stdout).into_owned();
-    let page = fs::read_to_string(of_package("docs/ci.md")).expect("the page");
+    let page = fs::read_to_string(of_package("docs/how-to/compare-in-ci.md")).expect("the page");
     let told = page.lines().filter_map(|line| line.strip_prefix("| ")?.split_once(' '));
     let told: Vec<&str> = told.map(|(code, _)| code).filter(|code| code.parse::<u8>().is_ok()).collect();
     assert!(told.contains(&"98"), "{told:?}");

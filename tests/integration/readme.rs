@@ -20,7 +20,7 @@ fn printed(arguments: &[&str]) -> String {
 
 #[test]
 fn their_tables_are_those_of_the_results() {
-    assert!(text("docs/ceilings.md").contains(&text("results/hub_ceiling_ceilings/table.txt")));
+    assert!(text("docs/explanation/ceilings.md").contains(&text("results/hub_ceiling_ceilings/table.txt")));
     let printed = text("results/coordination_ceiling/table.txt");
     let (screen, _) = printed.split_once("`--verbose`").expect("the short output comes first");
     assert!(text("README.md").contains(screen), "README.md shows\n{screen}");
@@ -30,7 +30,7 @@ fn their_tables_are_those_of_the_results() {
 fn the_scenario_is_the_one_that_init_writes() {
     let starter = text("crates/report/src/session/starter.toml");
     let shown = starter.split_once("\n\n").expect("a head and a body").1;
-    assert!(text("docs/scenarios.md").contains(shown));
+    assert!(text("docs/reference/scenarios.md").contains(shown));
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn mistakes_are_told_as_shown() {
     assert_eq!(checked.status.code(), Some(65));
     let told = String::from_utf8(checked.stderr).expect("it speaks UTF-8");
     let told: Vec<&str> = told.lines().map(str::trim_end).collect();
-    assert!(text("docs/scenarios.md").contains(told.join("\n").trim_end()), "{}", told.join("\n"));
+    assert!(text("docs/reference/scenarios.md").contains(told.join("\n").trim_end()), "{}", told.join("\n"));
 }
 
 #[test]
@@ -60,7 +60,10 @@ fn the_commands_name_what_is_there() {
     ] {
         assert!(of_package(path).exists(), "{path}");
     }
-    assert!(text("docs/traces.md").contains("ceiling run scenarios/azure_replay.toml --trace "));
+    assert!(
+        text("docs/how-to/replay-a-request-log.md")
+            .contains("ceiling run scenarios/azure_replay.toml --trace ")
+    );
     assert!(text(".ci/run").contains("\ncargo test\n"));
 }
 
@@ -84,7 +87,7 @@ fn names(page: &str) -> impl Iterator<Item = &str> {
 
 #[test]
 fn every_metric_is_defined() {
-    let page = text("docs/model.md");
+    let page = text("docs/explanation/model.md");
     let list = printed(&["list", "metrics"]);
     let metrics =
         list.lines().filter_map(|line| line.strip_prefix("  ")?.split_once(" [").map(|parts| parts.0));
@@ -110,7 +113,8 @@ fn every_scenario_is_listed() {
 
 /// All pages of the package.
 pub(crate) fn pages() -> Vec<PathBuf> {
-    let folders = ["", "docs", "scenarios", "results"].map(of_package);
+    let folders = ["", "docs", "docs/how-to", "docs/reference", "docs/explanation", "scenarios", "results"]
+        .map(of_package);
     let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).expect("the folder is there"));
     let paths = entries.map(|entry| entry.expect("it can be read").path());
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()

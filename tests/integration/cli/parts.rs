@@ -314,7 +314,7 @@ fn scripts(document: &str) -> [(&'static str, &'static str, String, u32); 2] {
 #[test]
 #[ignore = "needs bash"]
 fn the_commands_of_the_document_compute_all_cells_with_tools() {
-    let document = fs::read_to_string(shipped("docs/batch.md")).expect("it is there");
+    let document = fs::read_to_string(shipped("docs/how-to/run-on-a-cluster.md")).expect("it is there");
     for (shell, variable, script, last) in scripts(&document) {
         let sandbox = Sandbox::with("");
         sandbox.ceiling(&["init", "--force"]).data();

@@ -3,7 +3,7 @@
 //! Charts show it dashed beside the simulation. It is computed from the stations that the plane states, from the means
 //! of the workload, and from the means and variances of the demands. If stations of one kind divide the swarm, their
 //! throughputs are added; if the division is random, the runs are averaged. Scenarios for which it does not hold have
-//! no prediction: docs/theory.md has the list.
+//! no prediction: docs/explanation/theory.md has the list.
 
 mod client;
 mod closed;
