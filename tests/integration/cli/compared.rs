@@ -86,6 +86,24 @@ fn a_higher_demand_of_the_hub_is_a_regression_and_other_threads_are_identical() 
 }
 
 #[test]
+fn p95_is_compared_unless_the_baseline_is_older_than_the_metric() {
+    let sandbox = with_baseline();
+    run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
+    let options = ["--max-increase", "1%", "--metric", "p95 coordination latency"];
+    assert_eq!(compare(&sandbox, "slower", &options).code, Some(98));
+
+    // Version 0.1.0 wrote the same columns without the last two.
+    let runs = fs::read_to_string(sandbox.path("base/runs.csv")).expect("results");
+    let header = runs.lines().next().expect("a header");
+    assert!(header.ends_with(",task_latency_s_p95,coordination_latency_s_p95"), "{header}");
+    let older = runs.lines().map(|line| format!("{}\n", line.rsplitn(3, ',').last().expect("columns")));
+    change_runs(&sandbox, "base", &older.collect::<String>());
+    let output = compare(&sandbox, "slower", &options);
+    assert_eq!(output.code, Some(97), "{}", output.stderr);
+    assert!(output.stderr.contains("coordination_latency_s_p95"), "{}", output.stderr);
+}
+
+#[test]
 fn what_has_no_baseline_says_why_and_what_to_do() {
     let sandbox = with_baseline();
     run(&sandbox, "seed", &["--seed", "2"]);

@@ -31,6 +31,7 @@ mod memory;
 mod out_folder;
 mod overwriting;
 mod parts;
+mod percentiles;
 mod pipes;
 mod precise;
 mod reproduced;

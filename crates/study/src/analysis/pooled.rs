@@ -96,12 +96,18 @@ impl<'a> Pooled<'a> {
     /// of figures that are derived from them run by run are right.
     pub fn values(&mut self, seed: u64) -> Vec<f64> {
         let (values, estimate) = (self.pseudo_values(), self.estimate(seed));
-        let of_values = Estimate::of(&values).and_then(|estimate| estimate.half_width);
-        let widening = match (estimate.half_width, of_values) {
-            (Some(half_width), Some(of_values)) if of_values > 0.0 => half_width / of_values,
-            _ => 1.0,
+        let Some(half_width) = estimate.half_width else { return values };
+        let scaled = |values: &[f64], center: f64| {
+            let own = Estimate::of(values)?.half_width.filter(|own| *own > TIE_RATIO * center.abs())?;
+            Some(values.iter().map(|value| estimate.mean + half_width / own * (value - center)).collect())
         };
-        values.into_iter().map(|value| estimate.mean + widening * (value - estimate.mean)).collect()
+        let centered = |values: Vec<f64>| scaled(&values, mean_and_error(&values).0);
+        // With tied observations, all pseudo-values can be equal although the percentile is uncertain. The percentiles
+        // of the single runs then give the spread, or the run numbers if those are equal too.
+        scaled(&values, estimate.mean)
+            .or_else(|| centered(self.parts.iter().map(|part| part.own_s).collect()))
+            .or_else(|| centered((0..values.len()).map(|run| run as f64).collect()))
+            .unwrap_or(values)
     }
 
     /// The percentile of all runs but one.
@@ -166,6 +172,9 @@ impl<'a> Pooled<'a> {
 
 /// Excesses closer to zero than this are zero: they are differences of whole numbers and products.
 const ROUNDING: f64 = 1e-6;
+
+/// Values whose interval is narrower than this fraction of their mean differ only by rounding.
+const TIE_RATIO: f64 = 1e-12;
 
 /// The value rounded to seven digits.
 fn decimal(value: f64) -> f64 {
