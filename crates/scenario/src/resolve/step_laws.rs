@@ -10,11 +10,20 @@ use crate::file::ScenarioFile;
 use crate::file::workflow::WorkflowFile;
 use crate::files::ScenarioFiles;
 
+/// Maps the steps of an expanded workflow to the steps of the file.
+#[derive(Clone, Copy)]
+pub(crate) struct StepSources<'a> {
+    /// The index in the file of each step, in topological order.
+    pub(crate) file_indices: &'a [usize],
+    /// For each expanded step, the index in `file_indices` of the step that it copies.
+    pub(crate) origins: &'a [u16],
+}
+
 /// The law of each step.
 pub(crate) fn laws(
     file: &ScenarioFile,
     workflow: &WorkflowFile,
-    places: (&[usize], &[u16]),
+    sources: StepSources<'_>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Vec<TaskLaw> {
@@ -22,7 +31,7 @@ pub(crate) fn laws(
         file,
         workflow,
         OwnWork { solve: &None, input: &None, output: &None },
-        places,
+        sources,
         findings,
         files,
     )
@@ -34,11 +43,11 @@ pub(super) fn laws_beside(
     file: &ScenarioFile,
     workflow: &WorkflowFile,
     of_kind: OwnWork<'_>,
-    (places, origins): (&[usize], &[u16]),
+    sources: StepSources<'_>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Vec<TaskLaw> {
-    let laws = places.iter().map(|place| {
+    let laws = sources.file_indices.iter().map(|place| {
         let step = &workflow.step[*place];
         let gate = workflow.gate.iter().enumerate().find(|(_, gate)| step.gate.as_ref() == Some(&gate.name));
         if let Some((place, gate)) = gate {
@@ -49,5 +58,5 @@ pub(super) fn laws_beside(
         law_of(&file.workload, own.or(of_kind), correlation, &format!("{STEP}[{place}]"), findings, files)
     });
     let laws: Vec<TaskLaw> = laws.collect();
-    origins.iter().map(|origin| laws[usize::from(*origin)].clone()).collect()
+    sources.origins.iter().map(|origin| laws[usize::from(*origin)].clone()).collect()
 }

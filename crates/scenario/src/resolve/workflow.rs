@@ -14,7 +14,7 @@ use super::kinds::entries;
 use super::multiplying::{Multiplied, multiplied};
 use super::reading::reads;
 use super::rework::unrolled;
-use super::step_laws::{laws, laws_beside};
+use super::step_laws::{StepSources, laws, laws_beside};
 use super::workload::OwnWork;
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
@@ -139,12 +139,13 @@ pub(super) fn workflows(
     let name = |step: u16| workflow.step[order.places[usize::from(origins[usize::from(step)])]].name.as_str();
     let blueprint = Blueprint { entries: entries(file, &blueprint, name, findings), ..blueprint };
     check_joins(&blueprint, place, findings)?;
-    let laws = laws(file, workflow, (&order.places, &origins), findings, files);
+    let sources = StepSources { file_indices: &order.places, origins: &origins };
+    let laws = laws(file, workflow, sources, findings, files);
     let steps_of_kinds = file.workload.kind.iter().map(|kind| {
         let own = OwnWork { solve: &kind.solve, input: &kind.input, output: &kind.output };
         match own.is_empty() {
             true => Vec::new(),
-            false => laws_beside(file, workflow, own, (&order.places, &origins), findings, files),
+            false => laws_beside(file, workflow, own, sources, findings, files),
         }
     });
     let steps_of_kinds = steps_of_kinds.collect();

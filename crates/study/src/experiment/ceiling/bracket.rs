@@ -44,6 +44,15 @@ pub(super) enum Bracket {
     Breaks { from: f64, is_budget_spent: bool },
 }
 
+/// The ends of a bracket.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Ends {
+    /// A value at which all criteria hold.
+    pub(super) holds: f64,
+    /// A value at which a criterion breaks.
+    pub(super) breaks: f64,
+}
+
 /// Doubles the value, from the smallest one, until a criterion breaks.
 pub(super) fn bracket_by_doubling(objective: &mut dyn Objective, range: Range) -> Result<Bracket, Halt> {
     let mut holds = None;
@@ -201,7 +210,7 @@ pub(super) fn narrow(
     range: Range,
     mut holds: f64,
     mut breaks: f64,
-) -> Result<(f64, f64), Halt> {
+) -> Result<Ends, Halt> {
     while !is_narrow(range, holds, breaks, WIDTH_RATIO) {
         let middle = range.nearest((holds + breaks) / 2.0);
         match measure_briefly(objective, middle).map(|measurement| objective.broken(&measurement)) {
@@ -210,7 +219,7 @@ pub(super) fn narrow(
             Err(halt) => return Err(halt),
         }
     }
-    Ok((holds, breaks))
+    Ok(Ends { holds, breaks })
 }
 
 /// Whether a bracket is narrower than `ratio` times its lower end, or has no value inside.
@@ -220,11 +229,8 @@ pub(super) fn is_narrow(range: Range, holds: f64, breaks: f64, ratio: f64) -> bo
 }
 
 /// Where the first broken limit is passed between the ends of a bracket, by linear interpolation.
-pub(super) fn estimate(
-    objective: &mut dyn Objective,
-    range: Range,
-    (holds, breaks): (f64, f64),
-) -> Result<f64, Halt> {
+pub(super) fn estimate(objective: &mut dyn Objective, range: Range, ends: Ends) -> Result<f64, Halt> {
+    let Ends { holds, breaks } = ends;
     let mut known = |value| match objective.glanced(value) {
         Some(measurement) => Ok(measurement),
         None => measure_on_the_way(objective, range, value),
@@ -236,16 +242,13 @@ pub(super) fn estimate(
         (high > low).then(|| (-low / (high - low)).clamp(0.0, 1.0))
     });
     let share = shares.reduce(f64::min).unwrap_or(0.5);
-    let by_load = estimate_by_load((holds, &before), (breaks, &after)).filter(|_| objective.is_even());
+    let by_load = estimate_by_load(ends, &before, &after).filter(|_| objective.is_even());
     Ok(by_load.unwrap_or(holds + share * (breaks - holds)))
 }
 
 /// The same by a load that is a power of the value, which fits a wide bracket better. If one end is saturated, the load is taken
 /// to be in proportion to the value or its inverse.
-fn estimate_by_load(
-    (holds, before): (f64, &Measurement),
-    (breaks, after): (f64, &Measurement),
-) -> Option<f64> {
+fn estimate_by_load(Ends { holds, breaks }: Ends, before: &Measurement, after: &Measurement) -> Option<f64> {
     let (low, high) = (libm::log(before.load?), libm::log(after.load?));
     let width = libm::log(breaks / holds);
     let rise = if after.is_saturated { width.abs() } else { high - low };

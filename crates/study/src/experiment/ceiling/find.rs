@@ -1,5 +1,7 @@
 //! Find: the ceiling of a topology.
 
+use std::ops::RangeInclusive;
+
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
@@ -101,7 +103,7 @@ fn decide_whole(
     if holds_at > WHOLE_MAX {
         return Ok(());
     }
-    let enough = enough_agents(scenario, topology, (range.min, holds_at), question, execution)?;
+    let enough = enough_agents(scenario, topology, range.min..=holds_at, question, execution)?;
     let Some(mean) = enough.holds_at else { return Ok(()) };
     found.estimate = found.estimate.map(|estimate| Estimate { mean, half_width: None, ..estimate });
     (found.holds_at, found.breaks_at) = (enough.holds_at, enough.breaks_at.or(found.breaks_at));
@@ -124,7 +126,7 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let found = enough_agents(scenario, topology, ends, question, execution)?;
+    let found = enough_agents(scenario, topology, ends.0..=ends.1, question, execution)?;
     let reported = found.reported_setting();
     found.checked(reported, topology, question, execution, &|size| Some((scenario.clone(), size as u32)))
 }
@@ -132,11 +134,12 @@ pub fn find_enough_agents(
 fn enough_agents(
     scenario: &Model,
     topology: usize,
-    (min, max): (f64, f64),
+    sizes: RangeInclusive<f64>,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
     let scenario = &*scenario.as_searched(question);
+    let (min, max) = sizes.into_inner();
     let range = Range { min: min.max(scenario.agent_count_min().into()), max, is_whole: true };
     search(&Size::of(scenario), topology, question, range, execution, |search| {
         let bracket = search.bracket(bracket_at_ends)?;

@@ -1,6 +1,6 @@
 //! Refine: the crossing of each replicate, from three values around an estimate.
 
-use super::bracket::estimate;
+use super::bracket::{Ends, estimate};
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective, mean};
 use super::variable::Range;
@@ -54,11 +54,11 @@ pub(super) fn design(range: Range, around: f64, spread_ratio: f64) -> Option<Des
 pub(super) fn locate(
     objective: &mut dyn Objective,
     range: Range,
-    (holds, breaks): (f64, f64),
+    Ends { holds, breaks }: Ends,
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
     let is_rising = breaks > holds;
-    let mut around = estimate(objective, range, (holds, breaks))?;
+    let mut around = estimate(objective, range, Ends { holds, breaks })?;
     let mut last = None;
     let mut spread_ratio = SPREAD_RATIO;
     for move_count in 0..MOVE_COUNT_MAX {
@@ -89,7 +89,7 @@ pub(super) fn locate(
 pub(super) fn locate_by_anchor(
     objective: &mut dyn Objective,
     range: Range,
-    bracket: (f64, f64),
+    bracket: Ends,
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
     let Some(first) =
@@ -101,7 +101,8 @@ pub(super) fn locate_by_anchor(
     let nearest = nearest(first.design, found);
     let is_near = (nearest - found).abs() <= NEAR_RATIO_MAX * found;
     let anchor = Some(if is_near { nearest } else { range.nearest(found) });
-    let crossing = measure(objective, &Crossing { anchor, ..first }, bracket.1 > bracket.0, replicate_count)?;
+    let crossing =
+        measure(objective, &Crossing { anchor, ..first }, bracket.breaks > bracket.holds, replicate_count)?;
     Ok(crossing.filter(|one| one.is_within))
 }
 

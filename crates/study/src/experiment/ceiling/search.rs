@@ -2,7 +2,8 @@
 
 use super::super::ExperimentError;
 use super::bracket::{
-    BRIEF_REPLICATES, Bracket, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_far, narrow,
+    BRIEF_REPLICATES, Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_far,
+    narrow,
 };
 use super::evaluations::Halt;
 use super::found::Ending;
@@ -191,11 +192,11 @@ impl<'g> Search<'g> {
     fn refine_between(&mut self, holds: f64, breaks: f64) -> Result<Ending, Halt> {
         (self.holds_at, self.breaks_at) = (Some(holds), Some(breaks));
         let is_rising = breaks > holds;
-        let mut bracket = (holds, breaks);
+        let mut bracket = Ends { holds, breaks };
         let mut located = if self.objective.is_even() { self.locate_busy_share(bracket)? } else { None };
         if located.is_none() {
             bracket = narrow(self.objective, self.range, holds, breaks)?;
-            (self.holds_at, self.breaks_at) = (Some(bracket.0), Some(bracket.1));
+            (self.holds_at, self.breaks_at) = (Some(bracket.holds), Some(bracket.breaks));
             located = locate(self.objective, self.range, bracket, BLOCK_REPLICATES)?;
         }
         let (is_within, promised) = match &located {
@@ -207,7 +208,7 @@ impl<'g> Search<'g> {
         {
             return self.add_replicates(crossing, bracket);
         }
-        let measurement = self.objective.evaluate(bracket.1, BLOCK_REPLICATES)?;
+        let measurement = self.objective.evaluate(bracket.breaks, BLOCK_REPLICATES)?;
         if promised.is_some() && !is_within && !self.objective.broken(&measurement).is_unstable {
             // The crossing is only an extrapolation, which is no result.
             self.crossed = Some(Crossed::without_values(promised));
@@ -220,8 +221,8 @@ impl<'g> Search<'g> {
     }
 
     /// Locates the crossing of a busy share, which is so nearly linear that the bracket need not be narrow.
-    fn locate_busy_share(&mut self, bracket: (f64, f64)) -> Result<Option<Crossing>, Halt> {
-        let size = self.objective.run_size(bracket.0.max(bracket.1));
+    fn locate_busy_share(&mut self, bracket: Ends) -> Result<Option<Crossing>, Halt> {
+        let size = self.objective.run_size(bracket.holds.max(bracket.breaks));
         let replicate_count = self.block_replicates(size);
         if size > RunSize::Small
             && let Some(crossing) = locate_by_anchor(self.objective, self.range, bracket, replicate_count)?
@@ -238,8 +239,8 @@ impl<'g> Search<'g> {
     }
 
     /// Adds replicates until the crossing of a limit is precise enough.
-    fn add_replicates(&mut self, mut crossing: Crossing, bracket: (f64, f64)) -> Result<Ending, Halt> {
-        let (is_rising, limit) = (bracket.1 > bracket.0, crossing.limit);
+    fn add_replicates(&mut self, mut crossing: Crossing, bracket: Ends) -> Result<Ending, Halt> {
+        let (is_rising, limit) = (bracket.breaks > bracket.holds, crossing.limit);
         let block = crossing.per_replicate.len() as u32;
         loop {
             self.note(crossing.clone());
@@ -275,7 +276,7 @@ impl<'g> Search<'g> {
     }
 
     /// Adds replicates until the crossing of stability is precise enough.
-    fn add_replicates_for_stability(&mut self, bracket: (f64, f64)) -> Result<Ending, Halt> {
+    fn add_replicates_for_stability(&mut self, bracket: Ends) -> Result<Ending, Halt> {
         self.crossed = Some(Crossed::without_values(None));
         let mut replicate_count = 0;
         loop {

@@ -4,7 +4,7 @@
 //! the distance is the resolution, by which the interval over the replicates is widened: their differences do not
 //! include it.
 
-use super::bracket::is_narrow;
+use super::bracket::{Ends, is_narrow};
 use super::evaluations::Halt;
 use super::objective::Objective;
 use super::variable::Range;
@@ -24,7 +24,7 @@ pub(super) struct StabilityCrossings {
 pub(super) fn crossings(
     objective: &mut dyn Objective,
     range: Range,
-    around: (f64, f64),
+    around: Ends,
     replicate_count: u32,
     precision: f64,
 ) -> Result<Option<StabilityCrossings>, Halt> {
@@ -32,7 +32,9 @@ pub(super) fn crossings(
     for replicate in 0..replicate_count as usize {
         let mut is_unstable =
             |value: f64| Ok(objective.evaluate(value, replicate_count)?.is_unstable[replicate]);
-        let Some((mut holds, mut breaks)) = proven(&mut is_unstable, range, around)? else { return Ok(None) };
+        let Some(Ends { mut holds, mut breaks }) = proven(&mut is_unstable, range, around)? else {
+            return Ok(None);
+        };
         while !is_narrow(range, holds, breaks, WIDTH_SHARE * precision) {
             let middle = range.nearest((holds + breaks) / 2.0);
             // Values have six digits, so there may be none in between.
@@ -52,8 +54,8 @@ pub(super) fn crossings(
 fn proven(
     is_unstable: &mut impl FnMut(f64) -> Result<bool, Halt>,
     range: Range,
-    (mut holds, mut breaks): (f64, f64),
-) -> Result<Option<(f64, f64)>, Halt> {
+    Ends { mut holds, mut breaks }: Ends,
+) -> Result<Option<Ends>, Halt> {
     let mut step = breaks - holds;
     let holds_at_first = !is_unstable(holds)?;
     if !holds_at_first {
@@ -64,7 +66,7 @@ fn proven(
             }
             (holds, breaks, step) = (next, holds, 2.0 * step);
             if !is_unstable(holds)? {
-                return Ok(Some((holds, breaks)));
+                return Ok(Some(Ends { holds, breaks }));
             }
         }
     }
@@ -75,7 +77,7 @@ fn proven(
         }
         (holds, breaks, step) = (breaks, next, 2.0 * step);
     }
-    Ok(Some((holds, breaks)))
+    Ok(Some(Ends { holds, breaks }))
 }
 
 #[cfg(test)]
