@@ -1,4 +1,4 @@
-//! Better: whether lower or higher values of a metric are better.
+//! Whether lower or higher values of a metric are better.
 
 use super::MetricKey;
 
@@ -43,8 +43,8 @@ const HIGHER: &[MetricKey] = &[
 ];
 
 impl MetricKey {
-    /// The direction in which it improves; `None` if neither is better in itself, as for the number of links or the
-    /// share of time in which agents are busy.
+    /// The direction in which the metric improves; `None` if neither is better, as for the number of links or the
+    /// utilization of agents.
     pub fn better(self) -> Option<Better> {
         let better = if HIGHER.contains(&self) { Better::Higher } else { Better::Lower };
         (!NEITHER.contains(&self)).then_some(better)

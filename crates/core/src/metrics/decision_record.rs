@@ -1,10 +1,10 @@
-//! Decision record: a single decision about a problem, as in `decisions.csv`.
+//! One row of `decisions.csv`: how an agent answered one problem.
 
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{SimDuration, SimTime};
 
-/// How a task was decided.
+/// How an agent answered a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Manner {
     /// From scratch.
@@ -15,7 +15,7 @@ pub enum Manner {
     SolvedAfterReuse,
 }
 
-/// One decision.
+/// One step in which an agent answered a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DecisionRecord {
     /// The client of the task; `None` for an open process.
@@ -24,29 +24,29 @@ pub struct DecisionRecord {
     pub number: u32,
     /// The step of its workflow; `None` for a task without workflow.
     pub step: Option<u16>,
-    /// The agent that decided.
+    /// The agent that executed the step.
     pub agent: u32,
     /// The ID of the problem.
     pub problem: u64,
-    /// Its signature.
+    /// The problem's signature.
     pub signature: u64,
     /// Nominal time to solve it from scratch, even if it was reused.
     #[serde(with = "crate::kernel::Nanoseconds")]
     pub solve: SimDuration,
     /// Confidence of an answer from scratch, even if it was reused.
     pub confidence: f64,
-    /// When the task was released.
+    /// When the task arrived.
     pub released_at: SimTime,
-    /// When it was decided.
+    /// When the step ended.
     pub decided_at: SimTime,
-    /// How it was decided.
+    /// Whether the agent solved the problem or reused an outcome.
     pub manner: Manner,
     /// Whether the answer is right.
     pub is_right: bool,
 }
 
 impl Manner {
-    /// Its name in tables.
+    /// The name in `decisions.csv`.
     pub fn name(self) -> &'static str {
         match self {
             Manner::Solved => "solved",

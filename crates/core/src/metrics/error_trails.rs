@@ -1,48 +1,49 @@
-//! Error trails: how far a wrong outcome travels, and how long it lives.
+//! Tracks how far wrong outcomes spread, and for how long agents reuse them.
 
 use crate::kernel::{NumberTable, SimTime};
 use crate::stations::Window;
 
-/// All wrong outcomes that were told, and the decisions that they made wrong.
+/// The published wrong outcomes, and the number of wrong answers that each has caused.
 #[derive(Clone, Debug, Default)]
 pub struct ErrorTrails {
-    /// The trail of each packet, by its number. One that was reused and told on belongs to that of its source.
+    /// The index in `trails` of each packet number. A republished outcome shares the trail of its source.
     indices: NumberTable,
     trails: Vec<Trail>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Trail {
-    told_at: SimTime,
-    /// When it was reused for the last time.
+    published_at: SimTime,
+    /// The time of the last reuse.
     reused_at: SimTime,
-    /// Decisions that it made wrong.
+    /// The number of wrong answers caused.
     reached_count: u32,
 }
 
-/// What became of the errors that were told in a window.
+/// The effect of the wrong outcomes published in a window.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ErrorSpread {
-    /// Decisions that one of them made wrong: mean over all.
+    /// The mean number of wrong answers that one outcome caused.
     pub reached_mean: f64,
-    /// The most.
+    /// The largest number of wrong answers that one outcome caused.
     pub reached_max: f64,
-    /// From when it was told until it was reused for the last time: mean over those that were reused.
+    /// The mean time from publication to the last reuse, for the outcomes that were reused.
     pub life_s_mean: f64,
 }
 
 impl ErrorTrails {
-    /// A wrong outcome is told under a number; `source` is that of the outcome from which it was taken over.
+    /// Records the publication of a wrong outcome. `source` is the number of the reused outcome that it repeats, if
+    /// any.
     pub fn note_told(&mut self, number: u64, source: Option<u64>, now: SimTime) {
         let known = source.and_then(|source| self.indices.get(source));
         let index = known.unwrap_or_else(|| {
-            self.trails.push(Trail { told_at: now, reused_at: now, reached_count: 0 });
+            self.trails.push(Trail { published_at: now, reused_at: now, reached_count: 0 });
             self.trails.len() as u32 - 1
         });
         self.indices.insert(number, index);
     }
 
-    /// The wrong outcome of this number has made a decision wrong.
+    /// Records that reusing the outcome `number` caused a wrong answer.
     pub fn note_reused(&mut self, number: u64, now: SimTime) {
         if let Some(index) = self.indices.get(number) {
             let trail = &mut self.trails[index as usize];
@@ -51,16 +52,16 @@ impl ErrorTrails {
         }
     }
 
-    /// What became of the errors told in `window`; `None` if there were none.
+    /// The effect of the wrong outcomes published in `window`; `None` if there were none.
     pub fn spread(&self, window: Window) -> Option<ErrorSpread> {
-        let told = || self.trails.iter().filter(|trail| window.contains(trail.told_at));
-        let reused = told().filter(|trail| trail.reached_count > 0);
-        let (told_count, reused_count) = (told().count() as f64, reused.clone().count() as f64);
-        let reached: u64 = told().map(|trail| u64::from(trail.reached_count)).sum();
-        let life_s: f64 = reused.map(|trail| (trail.reused_at - trail.told_at).as_s()).sum();
-        let reached_max = told().map(|trail| trail.reached_count).max()?;
+        let published = || self.trails.iter().filter(|trail| window.contains(trail.published_at));
+        let reused = published().filter(|trail| trail.reached_count > 0);
+        let (published_count, reused_count) = (published().count() as f64, reused.clone().count() as f64);
+        let reached: u64 = published().map(|trail| u64::from(trail.reached_count)).sum();
+        let life_s: f64 = reused.map(|trail| (trail.reused_at - trail.published_at).as_s()).sum();
+        let reached_max = published().map(|trail| trail.reached_count).max()?;
         Some(ErrorSpread {
-            reached_mean: reached as f64 / told_count,
+            reached_mean: reached as f64 / published_count,
             reached_max: reached_max.into(),
             life_s_mean: life_s / reused_count,
         })
@@ -72,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_trail_goes_on_with_those_who_tell_the_error_again() {
+    fn a_republished_error_extends_the_original_trail() {
         let at = |s: u64| SimTime::from_ns(s * 1_000_000_000);
         let window = Window::new(at(10), at(100));
         let mut trails = ErrorTrails::default();

@@ -32,7 +32,7 @@ impl Default for HyperLogLog {
 }
 
 impl HyperLogLog {
-    /// The standard error of [`Self::count`] as a share of it: 1.04 / √2¹⁴ = 0.8125 %.
+    /// The relative standard error of [`Self::count`]: 1.04 / √2¹⁴ = 0.8125 %.
     pub const ERROR_RATIO: f64 = 1.04 / 128.0;
 
     /// Adds `value`, which is hashed here.
@@ -111,12 +111,12 @@ mod tests {
     }
 
     #[test]
-    fn nothing_counts_for_nothing() {
+    fn an_empty_sketch_counts_zero() {
         assert_eq!(HyperLogLog::default().count(), 0);
     }
 
-    /// From one word to two million, over the places where the original estimator changes its formula
-    /// (40,960 and 81,920): the error in standard errors, one sketch, looked at as it fills.
+    /// Checks one sketch as it grows to two million values, past the counts at which the original estimator changes its
+    /// formula (40,960 and 81,920).
     #[test]
     fn estimates_stay_within_three_standard_errors() {
         let mut sketch = HyperLogLog::default();
@@ -131,9 +131,9 @@ mod tests {
         }
     }
 
-    /// 100 sketches of 200,000 words each, enough for a dozen in each register.
+    /// Uses 100 sketches of 200,000 values each, about a dozen per register.
     #[test]
-    fn errors_are_as_large_as_stated_and_lean_to_no_side() {
+    fn errors_have_the_stated_size_and_no_bias() {
         let error = |key: u64| {
             let count = sketch_of((0..200_000).map(|value| value << 20 | key)).count();
             count as f64 / 200_000.0 - 1.0
@@ -153,13 +153,13 @@ mod tests {
         assert_eq!(forward.registers, backward.registers);
     }
 
-    /// Its value never changes between versions.
+    /// The estimate must not change between versions.
     #[test]
     fn the_estimate_of_a_known_set_is_known() {
         assert_eq!(sketch_of(0..1_000_000).count(), 992_371);
     }
 
-    /// The sums as their formulas stand, with powers where the estimator doubles and takes roots.
+    /// Compares with the series as published, which use powers where the estimator squares and takes roots.
     #[test]
     fn both_series_are_summed_to_the_last_bit() {
         let sigma_twin = |x: f64| {

@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_that_are_all_alike_correlate_fully() {
+    fn identical_members_give_a_correlation_of_one() {
         let mut intraclass = Intraclass::default();
         for group in 0..10 {
             for _ in 0..3 {
@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn groups_of_one_say_nothing() {
+    fn groups_of_one_give_no_correlation() {
         let mut intraclass = Intraclass::default();
         intraclass.record(0, 1.0);
         intraclass.record(1, 2.0);

@@ -32,17 +32,17 @@ macro_rules! metrics {
             /// Every metric, in the order of the columns.
             pub const ALL: &'static [MetricKey] = &[$(MetricKey::$old,)* $(MetricKey::$new,)*];
 
-            /// The name of its column: words, then the unit, then the statistic.
+            /// The column name: the quantity, then the unit, then the statistic.
             pub fn name(self) -> &'static str {
                 [$($old_name,)* $($name,)*][self as usize]
             }
 
-            /// Its unit; `1` for a plain number or a ratio.
+            /// The unit; `1` for a plain number or a ratio.
             pub fn unit(self) -> &'static str {
                 [$($old_unit,)* $($unit,)*][self as usize]
             }
 
-            /// Its description, in one sentence.
+            /// The description that `ceiling list metrics` prints.
             pub fn description(self) -> &'static str {
                 [$($old_text,)* $($text,)*][self as usize]
             }
@@ -61,142 +61,142 @@ macro_rules! metrics {
 
 metrics! {
     released {
-        Throughput "throughput_hz" "1/s" "Workflows completed per second of the window.";
-        TaskLatencyMean "task_latency_s_mean" "s" "From release to completion, of the workflows released in the window: mean.";
-        TaskLatencyP50 "task_latency_s_p50" "s" "Task latency: median.";
-        TaskLatencyP90 "task_latency_s_p90" "s" "Task latency: 90th percentile.";
-        TaskLatencyP99 "task_latency_s_p99" "s" "Task latency: 99th percentile.";
-        TaskLatencyMax "task_latency_s_max" "s" "Task latency: largest.";
-        CoordinationLatencyMean "coordination_latency_s_mean" "s" "Task latency without decide, wait for an agent, provider and human: mean.";
-        CoordinationLatencyP50 "coordination_latency_s_p50" "s" "Coordination latency: median.";
-        CoordinationLatencyP90 "coordination_latency_s_p90" "s" "Coordination latency: 90th percentile.";
-        CoordinationLatencyP99 "coordination_latency_s_p99" "s" "Coordination latency: 99th percentile.";
-        CoordinationLatencyMax "coordination_latency_s_max" "s" "Coordination latency: largest.";
-        LateRatio "late_ratio" "1" "Share of the workflows released in the window that took longer than their deadline, or were not done at it.";
-        DecideMean "decide_s_mean" "s" "Part of the task latency: a mind decides.";
-        WaitForAgentMean "wait_for_agent_s_mean" "s" "Part of the task latency: no agent was free, because it was deciding.";
-        StationWaitMean "station_wait_s_mean" "s" "Part of the task latency: queueing at stations, the provider of the model left out.";
-        StationServiceMean "station_service_s_mean" "s" "Part of the task latency: service at stations.";
-        WireMean "wire_s_mean" "s" "Part of the task latency: on the wire.";
-        ReplicationMean "replication_s_mean" "s" "Part of the task latency: until a log's replicas have it.";
-        PollGapMean "poll_gap_s_mean" "s" "Part of the task latency: done, or put into a queue, but not asked for yet.";
-        RetryMean "retry_s_mean" "s" "Part of the task latency: until a lost or refused message is sent again.";
-        HumanMean "human_s_mean" "s" "Part of the task latency: at a human gate.";
-        ProviderMean "provider_s_mean" "s" "Part of the task latency: the calls of minds wait at the provider of the model, or were refused and are not made again yet.";
-        JoinBarrierMean "join_barrier_s_mean" "s" "Part of decide, where workflows have steps: at the joins on the critical path, decide of the path that goes on less the mean of all that came together; below zero where a wait made a quick path the last.";
-        HubCpu "hub_cpu_ratio" "1" "Busy core time of the busiest coordinator ÷ (its cores × window).";
-        Coordinators "coordinators_count" "1" "Coordinating stations that the topology has; 0 without a hub.";
-        HubWaitRatio "hub_wait_ratio" "1" "Share of the busiest coordinator's jobs that had to wait (Erlang C on an open M/M/c).";
-        HubWaitMean "hub_wait_s_mean" "s" "Wait of a job at the busiest coordinator: mean. With processor sharing: its stay beyond its demand.";
-        HubWaitP50 "hub_wait_s_p50" "s" "Wait of a job at the busiest coordinator: median.";
-        HubWaitP90 "hub_wait_s_p90" "s" "Wait of a job at the busiest coordinator: 90th percentile.";
-        HubWaitP99 "hub_wait_s_p99" "s" "Wait of a job at the busiest coordinator: 99th percentile.";
-        HubTimeMean "hub_time_s_mean" "s" "Wait and service of a job at the busiest coordinator: mean.";
-        HubLevelMean "hub_level_mean" "1" "Jobs present at the busiest coordinator: time average.";
-        HottestStation "hottest_station_ratio" "1" "Busy core time of the busiest station of any kind, inboxes and the provider included, minds and gates not, ÷ (its cores × window).";
-        BusiestResource "busiest_resource_ratio" "1" "What was used of the fullest resource ÷ what there was: a station of any kind, the agents of a role where work waits for them, the people at a gate, what work holds, records that notice conflicts, the provider's calls, tokens or requests. Repeated outages take their long-run share from what there was.";
-        InboxBusyP50 "inbox_busy_ratio_p50" "1" "Busy share of an agent's inbox: median over the agents.";
-        InboxBusyP99 "inbox_busy_ratio_p99" "1" "Busy share of an agent's inbox: 99th percentile over the agents.";
-        InboxBusyMax "inbox_busy_ratio_max" "1" "Busy share of an agent's inbox: the busiest.";
-        LoadImbalance "load_imbalance_ratio" "1" "Busy time of the busiest inbox ÷ that of the mean inbox.";
-        AgentsBusy "agents_busy_ratio" "1" "Share of the agents' time in which their minds are taken: they decide, or are held by a call that waits or was refused.";
-        GateBusy "gate_busy_ratio" "1" "Busy share of the people at the busiest human gate.";
-        GateWaitMean "gate_wait_s_mean" "s" "Wait for the people at a human gate, of one visit: mean over the visits to the gate where it is longest.";
-        CoordinationCpu "coordination_cpu_s_per_task" "s" "Core-seconds of all stations, minds and the provider of the model excluded, per completed task.";
-        ClusterCpu "cluster_cpu_s_per_task" "s" "Coordination CPU plus mind_cpu_ratio × the time in which minds decide, per completed task.";
-        ProviderBusy "provider_busy_ratio" "1" "Calls served at the same time by the provider of the model ÷ its concurrency: time average.";
-        ProviderTokens "provider_tokens_ratio" "1" "Tokens that the provider's calls took ÷ those that came back in the window; above 1 while a burst is used up.";
-        ProviderWaitMean "provider_wait_s_mean" "s" "Wait of a call for its service at the provider, time after refusals left out: mean over the calls answered in the window.";
-        ProviderRefusals "provider_refusals_per_task" "1" "Calls that the provider refused, each time, per completed task.";
-        StateBytesMean "state_bytes_mean" "B" "State held in messages queued or under way, in tasks that wait in a hub's list, in instructions that wait for a permission, in contexts and events that are kept until their workflow ends, and in outcomes that are remembered: time average.";
-        StateBytesMax "state_bytes_max" "B" "State held: peak.";
-        InputTokens "input_tokens_per_task" "1" "Tokens read by models per completed task: in decisions, and by a supervisor.";
-        OutputTokens "output_tokens_per_task" "1" "Tokens written by models per completed task: in decisions, and by a supervisor.";
-        Cost "cost_per_task" "currency" "Price of those tokens, in the currency of the scenario's prices.";
-        Messages "messages_per_task" "1" "Messages sent per completed task, of all kinds, attempts counted each.";
+        Throughput "throughput_hz" "1/s" "Workflows completed per second in the measurement window.";
+        TaskLatencyMean "task_latency_s_mean" "s" "Mean time from the arrival of a workflow to its completion, for workflows that arrive in the window.";
+        TaskLatencyP50 "task_latency_s_p50" "s" "Median task latency.";
+        TaskLatencyP90 "task_latency_s_p90" "s" "90th percentile of task latency.";
+        TaskLatencyP99 "task_latency_s_p99" "s" "99th percentile of task latency.";
+        TaskLatencyMax "task_latency_s_max" "s" "Maximum task latency.";
+        CoordinationLatencyMean "coordination_latency_s_mean" "s" "Mean task latency, minus the time spent executing steps and waiting for agents, the provider and people.";
+        CoordinationLatencyP50 "coordination_latency_s_p50" "s" "Median coordination latency.";
+        CoordinationLatencyP90 "coordination_latency_s_p90" "s" "90th percentile of coordination latency.";
+        CoordinationLatencyP99 "coordination_latency_s_p99" "s" "99th percentile of coordination latency.";
+        CoordinationLatencyMax "coordination_latency_s_max" "s" "Maximum coordination latency.";
+        LateRatio "late_ratio" "1" "Fraction of the workflows arriving in the window that miss their deadline.";
+        DecideMean "decide_s_mean" "s" "Latency component: agents execute steps (model calls).";
+        WaitForAgentMean "wait_for_agent_s_mean" "s" "Latency component: a step waits for a busy agent.";
+        StationWaitMean "station_wait_s_mean" "s" "Latency component: queueing at stations other than the model provider.";
+        StationServiceMean "station_service_s_mean" "s" "Latency component: service at stations.";
+        WireMean "wire_s_mean" "s" "Latency component: messages travel over the network.";
+        ReplicationMean "replication_s_mean" "s" "Latency component: an event log replicates an event.";
+        PollGapMean "poll_gap_s_mean" "s" "Latency component: a result or a queued job waits for the next poll.";
+        RetryMean "retry_s_mean" "s" "Latency component: a lost or rejected message waits to be resent.";
+        HumanMean "human_s_mean" "s" "Latency component: waiting and service at a human gate.";
+        ProviderMean "provider_s_mean" "s" "Latency component: model calls queue at the provider, or back off after a rejection.";
+        JoinBarrierMean "join_barrier_s_mean" "s" "The part of decide_s_mean that stragglers add: at each join on the critical path, the execution time of the last branch minus the mean of all branches. Negative if queueing made a short branch finish last.";
+        HubCpu "hub_cpu_ratio" "1" "CPU utilization of the most utilized coordinator: busy core time ÷ (cores × window).";
+        Coordinators "coordinators_count" "1" "Number of coordinating stations; 0 without a hub.";
+        HubWaitRatio "hub_wait_ratio" "1" "Fraction of jobs that queue at the most utilized coordinator (Erlang C for an open M/M/c queue).";
+        HubWaitMean "hub_wait_s_mean" "s" "Mean queueing time at the most utilized coordinator. With processor sharing: response time minus service demand.";
+        HubWaitP50 "hub_wait_s_p50" "s" "Median queueing time at the most utilized coordinator.";
+        HubWaitP90 "hub_wait_s_p90" "s" "90th percentile of queueing time at the most utilized coordinator.";
+        HubWaitP99 "hub_wait_s_p99" "s" "99th percentile of queueing time at the most utilized coordinator.";
+        HubTimeMean "hub_time_s_mean" "s" "Mean response time (queueing plus service) at the most utilized coordinator.";
+        HubLevelMean "hub_level_mean" "1" "Time-averaged number of jobs at the most utilized coordinator.";
+        HottestStation "hottest_station_ratio" "1" "Highest utilization of any station, including inboxes and the provider, but not model slots or human gates.";
+        BusiestResource "busiest_resource_ratio" "1" "Highest utilization of any resource: stations, the agents of a role that work queues for, people at a gate, locks and pools, records with conflict detection, and the provider's concurrency, token and request limits. Recurring outages reduce a resource's capacity by its long-run downtime.";
+        InboxBusyP50 "inbox_busy_ratio_p50" "1" "Median inbox utilization across agents.";
+        InboxBusyP99 "inbox_busy_ratio_p99" "1" "99th percentile of inbox utilization across agents.";
+        InboxBusyMax "inbox_busy_ratio_max" "1" "Highest inbox utilization of any agent.";
+        LoadImbalance "load_imbalance_ratio" "1" "Highest inbox utilization ÷ mean inbox utilization.";
+        AgentsBusy "agents_busy_ratio" "1" "Fraction of agent time spent executing steps, including the time that model calls queue or back off.";
+        GateBusy "gate_busy_ratio" "1" "Utilization of the people at the most utilized human gate.";
+        GateWaitMean "gate_wait_s_mean" "s" "Mean queueing time per visit at the human gate with the longest wait.";
+        CoordinationCpu "coordination_cpu_s_per_task" "s" "Core-seconds per completed task at all stations, excluding model slots and the provider.";
+        ClusterCpu "cluster_cpu_s_per_task" "s" "Coordination CPU plus mind_cpu_ratio × step execution time, per completed task.";
+        ProviderBusy "provider_busy_ratio" "1" "Time-averaged number of calls in service at the provider ÷ its concurrency limit.";
+        ProviderTokens "provider_tokens_ratio" "1" "Tokens consumed ÷ tokens that the provider's quota refills in the window. Above 1 while the burst allowance drains.";
+        ProviderWaitMean "provider_wait_s_mean" "s" "Mean queueing time at the provider of the calls answered in the window, excluding backoff after rejections.";
+        ProviderRefusals "provider_refusals_per_task" "1" "Attempts that the provider rejected, per completed task.";
+        StateBytesMean "state_bytes_mean" "B" "Time-averaged size of all state: messages queued or in transit, tasks waiting at a hub, instructions waiting for a permit, the contexts and events of unfinished workflows, and stored outcomes.";
+        StateBytesMax "state_bytes_max" "B" "Peak size of all state.";
+        InputTokens "input_tokens_per_task" "1" "Input tokens of agents and supervisors per completed task.";
+        OutputTokens "output_tokens_per_task" "1" "Output tokens of agents and supervisors per completed task.";
+        Cost "cost_per_task" "currency" "Cost of input and output tokens per completed task, in the currency of the scenario's prices.";
+        Messages "messages_per_task" "1" "Messages sent per completed task, including resends.";
         Bytes "bytes_per_task" "B" "Bytes sent per completed task.";
-        Links "links_count" "1" "Distinct pairs of stations that exchanged a message from the beginning of the run to the end of the window; clients outside are not counted.";
-        LinksError "links_error_ratio" "1" "Standard error of links_count in proportion to it: 0 where it is exact, up to 4 million.";
-        Solves "solves_per_task" "1" "Decisions from scratch per completed task, those after a failed reuse included.";
-        RedundantSolves "redundant_solves_per_task" "1" "Solves of a problem that some agent had solved correctly before this solve began, per completed task.";
-        RedundantByItself "redundant_by_itself_per_task" "1" "Redundant solves of what the agent had solved correctly itself, none after a failed reuse, per completed task.";
-        RedundantByOthers "redundant_by_others_per_task" "1" "Redundant solves of what only others had solved correctly, none after a failed reuse, per completed task.";
-        RedundantAfterFailedReuse "redundant_after_failed_reuse_per_task" "1" "Redundant solves after a reuse that failed or was caught, per completed task.";
-        RedundantMind "redundant_mind_s_per_task" "s" "Time of minds in redundant solves per completed task.";
-        ConcurrentDuplicates "concurrent_duplicates_per_task" "1" "Solves that began before the first correct one was finished, and ended after it, per completed task; not among the redundant.";
-        Reuse "reuse_ratio" "1" "Share of the decisions that a reuse decided.";
-        FailedReuse "failed_reuse_per_task" "1" "Reuses that failed or were caught, per completed task.";
-        WrongAnswers "wrong_answers_ratio" "1" "Share of the decisions that are wrong.";
-        WrongSpread "wrong_spread_ratio" "1" "Share of the decisions that are wrong because a wrong outcome was reused.";
-        RightPerMind "right_answers_per_mind_s" "1/s" "Right decisions per second of the minds' time.";
-        PropagationMean "propagation_s_mean" "s" "From a packet's emission until an interested agent can use it for the first time, among the first 256 agents: mean over those reached.";
-        PropagationP50 "propagation_s_p50" "s" "Propagation: median over those reached.";
-        PropagationP90 "propagation_s_p90" "s" "Propagation: 90th percentile over those reached.";
-        PropagationP99 "propagation_s_p99" "s" "Propagation: 99th percentile over those reached.";
-        Coverage "coverage_ratio" "1" "Share of the interested agents among the first 256, originators left out, that a packet of the window had reached at a fixed instant: the end of the drain that the scenario sets, at most the length of the window behind it; without one the end of the window.";
-        Copies "copies_per_task" "1" "Packets that reached an agent which had them already, per completed task.";
-        RoutingHops "routing_hops_mean" "1" "Route jobs served by inboxes for each message that reached its rendezvous agent; none where the sender is that itself.";
-        PathsPotential "synthesis_paths_potential_count" "1" "Unordered pairs of agents of which one can come to use what the other found out, whoever passes it on.";
-        PathsRealised "synthesis_paths_realised_count" "1" "Distinct unordered pairs of agents of which one decided by an outcome of the other, from the beginning of the run to the instant at which coverage is told.";
-        PathsRealisedError "synthesis_paths_realised_error_ratio" "1" "Standard error of synthesis_paths_realised_count in proportion to it: 0 where it is exact, up to 4 million.";
-        RoundIcc "round_icc_ratio" "1" "Intraclass correlation achieved among the solve times of a round.";
-        OfferedLoad "offered_load_ratio" "1" "Of an open process: workflows released ÷ ended in the window, times the busy share of the fullest resource; above 1 there is more work than it can do.";
-        BacklogGrowth "backlog_growth_ratio" "1" "Growth of the tasks in progress over the window ÷ the tasks released in it; near 0 in a steady state.";
-        ProviderRequests "provider_requests_ratio" "1" "Calls that the provider admitted ÷ those that its limit of requests allows in the window; above 1 while a burst is used up.";
-        CallFailures "provider_failures_per_task" "1" "Calls that failed, hung or timed out, each try, per completed task.";
-        WastedMind "wasted_mind_s_per_task" "s" "Time of minds in calls that brought no answer, waits at the provider included, per completed task.";
-        GivenUp "given_up_ratio" "1" "Share of the workflows released in the window that were given up behind the last try of a call.";
-        Lost "lost_ratio" "1" "Share of the workflows released in the window that were lost with the memory of what had failed.";
-        Redone "redone_s_per_task" "s" "Service that had to be done again because its station failed in the middle, per completed task.";
-        Availability "availability_ratio" "1" "Share of the window in which at least half as many workflows are completed as in the same run without faults, by stretches with 30 or more completions in that.";
-        Recovery "recovery_s_mean" "s" "How long the stretches without availability are: mean.";
-        Halted "halted_ratio" "1" "While anything is failed: share of the completions of the same run without faults that are missing. Below 0 if by chance more were completed.";
-        Adapted "adapted_count" "1" "Stations that had to be changed for messages of a new form.";
-        ResourceWait "resource_wait_s_mean" "s" "Wait for a unit of what work holds, of one time: mean of the resource where it is longest.";
-        LostUpdates "lost_updates_ratio" "1" "Share of the writes of records that overwrite an update which the writer had not read.";
-        DisorderedUpdates "disordered_updates_ratio" "1" "Share of the writes of records by work that was released before the newest written there.";
-        Conflicts "conflicts_per_task" "1" "Decisions that were made again because a record had changed meanwhile, per completed task.";
-        RecordAge "record_age_s_mean" "s" "Age of what stands in a record, since the release of its newest update: mean over the time of the window and the records that were written.";
-        Overtaken "overtaken_ratio" "1" "Share of the workflows released in the window that were cancelled by newer work for the same record before they had begun.";
-        ContextAge "context_age_s_mean" "s" "Age of the context on which a step is decided, since it became what was read: mean.";
-        Superseded "superseded_ratio" "1" "Share of the steps that are decided on a context which has changed since.";
-        SupersededAge "superseded_age_s_mean" "s" "For how long that context had been superseded when the step was decided: mean of those steps.";
-        Rework "rework_ratio" "1" "Share of the steps done in the window that repeat an earlier one, because the work was sent back.";
-        BacklogDoneP50 "backlog_done_s_p50" "s" "From the beginning until half of the work is done that waited then.";
-        BacklogDoneP90 "backlog_done_s_p90" "s" "The same until 90 % of it is done.";
-        BacklogDoneP99 "backlog_done_s_p99" "s" "The same until 99 % of it is done.";
-        BacklogDoneMax "backlog_done_s_max" "s" "The same until all of it is done, lost or given up.";
-        BacklogLate "backlog_late_ratio" "1" "Share of the work that waited at the beginning and is not done at its deadline.";
-        CaughtUp "caught_up_s" "s" "From the beginning until no more workflows are under way than there are agents: nothing waits for an agent any more.";
-        EmptyFetches "empty_fetches_hz" "1/s" "Questions for work that a queue had none for, per second.";
-        QueueWaitMean "queue_wait_s_mean" "s" "From when a job is in the queue until an agent gets it: mean.";
-        QueueWaitMax "queue_wait_s_max" "s" "Age of the oldest job that an agent got.";
-        StartWaitMean "start_wait_s_mean" "s" "From the release of work until an agent begins with it, where the scenario says in what time it should: mean.";
-        StartWaitP50 "start_wait_s_p50" "s" "The same: median.";
-        StartWaitP90 "start_wait_s_p90" "s" "The same: 90th percentile.";
-        StartWaitP99 "start_wait_s_p99" "s" "The same: 99th percentile.";
-        LateStarts "late_starts_ratio" "1" "Share of the work with which nobody had begun in that time.";
-        AgentsUp "agents_up_mean" "1" "Agents that are there or being started, on average, where they come and go.";
-        WrongOfOthers "wrong_answers_of_others_ratio" "1" "Where agents mislead others by mistake: share of the decisions of all other agents that are wrong.";
-        ErrorReachMean "error_reach_mean" "1" "Where agents mislead others: decisions that a wrong outcome told in the window made wrong by reuse, until the end of the run, those included that were told on: mean.";
-        ErrorReachMax "error_reach_max" "1" "The same: the most.";
-        ErrorLifeMean "error_life_s_mean" "s" "From when a wrong outcome was told until it was reused for the last time: mean of those that were reused.";
-        MasteredMean "mastered_s_mean" "s" "From the release of the first task about a problem until the swarm has mastered it, by as many right reuses in a row as the scenario says: mean of those mastered.";
-        ProblemsMastered "problems_mastered_ratio" "1" "Share of the problems met first in the window, and more often than that takes, that the swarm has mastered.";
-        FirstSimilarity "first_similarity_ratio" "1" "Share of the decisions for which agents took the first definition of similarity.";
-        FirstSimilarityWins "first_similarity_wins_s" "s" "From the beginning until more than half of the agents hold the first definition of similarity for the best, and go on doing so; none if they do not.";
-        FirstNetwork "first_network_ratio" "1" "Share of the agents that are in the first network: time average.";
+        Links "links_count" "1" "Distinct pairs of stations that exchange a message between the start of the run and the end of the window. External clients do not count.";
+        LinksError "links_error_ratio" "1" "Relative standard error of links_count. It is 0 up to 4 million links, where the count is exact.";
+        Solves "solves_per_task" "1" "Steps solved from scratch per completed task, including those after a failed reuse.";
+        RedundantSolves "redundant_solves_per_task" "1" "Steps per completed task that solve a problem from scratch although an agent had already solved it correctly.";
+        RedundantByItself "redundant_by_itself_per_task" "1" "Redundant solves per completed task in which the same agent had solved the problem before. Excludes solves after a failed reuse.";
+        RedundantByOthers "redundant_by_others_per_task" "1" "Redundant solves per completed task in which only other agents had solved the problem before. Excludes solves after a failed reuse.";
+        RedundantAfterFailedReuse "redundant_after_failed_reuse_per_task" "1" "Redundant solves per completed task that follow a reuse that failed or was rejected by verification.";
+        RedundantMind "redundant_mind_s_per_task" "s" "Agent time spent on redundant solves, per completed task.";
+        ConcurrentDuplicates "concurrent_duplicates_per_task" "1" "Solves per completed task that were in progress when the first correct solve of the same problem finished. They do not count as redundant.";
+        Reuse "reuse_ratio" "1" "Fraction of steps answered by reusing an outcome.";
+        FailedReuse "failed_reuse_per_task" "1" "Reuses that failed or were rejected by verification, per completed task.";
+        WrongAnswers "wrong_answers_ratio" "1" "Fraction of answers that are wrong.";
+        WrongSpread "wrong_spread_ratio" "1" "Fraction of answers that are wrong because the agent reused a wrong outcome.";
+        RightPerMind "right_answers_per_mind_s" "1/s" "Correct answers per second of step execution.";
+        PropagationMean "propagation_s_mean" "s" "Mean time from publishing an outcome until an interested agent can first use it. Measured on the first 256 agents; those that it never reaches do not count.";
+        PropagationP50 "propagation_s_p50" "s" "Median propagation time.";
+        PropagationP90 "propagation_s_p90" "s" "90th percentile of propagation time.";
+        PropagationP99 "propagation_s_p99" "s" "99th percentile of propagation time.";
+        Coverage "coverage_ratio" "1" "Fraction of the interested agents that an outcome published in the window reaches, among the first 256 agents and excluding its publisher. Measured at the end of the scenario's drain (at most one window length after the window), or at the end of the window if no drain is set.";
+        Copies "copies_per_task" "1" "Duplicate deliveries of outcome packets per completed task.";
+        RoutingHops "routing_hops_mean" "1" "Mean number of routing hops of a message to its rendezvous agent; 0 if the sender is that agent.";
+        PathsPotential "synthesis_paths_potential_count" "1" "Pairs of agents in which one can receive the other's outcomes, directly or indirectly.";
+        PathsRealised "synthesis_paths_realised_count" "1" "Pairs of agents in which one has reused an outcome of the other, from the start of the run until coverage is measured.";
+        PathsRealisedError "synthesis_paths_realised_error_ratio" "1" "Relative standard error of synthesis_paths_realised_count. It is 0 up to 4 million pairs, where the count is exact.";
+        RoundIcc "round_icc_ratio" "1" "Measured intraclass correlation of the step durations within a round.";
+        OfferedLoad "offered_load_ratio" "1" "For open arrivals: workflows that arrive ÷ workflows that end in the window, times the bottleneck's utilization. Above 1, the system is overloaded.";
+        BacklogGrowth "backlog_growth_ratio" "1" "Increase in the tasks in progress over the window ÷ the tasks that arrive in it. Near 0 in a steady state.";
+        ProviderRequests "provider_requests_ratio" "1" "Calls admitted ÷ calls that the provider's request limit allows in the window. Above 1 while the burst allowance drains.";
+        CallFailures "provider_failures_per_task" "1" "Attempts of model calls that failed, hung or timed out, per completed task.";
+        WastedMind "wasted_mind_s_per_task" "s" "Agent time per completed task spent on calls that returned no answer, including their queueing at the provider.";
+        GivenUp "given_up_ratio" "1" "Fraction of the workflows arriving in the window that are abandoned because a model call used up its attempts.";
+        Lost "lost_ratio" "1" "Fraction of the workflows arriving in the window that are lost because a failed component held their state.";
+        Redone "redone_s_per_task" "s" "Service time per completed task that is repeated because a station failed during the job.";
+        Availability "availability_ratio" "1" "Fraction of the window in which throughput is at least half that of the same run without faults. Measured in intervals in which that run completes at least 30 workflows.";
+        Recovery "recovery_s_mean" "s" "Mean duration of the periods of unavailability.";
+        Halted "halted_ratio" "1" "Fraction of throughput lost while a fault is active, compared with the same run without faults. It can be negative by chance.";
+        Adapted "adapted_count" "1" "Number of stations that had to adapt to a new message schema.";
+        ResourceWait "resource_wait_s_mean" "s" "Mean time to acquire a lock or a pool slot, at the resource with the longest wait.";
+        LostUpdates "lost_updates_ratio" "1" "Fraction of writes to shared records that overwrite an update that the writer had not read.";
+        DisorderedUpdates "disordered_updates_ratio" "1" "Fraction of writes to shared records whose workflow arrived before that of the newest update in the record.";
+        Conflicts "conflicts_per_task" "1" "Steps repeated because a shared record changed during the step, per completed task.";
+        RecordAge "record_age_s_mean" "s" "Mean age of a shared record, counted from the arrival of the workflow that made its newest update. Averaged over the window and all written records.";
+        Overtaken "overtaken_ratio" "1" "Fraction of the workflows arriving in the window that are canceled before they start, by newer work for the same record.";
+        ContextAge "context_age_s_mean" "s" "Mean age of the context that a step uses, counted from when that version of it was written.";
+        Superseded "superseded_ratio" "1" "Fraction of steps that use a context that is out of date.";
+        SupersededAge "superseded_age_s_mean" "s" "Mean time for which the context had been out of date, for the steps that use such a context.";
+        Rework "rework_ratio" "1" "Fraction of the steps completed in the window that repeat an earlier step because the work was sent back.";
+        BacklogDoneP50 "backlog_done_s_p50" "s" "Time until 50 % of the initial backlog is complete.";
+        BacklogDoneP90 "backlog_done_s_p90" "s" "Time until 90 % of the initial backlog is complete.";
+        BacklogDoneP99 "backlog_done_s_p99" "s" "Time until 99 % of the initial backlog is complete.";
+        BacklogDoneMax "backlog_done_s_max" "s" "Time until every job of the initial backlog is complete, lost or abandoned.";
+        BacklogLate "backlog_late_ratio" "1" "Fraction of the initial backlog that misses its deadline.";
+        CaughtUp "caught_up_s" "s" "Time until the backlog has drained so far that no more workflows are in progress than there are agents.";
+        EmptyFetches "empty_fetches_hz" "1/s" "Polls per second that find the work queue empty.";
+        QueueWaitMean "queue_wait_s_mean" "s" "Mean time that a job spends in the work queue before an agent receives it.";
+        QueueWaitMax "queue_wait_s_max" "s" "Longest time that a job spends in the work queue before an agent receives it.";
+        StartWaitMean "start_wait_s_mean" "s" "Mean time from the arrival of work until an agent starts it, for work with `start_within`.";
+        StartWaitP50 "start_wait_s_p50" "s" "Median time until an agent starts the work.";
+        StartWaitP90 "start_wait_s_p90" "s" "90th percentile of the time until an agent starts the work.";
+        StartWaitP99 "start_wait_s_p99" "s" "99th percentile of the time until an agent starts the work.";
+        LateStarts "late_starts_ratio" "1" "Fraction of the work that no agent starts within `start_within`.";
+        AgentsUp "agents_up_mean" "1" "Time-averaged number of agents that are running or starting, if that number varies.";
+        WrongOfOthers "wrong_answers_of_others_ratio" "1" "Fraction of wrong answers among the other agents, if some agents mislead unintentionally.";
+        ErrorReachMean "error_reach_mean" "1" "If agents mislead others: mean number of answers that one wrong outcome, published in the window, makes wrong by the end of the run. Includes republished copies.";
+        ErrorReachMax "error_reach_max" "1" "Largest number of answers that one wrong outcome makes wrong.";
+        ErrorLifeMean "error_life_s_mean" "s" "Mean time from publishing a wrong outcome to its last reuse, for those that are reused.";
+        MasteredMean "mastered_s_mean" "s" "Mean time from the first arrival of a problem until it is mastered (`mastery` correct reuses in a row), for the problems that are mastered.";
+        ProblemsMastered "problems_mastered_ratio" "1" "Fraction of new problems that are mastered, among those that first arrive in the window and occur more than `mastery` times.";
+        FirstSimilarity "first_similarity_ratio" "1" "Fraction of steps in which the agent uses the first definition of similarity.";
+        FirstSimilarityWins "first_similarity_wins_s" "s" "Time until a lasting majority of the agents rates the first definition of similarity best. Empty if that never happens.";
+        FirstNetwork "first_network_ratio" "1" "Time-averaged fraction of the agents that are in the first network.";
         Moves "moves_per_task" "1" "Moves of agents from one network to another, per completed task.";
-        DoneAgain "done_again_ratio" "1" "Jobs that were done though somebody else had done them before ÷ completed workflows.";
+        DoneAgain "done_again_ratio" "1" "Duplicate completions of a job by a second agent, per completed workflow.";
     }
     newer {
-        TaskLatencyP95 nearest TaskLatencyP99 "task_latency_s_p95" "s" "Task latency: 95th percentile.";
-        CoordinationLatencyP95 nearest CoordinationLatencyP99 "coordination_latency_s_p95" "s" "Coordination latency: 95th percentile.";
+        TaskLatencyP95 nearest TaskLatencyP99 "task_latency_s_p95" "s" "95th percentile of task latency.";
+        CoordinationLatencyP95 nearest CoordinationLatencyP99 "coordination_latency_s_p95" "s" "95th percentile of coordination latency.";
     }
 }
 
 impl MetricKey {
-    /// The means of the parts of a task's latency, in the order in which charts stack them.
+    /// The mean latency components, in the order in which charts stack them.
     #[doc(hidden)]
     pub const PARTS: [MetricKey; 10] = [
         MetricKey::DecideMean,
@@ -222,15 +222,15 @@ impl MetricKey {
         Metric::ALL.get(self as usize).copied()
     }
 
-    /// Whether tables have its column even if no run has a value. That holds for the metrics of the first release, on
-    /// which other programs rely. Newer columns are left out if they are empty.
+    /// Whether CSV files have this column even if no run has a value. Programs rely on that for the metrics of the
+    /// first release. Newer columns are omitted when empty.
     #[doc(hidden)]
     pub fn is_always_written(self) -> bool {
         self <= MetricKey::BacklogGrowth
     }
 
-    /// Whether it is a latency of tasks, or a part of one, or how long a backlog lasts. If tasks were not completed at the
-    /// end of a run, it is a lower bound.
+    /// Whether the metric is a task latency, a latency component, or a backlog's completion time. These are lower
+    /// bounds if tasks are unfinished at the end of a run.
     #[doc(hidden)]
     pub fn is_of_latency(self) -> bool {
         let name = self.name();
@@ -244,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_name_is_there_once() {
+    fn names_are_unique() {
         let names: std::collections::BTreeSet<&str> =
             MetricKey::ALL.iter().map(|metric| metric.name()).collect();
         assert_eq!(names.len(), MetricKey::ALL.len());

@@ -1,4 +1,4 @@
-//! Level: a whole number that changes in steps over simulated time, integrated exactly.
+//! Exact time averages of an integer that changes over simulated time, such as a queue length.
 
 use crate::kernel::{SimDuration, SimTime};
 use crate::stations::Window;
@@ -88,7 +88,7 @@ impl BinnedLevel {
     /// # Panics
     /// If the bins have no width.
     pub fn new(bin: SimDuration, bin_count: usize) -> Self {
-        assert!(!bin.is_zero(), "a bin without width holds nothing");
+        assert!(!bin.is_zero(), "the bin width must be positive");
         BinnedLevel { areas: vec![0; bin_count], bin, index: 0, changed_at: SimTime::ZERO, level: 0 }
     }
 

@@ -1,13 +1,13 @@
-//! Metrics: statistics of runs: percentiles, time-weighted levels, distinct pairs of parties, the detection of warm-up,
-//! intraclass correlation, and the summary of a finished run.
+//! Statistics of runs: percentiles, time averages, counts of communicating pairs, warm-up detection, intraclass
+//! correlation, and the summary of a finished run.
 
 mod better;
 mod decision_record;
 mod error_trails;
-mod figure;
 mod hyper_log_log;
 mod intraclass;
 mod key;
+mod labels;
 mod level;
 mod mastery;
 mod observations;
@@ -21,13 +21,12 @@ mod resource;
 mod solved_problems;
 mod summary;
 mod timeline;
+mod values;
 mod warm_up;
-mod words;
 
 pub use better::Better;
 pub use decision_record::{DecisionRecord, Manner};
 pub use error_trails::{ErrorSpread, ErrorTrails};
-pub use figure::Figures;
 pub use hyper_log_log::HyperLogLog;
 pub use intraclass::Intraclass;
 pub use key::{Metric, MetricKey};
@@ -41,6 +40,7 @@ pub use resource::{ResourceKind, ResourceLoad};
 pub use solved_problems::{Novelty, SolvedProblems};
 pub use summary::{KindTraffic, OutcomeSpread, PathCount, RunCounts, RunStatus, RunSummary};
 pub use timeline::{Timeline, TimelineBin};
+pub use values::Figures;
 pub use warm_up::{LatencyBatches, Truncation, truncation_by_mser5};
 
 /// The former name of [`SolvedProblems`].

@@ -1,15 +1,15 @@
-//! Observations: a compact distribution of the durations in a run.
+//! A compact distribution of the durations in a run.
 //!
-//! Replicates are pooled by their distributions, since the mean of the percentiles of short runs is not the percentile
-//! of all values. Up to 49 values are stored one by one. Of more values, the quantiles at fixed shares are stored:
-//! these are Renard's preferred numbers, ten to a decade, which include the 50th, the 90th and the 99th percentile.
-//! Between two of them the logarithm of the share above is interpolated linearly, as fits the tail of a queue. The
-//! error is below one percent of the share above.
+//! Replicates are pooled by their distributions, because the mean of the percentiles of short runs is not the
+//! percentile of all values. Up to 49 values are stored exactly. For more values, 49 fixed quantiles are stored. Their
+//! tail probabilities are Renard's preferred numbers (ten per decade), which include the 50th, 90th and 99th
+//! percentiles. Between two quantiles, the logarithm of the tail probability is interpolated linearly, which suits the
+//! exponential tail of a queue. The relative error of the tail probability is below 1 %.
 
 use serde::{Deserialize, Deserializer, Serialize, de};
 
-/// The share of values above each stored quantile.
-const SHARES_ABOVE: [f64; 49] = [
+/// The fraction of values above each stored quantile.
+const TAIL_PROBABILITIES: [f64; 49] = [
     1.0, 0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65, 0.6, 0.55, 0.5, 0.4, 0.315, 0.25, 0.2, 0.16, 0.125, //
     0.1, 0.08, 0.063, 0.05, 0.04, 0.0315, 0.025, 0.02, 0.016, 0.0125, //
     0.01, 0.008, 0.0063, 0.005, 0.004, 0.00315, 0.0025, 0.002, 0.0016, 0.00125, //
@@ -39,24 +39,24 @@ impl<'de> Deserialize<'de> for Observations {
 
 /// The rank of the stored value at `index`: the number of values that are not larger, including itself.
 fn rank(index: usize, count: u64) -> u64 {
-    if count <= SHARES_ABOVE.len() as u64 {
+    if count <= TAIL_PROBABILITIES.len() as u64 {
         return index as u64 + 1;
     }
-    ((1.0 - SHARES_ABOVE[index]) * count as f64).ceil().max(1.0) as u64
+    ((1.0 - TAIL_PROBABILITIES[index]) * count as f64).ceil().max(1.0) as u64
 }
 
 impl Observations {
     /// The distribution of `count` values. `value_s` returns the value at a rank, in seconds; it is called with
     /// ascending ranks from 1.
     pub fn of(count: u64, mut value_s: impl FnMut(u64) -> f64) -> Self {
-        let kept_count = count.min(SHARES_ABOVE.len() as u64) as usize;
+        let kept_count = count.min(TAIL_PROBABILITIES.len() as u64) as usize;
         let values_s = (0..kept_count).map(|index| value_s(rank(index, count)) as f32).collect();
         Observations { count, values_s }
     }
 
     /// Restores a distribution from its stored values; `None` if they are invalid.
     pub fn from_parts(count: u64, values_s: Vec<f32>) -> Option<Self> {
-        let is_whole = values_s.len() as u64 == count.min(SHARES_ABOVE.len() as u64);
+        let is_whole = values_s.len() as u64 == count.min(TAIL_PROBABILITIES.len() as u64);
         (is_whole && values_s.is_sorted()).then(|| Observations { count, values_s: values_s.into() })
     }
 
@@ -70,7 +70,7 @@ impl Observations {
         &self.values_s
     }
 
-    /// The values in classes between the stored ones: the middle of each in seconds, and how many there are.
+    /// The histogram between the stored values: the midpoint of each bin in seconds, and its count.
     pub fn classes(&self) -> impl Iterator<Item = (f64, f64)> {
         self.values_s.iter().enumerate().map(|(index, upper_s)| {
             let count =
@@ -115,16 +115,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn few_values_are_all_there() {
+    fn small_samples_are_stored_exactly() {
         let observed = Observations::of(10, |rank| rank as f64);
         assert_eq!(observed.ranks_of(3.0), [3.0, 2.0]);
         assert_eq!(observed.ranks_of(0.5), [0.0, 0.0]);
         assert_eq!(observed.ranks_of(99.0), [10.0, 10.0]);
     }
 
-    /// Exponential with mean 1: the share above x is e⁻ˣ.
+    /// For an exponential distribution with mean 1, the tail probability at x is e⁻ˣ.
     #[test]
-    fn the_share_above_is_known_to_a_percent_of_itself() {
+    fn the_tail_probability_is_accurate_to_one_percent() {
         let count = 1_000_000;
         let observed = Observations::of(count, |rank| -libm::log(1.0 - (rank as f64 - 0.5) / count as f64));
         for step in 1..90 {
@@ -136,8 +136,8 @@ mod tests {
     }
 
     #[test]
-    fn what_many_values_share_is_one_step() {
-        // A half at 1 s, a half at 2 s.
+    fn tied_values_form_a_step() {
+        // Half of the values are 1 s, and half are 2 s.
         let observed = Observations::of(1_000, |rank| if rank <= 500 { 1.0 } else { 2.0 });
         assert_eq!(
             [0.9, 1.0, 1.5, 2.0].map(|value_s| observed.ranks_of(value_s)[0]),
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_made_again_of_its_parts_alone() {
+    fn from_parts_restores_valid_distributions_only() {
         let observed = Observations::of(100_000, |rank| rank as f64);
         let again = Observations::from_parts(observed.count(), observed.values_s().to_vec());
         assert_eq!(again, Some(observed));

@@ -1,7 +1,6 @@
-//! Observed: the metrics that are percentiles of durations, and the distributions that a run stores for them.
+//! The metrics that are percentiles of durations, and the distributions that a run stores for them.
 //!
-//! Percentiles over the agents of a swarm are not among them: each run includes all agents, so nothing has to be
-//! pooled.
+//! Percentiles across agents are not included: each run covers all agents, so they need no pooling.
 
 use super::{Figures, Metric, MetricKey, Observations, Percentiles};
 
@@ -61,7 +60,7 @@ impl Figures {
         &self.observations
     }
 
-    /// The same figures with these distributions, such as those read from the run cache.
+    /// Replaces the stored distributions, for example with those read from the run cache.
     #[doc(hidden)]
     pub fn with_observations(
         mut self,
@@ -87,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_distribution_is_kept_beside_its_percentiles() {
+    fn a_distribution_is_stored_with_its_percentiles() {
         let mut durations = Percentiles::with_room();
         (1..=10).for_each(|second| durations.record(second * 1_000_000_000));
         let mut figures = Figures::default();

@@ -1,6 +1,6 @@
-//! Pair matrix: a set of unordered pairs of few parties, with a bit for each possible pair.
+//! A set of unordered pairs, stored as one bit for each possible pair.
 //!
-//! Where most parties meet, it is a hundredth of the size of a hash set and stays in the cache.
+//! If most parties communicate, the matrix is a hundredth of the size of a hash set and fits in the CPU cache.
 
 use crate::kernel::prefetch_read;
 
@@ -13,12 +13,11 @@ pub(super) struct PairMatrix {
 }
 
 impl PairMatrix {
-    /// The bytes that it takes for so many parties.
+    /// The size in bytes of a matrix for `party_count` parties.
     pub(super) fn bytes(party_count: u32) -> u64 {
         Self::bit(0, party_count).div_ceil(8)
     }
 
-    /// No pairs yet.
     pub(super) fn new(party_count: u32) -> Self {
         PairMatrix { words: vec![0; Self::bytes(party_count).div_ceil(8) as usize], party_count, count: 0 }
     }

@@ -17,8 +17,8 @@ pub const EXACT_PAIRS_MAX: usize = 4_000_000;
 #[derive(Clone, Debug)]
 pub struct PairCounter {
     pairs: Pairs,
-    /// The last partner of each party, of those with a larger number. Most messages go to the same partner as the last
-    /// one, and then the set is not searched.
+    /// Each party's last partner among the parties with larger numbers. Most messages go to the same partner as the
+    /// previous one, which saves the lookup in the set.
     last_partner: Vec<u32>,
 }
 
@@ -30,10 +30,10 @@ enum Pairs {
     Estimated(HyperLogLog),
 }
 
-/// The largest number, which is no party.
+/// Marks a party that has no partner yet.
 const NO_PARTY: u32 = u32::MAX;
 
-/// What a pair takes in a hash set that is half filled.
+/// The bytes per pair in a hash set that is half full.
 const BYTES_PER_PAIR: u64 = 16;
 
 impl PairCounter {
@@ -45,13 +45,13 @@ impl PairCounter {
         }
     }
 
-    /// Prefetches the entry of `party`, which will be inserted with another soon.
+    /// Prefetches the entry of `party` ahead of an insertion.
     #[inline]
     pub fn prefetch(&self, party: u32) {
         self.last_partner.get(party as usize).into_iter().for_each(prefetch_read);
     }
 
-    /// Prefetches where a pair belongs that will be inserted soon.
+    /// Prefetches the slot of a pair ahead of its insertion.
     #[inline]
     pub fn prefetch_pair(&self, one: u32, other: u32) {
         let (lower, upper) = (one.min(other), one.max(other));
@@ -139,7 +139,6 @@ struct PairSet {
     count: usize,
 }
 
-/// A part of the set.
 #[derive(Clone, Debug)]
 struct Segment {
     /// The pairs by slot, or `EMPTY`.
@@ -163,7 +162,7 @@ const SEGMENT_BITS: u32 = 2;
 const SEGMENT_COUNT: usize = 1 << SEGMENT_BITS;
 /// Smallest size of a segment: enough for small swarms without growing.
 const SLOT_COUNT_MIN: usize = 512;
-/// Size of a segment that suffices for its share of [`EXACT_PAIRS_MAX`] pairs, with some reserve.
+/// The number of slots that a segment needs when the set holds [`EXACT_PAIRS_MAX`] pairs, with some reserve.
 const SLOT_COUNT_USUAL_MAX: usize = EXACT_PAIRS_MAX / SEGMENT_COUNT / 3 * 4 / 32 * 33;
 
 impl PairSet {
@@ -252,12 +251,12 @@ mod tests {
     use super::*;
     use crate::random::mixed;
 
-    /// Every pair of so many parties, in order.
+    /// Every pair of `party_count` parties, in order.
     fn all_pairs(party_count: u32) -> impl Iterator<Item = (u32, u32)> {
         (0..party_count).flat_map(move |one| (one + 1..party_count).map(move |other| (one, other)))
     }
 
-    /// As many parties as it takes for so many pairs.
+    /// Enough parties for 20 million pairs.
     const PARTY_COUNT: u32 = 6_400;
 
     fn counter_of(pairs: impl Iterator<Item = (u32, u32)>) -> PairCounter {
@@ -278,7 +277,7 @@ mod tests {
             let mut pair_counter = PairCounter::with_room(party_count as usize);
             let mut reference = BTreeSet::new();
             for meeting in 0..20_000 {
-                let party = |place| (mixed(place, meeting) % party_count) as u32;
+                let party = |key| (mixed(key, meeting) % party_count) as u32;
                 let (one, other) = (party(1), party(2));
                 pair_counter.insert(one, other);
                 reference.insert((one.min(other), one.max(other)));
@@ -288,10 +287,10 @@ mod tests {
     }
 
     #[test]
-    fn the_count_is_exact_up_to_the_border_and_an_estimate_beyond() {
+    fn the_count_is_exact_up_to_the_limit_and_estimated_beyond() {
         let mut pairs = all_pairs(PARTY_COUNT);
         let mut pair_counter = counter_of(pairs.by_ref().take(EXACT_PAIRS_MAX));
-        // All of them once more: nothing is new.
+        // Inserting every pair again must not change the count.
         all_pairs(PARTY_COUNT).take(EXACT_PAIRS_MAX).for_each(|(one, other)| pair_counter.insert(other, one));
         assert_eq!((pair_counter.count(), pair_counter.is_estimate()), (EXACT_PAIRS_MAX as u64, false));
         assert_eq!(pair_counter.error_ratio(), 0.0);
@@ -303,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn five_and_twenty_million_pairs_are_met_within_three_standard_errors() {
+    fn millions_of_pairs_are_estimated_within_three_standard_errors() {
         let mut pairs = all_pairs(PARTY_COUNT);
         let mut pair_counter = counter_of(pairs.by_ref().take(5_000_000));
         assert_near(&pair_counter, 5_000_000);
@@ -327,18 +326,18 @@ mod tests {
     }
 
     #[test]
-    fn the_order_of_the_meetings_changes_no_estimate() {
+    fn the_order_of_insertion_does_not_change_the_estimate() {
         const COUNT: usize = 4_200_000;
         let forward: Vec<(u32, u32)> = all_pairs(PARTY_COUNT).take(COUNT).collect();
-        // 1,000,003 is a prime that does not divide their number: each comes once.
+        // 1,000,003 is a prime that does not divide `COUNT`, so each pair occurs once.
         let jumping = (0..COUNT).map(|index| forward[index * 1_000_003 % COUNT]);
         let backward = forward.iter().rev().map(|(one, other)| (*other, *one));
         let count = counter_of(forward.iter().copied()).count();
         assert_eq!([counter_of(jumping).count(), counter_of(backward).count()], [count; 2]);
     }
 
-    /// Knuth: at a load of three quarters a search that finds takes 2.5 probes in the mean if the hash is as
-    /// good as chance. Eight neighbours each is the only one of these patterns that takes more.
+    /// At a load factor of 3/4, a successful search takes 2.5 probes on average with a random hash (Knuth). Only the
+    /// pattern with eight neighbors takes more.
     #[test]
     fn no_pattern_of_pairs_crowds_the_slots() {
         const COUNT: u64 = 100_000;
@@ -369,8 +368,8 @@ mod tests {
         }
     }
 
-    /// 4 bytes for whom each met last, 12 for one slot and a half; then 44 MB for four million pairs, and
-    /// one segment twice.
+    /// A party takes 4 bytes for its last partner and 12 for 1.5 slots. Four million pairs take 44 MB, plus a copy of
+    /// the segment that is growing.
     #[test]
     fn a_million_parties_begin_at_16_bytes_each_and_stay_below_56() {
         let slot_counts =

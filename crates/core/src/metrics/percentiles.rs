@@ -69,8 +69,7 @@ impl Percentiles {
         (self.count > 0).then(|| self.max_ns as f64 / 1e9)
     }
 
-    /// The smallest value that at least the share `ratio` of all values does not exceed (nearest
-    /// rank), in seconds, for each of `ratios`; `None` without values.
+    /// The nearest-rank quantile in seconds for each of `ratios`; `None` without values.
     pub fn quantiles_s<const COUNT: usize>(&mut self, ratios: [f64; COUNT]) -> [Option<f64>; COUNT] {
         if self.histogram.is_some() {
             self.spill();
@@ -195,7 +194,7 @@ mod tests {
         }
     }
 
-    /// Values of all sizes, beyond the exact ones.
+    /// Uses values of all magnitudes, and more of them than are stored exactly.
     #[test]
     fn quantiles_are_those_of_the_published_histogram() {
         let mut percentiles = Percentiles::with_room();
@@ -213,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_has_no_percentile() {
+    fn an_empty_collection_has_no_percentile() {
         assert_eq!(Percentiles::with_room().quantiles_s([0.5]), [None]);
     }
 }

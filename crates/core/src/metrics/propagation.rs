@@ -1,7 +1,7 @@
-//! Propagation: the delay until outcomes reach interested agents, and the share of these that they reach.
+//! Measures how fast outcomes reach interested agents, and the fraction of those agents that they reach.
 //!
-//! Each packet is tracked for each agent, so only the first agents of a swarm are observed. Their interests have the
-//! same distribution as those of all others.
+//! Tracking every packet for every agent would cost too much memory, so only the first agents are observed. Their
+//! interests have the same distribution as those of the others.
 
 use super::Percentiles;
 use crate::kernel::NumberTable;
@@ -17,7 +17,7 @@ pub struct Propagation {
     /// Number of observed interested agents, summed over all packets.
     interested_count: u64,
     reached_count: u64,
-    /// By a hash of a packet and a group of 32 agents: a bit for each of them that it has reached.
+    /// Maps the hash of a packet and a group of 32 agents to a bit mask of the agents that the packet has reached.
     reached: NumberTable,
 }
 
@@ -25,7 +25,7 @@ impl Propagation {
     /// Number of observed agents. In smaller swarms, all are observed.
     pub const OBSERVED_COUNT: u32 = 256;
 
-    /// The delays, in seconds, at which the share of reached agents is reported: four to a decade.
+    /// The delays, in seconds, at which the fraction of agents reached is reported: four per decade.
     pub const BOUNDS_S: [f64; 33] = [
         0.001, 0.001778, 0.003162, 0.005623, 0.01, 0.01778, 0.03162, 0.05623, 0.1, 0.1778, 0.3162, 0.5623,
         1.0, 1.778, 3.162, 5.623, 10.0, 17.78, 31.62, 56.23, 100.0, 177.8, 316.2, 562.3, 1_000.0, 1_778.0,
@@ -70,12 +70,12 @@ impl Propagation {
         }
     }
 
-    /// Share of the interested agents that were reached.
+    /// The fraction of the interested agents that were reached.
     pub fn coverage_ratio(&self) -> Option<f64> {
         (self.interested_count > 0).then(|| self.reached_count as f64 / self.interested_count as f64)
     }
 
-    /// Share of the interested agents that were reached within each of the bounds.
+    /// The fraction of the interested agents that were reached within each of the bounds.
     pub fn reached_ratios(&self) -> Vec<f64> {
         let sums = self.counts.iter().scan(0, |sum, count| {
             *sum += count;
@@ -96,12 +96,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_never_reached_counts_among_the_interested() {
+    fn agents_that_are_never_reached_lower_the_coverage() {
         let mut propagation = Propagation::new();
         propagation.count_interested(4);
         propagation.record(1, 0, 10_000_000);
         propagation.record(1, 1, 2_000_000_000);
-        // Forgotten and met again; and far away.
+        // Neither a second delivery nor a delivery to an unobserved agent counts.
         propagation.record(1, 1, 3_000_000_000);
         propagation.record(1, Propagation::OBSERVED_COUNT, 1);
         assert_eq!(propagation.coverage_ratio(), Some(0.5));

@@ -1,4 +1,4 @@
-//! Resource: anything that work may have to wait for, and its utilisation.
+//! The resources that work can queue for, and their utilization.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,18 +7,18 @@ use serde::{Deserialize, Serialize};
 pub enum ResourceKind {
     /// A station that coordinates: a hub, a shard, a partition of a log.
     Coordinator,
-    /// A store beside the coordination plane.
+    /// A shared store of outcomes.
     Store,
     /// The inbox of an agent.
     Inbox,
     /// The agents of a role, if work waits for them; not if each client has an agent of its own.
     Agents,
-    /// Agents that are shared by closed clients, the number of which grows with that of the agents. Their utilisation
-    /// hardly depends on the size of the swarm, so they do not limit it.
+    /// Agents shared by closed clients whose number grows with the number of agents. Their utilization hardly depends
+    /// on that number, so they are never the bottleneck.
     AgentsBroughtAlong,
     /// The people at a gate.
     Gate,
-    /// Something of which work holds a unit: a lock, connections, slots.
+    /// A lock or a pool, such as database connections.
     Held,
     /// The concurrent calls of the model's provider.
     ProviderCalls,
@@ -28,7 +28,7 @@ pub enum ResourceKind {
     ProviderRequests,
 }
 
-/// The utilisation of a resource in the window of a run.
+/// The utilization of a resource in the window of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ResourceLoad {
     /// Its kind.
@@ -36,14 +36,15 @@ pub struct ResourceLoad {
     /// Its name in tables: `hub`, `shard 3`, `inbox 17`, `agents (specialist)`, `gate (reviewers)`, `provider
     /// (tokens)`.
     pub name: String,
-    /// Utilisation: used ÷ available capacity.
+    /// Utilization: used ÷ available capacity.
     pub busy_ratio: f64,
-    /// Mean wait for one unit, in seconds, of what work holds.
+    /// For a lock or a pool, the mean time to acquire it, in seconds.
     pub wait_s: Option<f64>,
 }
 
 impl ResourceKind {
-    /// All kinds, in order of dependency: if two are equally busy, the later one causes the load of the earlier.
+    /// All kinds, in order of dependency. If two are equally utilized, the later one is the bottleneck, and the earlier
+    /// one is busy because it waits for it.
     pub const ALL: [ResourceKind; 10] = [
         ResourceKind::Inbox,
         ResourceKind::Agents,
@@ -59,12 +60,12 @@ impl ResourceKind {
 }
 
 impl ResourceLoad {
-    /// Whether it limits the size of the swarm.
+    /// Whether the resource can limit the number of agents.
     pub fn is_limit(&self) -> bool {
         self.kind != ResourceKind::AgentsBroughtAlong
     }
 
-    /// Its name without its number, which differs from run to run: `shard`, `inbox`.
+    /// The name without the instance number, which differs from run to run: `shard`, `inbox`.
     pub fn sort(&self) -> &str {
         match self.name.rsplit_once(' ') {
             Some((sort, number)) if number.bytes().all(|byte| byte.is_ascii_digit()) => sort,
@@ -72,17 +73,17 @@ impl ResourceLoad {
         }
     }
 
-    /// The busiest resource that limits the swarm. If several are equally busy within 0.01, the one that causes the
-    /// load of the others.
+    /// The bottleneck: the most utilized resource that can limit the number of agents. Among resources within 0.01 of
+    /// the highest utilization, it is the one that the others wait for.
     pub fn fullest(loads: &[ResourceLoad]) -> Option<&ResourceLoad> {
         let limits = || loads.iter().filter(|load| load.is_limit());
         let busiest = limits().map(|load| load.busy_ratio).fold(0.0, f64::max);
         let rank = |load: &&ResourceLoad| ResourceKind::ALL.iter().position(|kind| *kind == load.kind);
-        let is_as_full = |load: &&ResourceLoad| load.busy_ratio > 0.0 && load.busy_ratio >= busiest - 0.01;
+        let is_near_peak = |load: &&ResourceLoad| load.busy_ratio > 0.0 && load.busy_ratio >= busiest - 0.01;
         let by_rank_and_ratio = |one: &&ResourceLoad, other: &&ResourceLoad| {
             rank(one).cmp(&rank(other)).then(one.busy_ratio.total_cmp(&other.busy_ratio))
         };
-        limits().filter(is_as_full).max_by(by_rank_and_ratio)
+        limits().filter(is_near_peak).max_by(by_rank_and_ratio)
     }
 }
 
@@ -95,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn who_waits_for_a_full_resource_is_not_what_is_full() {
+    fn agents_that_wait_for_a_saturated_resource_are_not_the_bottleneck() {
         let agents = load(ResourceKind::Agents, "agents", 1.0);
         let provider = load(ResourceKind::ProviderCalls, "provider (calls)", 0.995);
         let hub = load(ResourceKind::Coordinator, "hub", 0.5);
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_no_part_of_a_sort() {
+    fn the_sort_omits_the_instance_number() {
         let sort = |name: &str| load(ResourceKind::Inbox, name, 0.1).sort().to_owned();
         assert_eq!(
             ["inbox 17", "gate (2 reviewers)", "hub"].map(sort),

@@ -30,7 +30,7 @@ pub struct SolvedProblems {
     further: NumberTable,
 }
 
-/// Further pairs for which memory is reserved at most.
+/// The largest initial capacity of `further`.
 const RESERVED_COUNT_MAX: usize = 1 << 13;
 
 const NONE: u32 = u32::MAX;
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn long_lists_forget_nothing() {
+    fn problems_beyond_the_first_eight_are_remembered() {
         let mut solved_problems = SolvedProblems::new(2);
         (0..100).for_each(|problem| solved_problems.note(1, problem, at(1)));
         for problem in 0..100 {

@@ -7,7 +7,7 @@ use super::{DecisionRecord, Figures, TimelineBin};
 /// How outcomes spread in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct OutcomeSpread {
-    /// The share of interested agents that packets had reached after each of [`super::Propagation::BOUNDS_S`].
+    /// The fraction of interested agents that packets had reached after each of [`super::Propagation::BOUNDS_S`].
     pub reached_ratios: Vec<f64>,
     /// Number of distinct pairs of agents of which one had reused an outcome of the other, recorded each time that the
     /// number of completed tasks per agent had doubled.
@@ -26,13 +26,13 @@ pub struct PathCount {
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RunStatus {
-    /// Every workflow that was released in the window was completed.
+    /// Every workflow that arrived in the window was completed.
     Complete,
-    /// Some were not completed at the end of the drain: latencies are lower bounds.
+    /// Some workflows were unfinished at the end of the drain, so latencies are lower bounds.
     Censored,
     /// No steady state was found after a warm-up of up to half of the run.
     NoSteadyState,
-    /// Work is stuck, or the budget of events or of messages in flight was exceeded: the run has no figures.
+    /// The run stalled, or exceeded its budget of events or of messages in flight. It has no metric values.
     Unstable,
 }
 
@@ -57,21 +57,21 @@ impl RunStatus {
 /// Counts over the whole run, which are checked for consistency at its end.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunCounts {
-    /// Workflows released.
+    /// Workflows that arrived.
     pub released: u64,
     /// Workflows completed.
     pub completed: u64,
-    /// Workflows given up.
+    /// Workflows that were lost or abandoned.
     pub lost: u64,
     /// Workflows in progress at the end.
     pub in_progress: u64,
-    /// Workflows released in the window that were in progress at the end.
+    /// Workflows that arrived in the window and were in progress at the end.
     pub censored: u64,
     /// Messages sent, each attempt counted.
     pub sent: u64,
     /// Messages that reached their receiver.
     pub delivered: u64,
-    /// Messages lost on the wire or refused by a full queue.
+    /// Messages lost in the network or rejected by a full queue.
     pub dropped: u64,
     /// Messages on the wire at the end.
     pub in_flight: u64,
@@ -101,14 +101,14 @@ pub struct KindTraffic {
 pub struct RunSummary {
     /// How it ended.
     pub status: RunStatus,
-    /// Whether the backlog of tasks or polls grew by more than a steady state allows. A run without steady state has
-    /// either this reason, or no end of its warm-up was found.
+    /// Whether the backlog of tasks or polls grew too fast for a steady state. If the status is `NoSteadyState` and
+    /// this is `false`, the warm-up did not end.
     pub is_growing: bool,
     /// The metrics, measured in the window.
     pub figures: Figures,
     /// Messages by kind.
     pub traffic: Vec<KindTraffic>,
-    /// The name of the busiest station: `hub`, `inbox 17`.
+    /// The name of the most utilized station: `hub`, `inbox 17`.
     pub hottest_station: String,
     /// The counts over the whole run.
     pub counts: RunCounts,
@@ -118,10 +118,10 @@ pub struct RunSummary {
     pub digest: u64,
     /// How outcomes spread among interested agents, if tasks have problems.
     pub spread: Option<OutcomeSpread>,
-    /// Every decision about a problem, in order of completion, if they were logged.
+    /// How each problem was answered, in order of completion, if that was logged.
     pub decisions: Vec<DecisionRecord>,
     /// The run over time, if it was recorded.
     pub timeline: Vec<TimelineBin>,
-    /// The latencies of each kind of work, and then of each phase of arrivals, if the scenario tells any apart.
+    /// The latencies of each kind of work, then of each arrival phase, if the scenario has any.
     pub groups: Vec<Figures>,
 }

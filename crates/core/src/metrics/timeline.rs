@@ -1,4 +1,4 @@
-//! Timeline: utilisation, queue and throughput of one run over simulated time.
+//! Utilization, queue length and throughput of one run over simulated time.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,9 +14,9 @@ pub struct TimelineBin {
     pub hub_cpu_ratio: Option<f64>,
     /// Jobs waiting at the coordinators; `None` without one.
     pub hub_queue_count: Option<f64>,
-    /// Tasks released and neither completed nor lost.
+    /// Tasks that have arrived and are neither completed nor lost.
     pub in_progress_count: f64,
-    /// Deciding minds ÷ agents.
+    /// The fraction of agents that are executing a step.
     pub agents_busy_ratio: f64,
     /// Workflows completed per second.
     pub throughput_hz: f64,
@@ -29,7 +29,7 @@ pub struct Timeline {
     busy_cores: BinnedLevel,
     waiting_jobs: BinnedLevel,
     in_progress: BinnedLevel,
-    busy_minds: BinnedLevel,
+    busy_agents: BinnedLevel,
     completed: Vec<u64>,
 }
 
@@ -43,7 +43,7 @@ impl Timeline {
             busy_cores: level.clone(),
             waiting_jobs: level.clone(),
             in_progress: level.clone(),
-            busy_minds: level,
+            busy_agents: level,
             completed: vec![0; bin_count],
         }
     }
@@ -55,13 +55,13 @@ impl Timeline {
         self.waiting_jobs.change(now, waiting_jobs);
     }
 
-    /// Records the begin (+1) or end (−1) of a mind's decision.
+    /// Records the start (+1) or end (−1) of a step's execution.
     #[inline]
-    pub fn change_minds(&mut self, now: SimTime, busy_minds: i64) {
-        self.busy_minds.change(now, busy_minds);
+    pub fn change_minds(&mut self, now: SimTime, busy_agents: i64) {
+        self.busy_agents.change(now, busy_agents);
     }
 
-    /// Records the release of a workflow.
+    /// Records the arrival of a workflow.
     #[inline]
     pub fn count_released(&mut self, now: SimTime) {
         self.in_progress.change(now, 1);
@@ -88,7 +88,7 @@ impl Timeline {
         let busy_cores = self.busy_cores.means(now);
         let waiting_jobs = self.waiting_jobs.means(now);
         let in_progress = self.in_progress.means(now);
-        let busy_minds = self.busy_minds.means(now);
+        let busy_agents = self.busy_agents.means(now);
         let width_s = self.bin.as_s();
         (0..self.completed.len())
             .map(|index| TimelineBin {
@@ -96,7 +96,7 @@ impl Timeline {
                 hub_cpu_ratio: (cores_count > 0).then(|| busy_cores[index] / f64::from(cores_count)),
                 hub_queue_count: (cores_count > 0).then(|| waiting_jobs[index]),
                 in_progress_count: in_progress[index],
-                agents_busy_ratio: busy_minds[index] / f64::from(agent_count),
+                agents_busy_ratio: busy_agents[index] / f64::from(agent_count),
                 throughput_hz: self.completed[index] as f64 / width_s,
             })
             .collect()

@@ -1,10 +1,10 @@
-//! Words: the names of metrics in words: `p99 coordination latency` for `coordination_latency_s_p99`.
+//! The names of metrics for people: `p99 coordination latency` for `coordination_latency_s_p99`.
 
 use super::MetricKey;
 
-/// The statistics of a distribution that metrics can be.
+/// The statistics that can end the name of a metric.
 const QUALIFIERS: [&str; 6] = ["mean", "p50", "p90", "p95", "p99", "max"];
-/// Further names of metrics: the headers of tables.
+/// Table headings that are accepted as names of metrics.
 const HEADERS: [(&str, MetricKey); 21] = [
     ("tasks/s", MetricKey::Throughput),
     ("latency", MetricKey::TaskLatencyMean),
@@ -28,12 +28,44 @@ const HEADERS: [(&str, MetricKey); 21] = [
     ("all done", MetricKey::BacklogDoneMax),
     ("too late", MetricKey::BacklogLate),
 ];
-/// Units at the end of names, which are left out in words.
+/// The units in column names, which labels omit.
 const UNITS: [&str; 4] = ["s", "hz", "ratio", "count"];
 
+/// The labels of the metrics whose column names do not use the standard term.
+const LABELS: &[(&str, &str)] = &[
+    ("decide", "execution time"),
+    ("wire", "network time"),
+    ("hub level", "jobs at hub"),
+    ("hub time", "hub response time"),
+    ("hottest station", "station utilization"),
+    ("busiest resource", "peak utilization"),
+    ("inbox busy", "inbox utilization"),
+    ("agents busy", "agent utilization"),
+    ("gate busy", "gate utilization"),
+    ("provider busy", "provider concurrency utilization"),
+    ("provider tokens", "provider token utilization"),
+    ("provider requests", "provider request utilization"),
+    ("provider refusals per task", "provider rejections per task"),
+    ("redundant mind per task", "redundant agent time per task"),
+    ("wasted mind per task", "wasted agent time per task"),
+    ("right answers per second of a mind", "correct answers per agent second"),
+    ("synthesis paths realised", "synthesis paths realized"),
+    ("given up", "abandoned"),
+    ("halted", "throughput lost during faults"),
+    ("disordered updates", "out of order updates"),
+    ("done again", "duplicate completions"),
+];
+
 impl MetricKey {
-    /// Its name in words, and its statistic if it has one: `coordination latency` and `p99`.
+    /// The label, and the statistic if the metric has one: `coordination latency` and `p99`.
     pub fn words(self) -> (String, Option<&'static str>) {
+        let (words, qualifier) = self.column_words();
+        let label = LABELS.iter().find(|(column, _)| *column == words);
+        (label.map_or(words, |(_, label)| (*label).to_owned()), qualifier)
+    }
+
+    /// The words of the column name without the unit, and the statistic.
+    fn column_words(self) -> (String, Option<&'static str>) {
         let name = self.name().replace("_per_mind_s", "_per_second_of_a_mind");
         let parts: Vec<&str> = name.split('_').collect();
         let qualifier = QUALIFIERS.into_iter().find(|qualifier| parts.last() == Some(qualifier));
@@ -47,7 +79,7 @@ impl MetricKey {
         (words.join(" "), qualifier)
     }
 
-    /// Its name in words after its statistic: `p99 coordination latency`.
+    /// The label after its statistic: `p99 coordination latency`.
     pub fn spoken(self) -> String {
         match self.words() {
             (words, Some(qualifier)) => format!("{qualifier} {words}"),
@@ -55,9 +87,9 @@ impl MetricKey {
         }
     }
 
-    /// The metric that `text` names: by the name of its column, or in words, with `mean`, `p50` (or `median`), `p90`,
-    /// `p95`, `p99` or `max` (or `maximum`) before or after them. Without one of these it is the mean, if there is one.
-    /// The headers of tables are accepted as well.
+    /// Looks up a metric by its column name, its label, the words of its column name, or a table heading. `mean`, `p50`
+    /// (or `median`), `p90`, `p95`, `p99` or `max` (or `maximum`) may come before or after the label. The default
+    /// statistic is the mean.
     pub fn from_words(text: &str) -> Option<MetricKey> {
         if let Some(metric) = MetricKey::named(text) {
             return Some(metric);
@@ -66,7 +98,8 @@ impl MetricKey {
         if let Some((_, metric)) = HEADERS.iter().find(|(header, _)| *header == lower) {
             return Some(*metric);
         }
-        let parts = lower.split(|letter: char| !letter.is_alphanumeric()).filter(|part| !part.is_empty());
+        let parts =
+            lower.split(|character: char| !character.is_alphanumeric()).filter(|part| !part.is_empty());
         let (mut words, mut asked) = (Vec::new(), None);
         for part in parts {
             let part = match part {
@@ -87,7 +120,7 @@ impl MetricKey {
                 Some(_) => qualifier == asked,
                 None => matches!(qualifier, None | Some("mean")),
             };
-            is_asked && own.to_lowercase() == words
+            is_asked && [own, metric.column_words().0].iter().any(|name| name.to_lowercase() == words)
         };
         MetricKey::ALL.iter().find(is_named).copied()
     }
@@ -126,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_metric_is_called_is_found_nowhere() {
+    fn unknown_names_are_rejected() {
         let texts = ["", "latency of tasks", "p99 p50 task latency", "p99 hub cpu", "p97 task latency"];
         assert_eq!(texts.map(MetricKey::from_words), [None; 5]);
     }
@@ -145,12 +178,12 @@ mod tests {
     }
 
     #[test]
-    fn every_metric_is_found_by_its_own_words() {
+    fn every_metric_is_found_by_its_label_and_by_the_words_of_its_column() {
         for metric in MetricKey::ALL {
-            let (words, qualifier) = metric.words();
+            assert_eq!(MetricKey::from_words(&metric.spoken()), Some(*metric));
+            let (words, qualifier) = metric.column_words();
             let text = format!("{words} {}", qualifier.unwrap_or_default());
             assert_eq!(MetricKey::from_words(&text), Some(*metric), "{text}");
-            assert_eq!(MetricKey::from_words(&metric.spoken()), Some(*metric), "{text}");
         }
     }
 }

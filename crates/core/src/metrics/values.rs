@@ -4,7 +4,7 @@ use serde::{Deserialize, Deserializer, Serialize, de};
 
 use super::{Metric, MetricKey, Observations, ResourceLoad};
 
-/// The values of all metrics of a run, the utilisation of each resource, and the distributions for pooling runs.
+/// The values of all metrics of a run, the utilization of each resource, and the distributions for pooling runs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
     #[serde(deserialize_with = "checked_values")]
@@ -32,14 +32,14 @@ impl Figures {
         self.values[metric.into() as usize] = value.into().filter(|value| value.is_finite());
     }
 
-    /// The utilisation of all resources that work may have waited for. Of several stations with one name, only the
-    /// busiest.
+    /// The utilization of each resource that work can queue for. For stations that share a name, only the most utilized
+    /// is listed.
     #[doc(hidden)]
     pub fn resources(&self) -> &[ResourceLoad] {
         &self.resources
     }
 
-    /// Sets the utilisation of each resource, and the metric for the busiest.
+    /// Sets the utilization of each resource, and the metric for peak utilization.
     #[doc(hidden)]
     pub fn set_resources(&mut self, resources: Vec<ResourceLoad>) {
         self.set(MetricKey::BusiestResource, resources.iter().map(|load| load.busy_ratio).reduce(f64::max));
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_not_a_number_is_no_figure() {
+    fn nan_is_stored_as_a_missing_value() {
         let mut figures = Figures::default();
         figures.set(Metric::HubCpu, f64::NAN);
         assert_eq!(figures.value(MetricKey::HubCpu), None);
