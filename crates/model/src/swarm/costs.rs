@@ -1,34 +1,34 @@
-//! Costs: the CPU that every message and every step takes, the same under all planes.
+//! The CPU cost of each message and step, which is the same under all strategies.
 
 use ceiling_core::kernel::SimDuration;
 
 /// CPU demands that do not depend on the topology.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Costs {
-    /// To send a message, at the sender's station.
+    /// The CPU time to send a message, at the sender's station.
     pub send: SimDuration,
-    /// To handle a message, at the receiver's station.
+    /// The CPU time to handle a message, at the receiver's station.
     pub handle: SimDuration,
-    /// For each 1024 bytes sent, and again for each 1024 handled.
+    /// The additional CPU time per 1024 bytes, charged once for sending and once for handling.
     pub cpu_per_kib: SimDuration,
-    /// An agent's own work after each decision, at its inbox.
+    /// The CPU time that an agent spends at its inbox after each step.
     pub step_cpu: SimDuration,
 }
 
 impl Costs {
-    /// Whether nothing costs any CPU.
+    /// Whether all costs are zero.
     #[inline]
     pub fn are_zero(&self) -> bool {
         [self.send, self.handle, self.cpu_per_kib, self.step_cpu].into_iter().all(SimDuration::is_zero)
     }
 
-    /// CPU to send a message of `bytes` at a station whose sending costs `send`.
+    /// The CPU time to send a message of `bytes` at a station whose fixed cost per message is `send`.
     #[inline]
     pub fn sending(&self, send: SimDuration, bytes: u32) -> SimDuration {
         send + self.bytes(bytes)
     }
 
-    /// CPU to handle a message of `bytes` at a station whose handling costs `handle`.
+    /// The CPU time to handle a message of `bytes` at a station whose fixed cost per message is `handle`.
     #[inline]
     pub fn handling(&self, handle: SimDuration, bytes: u32) -> SimDuration {
         handle + self.bytes(bytes)

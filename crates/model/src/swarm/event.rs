@@ -1,24 +1,24 @@
-//! Event: what can be pending. Small and `Copy`, so that the calendar moves nothing large.
+//! The events of a simulation. They are small and `Copy`, so that the event queue moves little memory.
 
 use ceiling_core::stations::JobId;
 
 use super::{StationId, TaskId};
 
-/// Something that will happen.
+/// A scheduled event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Event {
-    /// A station has finished a job's service.
+    /// A station has finished serving a job.
     Served {
         /// The station.
         station: StationId,
         /// The job.
         job: JobId,
     },
-    /// A station that shares its cores has finished a job, unless its level changed meanwhile.
+    /// A processor-sharing station has finished a job, unless its load has changed since the event was scheduled.
     ShareServed {
         /// The station.
         station: StationId,
-        /// Which announcement this is; an older one is void.
+        /// The version of the station's schedule. The event is ignored if a newer version exists.
         epoch: u32,
     },
     /// A message reaches its receiver.
@@ -26,42 +26,42 @@ pub enum Event {
         /// The message's job.
         job: JobId,
     },
-    /// A lost or refused message is sent again, or a refused call made.
+    /// A lost or rejected message is sent again, or a model call or a request for a resource is retried.
     Resent {
         /// The job of the message or call.
         job: JobId,
     },
-    /// A client has thought and releases its next task. One that does not think releases it with the
-    /// event that completed the last one.
+    /// A client's think time ends, and it submits its next task. A client without think time needs no such event: it
+    /// submits when its previous task completes.
     Released {
         /// The task.
         task: TaskId,
     },
-    /// The open process releases its next task.
+    /// The next task of an open workload arrives.
     OpenReleased,
-    /// A plane's timer goes off.
+    /// A plane's timer expires.
     TimerFired(Timer),
-    /// The caller of the provider waits no longer for the answer to a try.
+    /// An attempt of a model call times out.
     CallTimedOut {
-        /// The place of the call.
+        /// The index of the call.
         call: u32,
-        /// Which try; of another one it is void.
+        /// The id of the attempt. The event is ignored if that attempt has already ended.
         try_number: u32,
     },
     /// A fault begins or ends.
     FaultTurned {
-        /// Which law says so.
+        /// The index of the fault's configuration.
         law: u16,
-        /// What it hits: an agent or a station.
+        /// The affected agent or station.
         entity: u32,
     },
-    /// The measuring begins.
+    /// The measurement window starts.
     WindowOpened,
-    /// The measuring ends.
+    /// The measurement window ends.
     WindowClosed,
 }
 
-/// Whose timer it is.
+/// The plane that owns a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
     /// The coordination plane.
@@ -73,21 +73,19 @@ pub enum Owner {
 /// A plane's timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timer {
-    /// Which plane is told.
+    /// The plane that is notified when the timer expires.
     pub owner: Owner,
-    /// What it is for, as the plane numbers it.
+    /// The purpose of the timer, as a number that the plane defines.
     pub purpose: u8,
-    /// What it is about: an agent, a task, a coordinator.
+    /// The agent, task or coordinator that the timer refers to.
     pub entity: u32,
 }
 
-const _: () = assert!(size_of::<Event>() <= 16, "an event fits a payload slot of the calendar");
+const _: () = assert!(size_of::<Event>() <= 16, "an event must fit a payload slot of the event queue");
 
 impl Event {
-    /// The event as one word, by places in tables.
-    #[deprecated(
-        note = "places in tables may change: the digest of a run does not tell events by them any more"
-    )]
+    /// Encodes the event as a `u64`, using table indices.
+    #[deprecated(note = "table indices are not stable, and the digest of a run does not use them")]
     pub fn as_word(self) -> u64 {
         let (code, high, low) = match self {
             Event::Served { station, job } => (0, station.0, job.index() as u32),

@@ -1,6 +1,6 @@
 //! The interface between a plane and the simulation.
 //!
-//! The methods in this folder only delegate. The subsystems in `runtime` hold the state and the rules.
+//! The methods in this module only delegate. The subsystems in `runtime` hold the state and the rules.
 
 mod deprecated;
 mod draws;
@@ -13,8 +13,8 @@ mod steps;
 mod tasks;
 
 use super::features::Features;
-use super::runtime::decisions::Decisions;
 use super::runtime::engine::{Engine, Optional};
+use super::runtime::execution::Executor;
 use super::runtime::faults::Faults;
 use super::runtime::messaging::Messaging;
 use super::runtime::messaging::polling::Polling;
@@ -32,7 +32,7 @@ pub struct Fabric<P: Ports> {
     engine: Engine<P>,
     messaging: Messaging,
     polling: Polling,
-    decisions: Decisions<P>,
+    executor: Executor<P>,
     arrivals: Arrivals,
     context: StepContext,
     faults: Optional<P, Faults>,

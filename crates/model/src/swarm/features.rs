@@ -1,7 +1,7 @@
 //! The optional parts of the model that a scenario uses.
 //!
-//! The choice of the event loop and the validity of closed forms both follow from [`Features`]. A new feature needs a
-//! variant of [`Feature`], and the compiler then asks for both decisions.
+//! [`Features`] determines which event loop runs, and whether the closed-form predictions apply. A new feature needs a
+//! variant of [`Feature`], and the compiler then requires an answer to both questions.
 
 use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, ProviderLaw, RecordLaw};
 
@@ -20,7 +20,7 @@ pub enum Feature {
     Resources,
     /// Shared records.
     Records,
-    /// Records that repeat or cancel work.
+    /// Shared records whose conflicts repeat or cancel work.
     RecordConflicts,
     /// Problems and outcomes.
     Knowledge,
@@ -30,7 +30,7 @@ pub enum Feature {
     CallFailures,
     /// Injected faults.
     Faults,
-    /// Work that waits at the start.
+    /// A backlog of work at the start of the run.
     Backlog,
     /// An arrival rate that changes in phases.
     Phases,
@@ -49,7 +49,8 @@ impl Feature {
         }
     }
 
-    /// Whether the load stays even and all work is done once, as the closed forms of queueing theory assume.
+    /// Whether the feature leaves the load steady and executes all work once, as the closed forms of queueing theory
+    /// assume.
     fn is_undisturbed(self) -> bool {
         use Feature::*;
         match self {

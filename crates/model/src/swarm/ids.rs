@@ -1,29 +1,29 @@
-//! Ids: small numbers that name the parts of a run. Each indexes one flat table.
+//! The ids of agents, tasks and stations. Each id is an index into one flat table.
 
-/// An agent, numbered from zero; behind the agents come the gates at which people decide.
+/// An agent, numbered from zero. Human gates are numbered after the agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct AgentId(pub u32);
 
-/// A task in progress. The number is used again once the task has ended.
+/// A task in progress. The id is reused after the task has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TaskId(pub u32);
 
-/// A station: agent a has its inbox at 2a and its mind at 2a + 1, and so has a gate; behind them come the
-/// coordinators, then the stores of the learning plane, and the provider of the model last.
+/// A station. Agent or gate a has its inbox at 2a and its model slot at 2a + 1. The coordinators follow, then the
+/// stores of the learning plane, the model provider and the resources.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct StationId(pub u32);
 
 /// One end of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Party {
-    /// A client, outside of the swarm: it has no station and its side costs nothing.
+    /// A client. It has no station, and sends and receives at no cost.
     Client,
     /// An inbox or a coordinator.
     Station(StationId),
 }
 
 impl AgentId {
-    /// Place in tables of agents.
+    /// The index into tables of agents.
     #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize
@@ -35,7 +35,7 @@ impl AgentId {
         StationId(2 * self.0)
     }
 
-    /// The station at which it decides.
+    /// The agent's model slot: the station at which it executes one step at a time.
     #[inline]
     pub const fn mind(self) -> StationId {
         StationId(2 * self.0 + 1)
@@ -43,16 +43,16 @@ impl AgentId {
 }
 
 impl TaskId {
-    /// No task: a message that belongs to none.
+    /// The placeholder in a message that belongs to no task.
     pub const NONE: TaskId = TaskId(u32::MAX);
 
-    /// Place in the table of tasks.
+    /// The index into the task table.
     #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 
-    /// Whether this names a task.
+    /// Whether this is not [`TaskId::NONE`].
     #[inline]
     pub fn is_some(self) -> bool {
         self != TaskId::NONE
@@ -60,11 +60,10 @@ impl TaskId {
 }
 
 impl StationId {
-    /// No station: what a message to a client is sent to, who is outside of the swarm and handles it at no
-    /// cost.
+    /// The destination of a message to a client. Clients have no station, and handle messages at no cost.
     pub const CLIENT: StationId = StationId(u32::MAX);
 
-    /// Place in the table of stations.
+    /// The index into the station table.
     #[inline]
     pub const fn index(self) -> usize {
         self.0 as usize

@@ -1,30 +1,30 @@
-//! Swarm: the vocabulary of the model, and its ports.
+//! The core of the model: agents, messages, tasks, and the traits that a scenario plugs in.
 //!
-//! An agent is a mind and an inbox; messages cost CPU at both ends and time on the wire; tasks carry
-//! the exact parts of their latency. What varies from scenario to scenario comes in through four
-//! ports: a coordination plane, a learning plane, a workload and a recorder. A plane touches nothing
-//! of a run but the [`Fabric`].
+//! An agent has two stations: an inbox that handles messages, and a model slot that executes one step at a time. A
+//! message costs CPU time at both ends and takes time on the network. Each task tracks the exact components of its
+//! latency.
+//!
+//! Four traits vary from scenario to scenario: [`Coordination`], [`Learning`], [`Workload`] and [`Recorder`]. An
+//! implementation of the first two is called a *plane*. A plane accesses a run only through the [`Fabric`].
 
 mod agent;
 mod answer;
-mod blueprint;
-mod books;
+mod conservation;
 mod costs;
 mod event;
 pub(crate) mod fabric;
-mod fate;
-mod fault_law;
+mod fault_config;
 pub(crate) mod features;
-mod filing;
 mod ids;
-mod knowledge_law;
+mod knowledge_config;
 mod message;
-mod needs;
 mod networks;
+mod outcome_storage;
 mod packet;
 mod ports;
 mod problem;
-mod provider_law;
+mod provider_config;
+mod resource_config;
 mod rework;
 mod role;
 pub(crate) mod runtime;
@@ -32,32 +32,32 @@ mod service_profile;
 mod settings;
 mod similarity;
 pub(crate) mod state;
-mod station_shape;
+mod station_config;
 mod task;
 mod transport;
+mod workflow_graph;
+mod workflow_status;
 
 pub use agent::AgentClass;
 pub use answer::Answer;
-pub use blueprint::{Blueprint, DrawnParts, STEPS_MAX, Step, StepSet};
-pub use books::BooksError;
+pub use conservation::BooksError;
 pub use costs::Costs;
 pub use event::{Event, Owner, Timer};
 pub use fabric::Fabric;
 pub use fabric::parts::FabricParts;
-pub use fate::Fate;
-pub use fault_law::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
-pub use filing::Filed;
+pub use fault_config::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 pub use ids::{AgentId, Party, StationId, TaskId};
-pub use knowledge_law::{Emission, KnowledgeLaw, MisleadingLaw, Verification};
+pub use knowledge_config::{Emission, KnowledgeLaw, MisleadingLaw, Verification};
 pub use message::{Kind, Message, Tag};
-pub use needs::{HeldResources, Needs, ResourceLaw};
 pub use networks::{NetworkLaw, NetworksLaw};
+pub use outcome_storage::Filed;
 pub use packet::Packet;
 pub use ports::{
     Arrival, ClosedTask, Coordination, Learning, Ports, Readiness, Recorder, Source, Workload, WorkloadError,
 };
 pub use problem::Problem;
-pub use provider_law::{CallMishaps, CallRetry, ProviderLaw, RateLimit};
+pub use provider_config::{CallMishaps, CallRetry, ProviderLaw, RateLimit};
+pub use resource_config::{HeldResources, Needs, ResourceLaw};
 pub use rework::Rework;
 pub use role::{Assignment, Gate, Headcount, Role, Team};
 pub use runtime::accounting::poll_spans::PollEnd;
@@ -74,10 +74,12 @@ pub use service_profile::ServiceProfile;
 pub use settings::{Budget, RunSettings};
 pub use similarity::{Definition, SimilarityLaw};
 pub use state::activity::ActivityLog;
-pub use station_shape::{Discipline, StationShape};
+pub use station_config::{Discipline, StationShape};
 pub use task::{Part, Task, Work};
 pub use transport::{Retry, Transport};
+pub use workflow_graph::{Blueprint, DrawnParts, STEPS_MAX, Step, StepSet};
+pub use workflow_status::Fate;
 
 /// The former name of [`RateLimit`].
-#[deprecated(note = "it is called `RateLimit`")]
+#[deprecated(note = "renamed to `RateLimit`")]
 pub type TokenLimit = RateLimit;

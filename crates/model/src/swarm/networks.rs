@@ -1,162 +1,161 @@
-//! Networks: agents that learn from each other only within a network, and choose between them.
+//! Competing networks: agents learn only from members of their own network, and can switch networks.
 //!
-//! Each interval an agent compares how long its decisions take with how long those of a member of another network take,
-//! drawn at random. It moves there with the probability of a logit choice, 1 ÷ (1 + e^−((gain − cost) ÷ noise)). What it
-//! has learned in the network that it leaves is of no use to it in the other. Nobody can compare itself with a network that
-//! all have left.
+//! Once per interval, an agent compares its mean step duration with that of a random member of another network. It
+//! switches with the logit probability 1 ÷ (1 + e^−((gain − cost) ÷ noise)). Outcomes from the old network are useless
+//! in the new one. An empty network has no member to compare with, so it stays empty.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{below, mixed, uniform};
 
 use super::{AgentId, Verification};
 
-/// Networks, and when agents move between them.
+/// The networks, and the rule by which agents switch between them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NetworksLaw {
-    /// Two or more.
+    /// The networks; at least two.
     pub networks: Vec<NetworkLaw>,
-    /// From one comparison of an agent to the next.
+    /// The time between two comparisons by the same agent.
     pub interval: SimDuration,
-    /// What a decision has to be faster elsewhere, so that half of those who compare move.
+    /// The switching cost: the time saved per step at which an agent switches with probability 0.5.
     pub cost_s: f64,
-    /// How much chance there is in it: 0 for none.
+    /// The noise of the logit choice. With 0 the choice is deterministic.
     pub noise_s: f64,
 }
 
 /// The rules of a network.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NetworkLaw {
-    /// Share of the agents that begin there.
+    /// The weight of the network in the initial distribution of the agents.
     pub share: f64,
-    /// What its rules add to each decision.
+    /// The time that the network's rules add to each step.
     pub toll: SimDuration,
-    /// What its members do about wrong outcomes that seem to work.
+    /// The members' check for wrong outcomes that appear to work, if any.
     pub verification: Option<Verification>,
 }
 
-/// Who is in which network.
+/// The network membership of all agents.
 #[derive(Debug)]
 pub(super) struct Networks {
-    pub(super) law: NetworksLaw,
+    pub(super) config: NetworksLaw,
     key: u64,
     members: Vec<Member>,
-    /// Agents in each network.
+    /// The number of agents in each network.
     counts: Vec<u32>,
 }
 
-/// An agent in its network.
+/// An agent's state in its network.
 #[derive(Clone, Copy, Debug)]
 struct Member {
-    /// When it compares for the next time.
+    /// The time of the agent's next comparison.
     compares_at: SimTime,
-    /// When the decision began that it makes.
+    /// The start of the agent's current step.
     began_at: SimTime,
-    /// Its decisions here, and the time that they took: older ones count half as much after each comparison.
-    decisions: f32,
-    decisions_s: f32,
+    /// The number and the total duration of the agent's steps in this network. Both are halved after each comparison.
+    step_weight: f32,
+    step_time_s: f32,
     network: u8,
 }
 
-/// The words under which an agent draws.
-mod word {
+/// The ids of an agent's random streams.
+mod stream {
     pub(super) const PHASE: u64 = 1;
     pub(super) const PEER: u64 = 2;
     pub(super) const MOVES: u64 = 3;
 }
 
 impl Networks {
-    pub(super) fn new(law: NetworksLaw, agent_count: usize, key: u64) -> Self {
-        let total: f64 = law.networks.iter().map(|network| network.share).sum();
+    pub(super) fn new(config: NetworksLaw, agent_count: usize, key: u64) -> Self {
+        let total: f64 = config.networks.iter().map(|network| network.share).sum();
         let mut order: Vec<u32> = (0..agent_count as u32).collect();
         order.sort_by_cached_key(|agent| mixed(key, u64::from(*agent)));
         let member = |agent: u64| Member {
-            compares_at: SimTime::ZERO + law.interval.scaled(uniform(mixed(mixed(key, agent), word::PHASE))),
+            compares_at: SimTime::ZERO
+                + config.interval.scaled(uniform(mixed(mixed(key, agent), stream::PHASE))),
             began_at: SimTime::ZERO,
-            decisions: 0.0,
-            decisions_s: 0.0,
+            step_weight: 0.0,
+            step_time_s: 0.0,
             network: 0,
         };
         let mut members: Vec<Member> = (0..agent_count as u64).map(member).collect();
-        let mut until = 0.0;
-        let mut placed = 0;
-        for (network, NetworkLaw { share, .. }) in law.networks.iter().enumerate() {
-            until += share / total;
-            let end = (libm::round(until * agent_count as f64) as usize).min(agent_count);
-            for agent in &order[placed.min(end)..end] {
+        let mut cumulative_ratio = 0.0;
+        let mut assigned_count = 0;
+        for (network, NetworkLaw { share, .. }) in config.networks.iter().enumerate() {
+            cumulative_ratio += share / total;
+            let end = (libm::round(cumulative_ratio * agent_count as f64) as usize).min(agent_count);
+            for agent in &order[assigned_count.min(end)..end] {
                 members[*agent as usize].network = network as u8;
             }
-            placed = placed.max(end);
+            assigned_count = assigned_count.max(end);
         }
-        let mut counts = vec![0; law.networks.len()];
+        let mut counts = vec![0; config.networks.len()];
         members.iter().for_each(|member| counts[usize::from(member.network)] += 1);
-        Networks { law, key, members, counts }
+        Networks { config, key, members, counts }
     }
 
-    /// The network of an agent.
+    /// The network that `agent` belongs to.
     pub(super) fn of(&self, agent: AgentId) -> u8 {
         self.members[agent.index()].network
     }
 
-    /// The rules of a network.
     pub(super) fn rules(&self, network: u8) -> &NetworkLaw {
-        &self.law.networks[usize::from(network)]
+        &self.config.networks[usize::from(network)]
     }
 
-    /// How many agents are in the first network.
+    /// The number of agents in the first network.
     pub(super) fn first_count(&self) -> u32 {
         self.counts[0]
     }
 
-    /// `agent` begins a decision.
+    /// Records that `agent` starts a step.
     pub(super) fn begin(&mut self, agent: AgentId, now: SimTime) {
         self.members[agent.index()].began_at = now;
     }
 
-    /// `agent` has made its decision. Returns whether it moves to another network.
+    /// Records that `agent` has finished a step. Returns whether it switches to another network.
     pub(super) fn end(&mut self, agent: AgentId, now: SimTime) -> bool {
         let member = &mut self.members[agent.index()];
-        member.decisions += 1.0;
-        member.decisions_s += (now - member.began_at).as_s() as f32;
+        member.step_weight += 1.0;
+        member.step_time_s += (now - member.began_at).as_s() as f32;
         if now < member.compares_at {
             return false;
         }
-        // In step with its own clock, however long its decisions take.
-        let passed_count = (now - member.compares_at).as_ns() / self.law.interval.as_ns() + 1;
-        member.compares_at += SimDuration::from_ns(self.law.interval.as_ns() * passed_count);
+        // Keep the agent's comparisons on their fixed schedule, even if a step took several intervals.
+        let passed_count = (now - member.compares_at).as_ns() / self.config.interval.as_ns() + 1;
+        member.compares_at += SimDuration::from_ns(self.config.interval.as_ns() * passed_count);
         let own = *member;
-        (member.decisions, member.decisions_s) = (own.decisions / 2.0, own.decisions_s / 2.0);
+        (member.step_weight, member.step_time_s) = (own.step_weight / 2.0, own.step_time_s / 2.0);
         let key = mixed(mixed(self.key, agent.0.into()), now.as_ns());
-        let Some(other) = self.peer(own.network, mixed(key, word::PEER)) else { return false };
-        let gain_s = own.mean_s() - other.mean_s() - self.law.cost_s;
-        let moves = uniform(mixed(key, word::MOVES)) < logit(gain_s, self.law.noise_s);
+        let Some(other) = self.peer(own.network, mixed(key, stream::PEER)) else { return false };
+        let gain_s = own.mean_s() - other.mean_s() - self.config.cost_s;
+        let moves = uniform(mixed(key, stream::MOVES)) < logit(gain_s, self.config.noise_s);
         if moves {
             let member = &mut self.members[agent.index()];
-            *member = Member { network: other.network, decisions: 0.0, decisions_s: 0.0, ..*member };
+            *member = Member { network: other.network, step_weight: 0.0, step_time_s: 0.0, ..*member };
             self.counts[usize::from(other.network)] += 1;
             self.counts[usize::from(own.network)] -= 1;
         }
         moves
     }
 
-    /// A member of another network that has decided anything there: the first behind one drawn at random.
+    /// Picks a member of another network that has finished a step there, by scanning from a random agent.
     fn peer(&self, network: u8, draw: u64) -> Option<Member> {
         if self.counts[usize::from(network)] as usize == self.members.len() {
             return None;
         }
         let start = below(draw, self.members.len() as u64) as usize;
-        let (before, behind) = self.members.split_at(start);
-        let mut all = behind.iter().chain(before);
-        all.find(|member| member.network != network && member.decisions > 0.0).copied()
+        let (before, after) = self.members.split_at(start);
+        let mut all = after.iter().chain(before);
+        all.find(|member| member.network != network && member.step_weight > 0.0).copied()
     }
 }
 
 impl Member {
     fn mean_s(&self) -> f64 {
-        f64::from(self.decisions_s / self.decisions)
+        f64::from(self.step_time_s / self.step_weight)
     }
 }
 
-/// The probability to move for this gain.
+/// The probability of switching, given the gain after costs.
 fn logit(gain_s: f64, noise_s: f64) -> f64 {
     if noise_s == 0.0 {
         return f64::from(u8::from(gain_s > 0.0));
@@ -178,7 +177,7 @@ mod tests {
         )
     }
 
-    /// Everybody decides without end: in 2 s in the first network, in 3 s in the other.
+    /// Runs steps of 2 s in the first network and 3 s in the second. Returns the mean fraction of agents in the first.
     fn run(mut networks: Networks, round_count: u64) -> f64 {
         let mut mean = 0.0;
         for round in 1..=round_count {
@@ -194,19 +193,19 @@ mod tests {
     }
 
     #[test]
-    fn agents_begin_where_the_shares_say() {
+    fn initial_membership_follows_the_weights() {
         assert_eq!(networks(0.0, 0.0).first_count(), 25);
     }
 
     #[test]
-    fn without_chance_all_move_to_the_faster_unless_it_costs_more_than_it_brings() {
+    fn without_noise_agents_switch_to_the_faster_network_unless_the_cost_exceeds_the_gain() {
         assert!(run(networks(0.0, 0.0), 100) > 0.97);
         assert!((run(networks(1.5, 0.0), 100) - 0.25).abs() < 1e-9);
     }
 
     #[test]
-    fn the_shares_are_those_of_a_logit_choice() {
-        // To the first with 1 ÷ (1 + e^−1), from it with 1 ÷ (1 + e^1).
+    fn long_run_membership_matches_the_logit_probabilities() {
+        // Agents join the first network with probability 1 ÷ (1 + e^−1), and leave it with 1 ÷ (1 + e^1).
         let share = run(networks(0.0, 1.0), 20_000);
         assert!((share - 0.731).abs() < 0.005, "{share}");
     }

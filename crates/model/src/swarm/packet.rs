@@ -1,19 +1,19 @@
-//! Packet: an outcome packet as a run carries it.
+//! The simulator's compact representation of an outcome packet.
 //!
-//! The packet itself is encoded once, as it is emitted, and its length is what the wire is charged.
-//! What travels from memory to memory inside the simulator is this descriptor of 40 bytes.
+//! A real packet is encoded once, when it is published, to get the length that the network is charged for. After that
+//! the simulator only copies this 40-byte descriptor.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_outcome::{Outcome, Record, Signature};
 
 use super::{AgentId, Answer, Problem, View};
 
-/// What the simulation needs to know of an outcome packet.
+/// The fields of an outcome packet that the simulation needs.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Packet {
-    /// The originator in the lower 22 bits, the length in bytes above them.
+    /// The originator in the lower 22 bits, and the length in bytes in the upper 10.
     origin: u32,
-    /// What its originator believes.
+    /// The originator's confidence in the answer.
     confidence: f32,
     problem: Problem,
     emitted_at: SimTime,
@@ -22,19 +22,22 @@ pub struct Packet {
     record: Record,
 }
 
-const _: () = assert!(size_of::<Packet>() == 40, "a million agents remember a few packets each");
+const _: () = assert!(
+    size_of::<Packet>() == 40,
+    "a packet must stay small, because a million agents may each store several"
+);
 
 const AGENT_BITS: u32 = 22;
 
 impl Packet {
-    /// Agents that a packet can tell apart.
+    /// The maximum number of agents that packets can identify.
     pub const AGENT_COUNT_MAX: u32 = 1 << AGENT_BITS;
 
-    /// The packet that `originator` emits at `emitted_at`, of `bytes` when encoded. `confidence` is kept
-    /// with 24 bits.
+    /// Creates the packet that `originator` publishes at `emitted_at`, with an encoded length of `bytes`. `confidence`
+    /// is stored as an `f32`.
     ///
     /// # Panics
-    /// If the number of the agent or the length does not fit.
+    /// If the agent number or the length does not fit into its bit field.
     pub fn new(
         originator: AgentId,
         problem: Problem,
@@ -43,7 +46,7 @@ impl Packet {
         is_right: bool,
         bytes: u32,
     ) -> Self {
-        assert!(originator.0 < Packet::AGENT_COUNT_MAX, "the number of an agent has 22 bits");
+        assert!(originator.0 < Packet::AGENT_COUNT_MAX, "an agent number must fit into 22 bits");
         assert!(bytes < 1 << (32 - AGENT_BITS), "a packet is at most 512 bytes long");
         Packet {
             origin: originator.0 | (bytes << AGENT_BITS),
@@ -56,55 +59,55 @@ impl Packet {
         }
     }
 
-    /// The same packet with another answer.
+    /// Returns the packet with its answer replaced.
     #[must_use]
     pub fn saying(self, answer: Answer) -> Self {
         Packet { answer, ..self }
     }
 
-    /// The same packet, of a problem that is seen in this way.
+    /// Returns the packet with its view replaced.
     #[must_use]
     pub fn seen_as(self, view: View) -> Self {
         Packet { view, ..self }
     }
 
-    /// Who found it out.
+    /// The agent that published the outcome.
     pub fn originator(&self) -> AgentId {
         AgentId(self.origin & (Packet::AGENT_COUNT_MAX - 1))
     }
 
-    /// The problem that it is about.
+    /// The problem that the outcome answers.
     pub fn problem(&self) -> Problem {
         self.problem
     }
 
-    /// When it was emitted.
+    /// The time at which the packet was published.
     pub fn emitted_at(&self) -> SimTime {
         self.emitted_at
     }
 
-    /// What it says.
+    /// The published answer.
     pub fn answer(&self) -> Answer {
         self.answer
     }
 
-    /// How its originator saw the problem.
+    /// The originator's view of the problem.
     pub fn view(&self) -> View {
         self.view
     }
 
-    /// Whether the outcome is right. No agent knows.
+    /// Whether the outcome is correct. Agents cannot see this.
     pub fn is_right(&self) -> bool {
         self.answer.is_right()
     }
 
-    /// Its length when encoded.
+    /// The encoded length in bytes.
     pub fn bytes(&self) -> u32 {
         self.origin >> AGENT_BITS
     }
 
-    /// The number of the packet that `originator` emits at `emitted_at`. An agent emits one at a time, so both name it;
-    /// they are mixed into one word.
+    /// The id of the packet that `originator` publishes at `emitted_at`. An agent publishes one packet at a time, so a
+    /// hash of the two identifies it.
     pub fn number_of(originator: AgentId, emitted_at: SimTime) -> u64 {
         emitted_at.as_ns().wrapping_mul(0x9E37_79B9_7F4A_7C15).wrapping_add(originator.0.into())
     }
@@ -141,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_packet_says_what_it_was_made_of() {
+    fn a_packet_returns_the_fields_it_was_built_from() {
         let problem = Problem { id: 77, signature: Signature::from_bits(0xABCD) };
         let largest = AgentId(Packet::AGENT_COUNT_MAX - 1);
         let packet = Packet::new(largest, problem, SimTime::from_ns(5), 0.25, false, 512);

@@ -1,8 +1,7 @@
-//! Ports: what may differ from scenario to scenario, as the rest of a run sees it.
+//! The traits through which strategies, workloads and recorders plug into a run.
 //!
-//! A plane owns no clock, no queue and no randomness: it is told what happened and calls verbs of
-//! the [`Fabric`]. So its file reads like its message diagram, and any two planes that are fed the
-//! same work can be compared.
+//! A plane has no clock, queue or random generator of its own. It receives callbacks and calls methods of the
+//! [`Fabric`]. Its code therefore reads like its sequence diagram, and any two planes can be compared on the same work.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_outcome::Signature;
@@ -14,14 +13,14 @@ use super::{
 
 /// The types of one run. A plane only passes this parameter on.
 pub trait Ports: Sized {
-    /// Where the work comes from.
+    /// The source of the work.
     #[doc(hidden)]
     type Workload: Workload;
-    /// Who watches.
+    /// The observer that collects metrics.
     #[doc(hidden)]
     type Recorder: Recorder;
-    /// Whether the run is known to be plain: single tasks of one priority, without problems, gates, a provider, resources,
-    /// records, faults or a trace. The loop is then compiled without these.
+    /// Whether the run is known to be plain: single tasks of one priority, without problems, gates, a provider,
+    /// resources, records, faults or a trace. The loop is then compiled without these.
     const IS_PLAIN: bool = false;
 }
 
@@ -36,10 +35,10 @@ pub trait Coordination {
     /// The plane's coordinators, such as a hub, for `agent_count` agents.
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape>;
 
-    /// Called once at time zero, before any task is released.
+    /// Called once at time zero, before any task arrives.
     fn start<P: Ports>(&mut self, _fabric: &mut Fabric<P>) {}
 
-    /// Called when a client releases a task.
+    /// Called when a client submits a task.
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>);
 
     /// Whether handling `message` never costs CPU time. Such a message does not queue.
@@ -74,7 +73,7 @@ pub trait Coordination {
     fn on_timer_fired<P: Ports>(&mut self, _timer: Timer, _fabric: &mut Fabric<P>) {}
 }
 
-/// Whether an agent can begin a decision.
+/// Whether an agent can start a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Readiness {
     /// The task is queued at the agent now.
@@ -106,8 +105,8 @@ pub trait Learning {
         Readiness::Ready
     }
 
-    /// Called when `agent` has finished a task about `problem`, after the coordination plane's `on_decided`. The packet is
-    /// the outcome to publish, if any. With feedback, an earlier call passes the packet that was reused.
+    /// Called when `agent` has finished a task about `problem`, after the coordination plane's `on_decided`. The packet
+    /// is the outcome to publish, if any. If agents give feedback, an earlier call passes the packet that was reused.
     fn on_concluded<P: Ports>(
         &mut self,
         _agent: AgentId,
@@ -145,160 +144,163 @@ pub trait Learning {
     fn on_timer_fired<P: Ports>(&mut self, _timer: Timer, _fabric: &mut Fabric<P>) {}
 }
 
-/// Whether tasks come from clients that wait for their answers.
+/// Whether the workload is closed or open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {
-    /// Client c has its home at agent c mod N and releases a task when its last one is completed.
+    /// Each client submits a task after its previous one has completed. With N agents, the home of client c is agent c
+    /// mod N.
     Closed {
-        /// How many clients there are.
+        /// The number of clients.
         client_count: u32,
     },
-    /// One process for the whole swarm, whether or not anyone is free.
+    /// Tasks come from one arrival process, whether or not an agent is free.
     Open,
 }
 
 /// The next task of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClosedTask {
-    /// Between the completion of the task before it and its release.
+    /// The think time between the completion of the previous task and the submission of this one.
     pub think: SimDuration,
-    /// What it is.
+    /// The work of the task.
     pub work: Work,
 }
 
-/// A task of the open process.
+/// A task of an open workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arrival {
-    /// When it is released; never before the one that came before it.
+    /// The arrival time, which is never earlier than that of the previous task.
     pub at: SimTime,
-    /// What it is.
+    /// The work of the task.
     pub work: Work,
 }
 
-/// Work that could not be read while a run was under way: a trace that has changed since it was
-/// checked, or a disk that fails.
+/// A failure to read the workload during a run, for example because a trace changed after it was validated or the disk
+/// failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct WorkloadError(pub String);
 
-/// Where the work comes from.
+/// The source of a run's work.
 pub trait Workload {
-    /// Whether clients wait for their answers.
+    /// Whether the workload is closed or open.
     fn source(&self) -> Source;
 
-    /// The `number`-th task (from zero) of a client.
+    /// The task of `client` with the index `number`, counted from zero.
     fn closed_task(&self, client: u32, number: u32) -> ClosedTask;
 
-    /// What a step of a workflow is: of a client's `number`-th, or, with [`Task::NO_CLIENT`], of the
-    /// `number`-th arrival.
+    /// The work of `step` in the workflow with the index `number` of `client`. With [`Task::NO_CLIENT`], `number`
+    /// counts open arrivals.
     fn step_work(&self, client: u32, number: u32, step: u16) -> Work;
 
-    /// The same, if the workflow is of a kind.
+    /// Like [`Workload::step_work`], for a workload with several kinds of work.
     fn step_work_of(&self, client: u32, number: u32, step_and_kind: (u16, u8)) -> Work {
         let (step, _kind) = step_and_kind;
         self.step_work(client, number, step)
     }
 
-    /// How long a task, or a step of a workflow, takes that is decided anew; `word` is another for each time.
-    fn solve_anew(&self, work: &Work, _step: Option<u16>, _word: u64) -> SimDuration {
+    /// Draws a new duration for a task or step that is executed again. `draw` is a different random value for each
+    /// repetition.
+    fn solve_anew(&self, work: &Work, _step: Option<u16>, _draw: u64) -> SimDuration {
         work.solve
     }
 
-    /// The next task of the open process; `None` when it has ended.
+    /// The next task of an open workload, or `None` after the last.
     ///
     /// # Errors
-    /// If it cannot be read.
+    /// If the workload cannot be read.
     fn next_arrival(&mut self) -> Result<Option<Arrival>, WorkloadError>;
 
-    /// The centre of the `index`-th field that the clients at `agent` are interested in, when each
-    /// client has had `progress` tasks; `None` beyond the last.
+    /// The center of the field of interest number `index` of the clients at `agent`, after each client has had
+    /// `progress` tasks. Returns `None` after the last field.
     fn interest(&self, _agent: AgentId, _index: u32, _progress: u64) -> Option<Signature> {
         None
     }
 
-    /// Whether the clients at `agent` are interested in problems like this one.
+    /// Whether the clients at `agent` are interested in problems like `problem`.
     fn is_interested(&self, _agent: AgentId, _problem: Problem) -> bool {
         true
     }
 
-    /// How many agents other than `originator` are interested in problems like this one, of those that
-    /// are observed ([`ceiling_core::metrics::Propagation::OBSERVED_COUNT`]).
+    /// The number of observed agents, other than `originator`, that are interested in problems like `problem`. See
+    /// [`ceiling_core::metrics::Propagation::OBSERVED_COUNT`].
     fn interested_count(&self, originator: AgentId, problem: Problem) -> u32;
 
-    /// How much longer everything takes that is begun now: a part of the environment.
+    /// The factor by which the environment lengthens work that starts at `now`.
     fn slowdown(&self, _now: SimTime) -> f64 {
         1.0
     }
 }
 
-/// Who watches a run. Every method does nothing unless it is written otherwise, and costs nothing.
+/// An observer of a run. By default each method does nothing and costs nothing.
 pub trait Recorder {
-    /// An event is about to be handled.
+    /// Called before an event is handled.
     fn on_event(&mut self, _at: SimTime, _event: &Event) {}
 
-    /// A task has been released.
+    /// Called when a workflow arrives.
     fn on_released(&mut self, _now: SimTime) {}
 
-    /// A step of a workflow has been decided, or a task alone is completed. The steps that are left of work that has been
-    /// given up end as well, and are not done.
+    /// Called when a step has ended or a single task has completed. `is_done` is `false` for the skipped steps of an
+    /// aborted workflow.
     fn on_step_ended(&mut self, _now: SimTime, _task: &Task, _is_done: bool) {}
 
-    /// A workflow of steps is completed: so much of the decisions on the path of `task` are the barriers of its
-    /// joins, that is what each of them waited for beyond the mean of all that came together there.
+    /// Called when a multi-step workflow completes. `barrier_ns` is the time lost to stragglers: at each join on the
+    /// critical path, that path's processing time minus the mean of all joined paths, summed over the joins.
     fn on_joined(&mut self, _task: &Task, _barrier_ns: i64) {}
 
-    /// A workflow has been completed: `task` carries the account of its critical path.
+    /// Called when a workflow completes. `task` has the latency components of its critical path.
     fn on_completed(&mut self, _now: SimTime, _task: &Task) {}
 
-    /// A workflow has ended without being completed: its fate says why.
+    /// Called when an aborted workflow ends. `fate` is the cause.
     fn on_lost(&mut self, _now: SimTime, _task: &Task, _fate: Fate) {}
 
-    /// A task about a problem has been decided.
+    /// Called when `agent` has finished a task that has a problem.
     fn on_decided(&mut self, _now: SimTime, _agent: AgentId, _task: &Task, _decision: &Decision) {}
 
-    /// After a decision so many agents hold the first definition of similarity for the best.
+    /// Called after a step, with the number of agents that prefer the first definition of similarity.
     fn on_similarity_judged(&mut self, _now: SimTime, _preferring_first_count: u32) {}
 
-    /// After a decision so many agents are in the first network; whether one has moved.
+    /// Called after a step, with the number of agents in the first network and whether the step's agent has switched.
     fn on_networks_compared(&mut self, _now: SimTime, _first_count: u32, _has_moved: bool) {}
 
-    /// A packet has been emitted that so many other agents are interested in, of those observed.
+    /// Called when a packet is published, with the number of other observed agents that are interested in it.
     fn on_emitted(&mut self, _now: SimTime, _interested_count: u32) {}
 
-    /// A packet of another can be used by an agent that did not have it, or not any more.
+    /// Called when `agent` can use another agent's packet that was not in its memory.
     fn on_usable(&mut self, _now: SimTime, _agent: AgentId, _packet: &Packet, _is_interested: bool) {}
 
-    /// A packet has reached an agent that had it already.
+    /// Called when an agent receives a packet that it already has.
     fn on_copy(&mut self, _now: SimTime) {}
 
-    /// A routed message has reached its rendezvous after so many route jobs.
+    /// Called when a routed message reaches its rendezvous after `hop_count` hops.
     fn on_routed(&mut self, _now: SimTime, _hop_count: u8) {}
 
-    /// A queue has given away a job that waited there so long.
+    /// Called when a work queue hands out a job, with the time that the job waited.
     fn on_fetched(&mut self, _now: SimTime, _wait: SimDuration) {}
 
-    /// So many agents are there, or are being started.
+    /// Called with the number of agents that are running or starting.
     fn on_agents_up(&mut self, _now: SimTime, _count: u32) {}
 
-    /// An agent begins with the first step of a workflow, or with a task alone.
+    /// Called when an agent starts a single task or the first step of a workflow.
     fn on_begun(&mut self, _now: SimTime, _task: &Task) {}
 
-    /// A queue has told an agent that there is no work.
+    /// Called when a work queue has no job for an agent that asks.
     fn on_empty_fetch(&mut self, _now: SimTime) {}
 
-    /// A job is done that somebody else had done before.
+    /// Called when a job is completed for a second time.
     fn on_done_again(&mut self, _now: SimTime) {}
 
-    /// A sequencer has numbered an event.
+    /// Called when a sequencer has numbered an event.
     fn on_numbered(&mut self, _sequencer: StationId, _number: u64) {}
 
-    /// An agent, or a gate, goes on with the event of a number, in its turn.
+    /// Called when an agent or gate processes the event `number` of an ordered log.
     fn on_in_order(&mut self, _member: AgentId, _number: u64) {}
 
-    /// A task that was released is not completed at the end of the run.
+    /// Called at the end of the run for each workflow that is still in progress.
     fn on_censored(&mut self, _now: SimTime, _task: &Task) {}
 
-    /// The coordinator at `index` has served a job that waited and stayed so long.
+    /// Called when the coordinator at `index` has served a job. `wait` is the queueing time, and `stay` also includes
+    /// the service.
     fn on_coordinator_served(
         &mut self,
         _now: SimTime,
@@ -308,70 +310,70 @@ pub trait Recorder {
     ) {
     }
 
-    /// Work has come to a gate, where people decide.
+    /// Called when work arrives at a human gate.
     fn on_gate_reached(&mut self, _now: SimTime) {}
 
-    /// The people at the gate at `index` have decided what waited so long for them.
+    /// Called when the human gate at `index` has finished a step, with the time that the step waited.
     fn on_gate_served(&mut self, _now: SimTime, _index: usize, _wait: SimDuration) {}
 
-    /// Whether it wants to be told of the coordinators' load.
+    /// Whether the recorder needs [`Recorder::on_load_changed`].
     fn watches_load(&self) -> bool {
         false
     }
 
-    /// The load of the coordinators has changed.
+    /// Called with the change in a coordinator's numbers of busy cores and waiting jobs.
     fn on_load_changed(&mut self, _now: SimTime, _busy_cores: i64, _waiting_jobs: i64) {}
 
-    /// A plane's own model reads and writes so many tokens.
+    /// Called with the tokens of a model call that a plane makes itself.
     fn on_tokens_spent(&mut self, _now: SimTime, _input_tokens: u32, _output_tokens: u32) {}
 
-    /// The provider has admitted a call that takes so many tokens, none where they are not counted.
+    /// Called when the provider admits a call. `tokens` is 0 if there is no token limit.
     fn on_call_admitted(&mut self, _now: SimTime, _tokens: u32) {}
 
-    /// The provider has refused a call.
+    /// Called when the provider rejects a call.
     fn on_call_refused(&mut self, _now: SimTime) {}
 
-    /// The provider has answered a call that waited so long for its service.
+    /// Called when the provider has served a call, with the time that the call was queued.
     fn on_call_served(&mut self, _now: SimTime, _wait: SimDuration) {}
 
-    /// A call has ended without an answer, so long after it was made.
+    /// Called when an attempt of a call fails or times out, with the time since the attempt began.
     fn on_call_failed(&mut self, _now: SimTime, _work: &Work, _spent: SimDuration) {}
 
-    /// A unit of the resource at `index` has been taken after so long a wait.
+    /// Called when a unit of the resource at `index` is acquired, with the time spent waiting for it.
     fn on_unit_taken(&mut self, _now: SimTime, _index: usize, _wait: SimDuration) {}
 
-    /// The record at `place` has been written by work released at `released_at`; by an overwrite if a version is lost
-    /// that the writer had not read.
+    /// Called when a workflow that arrived at `released_at` writes the shared record at `index`. `is_overwrite` marks a
+    /// lost update: the write replaced a version that the writer had not read.
     fn on_record_written(
         &mut self,
         _now: SimTime,
-        _place: usize,
+        _index: usize,
         _released_at: SimTime,
         _is_overwrite: bool,
     ) {
     }
 
-    /// A step has been decided on a context that may have changed since it was read.
+    /// Called when a step ends, with the age of the context that it used.
     fn on_context_used(&mut self, _now: SimTime, _context: ContextAge) {}
 
-    /// A record had changed when it was to be written: the decision is made again.
+    /// Called when a write detects a conflict on a shared record, so that the step is repeated.
     fn on_conflict(&mut self, _now: SimTime) {}
 
-    /// A station has failed in the middle of a service, so long after that had begun: it is done again.
+    /// Called when a crash interrupts a job that must then restart, with the service time that is lost.
     fn on_redone(&mut self, _now: SimTime, _spent: SimDuration) {}
 
-    /// A fault begins or ends.
+    /// Called when a fault begins or ends.
     fn on_fault(&mut self, _now: SimTime, _begins: bool) {}
 
-    /// Somebody has to be changed for messages of a new form.
+    /// Called when a receiver adapts to a new message schema.
     fn on_adapted(&mut self, _now: SimTime) {}
 
-    /// A mind has begun (+1) or ended (−1) a decision.
-    fn on_minds_changed(&mut self, _now: SimTime, _busy_minds: i64) {}
+    /// Called when an agent starts (+1) or stops (−1) executing a step.
+    fn on_minds_changed(&mut self, _now: SimTime, _busy_slots: i64) {}
 }
 
 impl Kind {
-    /// Whether a learning plane sends it.
+    /// Whether messages of this kind belong to the learning plane.
     pub fn is_learning(self) -> bool {
         self.0 >= Kind::LEARNING
     }

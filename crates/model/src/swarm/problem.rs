@@ -1,29 +1,29 @@
-//! Problem: what a task is about, as far as anyone can tell one from another.
+//! The identity and the similarity signature of the problem that a task solves.
 
 use ceiling_outcome::Signature;
 
-/// A problem: who meets it twice could have remembered it.
+/// A problem. An agent that meets the same problem again can reuse the earlier outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// Equal numbers are the identical problem: the exact hash of a context.
+    /// The exact hash of the problem's context. Equal ids mean identical problems.
     pub id: u64,
-    /// Near signatures are similar problems.
+    /// The similarity hash. Similar problems have signatures that differ in few bits.
     pub signature: Signature,
 }
 
 impl Problem {
-    /// No problem: nothing can be learnt from a task that has none.
+    /// The placeholder for a task without a problem, from which nothing can be learned.
     pub const NONE: Problem = Problem { id: u64::MAX, signature: Signature::from_bits(0) };
 
-    /// Marks the number of a problem that nobody meets twice.
+    /// The id bit that marks a problem that occurs only once.
     pub const ONCE: u64 = 1 << 63;
 
-    /// Whether nobody meets it twice.
+    /// Whether the problem occurs only once.
     pub fn comes_once(self) -> bool {
         self.id & Problem::ONCE != 0
     }
 
-    /// Whether it is one.
+    /// Whether this is not [`Problem::NONE`].
     pub fn is_some(self) -> bool {
         self.id != Problem::NONE.id
     }

@@ -1,13 +1,12 @@
-//! Rework: what a step has to do with work that is sent back.
+//! Rework loops, in which a step sends work back to an earlier step.
 //!
-//! A workflow leads from its first steps to its last and never back, so a loop is unrolled: whatever is done again is
-//! a step of its own, with work of its own.
+//! A workflow graph has no cycles, so loops are unrolled: each repetition is a separate step with its own work.
 
-/// Where a step stands in the loops of its workflow. By default in none.
+/// A step's role in a rework loop. By default the step is in no loop.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rework {
-    /// The step that it does once more.
+    /// The original step that this step repeats.
     pub repeats: Option<u16>,
-    /// The step that follows in the place of all others if the work is sent back, and the probability of that.
+    /// The step that replaces all other successors if the work is sent back, and the probability that it is sent back.
     pub sends_back: Option<(u16, f64)>,
 }

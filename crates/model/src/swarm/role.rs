@@ -1,61 +1,63 @@
-//! Role: what some of the agents do, and which agents those are.
+//! Roles, and the division of the agents among them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A role, with its claim on the agents.
+/// A role and the number of agents that it gets.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Role {
-    /// What it is called.
+    /// The name of the role.
     pub name: String,
-    /// How many agents it gets.
+    /// The number of agents that the role gets.
     pub headcount: Headcount,
 }
 
-/// How many agents a role gets.
+/// The number of agents that a role gets.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Headcount {
-    /// So many, whatever the size of the swarm.
+    /// A fixed number, independent of the total number of agents.
     Fixed(u32),
-    /// A part of those that no fixed number takes, in proportion to all such parts.
+    /// A weight. The agents that remain after all fixed counts are divided in proportion to the weights.
     Share(f64),
 }
 
-/// Which agent of its role a step is given to.
+/// The rule that picks an agent of the right role for a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Assignment {
-    /// Early: a partner that was drawn for its workflow, whoever is busy.
+    /// Early binding: an agent drawn at random for the workflow, even if it is busy.
     Fixed,
-    /// Early: one agent after the other.
+    /// Early binding: each agent in turn.
     RoundRobin,
-    /// Early: one of those with the fewest steps that are not done.
+    /// Early binding: an agent with the fewest unfinished steps.
     LeastLoaded,
-    /// Late: whoever is idle, the longest idle first; if nobody is, it waits until somebody is.
+    /// Late binding: the agent that has been idle longest. If all are busy, the step waits for one to become idle.
     AnyIdle,
 }
 
-/// A gate at which people decide. It has a number behind those of the agents: work goes to it as it goes to
-/// an agent, but that its side of a message costs nothing, and that it takes in whatever comes.
+/// A human gate: a step that people do, such as an approval.
+///
+/// Gates are numbered after the agents and receive work as agents do. Unlike an agent, a gate spends no CPU time on
+/// messages and accepts any amount of work.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gate {
-    /// What it is called.
+    /// The name of the gate.
     pub name: String,
-    /// How many people decide there at the same time.
+    /// The number of people who work at the gate at the same time.
     pub staff: u32,
 }
 
-/// The agents of a role: consecutive numbers.
+/// The agents of a role, which have consecutive numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Team {
-    /// The number of the first of them.
+    /// The number of the first agent.
     pub first: u32,
-    /// How many they are.
+    /// The number of agents.
     pub count: u32,
 }
 
 impl Assignment {
-    /// Its name, as it is written.
+    /// The name in scenario files.
     pub fn name(self) -> &'static str {
         match self {
             Assignment::Fixed => "fixed",
@@ -67,32 +69,41 @@ impl Assignment {
 }
 
 impl Role {
-    /// The role of a swarm in which all agents do the same.
+    /// The single role of a scenario in which all agents do the same work.
     pub fn of_all() -> Self {
         Role { name: String::from("agent"), headcount: Headcount::Share(1.0) }
     }
 
-    /// Divides a swarm of `agent_count` among roles, in their order, by largest remainders: each share gets
-    /// its part to within one agent. Agents that fixed numbers leave over have no role; where these ask for more
-    /// than there are, the last teams reach beyond the swarm.
+    /// Divides `agent_count` agents among the roles by the largest remainder method, so that each weighted role is
+    /// within one agent of its exact count.
+    ///
+    /// If all counts are fixed, surplus agents get no role. If the fixed counts exceed `agent_count`, the last teams
+    /// include agent numbers that do not exist.
     pub fn divide(roles: &[Role], agent_count: u32) -> Vec<Team> {
         let fixed = |role: &Role| if let Headcount::Fixed(count) = role.headcount { count } else { 0 };
         let share = |role: &Role| if let Headcount::Share(share) = role.headcount { share } else { 0.0 };
         let rest = agent_count.saturating_sub(roles.iter().map(fixed).fold(0, u32::saturating_add));
-        // In proportion to the largest, so that their sum is finite.
+        // Divide by the largest weight, so that the sum cannot overflow.
         let largest = roles.iter().map(share).fold(0.0, f64::max);
         let total: f64 = roles.iter().map(|role| share(role) / largest).sum();
-        let part = |role: &Role| share(role) / largest / total * f64::from(rest);
-        let parts: Vec<f64> = roles.iter().map(part).collect();
-        let mut counts: Vec<u32> =
-            roles.iter().zip(&parts).map(|(role, part)| fixed(role).saturating_add(*part as u32)).collect();
+        let quota = |role: &Role| share(role) / largest / total * f64::from(rest);
+        let quotas: Vec<f64> = roles.iter().map(quota).collect();
+        let mut counts: Vec<u32> = roles
+            .iter()
+            .zip(&quotas)
+            .map(|(role, quota)| fixed(role).saturating_add(*quota as u32))
+            .collect();
         if largest > 0.0 {
-            let dealt: u32 = parts.iter().map(|part| *part as u32).sum();
+            let assigned_count: u32 = quotas.iter().map(|quota| *quota as u32).sum();
             let mut by_remainder: Vec<usize> =
                 (0..roles.len()).filter(|role| share(&roles[*role]) > 0.0).collect();
-            // Of equal remainders the first role comes first.
-            by_remainder.sort_by(|a, b| parts[*b].fract().total_cmp(&parts[*a].fract()));
-            by_remainder.iter().cycle().take((rest - dealt) as usize).for_each(|role| counts[*role] += 1);
+            // The sort is stable, so the first role wins a tie.
+            by_remainder.sort_by(|a, b| quotas[*b].fract().total_cmp(&quotas[*a].fract()));
+            by_remainder
+                .iter()
+                .cycle()
+                .take((rest - assigned_count) as usize)
+                .for_each(|role| counts[*role] += 1);
         }
         let mut first = 0;
         let teams = counts.into_iter().map(|count| {
@@ -105,7 +116,7 @@ impl Role {
 }
 
 impl Role {
-    /// Whether a swarm of `agent_count` has an agent for each role, and as many as they ask for.
+    /// Whether `agent_count` agents are enough to meet all fixed counts and give every role at least one agent.
     pub fn are_filled(roles: &[Role], agent_count: u32) -> bool {
         let teams = Role::divide(roles, agent_count);
         let asked: u64 = teams.iter().map(|team| u64::from(team.count)).sum();
@@ -114,9 +125,9 @@ impl Role {
 }
 
 impl Gate {
-    /// The teams of gates, as those of further roles: each has one member, and they come behind all agents.
+    /// One team for each gate. Each team has a single member, numbered after all agents.
     pub fn teams(gates: &[Gate], agent_count: u32) -> impl Iterator<Item = Team> {
-        (0..gates.len() as u32).map(move |place| Team { first: agent_count + place, count: 1 })
+        (0..gates.len() as u32).map(move |index| Team { first: agent_count + index, count: 1 })
     }
 }
 
@@ -131,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn shares_divide_what_fixed_numbers_leave() {
+    fn weights_divide_the_agents_that_remain_after_fixed_counts() {
         use Headcount::{Fixed, Share};
         assert_eq!(counts(&[Share(1.0)], 7), [7]);
         assert_eq!(counts(&[Fixed(1), Share(1.0), Share(2.0)], 10), [1, 3, 6]);
@@ -148,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn teams_follow_each_other() {
+    fn teams_have_consecutive_agent_numbers() {
         let roles = [Headcount::Fixed(2), Headcount::Share(1.0)]
             .map(|headcount| Role { headcount, ..Role::of_all() });
         assert_eq!(Role::divide(&roles, 5), [Team { first: 0, count: 2 }, Team { first: 2, count: 3 }]);

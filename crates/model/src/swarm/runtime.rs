@@ -1,7 +1,8 @@
 //! The subsystems of a running simulation. Each keeps its state in private fields.
 //!
-//! A subsystem receives the [`engine::Engine`] and the subsystems that it calls as arguments. It changes only those
-//! above it in this table, and the engine. Where one below has to act, it returns the next action to its caller.
+//! A subsystem receives the [`engine::Engine`] and the subsystems that it calls as arguments. It changes only the
+//! engine and the subsystems above it in this table. If a subsystem below it has to act, it returns that action to its
+//! caller.
 //!
 //! | subsystem | state |
 //! | --- | --- |
@@ -11,14 +12,14 @@
 //! | `knowledge` | the agents' memories and the coordinator's archive |
 //! | `calls` | model calls, their retries and the provider |
 //! | `resources` | locks, pools and shared records |
-//! | `decisions` | the execution of a step by an agent; it owns `knowledge`, `calls` and `resources` |
+//! | `execution` | the execution of a step by an agent; it owns `knowledge`, `calls` and `resources` |
 //! | `workflows` | arrivals, steps, context and completion |
 //! | `faults` | injected failures and repairs |
 
 pub(crate) mod accounting;
 pub(super) mod calls;
-pub(super) mod decisions;
 pub(super) mod engine;
+pub(super) mod execution;
 pub(super) mod faults;
 pub(super) mod knowledge;
 pub(super) mod messaging;

@@ -1,30 +1,30 @@
-//! Settings of one run: how long, how much at most, from which seed.
+//! The settings of one run: its seed, measurement window and budget.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::stations::Window;
 
-/// How much a run may grow before it is given up as unstable: counts, never seconds.
+/// The limits beyond which a run is stopped as unstable. They are counts, never wall-clock time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
-    /// Events handled.
+    /// The maximum number of events.
     pub events: u64,
-    /// Messages and tasks under way at the same time, each.
+    /// The maximum number of jobs in flight, and separately of tasks in progress.
     pub in_flight: usize,
 }
 
-/// What a run needs to know beside its model.
+/// The settings of a run that are not part of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RunSettings {
     /// The seed of this replicate.
     pub seed: u64,
-    /// What is measured.
+    /// The measurement window.
     pub window: Window,
-    /// Until when the workflows released in the window are followed.
+    /// The latest time until which the run waits for workflows that arrived in the window.
     pub drain_until: SimTime,
-    /// When the run is given up.
+    /// The limits at which the run is stopped.
     pub budget: Budget,
-    /// Which calendar to use: the results are the same.
+    /// The implementation of the event queue. It does not affect the results.
     pub queue_kind: QueueKind,
-    /// The order among events of the same instant: no conclusion may depend on it.
+    /// The order of simultaneous events. No conclusion may depend on it.
     pub tie_order: TieOrder,
 }

@@ -1,12 +1,12 @@
 //! The tables of a run that the subsystems share: stations, jobs and workflows.
 
 pub(super) mod activity;
+pub(super) mod agent_group;
 pub(super) mod branch;
-pub(crate) mod busiest;
-pub(super) mod crew;
 pub(super) mod job;
-pub(super) mod plant;
-pub(super) mod plant_account;
-mod plant_stops;
+pub(crate) mod peak_utilization;
+mod station_interrupts;
+pub(super) mod station_totals;
+pub(super) mod stations;
 pub(super) mod traffic;
 pub(super) mod workflow;

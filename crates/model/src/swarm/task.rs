@@ -1,4 +1,4 @@
-//! Task: one decision cycle, with the exact parts of its latency.
+//! A task, which is one step of work, and the exact components of its latency.
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
@@ -7,36 +7,36 @@ use ceiling_outcome::Signature;
 use super::state::workflow::WorkflowId;
 use super::{AgentId, Decision, Fate, Problem, TaskId, View};
 
-/// What the time between a task's release and its completion is spent on.
+/// A component of the time between a task's arrival and its completion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// A mind decides.
+    /// Processing time: an agent executes the step.
     Decide,
-    /// No agent is free, because it is deciding something else.
+    /// Waiting for an agent that is busy with other work.
     WaitForAgent,
     /// Queueing at a station.
     StationWait,
     /// Service at a station.
     StationService,
-    /// On the wire.
+    /// Crossing the network.
     Wire,
-    /// Until a log's replicas have it.
+    /// Waiting for a log to replicate the event.
     Replication,
-    /// Done, but nobody has asked for it yet.
+    /// Waiting for the next poll after the previous step is done.
     PollGap,
-    /// Until a lost or refused message is sent again.
+    /// Waiting for a retry after a lost or rejected message, or for a crashed station to be repaired.
     Retry,
-    /// At a human gate.
+    /// Waiting or being processed at a human gate.
     Human,
-    /// A mind's call has not been taken up by the provider of the model: it waits there, or was refused.
+    /// Waiting for the model provider, in its queue or between attempts.
     Provider,
 }
 
 impl Part {
-    /// How many parts there are.
+    /// The number of components.
     pub const COUNT: usize = 10;
 
-    /// Every part, in the order in which they are stacked in charts.
+    /// All components, in the order in which charts stack them.
     pub const ALL: [Part; Part::COUNT] = [
         Part::Decide,
         Part::WaitForAgent,
@@ -50,31 +50,32 @@ impl Part {
         Part::Provider,
     ];
 
-    /// Whether coordination latency is without it.
+    /// Whether this component is excluded from the coordination latency.
     #[inline]
     pub fn is_outside_coordination(self) -> bool {
         matches!(self, Part::Decide | Part::WaitForAgent | Part::Human | Part::Provider)
     }
 }
 
-/// What a task is, whoever executes it: a function of its address alone.
+/// The work of a task. It depends only on the task's identity, and not on the agent that executes it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Work {
-    /// Nominal time to decide, at speed 1.
+    /// The nominal time to solve the task from scratch, at speed 1.
     pub solve: SimDuration,
-    /// A random word of its own, from which further draws about this task are mixed.
+    /// The task's random key, from which all further draws for the task are derived.
     pub key: u64,
-    /// Tokens that the model reads, uncached: to solve it, and once it is decided, those that it took.
+    /// The uncached input tokens. Before execution these are the tokens to solve from scratch, and afterwards the
+    /// tokens actually used.
     pub input_tokens: u32,
-    /// Tokens that the model writes, in the same sense.
+    /// The output tokens, with the same meaning before and after execution as `input_tokens`.
     pub output_tokens: u32,
-    /// The round it belongs to, among whose members work may be correlated.
+    /// The round that the task belongs to. The work of tasks in the same round may be correlated.
     pub round: u32,
-    /// Of which kind it is, from zero; all are of one where a scenario tells none apart.
+    /// The index of the kind of work; 0 if the scenario defines no kinds.
     pub kind: u8,
-    /// What is higher comes first where work waits.
+    /// The priority. Queued work with a higher value goes first.
     pub priority: u8,
-    /// What it is about.
+    /// The problem that the task solves.
     pub problem: Problem,
 }
 
@@ -99,7 +100,8 @@ impl Work {
         Tokens { input: self.input_tokens, output: self.output_tokens }
     }
 
-    /// The tokens of a decision. A reuse reads the input and writes `reuse_output_tokens`; a solution adds its own.
+    /// The tokens of an execution. A reuse reads the input and writes `reuse_output_tokens`. Solving from scratch adds
+    /// the task's own tokens.
     pub(super) fn tokens(&self, is_reused: bool, is_solved: bool, reuse_output_tokens: u32) -> Tokens {
         let Tokens { input, output } = self.own_tokens();
         match (is_reused, is_solved) {
@@ -115,56 +117,53 @@ impl Work {
 /// A task in progress.
 #[derive(Clone, Copy, Debug)]
 pub struct Task {
-    /// What it is.
+    /// The work of the task.
     pub work: Work,
-    /// When its latency begins to count. In the future for a task that its client still thinks of.
+    /// The arrival time, from which latency is measured. It is in the future during the client's think time.
     pub released_at: SimTime,
-    /// Up to when its latency has been accounted for.
+    /// The time up to which the latency has been charged.
     accounted_until: SimTime,
     parts_ns: [u64; Part::COUNT],
-    /// The client it comes from; arrivals of an open process have none.
+    /// The client that submitted the task, or [`Task::NO_CLIENT`] in an open workload.
     pub(super) client: u32,
-    /// Which of its client's tasks it is.
+    /// The index of the task among its client's tasks.
     pub(super) number: u32,
-    /// The agent that executes it, or nobody.
+    /// The agent that executes the task, or [`Task::UNASSIGNED`].
     agent: AgentId,
-    /// The workflow that it is a step of, if it is one of several.
+    /// The multi-step workflow that the task belongs to, if any.
     pub(super) workflow: WorkflowId,
-    /// Where what has been offered for it is noted, if anything.
+    /// The slot of the outcomes offered for the task, or [`Task::NO_SLOT`].
     pub(super) offers: u32,
-    /// Where the outcome that is tried for it is noted, if one is.
+    /// The slot of the task's reuse attempt, or [`Task::NO_SLOT`].
     pub(super) trial: u32,
-    /// When it begins to be solved from scratch, once that is known.
+    /// The time at which solving from scratch starts, once it is known.
     pub(super) solve_begins_at: SimTime,
-    /// Questions that it has asked and that are not answered.
+    /// The number of parallel requests that have not been answered.
     pub(super) branch_count: u8,
-    /// Which step of its workflow it is; [`Task::ENTRY`] before the first, and of a task alone.
+    /// The task's step in its workflow. It is [`Task::NO_STEP`] before the first step and for a single task.
     step: u8,
-    /// The step whose account it carries on; [`Task::ENTRY`] where there is none.
+    /// The step whose latency account the task continues, or [`Task::NO_STEP`].
     before: u8,
-    /// Whether its release has come.
+    /// Whether the task has arrived.
     pub is_released: bool,
-    /// A flag for the coordination plane: what it means is written there.
+    /// Whether the instruction for the task has reached its agent. Only the coordination plane uses this flag.
     pub is_instructed: bool,
-    /// What has become of it; of a workflow of several steps, that says it.
-    pub(super) fate: Fate,
-    /// How its agent sees its problem.
+    /// The status of a single task. A multi-step workflow has its status in the workflow table.
+    pub(super) status: Fate,
+    /// The view under which the agent sees the task's problem.
     view: View,
 }
 
 impl Task {
-    /// The client of a task that has none.
+    /// The client id of a task in an open workload.
     pub const NO_CLIENT: u32 = u32::MAX;
-    /// No agent executes it.
-    const NOBODY: AgentId = AgentId(u32::MAX);
-    /// Nothing is noted.
-    pub(super) const NOTHING: u32 = u32::MAX;
-    /// Before the first step.
-    const ENTRY: u8 = u8::MAX;
+    const UNASSIGNED: AgentId = AgentId(u32::MAX);
+    pub(super) const NO_SLOT: u32 = u32::MAX;
+    const NO_STEP: u8 = u8::MAX;
 
-    /// A task that is released at `released_at`.
-    // Inlined always, as are the others that make what goes into a table: written field by field into its place, it
-    // can be read at once. A copy of what was only just written has to wait for all of it.
+    /// Creates a task that arrives at `released_at`.
+    // Always inlined, like the other constructors of table entries, so that the fields are written directly into the
+    // slot. Copying a value that was just written field by field would stall until all those writes have finished.
     #[inline(always)]
     pub(super) fn new(work: Work, released_at: SimTime, client: u32, number: u32) -> Self {
         Task {
@@ -174,59 +173,58 @@ impl Task {
             parts_ns: [0; Part::COUNT],
             client,
             number,
-            agent: Task::NOBODY,
+            agent: Task::UNASSIGNED,
             workflow: WorkflowId::NONE,
-            offers: Task::NOTHING,
-            trial: Task::NOTHING,
+            offers: Task::NO_SLOT,
+            trial: Task::NO_SLOT,
             solve_begins_at: SimTime::ZERO,
             branch_count: 0,
-            step: Task::ENTRY,
-            before: Task::ENTRY,
+            step: Task::NO_STEP,
+            before: Task::NO_STEP,
             is_released: false,
             is_instructed: false,
-            fate: Fate::Open,
+            status: Fate::Open,
             view: View::default(),
         }
     }
 
-    /// How its agent sees its problem.
+    /// The view under which the agent sees the task's problem.
     #[inline]
     pub fn view(&self) -> View {
         self.view
     }
 
-    /// From now on its problem is seen in this way, with this signature.
+    /// Sets the view, and the problem's signature under that view.
     #[inline]
-    pub(super) fn see(&mut self, view: View, signature: Signature) {
+    pub(super) fn set_view(&mut self, view: View, signature: Signature) {
         (self.view, self.work.problem.signature) = (view, signature);
     }
 
-    /// Whether anybody has begun with the workflow, or the task alone, that it is of.
+    /// Whether work has started on the task or on an earlier step of its workflow.
     #[inline]
     pub fn has_begun(&self) -> bool {
         let parts = [Part::Decide, Part::Human, Part::Provider];
         self.before().is_some() || parts.into_iter().any(|part| self.parts_ns[part as usize] > 0)
     }
 
-    /// The task of a later step of the same workflow: it carries on the account of this one.
+    /// Creates the task for a successor `step`, which continues the latency account of this task.
     #[inline]
     pub(super) fn followed_by(&self, step: u16, work: Work) -> Self {
         let task = Task::new(work, self.released_at, self.client, self.number);
         let (workflow, before) = (self.workflow, self.step);
         let mut task = Task { workflow, before, step: step as u8, is_released: true, ..task };
-        task.carry_on(self);
+        task.continue_account(self);
         task
     }
 
-    /// Takes over the account of another step of the same workflow.
+    /// Copies the latency account of another step of the same workflow.
     #[inline]
-    pub(super) fn carry_on(&mut self, other: &Task) {
+    pub(super) fn continue_account(&mut self, other: &Task) {
         self.accounted_until = other.accounted_until;
         self.parts_ns = other.parts_ns;
     }
 
-    /// Charges the time since the last charge, up to `until`, to `part`. What lies before the
-    /// release is nobody's latency.
+    /// Charges the time since the last charge, up to `until`, to `part`. Time before the task's arrival is not charged.
     #[inline]
     pub fn charge(&mut self, until: SimTime, part: Part) {
         if until > self.accounted_until {
@@ -235,15 +233,15 @@ impl Task {
         }
     }
 
-    /// The agent that executes it, once one does.
+    /// The agent that executes the task, once one is assigned.
     #[inline]
     pub fn agent(&self) -> Option<AgentId> {
-        (self.agent != Task::NOBODY).then_some(self.agent)
+        (self.agent != Task::UNASSIGNED).then_some(self.agent)
     }
 
     #[inline]
-    pub(super) fn let_go(&mut self) {
-        self.agent = Task::NOBODY;
+    pub(super) fn clear_agent(&mut self) {
+        self.agent = Task::UNASSIGNED;
     }
 
     #[inline]
@@ -251,38 +249,38 @@ impl Task {
         self.agent = agent;
     }
 
-    /// Its client, or [`Task::NO_CLIENT`].
+    /// The task's client, or [`Task::NO_CLIENT`].
     #[inline]
     pub fn client(&self) -> u32 {
         self.client
     }
 
-    /// Which step of its workflow it is; none of a workflow before its first, and of a task alone.
+    /// The task's step in its workflow; `None` before the first step and for a single task.
     #[inline]
     pub fn step(&self) -> Option<u16> {
-        (self.step != Task::ENTRY).then_some(self.step.into())
+        (self.step != Task::NO_STEP).then_some(self.step.into())
     }
 
-    /// The step whose account it carries on, if there is one.
+    /// The step whose latency account the task continues, if any.
     #[inline]
     pub(super) fn before(&self) -> Option<u16> {
-        (self.before != Task::ENTRY).then_some(self.before.into())
+        (self.before != Task::NO_STEP).then_some(self.before.into())
     }
 
-    /// Which of its client's tasks it is, or which arrival of the open process, from zero.
+    /// The index of the task among its client's tasks, or among all open arrivals, from zero.
     #[inline]
     pub fn number(&self) -> u32 {
         self.number
     }
 
-    /// It is passed on without any work.
+    /// Sets the duration and the tokens to zero, so that the task passes through as a no-op.
     #[inline]
     pub(super) fn skip_work(&mut self) {
         self.work.solve = SimDuration::ZERO;
         (self.work.input_tokens, self.work.output_tokens) = (0, 0);
     }
 
-    /// Notes the tokens that its decision took.
+    /// Replaces the task's token counts with the tokens that its execution used.
     #[inline]
     pub(super) fn spend_tokens(&mut self, decision: &Decision, reuse_output_tokens: u32) {
         let (is_reused, is_solved) = (decision.reused.is_some(), decision.solve_began_at.is_some());
@@ -290,18 +288,18 @@ impl Task {
             self.work.tokens(is_reused, is_solved, reuse_output_tokens);
     }
 
-    /// Up to when the latency has been accounted for.
+    /// The time up to which the latency has been charged.
     #[inline]
     pub fn accounted_until(&self) -> SimTime {
         self.accounted_until
     }
 
-    /// Nanoseconds spent on each part so far, in the order of [`Part::ALL`].
+    /// The nanoseconds spent in each latency component so far, in the order of [`Part::ALL`].
     pub fn parts_ns(&self) -> &[u64; Part::COUNT] {
         &self.parts_ns
     }
 
-    /// Nanoseconds of latency that are coordination.
+    /// The coordination latency so far, in nanoseconds.
     #[inline]
     pub fn coordination_ns(&self) -> u64 {
         Part::ALL
@@ -312,7 +310,8 @@ impl Task {
     }
 }
 
-const _: () = assert!(size_of::<Task>() <= 184, "a million agents have a task each");
+const _: () =
+    assert!(size_of::<Task>() <= 184, "a task must stay small, because a million agents may each have one");
 
 /// The table of tasks.
 #[derive(Clone, Debug, Default)]
@@ -322,7 +321,7 @@ pub(super) struct Tasks {
 }
 
 impl Tasks {
-    pub(super) fn with_room(task_count: usize) -> Self {
+    pub(super) fn with_capacity(task_count: usize) -> Self {
         Tasks { table: Pool::with_room(task_count), is_present: Vec::with_capacity(task_count) }
     }
 
@@ -336,7 +335,7 @@ impl Tasks {
         TaskId(index)
     }
 
-    /// Ends a task. It can be looked at until its place is used again.
+    /// Ends a task. It can still be read until its slot is reused.
     #[inline]
     pub(super) fn end(&mut self, task: TaskId) -> &Task {
         assert!(self.is_present[task.index()], "a task ends once");
@@ -345,7 +344,7 @@ impl Tasks {
         &self.table[task.index()]
     }
 
-    /// Tasks in the table now.
+    /// The number of tasks in the table.
     #[inline]
     pub(super) fn count(&self) -> usize {
         self.table.count()
@@ -369,21 +368,21 @@ impl Tasks {
         &mut self.table[task.index()]
     }
 
-    /// By place: whether a task is there that has been released.
+    /// By slot: whether the slot holds a task that has arrived.
     #[inline]
     pub(super) fn released(&self) -> Vec<bool> {
         let all = self.table.iter().zip(&self.is_present);
         all.map(|(task, is_present)| *is_present && task.is_released).collect()
     }
 
-    /// The same, to be changed.
+    /// Iterates mutably over all tasks in the table.
     #[inline]
     pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Task> {
         let all = self.table.iter_mut().zip(&self.is_present);
         all.filter(|(_, present)| **present).map(|(task, _)| task)
     }
 
-    /// All tasks that are there.
+    /// Iterates over all tasks in the table.
     #[inline]
     pub(super) fn iter(&self) -> impl Iterator<Item = &Task> {
         self.table.iter().zip(&self.is_present).filter(|(_, present)| **present).map(|(task, _)| task)

@@ -1,43 +1,43 @@
-//! Transport: what a message costs on the wire, and when a lost or refused one is sent again.
+//! The network: the delay of a message, and the backoff after a lost or rejected one.
 //!
-//! Jitter and loss are addressed by (sender, sender's message number): a key from ChaCha per sender,
-//! then a cheap mix per message. A transport with neither draws nothing.
+//! Jitter and loss are derived from the sender and its message number: ChaCha gives one key per sender, and a cheap
+//! hash gives one draw per message. A transport without jitter and loss makes no draws.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Bandwidth, Bytes};
 use ceiling_core::random::{Address, Purpose, Sampler, mixed, uniform};
 
-/// A transport, as all messages of a topology meet it.
+/// The configuration of the network, which applies to all messages of a topology.
 #[derive(Clone, Debug)]
 pub struct Transport {
-    /// Time on the wire of every message.
+    /// The base delay of every message.
     pub latency: SimDuration,
-    /// Added to it, drawn per message.
+    /// An additional delay, drawn for each message.
     pub jitter: Sampler,
-    /// Bytes per second; `None` takes no time for bytes.
+    /// The bandwidth. With `None` the size of a message adds no delay.
     pub bandwidth: Option<Bandwidth>,
-    /// Probability that a message is lost, below 1.
+    /// The probability that a message is lost; less than 1.
     pub loss_ratio: f64,
-    /// When a lost or refused message is sent again.
+    /// The backoff before a lost or rejected message is sent again.
     pub retry: Retry,
 }
 
-/// Exponential backoff: the k-th repetition comes `timeout` × `factor`^k × (1 + `jitter`·U) after
-/// the attempt before it, at most `longest` × (1 + `jitter`·U).
+/// Exponential backoff. Retry k, counted from zero, waits min(`timeout` × `factor`^k, `longest`) × (1 + `jitter` × U),
+/// where U is uniform between 0 and 1.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Retry {
-    /// Until the first repetition.
+    /// The delay before the first retry.
     pub timeout: SimDuration,
-    /// By which each further wait is longer.
+    /// The factor by which each further delay grows.
     pub factor: f64,
-    /// The longest wait, before jitter.
+    /// The maximum delay, before jitter.
     pub longest: SimDuration,
-    /// The random part of a wait, in proportion to it.
+    /// The maximum random addition to a delay, as a fraction of that delay.
     pub jitter: f64,
 }
 
 impl Retry {
-    /// How long the `attempt`-th repetition (from zero) has to wait; `chance` is its random number between 0 and 1.
+    /// The delay before the retry number `attempt`, counted from zero. `chance` is a uniform draw between 0 and 1.
     pub(super) fn wait(&self, attempt: u16, chance: f64) -> SimDuration {
         let growth = libm::pow(self.factor, f64::from(attempt));
         let wait_s = (self.timeout.as_s() * growth).min(self.longest.as_s());
@@ -45,34 +45,34 @@ impl Retry {
     }
 }
 
-/// The wire's state in a run: each sender's key and how many draws it has made.
+/// The state of the network in a run.
 #[derive(Clone, Debug)]
 pub(super) struct Wire {
     transport: Transport,
     seed: u64,
-    /// Key and count of draws by sender, if anything is drawn at all.
+    /// By sender: its random key and its number of draws. Empty if the transport makes no draws.
     senders: Vec<(u64, u64)>,
-    /// How many messages have had to wait for another attempt.
+    /// The number of backoffs so far.
     backoff_count: u64,
-    /// Probability that a message is not lost by what is wrong with the wire at present.
+    /// The probability that a message survives the network faults that are active now.
     outage_pass_ratio: f64,
-    /// How long every message takes, if nothing is drawn and its length does not matter.
+    /// The delay of every message, if it depends on neither a draw nor the message's size.
     constant: Option<SimDuration>,
 }
 
-/// What the wire does with one message.
+/// The result of sending one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Passage {
-    /// It arrives after so long.
+pub(super) enum Delivery {
+    /// The message arrives after this delay.
     Arrives(SimDuration),
-    /// It is lost.
+    /// The message is lost.
     Lost,
 }
 
 impl Wire {
-    /// The wire of a run with so many possible senders; `fails` if it may lose more messages for a while.
-    pub(super) fn new(transport: Transport, seed: u64, sender_count: usize, fails: bool) -> Self {
-        let draws = !transport.jitter.is_constant() || transport.loss_ratio > 0.0 || fails;
+    /// Creates the network for `sender_count` senders. `has_loss_faults` says whether a fault may drop messages.
+    pub(super) fn new(transport: Transport, seed: u64, sender_count: usize, has_loss_faults: bool) -> Self {
+        let draws = !transport.jitter.is_constant() || transport.loss_ratio > 0.0 || has_loss_faults;
         let keys = (0..sender_count as u64).map(|sender| (Self::key(seed, sender), 0));
         let senders = if draws { keys.collect() } else { Vec::new() };
         let is_constant = !draws && transport.bandwidth.is_none();
@@ -80,37 +80,37 @@ impl Wire {
         Wire { transport, seed, senders, backoff_count: 0, outage_pass_ratio: 1.0, constant }
     }
 
-    /// Something begins, or ceases, by which so large a share of the messages is lost.
+    /// Starts or ends a fault that drops the fraction `loss_ratio` of all messages.
     pub(super) fn change_outage(&mut self, loss_ratio: f64, begins: bool) {
         let pass_ratio = 1.0 - loss_ratio;
         self.outage_pass_ratio *= if begins { pass_ratio } else { 1.0 / pass_ratio };
     }
 
-    /// What happens to the next message of `sender`.
+    /// Determines the delay or the loss of the next message of `sender`.
     #[inline]
-    pub(super) fn passage(&mut self, sender: usize, bytes: u32) -> Passage {
+    pub(super) fn delivery(&mut self, sender: usize, bytes: u32) -> Delivery {
         match self.constant {
-            Some(after) => Passage::Arrives(after),
-            None => self.drawn_passage(sender, bytes),
+            Some(after) => Delivery::Arrives(after),
+            None => self.draw_delivery(sender, bytes),
         }
     }
 
     #[inline(never)]
-    fn drawn_passage(&mut self, sender: usize, bytes: u32) -> Passage {
+    fn draw_delivery(&mut self, sender: usize, bytes: u32) -> Delivery {
         let draw = self.next_draw(sender);
         let transport = &self.transport;
         let loss_ratio = transport.loss_ratio.max(1.0 - self.outage_pass_ratio);
         if draw.is_some_and(|draw| uniform(mixed(draw, 1)) < loss_ratio) {
-            return Passage::Lost;
+            return Delivery::Lost;
         }
         let transfer = transport
             .bandwidth
             .map_or(SimDuration::ZERO, |bandwidth| bandwidth.transfer(Bytes::new(bytes.into())));
         let jitter = transport.jitter.duration(draw.unwrap_or_default());
-        Passage::Arrives(transport.latency + transfer + jitter)
+        Delivery::Arrives(transport.latency + transfer + jitter)
     }
 
-    /// How long the `attempt`-th repetition (from zero) of a message of `sender` has to wait.
+    /// The delay before the retry number `attempt`, counted from zero, of a message of `sender`.
     pub(super) fn backoff(&mut self, attempt: u16, sender: usize) -> SimDuration {
         self.backoff_count += 1;
         let (entity, index) = (sender as u64, self.backoff_count);
@@ -118,7 +118,7 @@ impl Wire {
         self.transport.retry.wait(attempt, uniform(address.block().draw(0)))
     }
 
-    /// A random word for the next message of `sender`, if anything is drawn at all.
+    /// The random draw for the next message of `sender`; `None` if the transport makes no draws.
     fn next_draw(&mut self, sender: usize) -> Option<u64> {
         let (key, number) = self.senders.get_mut(sender)?;
         *number += 1;

@@ -1,4 +1,4 @@
-//! Methods that planes could call before version 0.1.0.
+//! Deprecated methods of the fabric, which remain for compatibility.
 
 use ceiling_core::kernel::SimTime;
 

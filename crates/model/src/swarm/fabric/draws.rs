@@ -7,7 +7,8 @@ use ceiling_core::random::{Address, Purpose, Sampler, mixed, uniform};
 use super::Fabric;
 use crate::swarm::{AgentId, Kind, Ports, TaskId};
 
-/// Random draws. A plane has no generator: each draw belongs to a task or a timer, so all topologies see the same ones.
+/// Random draws. A plane has no generator: each draw is derived from a task or a timer, so all topologies get the same
+/// values.
 impl<P: Ports> Fabric<P> {
     /// Draws a duration for the messages of `kind` about `task`. The same arguments give the same duration.
     #[inline(always)]
@@ -16,17 +17,17 @@ impl<P: Ports> Fabric<P> {
     }
 
     /// Draws a number for the messages of `kind` about `task`.
-    pub fn draw(&self, law: &Sampler, task: TaskId, kind: Kind) -> f64 {
-        law.draw(self.message_key(task, kind))
+    pub fn draw(&self, distribution: &Sampler, task: TaskId, kind: Kind) -> f64 {
+        distribution.draw(self.message_key(task, kind))
     }
 
-    /// Draws a duration for a hand-off to the step of `task`, at the station number `place` on its path.
-    pub fn sample_hop(&self, law: &Sampler, task: TaskId, kind: Kind, place: usize) -> SimDuration {
-        if law.is_constant() {
-            return law.duration(0);
+    /// Draws a duration for a hand-off to the step of `task`, at the station with the index `hop` on its path.
+    pub fn sample_hop(&self, distribution: &Sampler, task: TaskId, kind: Kind, hop: usize) -> SimDuration {
+        if distribution.is_constant() {
+            return distribution.duration(0);
         }
         let predecessor = self.task(task).before().map_or(0, |step| u64::from(step) + 1);
-        law.duration(mixed(self.message_key(task, kind), predecessor << 32 | place as u64))
+        distribution.duration(mixed(self.message_key(task, kind), predecessor << 32 | hop as u64))
     }
 
     /// Draws a duration for the tick number `index` of the timer of `entity`.

@@ -2,16 +2,16 @@
 //!
 //! The loop takes the next event, passes it to the subsystem that it belongs to, and notifies the planes.
 
-pub(crate) mod closing;
 mod digest;
 mod dispatch;
 mod prefetch;
 mod stall;
+pub(crate) mod totals;
 
 use ceiling_core::kernel::{Digest, SimTime};
 
-use self::closing::Remains;
 use self::stall::StallDetector;
+use self::totals::RunTotals;
 use super::Fabric;
 use crate::swarm::runtime::accounting::trace_log::{self, TraceLog, TraceOrder};
 use crate::swarm::{BooksError, Coordination, Event, Learning, Ports, Recorder, StationId, WorkloadError};
@@ -22,16 +22,16 @@ pub struct Run<C, L, P: Ports> {
     learning: L,
     fabric: Fabric<P>,
     digest: Digest,
-    /// The run lasts at least until this instant, which is the end of the window or later.
-    lasts_until: SimTime,
-    /// The steps that agents have finished.
-    decided_count: u64,
+    /// The run continues at least until this instant, which is the end of the window or later.
+    earliest_end: SimTime,
+    /// The number of steps that agents have finished.
+    finished_step_count: u64,
 }
 
 /// Why a run has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// All work that is measured has ended.
+    /// All measured work has ended.
     Finished,
     /// The run has exceeded its budget of events or of messages in flight.
     OverBudget,
@@ -44,35 +44,42 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub fn new(mut coordination: C, mut learning: L, mut fabric: Fabric<P>) -> Self {
         assert!(
             !P::IS_PLAIN || fabric.features.fit_plain_loop(),
-            "the plain loop lacks a feature of this run"
+            "this run uses a feature that the plain event loop does not support"
         );
-        let Fabric { engine, arrivals, faults, decisions, .. } = &mut fabric;
+        let Fabric { engine, arrivals, faults, executor, .. } = &mut fabric;
         let window = engine.settings.window;
         engine.calendar.schedule(window.opens_at(), Event::WindowOpened);
         engine.calendar.schedule(window.closes_at(), Event::WindowClosed);
         arrivals.start(engine);
         if let Some(faults) = faults.get_mut() {
-            faults.schedule_all(engine, decisions.calls.get().map(|calls| calls.provider().station()));
+            faults.schedule_all(engine, executor.calls.get().map(|calls| calls.provider().station()));
         }
         // The learning plane starts first, because a coordinator has to know whether it has an archive.
         learning.start(&mut fabric);
         coordination.start(&mut fabric);
-        let lasts_until = window.closes_at();
-        Run { coordination, learning, fabric, digest: Digest::default(), lasts_until, decided_count: 0 }
+        let earliest_end = window.closes_at();
+        Run {
+            coordination,
+            learning,
+            fabric,
+            digest: Digest::default(),
+            earliest_end,
+            finished_step_count: 0,
+        }
     }
 
     /// Continues the run until `instant` even if all measured work ends earlier.
-    pub fn go_on_until(&mut self, instant: SimTime) {
-        self.lasts_until = instant;
+    pub fn extend_until(&mut self, instant: SimTime) {
+        self.earliest_end = instant;
     }
 
-    /// Runs until the window has closed and the work that was released in it has ended.
+    /// Runs until the window has closed and all work that arrived in it has ended.
     ///
     /// # Errors
     /// If the workload could not be read.
     pub fn finish(&mut self) -> Result<End, WorkloadError> {
         let end = loop {
-            match self.advance(self.lasts_until) {
+            match self.advance(self.earliest_end) {
                 Some((at, event)) if !self.is_over(at, event) => (),
                 _ => break End::Finished,
             }
@@ -90,12 +97,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub fn finish_all(&mut self) -> Result<End, WorkloadError> {
         let mut stall = StallDetector::default();
         while self.fabric.arrivals.has_next() || self.fabric.engine.counters.in_progress_count() > 0 {
-            let has_run_dry = self.step().is_none_or(|(_, event)| event == Event::WindowClosed);
+            let is_out_of_events = self.step().is_none_or(|(_, event)| event == Event::WindowClosed);
             if self.is_over_budget() {
                 return self.unless_workload_failed(End::OverBudget);
             }
-            let progress_count = self.decided_count + self.fabric.engine.counters.ended_count();
-            if has_run_dry || stall.is_stuck(progress_count, &self.fabric) {
+            let progress_count = self.finished_step_count + self.fabric.engine.counters.ended_count();
+            if is_out_of_events || stall.is_stuck(progress_count, &self.fabric) {
                 return self.unless_workload_failed(End::Stuck);
             }
         }
@@ -113,7 +120,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let engine = &self.fabric.engine;
         let budget = &engine.settings.budget;
         engine.counters.counts().events > budget.events
-            || engine.plant.jobs.count().max(engine.tasks.count()) > budget.in_flight
+            || engine.stations.jobs.count().max(engine.tasks.count()) > budget.in_flight
     }
 
     /// The current simulated time.
@@ -126,9 +133,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         self.digest.value()
     }
 
-    /// The name of a station in tables.
+    /// The name of a station in reports.
     pub fn station_name(&self, station: StationId) -> String {
-        self.fabric.engine.plant.name(station)
+        self.fabric.engine.stations.name(station)
     }
 
     /// Writes a trace log from now on.
@@ -150,8 +157,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     ///
     /// # Errors
     /// If a conservation check fails.
-    pub fn close(self) -> Result<Remains<P::Recorder>, BooksError> {
-        closing::close(self.fabric)
+    pub fn close(self) -> Result<RunTotals<P::Recorder>, BooksError> {
+        totals::close(self.fabric)
     }
 
     /// Handles events up to the first at or after `until`, or until the budget is spent. Returns the last one.
@@ -172,13 +179,13 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if at > engine.settings.drain_until {
             return None;
         }
-        self.digest.absorb_pair(at.as_ns(), digest::word_of(engine, &event));
+        self.digest.absorb_pair(at.as_ns(), digest::encode_event(engine, &event));
         engine.counters.count_event();
         engine.recorder.on_event(at, &event);
         if engine.latency.is_traced() {
             trace_log::log_event(engine, &event);
         }
-        if !self.is_of_withdrawn_job(&event) {
+        if !self.refers_to_withdrawn_job(&event) {
             self.handle(event);
         }
         if !self.fabric.engine.pending.is_empty() {
@@ -189,12 +196,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Whether an event refers to the former slot of a withdrawn job. If so, this frees the slot.
     #[inline]
-    fn is_of_withdrawn_job(&mut self, event: &Event) -> bool {
-        let jobs = &mut self.fabric.engine.plant.jobs;
-        jobs.has_void()
+    fn refers_to_withdrawn_job(&mut self, event: &Event) -> bool {
+        let jobs = &mut self.fabric.engine.stations.jobs;
+        jobs.has_tombstones()
             && match *event {
                 Event::Served { job, .. } | Event::Arrived { job } | Event::Resent { job } => {
-                    jobs.free_void(job)
+                    jobs.free_tombstone(job)
                 }
                 _ => false,
             }
@@ -204,7 +211,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let engine = &self.fabric.engine;
         let closes_at = engine.settings.window.closes_at();
         let is_closed = at > closes_at || (at == closes_at && event == Event::WindowClosed);
-        is_closed && at >= self.lasts_until && engine.counters.measured_in_progress() == 0
+        is_closed && at >= self.earliest_end && engine.counters.measured_in_progress() == 0
     }
 
     fn unless_workload_failed(&self, end: End) -> Result<End, WorkloadError> {

@@ -12,24 +12,24 @@ use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Problem, 
 impl<P: Ports> Fabric<P> {
     /// How agents use outcomes; `None` if tasks have no problems.
     pub fn knowledge_law(&self) -> Option<&KnowledgeLaw> {
-        self.decisions.knowledge.get().map(Knowledge::law)
+        self.executor.knowledge.get().map(Knowledge::config)
     }
 
     /// Whether `agent` remembers enough outcomes of the identical problem to reuse one.
     pub fn is_known(&self, agent: AgentId, problem: Problem) -> bool {
-        self.decisions.knowledge.get().is_some_and(|knowledge| knowledge.is_known(agent, problem, self.now()))
+        self.executor.knowledge.get().is_some_and(|knowledge| knowledge.is_known(agent, problem, self.now()))
     }
 
-    /// Offers a packet to the agent of `task` for its next decision. The agent stores the packets that it considers.
+    /// Offers a packet to the agent of `task` for its next execution. The agent stores the packets that it considers.
     pub fn offer(&mut self, task: TaskId, packet: &Packet) {
-        if let Some(knowledge) = self.decisions.knowledge.get_mut() {
+        if let Some(knowledge) = self.executor.knowledge.get_mut() {
             knowledge.offer(&mut self.engine, task, packet);
         }
     }
 
     /// Stores a packet that has reached `agent`. Returns whether the packet or its feedback was new.
     pub fn learn(&mut self, agent: AgentId, packet: &Packet) -> bool {
-        self.decisions
+        self.executor
             .knowledge
             .get_mut()
             .is_some_and(|knowledge| knowledge.learn(&mut self.engine, agent, packet))
@@ -41,10 +41,10 @@ impl<P: Ports> Fabric<P> {
     /// If the task has no agent.
     #[inline]
     pub fn queue_decision(&mut self, task: TaskId) {
-        self.decisions.queue(&mut self.engine, task);
+        self.executor.queue(&mut self.engine, task);
     }
 
-    /// Opens a branch of `task` for one of several parallel requests. Messages carry the returned id in place of `task`.
+    /// Opens a branch of `task` for one of several parallel requests. Messages carry the returned id, not `task`.
     pub fn fork(&mut self, task: TaskId) -> TaskId {
         self.engine.latency.fork(&mut self.engine.tasks, task, self.engine.calendar.now())
     }
@@ -59,37 +59,35 @@ impl<P: Ports> Fabric<P> {
         self.engine.latency.join(&mut self.engine.tasks, branch)
     }
 
-    /// The centre of the current field of interest number `index` of the clients of `agent`; `None` after the last.
+    /// The center of the current field of interest number `index` of the clients of `agent`; `None` after the last.
     pub fn interest(&self, agent: AgentId, index: u32) -> Option<Signature> {
         let progress = self.engine.counters.counts().completed / u64::from(self.agent_count());
-        let centre = self.engine.workload.interest(agent, index, progress)?;
-        Some(
-            self.decisions.knowledge.get().map_or(centre, |knowledge| knowledge.field_in_view(agent, centre)),
-        )
+        let center = self.engine.workload.interest(agent, index, progress)?;
+        Some(self.executor.knowledge.get().map_or(center, |knowledge| knowledge.field_in_view(agent, center)))
     }
 
     /// Hints that a packet will reach `agent` soon.
     pub(crate) fn prefetch_memory(&self, agent: AgentId) {
-        self.decisions.knowledge.get().inspect(|knowledge| knowledge.prefetch_memory(agent));
+        self.executor.knowledge.get().inspect(|knowledge| knowledge.prefetch_memory(agent));
     }
 
     /// Hints that these packets will reach `agent` soon.
     pub(crate) fn prefetch_copies(&self, agent: AgentId, packets: &[Packet]) {
-        self.decisions.knowledge.get().inspect(|knowledge| knowledge.prefetch_copies(agent, packets));
+        self.executor.knowledge.get().inspect(|knowledge| knowledge.prefetch_copies(agent, packets));
     }
 }
 
-/// The archive, in which a coordinator remembers outcomes.
+/// The archive, in which a coordinator stores outcomes.
 #[doc(hidden)]
 impl<P: Ports> Fabric<P> {
     /// Gives the coordinators an archive.
-    pub fn keep_archive(&mut self, shape: ArchiveShape) {
-        if let Some(knowledge) = self.decisions.knowledge.get_mut() {
-            knowledge.open_archive(shape);
+    pub fn keep_archive(&mut self, config: ArchiveShape) {
+        if let Some(knowledge) = self.executor.knowledge.get_mut() {
+            knowledge.open_archive(config);
         }
     }
 
-    /// Whether filing and looking up never cost CPU time.
+    /// Whether storing and looking up outcomes never cost CPU time.
     pub fn is_archive_free(&self) -> bool {
         self.archive().is_none_or(Archive::is_free)
     }
@@ -100,7 +98,7 @@ impl<P: Ports> Fabric<P> {
         self.archive().map_or(0, |archive| archive.carried(task).map(Packet::bytes).sum())
     }
 
-    /// The coordinator's CPU time to file the outcomes that come with the result of `task`.
+    /// The coordinator's CPU time to store the outcomes that come with the result of `task`.
     #[inline]
     pub fn filing_demand(&self, task: TaskId) -> SimDuration {
         self.archive().map_or(SimDuration::ZERO, |archive| archive.filing_demand(task, &self.task(task).work))
@@ -112,10 +110,10 @@ impl<P: Ports> Fabric<P> {
         self.archive().map_or(SimDuration::ZERO, |archive| archive.look_up_demand(&self.task(task).work))
     }
 
-    /// Files the outcomes that came with the result of `task`.
+    /// Stores the outcomes that came with the result of `task` in the archive.
     #[inline]
     pub fn file_outcome(&mut self, task: TaskId) {
-        if let Some(knowledge) = self.decisions.knowledge.get_mut() {
+        if let Some(knowledge) = self.executor.knowledge.get_mut() {
             knowledge.file(&mut self.engine, task);
         }
     }
@@ -123,11 +121,11 @@ impl<P: Ports> Fabric<P> {
     /// Adds the archive's outcomes for the problem of `task` to its instruction. Returns their size in bytes.
     #[inline]
     pub fn brief(&mut self, task: TaskId) -> u32 {
-        self.decisions.knowledge.get_mut().map_or(0, |knowledge| knowledge.brief(&mut self.engine, task))
+        self.executor.knowledge.get_mut().map_or(0, |knowledge| knowledge.brief(&mut self.engine, task))
     }
 
     #[inline]
     fn archive(&self) -> Option<&Archive> {
-        self.decisions.knowledge.get()?.archive()
+        self.executor.knowledge.get()?.archive()
     }
 }

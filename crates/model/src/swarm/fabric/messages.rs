@@ -20,12 +20,12 @@ impl<P: Ports> Fabric<P> {
 
     /// The station of the coordination plane's coordinator at `index`.
     pub fn coordinator(&self, index: usize) -> StationId {
-        self.engine.plant.coordinator(index)
+        self.engine.stations.coordinator(index)
     }
 
     /// The station of the learning plane's store at `index`.
     pub fn store(&self, index: usize) -> StationId {
-        self.engine.plant.store(index)
+        self.engine.stations.store(index)
     }
 
     /// The CPU costs of messages at an agent's inbox.
@@ -112,12 +112,12 @@ impl<P: Ports> Fabric<P> {
         self.polling.context_bytes(&self.engine, poll)
     }
 
-    /// Ends a poll whose reply has been handled. Appends the tasks that the reply reports to `told`, oldest first.
-    pub fn hear(&mut self, reply: &Message, told: &mut Vec<TaskId>) -> PollEnd {
-        self.polling.receive(&mut self.engine, reply, told)
+    /// Ends a poll whose reply has been handled. Appends the tasks that the reply reports to `reported`, oldest first.
+    pub fn hear(&mut self, reply: &Message, reported: &mut Vec<TaskId>) -> PollEnd {
+        self.polling.receive(&mut self.engine, reply, reported)
     }
 
-    /// Ends a poll of which a message was lost.
+    /// Ends a poll whose request or reply was lost.
     pub fn lose(&mut self, message: &Message) -> PollEnd {
         self.engine.latency.polls_mut().close(message.task)
     }
@@ -126,11 +126,11 @@ impl<P: Ports> Fabric<P> {
     pub fn forget_unseen(&mut self, task: TaskId, asker: AgentId) {
         let step = steps::step_of(&self.engine, task);
         self.polling.remove_where(asker, |result| {
-            let is_of_step = steps::step_of(&self.engine, result.task) == step;
-            if is_of_step {
+            let is_same_step = steps::step_of(&self.engine, result.task) == step;
+            if is_same_step {
                 steps::retire(&mut self.engine, result.task);
             }
-            is_of_step
+            is_same_step
         });
     }
 }

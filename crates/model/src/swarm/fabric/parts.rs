@@ -6,9 +6,9 @@ use super::Fabric;
 use crate::swarm::features::{Configuration, Features};
 use crate::swarm::runtime::accounting::{Counters, LatencyAccounts};
 use crate::swarm::runtime::calls::CallClient;
-use crate::swarm::runtime::decisions::{Decisions, Priorities};
 use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
+use crate::swarm::runtime::execution::{Executor, Priorities};
 use crate::swarm::runtime::faults::Faults;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::messaging::Messaging;
@@ -18,7 +18,7 @@ use crate::swarm::runtime::resources::records::Records;
 use crate::swarm::runtime::workflows::Arrivals;
 use crate::swarm::runtime::workflows::changes::Changes;
 use crate::swarm::runtime::workflows::context::StepContext;
-use crate::swarm::state::plant::Plant;
+use crate::swarm::state::stations::Stations;
 use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
 use crate::swarm::transport::Wire;
@@ -27,43 +27,43 @@ use crate::swarm::{
     Ports, ProviderLaw, RecordLaw, RunSettings, StationShape, Team, Transport,
 };
 
-/// What a fabric is made of.
+/// The configuration from which a [`Fabric`] is built.
 pub struct FabricParts<P: Ports> {
-    /// How many agents there are.
+    /// The number of agents.
     pub agent_count: u32,
-    /// Seconds of nominal work that each of them does in one second; nothing where all do one.
+    /// The speed of each agent, in seconds of nominal work per second. Empty if all agents have speed 1.
     pub speeds: Vec<f64>,
     /// The coordination plane's stations.
     pub coordinators: Vec<StationShape>,
     /// The learning plane's stations.
     pub stores: Vec<StationShape>,
-    /// The wire.
+    /// The network.
     pub transport: Transport,
-    /// What messages and steps cost.
+    /// The CPU costs of messages and steps.
     pub costs: Costs,
-    /// The steps of a workflow.
+    /// The workflow graph.
     pub blueprint: Blueprint,
-    /// The agents of each role, and behind them each gate as a team of its own.
+    /// The agents of each role, followed by one team for each human gate.
     pub teams: Vec<Team>,
-    /// Where people decide.
+    /// The human gates.
     pub gates: Vec<Gate>,
-    /// Which agent of its role a step is given to.
+    /// The rule that picks an agent of the right role for a step.
     pub assignment: Assignment,
-    /// How a step comes to know of those before it; `None`: it does, at no cost.
+    /// How a step gets the context of earlier steps. With `None` it has that context at no cost.
     pub context_flow: Option<ContextFlow>,
-    /// How agents deal with outcomes; `None` where tasks have no problems.
+    /// How agents use outcomes; `None` if tasks have no problems.
     pub knowledge: Option<KnowledgeLaw>,
-    /// The model service that minds call, if its limits matter.
+    /// The model provider, if the scenario has one.
     pub provider: Option<ProviderLaw>,
-    /// What work holds beside its agent.
+    /// The locks and pools that work holds in addition to its agent.
     pub held: HeldResources,
-    /// What work reads and writes, in common with other work.
+    /// The shared records that steps read and write.
     pub records: Vec<RecordLaw>,
-    /// What fails, and when.
+    /// The injected faults.
     pub faults: Vec<FaultLaw>,
-    /// Of each kind of work, its priority, and whether agents leave other work for it.
+    /// For each kind of work: its priority, and whether it preempts work of a lower priority.
     pub kinds: Vec<(u8, bool)>,
-    /// Where the work comes from.
+    /// The source of the work.
     pub workload: P::Workload,
     /// The recorder that measures the run.
     pub recorder: P::Recorder,
@@ -90,21 +90,22 @@ impl<P: Ports> Fabric<P> {
     pub fn new(parts: FabricParts<P>, settings: RunSettings) -> Self {
         let features = parts.features();
         let agent_count = parts.agent_count as usize;
-        let plant = Plant::new(&parts, settings.window);
+        let stations = Stations::new(&parts, settings.window);
         let mut calendar = Calendar::with_queue(settings.queue_kind, settings.tie_order);
         calendar.reserve(2 * agent_count + 16);
-        let loses_messages = parts.faults.iter().any(|law| matches!(law.effect, FaultEffect::Loss(_)));
-        // The clients are one more sender.
-        let wire = Wire::new(parts.transport, settings.seed, plant.station_count() + 1, loses_messages);
-        let messaging = Messaging::new(wire, parts.costs, plant.station_count(), parts.knowledge.is_some());
-        let decisions = Decisions {
+        let loses_messages = parts.faults.iter().any(|config| matches!(config.effect, FaultEffect::Loss(_)));
+        // All clients together count as one additional sender.
+        let wire = Wire::new(parts.transport, settings.seed, stations.station_count() + 1, loses_messages);
+        let messaging =
+            Messaging::new(wire, parts.costs, stations.station_count(), parts.knowledge.is_some());
+        let executor = Executor {
             priorities: Optional::new(Priorities::new(&parts.kinds, parts.agent_count)),
             records: Optional::new(Records::new(parts.records, &parts.held)),
             resources: Optional::new(Resources::new(parts.held)),
             knowledge: Optional::new(
-                parts.knowledge.map(|law| Knowledge::new(law, agent_count, settings.seed)),
+                parts.knowledge.map(|config| Knowledge::new(config, agent_count, settings.seed)),
             ),
-            calls: Optional::new(parts.provider.map(|law| CallClient::new(law, plant.provider()))),
+            calls: Optional::new(parts.provider.map(|config| CallClient::new(config, stations.provider()))),
         };
         let engine = Engine {
             settings,
@@ -113,20 +114,20 @@ impl<P: Ports> Fabric<P> {
             workload: parts.workload,
             recorder: parts.recorder,
             agents: Agents::new(parts.agent_count, parts.speeds),
-            tasks: Tasks::with_room(agent_count),
+            tasks: Tasks::with_capacity(agent_count),
             latency: LatencyAccounts::new(),
             counters: Counters::new(settings.window),
             locks: None,
-            outages: Optional::new(Outages::new(&parts.faults, plant.member_count())),
+            outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),
             workflows: Workflows::new(parts.blueprint),
-            plant,
+            stations,
         };
         Fabric {
             engine,
             messaging,
             polling: Polling::default(),
-            decisions,
+            executor,
             arrivals: Arrivals::default(),
             context: StepContext::new(parts.context_flow),
             faults: Optional::new(Faults::new(parts.faults)),

@@ -8,7 +8,7 @@ use crate::swarm::{AgentId, Blueprint, Ports, StepSet, TaskId};
 impl<P: Ports> Fabric<P> {
     /// The graph of the workflow's steps.
     pub fn blueprint(&self) -> &Blueprint {
-        self.engine.workflows.blueprint()
+        self.engine.workflows.graph()
     }
 
     /// Whether workflows have more than one step.
@@ -35,17 +35,17 @@ impl<P: Ports> Fabric<P> {
 
     /// Adds the hand-off `task` to the join before its step. Returns whether the step begins. Otherwise `task` ends.
     pub fn gather(&mut self, task: TaskId) -> bool {
-        steps::gather(&mut self.engine, task)
+        steps::add_hand_off(&mut self.engine, task)
     }
 
     /// Marks a final step as done. Returns whether all final steps are done, so that the client can be notified.
     pub fn close_end(&mut self, task: TaskId) -> bool {
-        steps::close_end(&mut self.engine, task)
+        steps::finish_final_step(&mut self.engine, task)
     }
 
     /// Detaches `task` from its agent, which is free for other work.
     pub fn let_go(&mut self, task: TaskId) {
-        self.engine.tasks.get_mut(task).let_go();
+        self.engine.tasks.get_mut(task).clear_agent();
     }
 
     /// Ends a task whose successors continue the workflow.
@@ -115,7 +115,7 @@ impl<P: Ports> Fabric<P> {
     /// The index of `step` of the workflow of `task` among the steps of all workflows in progress. The steps of a
     /// workflow have consecutive indices, which are reused after it ends.
     pub fn place_of_step(&self, task: TaskId, step: u16) -> usize {
-        self.engine.workflows.place(self.task(task).workflow, step)
+        self.engine.workflows.step_index(self.task(task).workflow, step)
     }
 
     /// The [index](Fabric::place_of_step) of the step of `task`.
@@ -148,7 +148,7 @@ impl<P: Ports> Fabric<P> {
         self.engine.tasks.get_mut(task).is_released = true;
     }
 
-    /// Copies the latency account of `companion` to `task`, which has travelled in the same messages.
+    /// Copies the latency account of `companion` to `task`, which has traveled in the same messages.
     pub fn share_account(&mut self, companion: TaskId, task: TaskId) {
         steps::copy_account(&mut self.engine, companion, task);
     }

@@ -15,7 +15,7 @@ impl<P: Ports> Fabric<P> {
 
     /// The number of agents and human gates: the members that can be given a step.
     pub fn member_count(&self) -> u32 {
-        self.engine.plant.member_count()
+        self.engine.stations.member_count()
     }
 
     /// Whether a member is a human gate and not an agent.
@@ -46,7 +46,7 @@ impl<P: Ports> Fabric<P> {
     /// The status of the workflow of `task`.
     #[inline]
     pub fn fate(&self, task: TaskId) -> Fate {
-        self.engine.fate(task)
+        self.engine.status(task)
     }
 
     /// The agent of the task's client, or a random agent for an open arrival. All steps of a workflow have the same.
@@ -89,14 +89,14 @@ impl<P: Ports> Fabric<P> {
         self.engine.pending.starts.push_back(task);
     }
 
-    /// Ends the workflow of `task`. Returns the next task of its client, which is released after the think time.
+    /// Ends the workflow of `task`. Returns the next task of its client, which is submitted after the think time.
     pub fn complete(&mut self, task: TaskId) -> Option<TaskId> {
-        workflows::complete(&mut self.engine, &mut self.decisions, task)
+        workflows::complete(&mut self.engine, &mut self.executor, task)
     }
 
     /// The number of the shared record that the step of `task` updates, if any.
     #[doc(hidden)]
     pub fn record_of(&self, task: TaskId) -> Option<usize> {
-        self.decisions.records.get()?.record_of(&self.engine, task)
+        self.executor.records.get()?.record_of(&self.engine, task)
     }
 }

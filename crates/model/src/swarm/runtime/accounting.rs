@@ -1,4 +1,4 @@
-//! Accounting: the components of each task's latency, the counters of the conservation checks, and the trace log.
+//! The latency components of each task, the counters for the conservation checks, and the trace log.
 
 mod counters;
 mod latency;

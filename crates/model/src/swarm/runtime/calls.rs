@@ -10,9 +10,9 @@
 //! delays, and abandons the workflow after the last attempt. After a timeout the provider's slot is free at once, and
 //! the next attempt draws a new service time.
 //!
-//! The wait at the provider and the delays between attempts are charged to [`Part::Provider`]. The service is charged to
-//! [`Part::Decide`], with or without an answer. Neither counts as coordination, because a single agent would wait as
-//! long. There is no network delay or CPU time for a call: measured step durations include them.
+//! The wait at the provider and the delays between attempts are charged to [`Part::Provider`]. The service is charged
+//! to [`Part::Decide`], with or without an answer. Neither counts as coordination, because a single agent would wait
+//! as long. There is no network delay or CPU time for a call: measured step durations include them.
 
 mod batch;
 mod provider;
@@ -23,8 +23,8 @@ use ceiling_core::random::{Sampler, mixed, uniform};
 use ceiling_core::stations::{JobId, Together};
 
 use self::provider::{Provider, Response};
-use super::decisions::work_time::WorkTime;
 use super::engine::Engine;
+use super::execution::work_time::WorkTime;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
     CallRetry, Event, Fate, Message, Part, Ports, ProviderLaw, Recorder, StationId, Tag, Workload,
@@ -41,11 +41,11 @@ pub(in crate::swarm) struct CallClient {
     last_attempt_id: u32,
 }
 
-/// What a decision asks of the model.
+/// A request to the model for one step.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct CallRequest {
-    /// The job that blocks the agent.
-    pub(in crate::swarm) decision: JobId,
+    /// The execution job, which blocks the agent until the call ends.
+    pub(in crate::swarm) execution: JobId,
     pub(in crate::swarm) time: WorkTime,
     /// Input and output tokens together.
     pub(in crate::swarm) tokens: u64,
@@ -78,18 +78,18 @@ impl Attempt {
 /// Why an attempt has ended without an answer.
 #[derive(Clone, Copy, Debug)]
 enum Failure {
-    /// The provider did not admit it, and will not for this long.
+    /// The provider rejected the attempt. The duration is the time until its rate limits would admit it.
     Rejected(SimDuration),
     /// It failed or timed out.
     Failed,
 }
 
 impl CallClient {
-    pub(in crate::swarm) fn new(law: ProviderLaw, station: StationId) -> CallClient {
+    pub(in crate::swarm) fn new(config: ProviderLaw, station: StationId) -> CallClient {
         CallClient {
-            timeout: law.mishaps.timeout.clone(),
-            retry: law.mishaps.retry,
-            provider: Provider::new(law, station),
+            timeout: config.mishaps.timeout.clone(),
+            retry: config.mishaps.retry,
+            provider: Provider::new(config, station),
             calls: Pool::default(),
             last_attempt_id: 0,
         }
@@ -104,17 +104,18 @@ impl CallClient {
         &mut self.provider
     }
 
-    /// Makes a call. Returns its tag, with which it can be cancelled.
+    /// Makes a call. Returns its tag, with which it can be canceled.
     pub(in crate::swarm) fn call<P: Ports>(&mut self, engine: &mut Engine<P>, request: CallRequest) -> Tag {
         let tag = Tag(self.calls.insert(Call { request, job: JobId::NONE, attempt: Attempt::NONE }));
-        let task = engine.message(request.decision).task;
-        let job = engine.plant.jobs.insert(Message::call(task, self.provider.station(), tag), Stage::Calling);
+        let task = engine.message(request.execution).task;
+        let job =
+            engine.stations.jobs.insert(Message::call(task, self.provider.station(), tag), Stage::Calling);
         self.calls[tag.0 as usize].job = job;
         self.attempt(engine, job);
         tag
     }
 
-    /// Starts the service of a call whose turn it is.
+    /// Starts the service of a call that has got a slot at the provider.
     pub(in crate::swarm) fn begin<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
         engine.end_wait(job, Part::Provider);
         let Message { task, tag, to: station, .. } = engine.message(job);
@@ -125,11 +126,11 @@ impl CallClient {
         };
         let Some(batch) = self.provider.batch() else { return engine.serve(job, demand) };
         engine.occupy(job, demand);
-        let demand = engine.plant.jobs.get(job).visit.demand;
+        let demand = engine.stations.jobs.get(job).visit.demand;
         batch.change(engine, station, |calls| calls.begin(job, demand));
     }
 
-    /// The call of the batch that ends now, unless the event `epoch` is outdated.
+    /// Ends the next call of the batch and returns it, unless the event's `epoch` is outdated.
     pub(in crate::swarm) fn end_in_batch<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -143,7 +144,7 @@ impl CallClient {
         )
     }
 
-    /// Ends an attempt that the provider has served. Returns the decision if the call was answered.
+    /// Ends an attempt that the provider has served. Returns the execution if the call was answered.
     pub(in crate::swarm) fn on_served<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -156,7 +157,7 @@ impl CallClient {
         None
     }
 
-    /// Retries a call after its delay. If its workflow is aborted, ends the call and returns its decision instead.
+    /// Retries a call after its delay. If its workflow is aborted, ends the call and returns its execution instead.
     pub(in crate::swarm) fn on_retry_due<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -185,10 +186,10 @@ impl CallClient {
         }
         let was_in_service = self.withdraw(engine, tag);
         let Call { request, job, .. } = &mut self.calls[index];
-        let entry = engine.plant.jobs.get(*job);
+        let entry = engine.stations.jobs.get(*job);
         let task = engine.tasks.get(entry.message.task);
-        let word = mixed(Stream::TIME_AFTER_TIMEOUT.draw(task.work.key), entry.attempt.into());
-        let solve = engine.workload.solve_anew(&task.work, task.step(), word);
+        let draw = mixed(Stream::TIME_AFTER_TIMEOUT.draw(task.work.key), entry.attempt.into());
+        let solve = engine.workload.solve_anew(&task.work, task.step(), draw);
         if !request.time.solve.is_zero() {
             request.time.solve = solve;
         }
@@ -204,7 +205,7 @@ impl CallClient {
         let was_in_service = if engine.stage(call.job) == Stage::Calling {
             self.withdraw(engine, tag)
         } else {
-            call.job = engine.plant.jobs.leave_behind(call.job);
+            call.job = engine.stations.jobs.relocate(call.job);
             false
         };
         self.finish(engine, self.calls[tag.0 as usize].job);
@@ -215,7 +216,7 @@ impl CallClient {
 
     /// Fails every call at the provider, because the provider has crashed.
     pub(in crate::swarm) fn fail_all<P: Ports>(&mut self, engine: &mut Engine<P>) {
-        let jobs = engine.plant.jobs.iter().filter(|(_, job)| job.stage == Stage::Calling);
+        let jobs = engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::Calling);
         let mut calls: Vec<_> = jobs.map(|(_, job)| (job.visit.is_in_service(), job.message.tag)).collect();
         // Queued calls fail first, so that none of them takes a slot that becomes free.
         calls.sort_by_key(|(is_in_service, _)| *is_in_service);
@@ -237,7 +238,7 @@ impl CallClient {
     /// Sends an attempt to the provider, which serves, queues or rejects it.
     fn attempt<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
         let now = engine.now();
-        let entry = engine.plant.jobs.get(job);
+        let entry = engine.stations.jobs.get(job);
         let (Message { task, tag, to: station, .. }, number) = (entry.message, entry.attempt);
         let key = engine.tasks.get(task).work.key;
         let draw = |timeout: &Sampler| timeout.duration(mixed(Stream::TIMEOUT.draw(key), number.into()));
@@ -253,14 +254,14 @@ impl CallClient {
         if let Some(at) = times_out_at {
             engine.calendar.schedule(at, Event::CallTimedOut { call: tag.0, try_number: call.attempt.id });
         }
-        if engine.plant.is_full(station) || engine.is_down(station) {
+        if engine.stations.is_full(station) || engine.is_down(station) {
             return self.fail(engine, job, Failure::Rejected(SimDuration::ZERO));
         }
         match self.provider.admit(now, call.request.tokens) {
             Err(wait) => self.fail(engine, job, Failure::Rejected(wait)),
             Ok(tokens) => {
                 engine.recorder.on_call_admitted(now, tokens);
-                engine.plant.jobs.get_mut(job).stage = Stage::Calling;
+                engine.stations.jobs.get_mut(job).stage = Stage::Calling;
                 if engine.arrive(station, job, SimDuration::ZERO) {
                     self.begin(engine, job);
                 }
@@ -272,7 +273,7 @@ impl CallClient {
     fn fail<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId, failure: Failure) {
         let now = engine.now();
         let Message { task, tag, .. } = engine.message(job);
-        let number = engine.plant.jobs.get_mut(job).await_retry(Stage::Refused);
+        let number = engine.stations.jobs.get_mut(job).await_retry(Stage::AwaitingCallRetry);
         let attempt = std::mem::replace(&mut self.calls[tag.0 as usize].attempt, Attempt::NONE);
         let work = &engine.tasks.get(task).work;
         let mut retry_after = self.provider.retry_after(work.key, number);
@@ -290,8 +291,8 @@ impl CallClient {
                 SimDuration::ZERO
             }
             Some(retry) => {
-                let word = mixed(Stream::RETRY_DELAY.draw(work.key), number.into());
-                let backoff = retry.waits.wait(number, uniform(word));
+                let draw = mixed(Stream::RETRY_DELAY.draw(work.key), number.into());
+                let backoff = retry.waits.wait(number, uniform(draw));
                 let obeys_provider = retry.heeds_provider && matches!(failure, Failure::Rejected(_));
                 if obeys_provider { backoff.max(retry_after) } else { backoff }
             }
@@ -306,17 +307,17 @@ impl CallClient {
         match self.provider.batch().filter(|_| was_in_service) {
             // No event refers to a job in a batch, so it keeps its slot.
             Some(batch) => batch.change(engine, station, |calls| calls.remove(call.job)),
-            None => call.job = engine.plant.jobs.leave_behind(call.job),
+            None => call.job = engine.stations.jobs.relocate(call.job),
         }
         was_in_service
     }
 
-    /// Removes a call. Returns its decision.
+    /// Removes a call. Returns its execution.
     fn finish<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) -> JobId {
-        let index = engine.plant.jobs.remove(job).tag.0;
+        let index = engine.stations.jobs.remove(job).tag.0;
         self.calls.release(index);
         let call = &mut self.calls[index as usize];
         call.attempt = Attempt::NONE;
-        call.request.decision
+        call.request.execution
     }
 }

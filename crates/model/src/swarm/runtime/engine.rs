@@ -15,12 +15,12 @@ use super::accounting::{Counters, LatencyAccounts};
 pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::changes::Changes;
 use crate::swarm::state::job::Stage;
-use crate::swarm::state::plant::Plant;
+use crate::swarm::state::stations::Stations;
 use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
 use crate::swarm::{AgentId, Event, Fate, Message, Part, Ports, RunSettings, StationId, TaskId};
 
-/// The shared tables. Each table protects its own fields.
+/// The shared tables. Each table keeps its own fields private.
 pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) settings: RunSettings,
     pub(in crate::swarm) calendar: Calendar<Event>,
@@ -28,7 +28,7 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) workload: P::Workload,
     pub(in crate::swarm) recorder: P::Recorder,
     pub(in crate::swarm) agents: Agents,
-    pub(in crate::swarm) plant: Plant,
+    pub(in crate::swarm) stations: Stations,
     pub(in crate::swarm) tasks: Tasks,
     pub(in crate::swarm) workflows: Workflows,
     pub(in crate::swarm) latency: LatencyAccounts<P>,
@@ -43,13 +43,14 @@ pub(in crate::swarm) struct Engine<P: Ports> {
 /// costs no event.
 #[derive(Debug)]
 pub(in crate::swarm) struct Pending {
-    /// Tasks to release: those of clients without think time, and workflows that have got their resources.
+    /// Tasks to pass to the coordination plane: those of clients without think time, and workflows that have acquired
+    /// their resources.
     pub(in crate::swarm) releases: VecDeque<TaskId>,
-    /// Tasks whose agents start on them.
+    /// Tasks that their agents are about to start.
     pub(in crate::swarm) starts: VecDeque<TaskId>,
     /// Tasks whose agents have received the context that they asked for.
     pub(in crate::swarm) with_context: VecDeque<TaskId>,
-    /// Messages that are lost for good, and whose plane has not been notified.
+    /// Messages that are permanently lost, and whose plane has not been notified.
     pub(in crate::swarm) lost: VecDeque<Message>,
 }
 
@@ -107,12 +108,12 @@ impl<P: Ports> Engine<P> {
 
     #[inline]
     pub(in crate::swarm) fn message(&self, job: JobId) -> Message {
-        self.plant.jobs.get(job).message
+        self.stations.jobs.get(job).message
     }
 
     #[inline]
     pub(in crate::swarm) fn stage(&self, job: JobId) -> Stage {
-        self.plant.jobs.get(job).stage
+        self.stations.jobs.get(job).stage
     }
 
     /// Whether a member is a human gate and not an agent.
@@ -124,13 +125,13 @@ impl<P: Ports> Engine<P> {
     /// Whether a station belongs to a human gate. Messages cost no CPU there.
     #[inline]
     pub(in crate::swarm) fn is_at_gate(&self, station: StationId) -> bool {
-        !P::IS_PLAIN && self.plant.is_at_gate(station)
+        !P::IS_PLAIN && self.stations.is_at_gate(station)
     }
 
     /// Whether workflows have more than one step.
     #[inline]
     pub(in crate::swarm) fn has_steps(&self) -> bool {
-        !P::IS_PLAIN && !self.workflows.blueprint().is_a_task_alone()
+        !P::IS_PLAIN && !self.workflows.graph().is_a_task_alone()
     }
 
     /// The random key of the workflow of `task`. All its steps have the same key.
@@ -140,15 +141,19 @@ impl<P: Ports> Engine<P> {
     }
 
     #[inline]
-    pub(in crate::swarm) fn fate(&self, task: TaskId) -> Fate {
+    pub(in crate::swarm) fn status(&self, task: TaskId) -> Fate {
         let task = self.tasks.get(task);
-        if !P::IS_PLAIN && task.workflow.is_some() { self.workflows.fate(task.workflow) } else { task.fate }
+        if !P::IS_PLAIN && task.workflow.is_some() {
+            self.workflows.status(task.workflow)
+        } else {
+            task.status
+        }
     }
 
     /// Whether the workflow of `task` can no longer complete.
     #[inline]
     pub(in crate::swarm) fn is_aborted(&self, task: TaskId) -> bool {
-        self.fate(task) != Fate::Open
+        self.status(task) != Fate::Open
     }
 
     /// Aborts the workflow of `task`. A workflow that is already aborted keeps its first cause.
@@ -158,8 +163,8 @@ impl<P: Ports> Engine<P> {
         }
         let task = self.tasks.get_mut(task);
         match task.workflow.is_some() {
-            true => self.workflows.doom(task.workflow, cause),
-            false => task.fate = cause,
+            true => self.workflows.abort(task.workflow, cause),
+            false => task.status = cause,
         }
     }
 

@@ -1,11 +1,11 @@
 //! Injected faults: when each begins and ends, and what it does to its target.
 //!
 //! A crash stops a station. The jobs in service restart when the station is repaired. Its queued messages are lost, and
-//! their senders retry, as they do for messages that arrive during the crash. The workflows that only the station's
-//! memory knew are lost. The work of a crashed agent is redone after the repair if a coordinator watches it, and is lost
-//! otherwise. A station that *keeps its work* loses nothing: all its jobs wait and then resume.
+//! their senders retry, as they do for messages that arrive during the crash. Workflows whose state existed only at
+//! that station are lost. The work of a crashed agent is redone after the repair if a coordinator watches the agent,
+//! and is lost otherwise. A station that *keeps its work* loses nothing: all its jobs wait and then resume.
 //!
-//! Replicas are not modelled: a failover is a crash of that duration. No agent takes over the work of a crashed agent.
+//! Replicas are not modeled: a failover is a crash of that duration. No agent takes over the work of a crashed agent.
 
 mod stops;
 
@@ -15,8 +15,8 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Address, Purpose};
 
 use self::stops::Stops;
-use super::decisions::Decisions;
 use super::engine::Engine;
+use super::execution::Executor;
 use super::messaging::Messaging;
 use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::state::job::Stage;
@@ -27,11 +27,11 @@ use crate::swarm::{
 
 /// The faults of a run.
 pub(in crate::swarm) struct Faults {
-    laws: Vec<FaultLaw>,
+    configs: Vec<FaultLaw>,
     /// How often each fault has been scheduled to begin or end.
-    turn_counts: BTreeMap<FaultId, u64>,
+    toggle_counts: BTreeMap<FaultId, u64>,
     stops: Stops,
-    /// The agents that have switched to a new message schema, with the index of the law that says so.
+    /// The agents that have switched to a new message schema, each with the index of the fault's configuration.
     new_schemas: BTreeMap<AgentId, usize>,
     /// The receivers that have adapted to the new schema of an agent.
     adapted: BTreeSet<(StationId, AgentId)>,
@@ -40,9 +40,9 @@ pub(in crate::swarm) struct Faults {
 /// One fault of one target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::swarm) struct FaultId {
-    /// The index of the law.
-    pub(in crate::swarm) law: u16,
-    /// An agent or a station, depending on the law's target.
+    /// The index of the fault's configuration.
+    pub(in crate::swarm) config_index: u16,
+    /// An agent or a station, depending on the fault's target.
     pub(in crate::swarm) entity: u32,
 }
 
@@ -50,7 +50,7 @@ pub(in crate::swarm) struct FaultId {
 pub(in crate::swarm) struct Affected<'a, P: Ports> {
     pub(in crate::swarm) engine: &'a mut Engine<P>,
     pub(in crate::swarm) messaging: &'a mut Messaging,
-    pub(in crate::swarm) decisions: &'a mut Decisions<P>,
+    pub(in crate::swarm) executor: &'a mut Executor<P>,
 }
 
 /// A crash that loses state. The event loop asks the coordination plane which workflows are lost with it.
@@ -62,10 +62,10 @@ pub(in crate::swarm) enum Crash {
 
 impl Faults {
     /// Returns `None` if there are no faults.
-    pub(in crate::swarm) fn new(laws: Vec<FaultLaw>) -> Option<Self> {
-        (!laws.is_empty()).then(|| Faults {
-            laws,
-            turn_counts: BTreeMap::new(),
+    pub(in crate::swarm) fn new(configs: Vec<FaultLaw>) -> Option<Self> {
+        (!configs.is_empty()).then(|| Faults {
+            configs,
+            toggle_counts: BTreeMap::new(),
             stops: Stops::default(),
             new_schemas: BTreeMap::new(),
             adapted: BTreeSet::new(),
@@ -78,46 +78,46 @@ impl Faults {
         engine: &mut Engine<P>,
         provider: Option<StationId>,
     ) {
-        for law in 0..self.laws.len() as u16 {
-            for entity in entities(engine, &self.laws[usize::from(law)].target, provider) {
-                self.schedule_turn(engine, FaultId { law, entity });
+        for config_index in 0..self.configs.len() as u16 {
+            for entity in entities(engine, &self.configs[usize::from(config_index)].target, provider) {
+                self.schedule_toggle(engine, FaultId { config_index, entity });
             }
         }
     }
 
     /// Schedules the next beginning or end of a fault, if it has one.
-    fn schedule_turn<P: Ports>(&mut self, engine: &mut Engine<P>, fault: FaultId) {
-        let FaultId { law, entity } = fault;
-        let turn_count = self.turn_counts.entry(fault).or_default();
-        let index = std::mem::replace(turn_count, *turn_count + 1);
-        let key = u64::from(law) << 32 | u64::from(entity);
+    fn schedule_toggle<P: Ports>(&mut self, engine: &mut Engine<P>, fault: FaultId) {
+        let FaultId { config_index, entity } = fault;
+        let toggle_count = self.toggle_counts.entry(fault).or_default();
+        let index = std::mem::replace(toggle_count, *toggle_count + 1);
+        let key = u64::from(config_index) << 32 | u64::from(entity);
         let draw = Address { seed: engine.settings.seed, purpose: Purpose::Fault, entity: key, index }
             .block()
             .draw(0);
-        let delay = match &self.laws[usize::from(law)].schedule {
+        let delay = match &self.configs[usize::from(config_index)].schedule {
             FaultSchedule::Once { at, .. } if index == 0 => *at,
             FaultSchedule::Once { lasts: Some(lasts), .. } if index == 1 => lasts.duration(draw),
             FaultSchedule::Once { .. } => return,
             FaultSchedule::Repeated { between, .. } if index.is_multiple_of(2) => between.duration(draw),
             FaultSchedule::Repeated { lasts, .. } => lasts.duration(draw),
         };
-        engine.calendar.schedule(engine.now() + delay, Event::FaultTurned { law, entity });
+        engine.calendar.schedule(engine.now() + delay, Event::FaultTurned { law: config_index, entity });
     }
 
     /// Begins or ends a fault. Afterwards the caller must use the cores from [`Faults::take_freed_core`].
-    pub(in crate::swarm) fn turn<P: Ports>(
+    pub(in crate::swarm) fn toggle<P: Ports>(
         &mut self,
         run: &mut Affected<'_, P>,
         fault: FaultId,
     ) -> Option<Crash> {
-        let begins = !self.turn_counts[&fault].is_multiple_of(2);
-        self.schedule_turn(run.engine, fault);
+        let begins = !self.toggle_counts[&fault].is_multiple_of(2);
+        self.schedule_toggle(run.engine, fault);
         run.engine.recorder.on_fault(run.engine.now(), begins);
-        let FaultLaw { target, effect, .. } = &self.laws[usize::from(fault.law)];
+        let FaultLaw { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
         let agent =
             matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_)).then_some(AgentId(fault.entity));
         let stations = agent.map_or(vec![StationId(fault.entity)], |agent| vec![agent.inbox(), agent.mind()]);
-        let provider = run.decisions.calls.get_mut().map(CallClient::provider_mut);
+        let provider = run.executor.calls.get_mut().map(CallClient::provider_mut);
         match *effect {
             FaultEffect::Crash { keeps_work } if begins => {
                 stations.iter().for_each(|station| self.stops.stop(run, *station, keeps_work));
@@ -135,7 +135,7 @@ impl Faults {
             FaultEffect::HangingCalls(ratio) => provider?.change_hangs(ratio, begins),
             FaultEffect::Loss(ratio) => run.messaging.change_loss(ratio, begins),
             FaultEffect::Cut => run.engine.outages.present().set_partitioned(agent?, begins),
-            FaultEffect::NewForm(_) => _ = self.new_schemas.insert(agent?, usize::from(fault.law)),
+            FaultEffect::NewForm(_) => _ = self.new_schemas.insert(agent?, usize::from(fault.config_index)),
         }
         None
     }
@@ -145,10 +145,10 @@ impl Faults {
         self.stops.take_freed_core()
     }
 
-    /// Aborts the work that a crashed agent had, because no coordinator knows of it.
+    /// Aborts the work of a crashed agent that no coordinator watches.
     pub(in crate::swarm) fn lose_work_of<P: Ports>(&self, engine: &mut Engine<P>, agent: AgentId) {
         for station in [agent.inbox(), agent.mind()] {
-            for job in self.stops.interrupted(station).chain(engine.plant.waiting(station)) {
+            for job in self.stops.interrupted(station).chain(engine.stations.waiting(station)) {
                 let task = engine.message(job).task;
                 if task.is_task() && engine.stage(job) != Stage::Handling {
                     engine.abort(task, Fate::Lost);
@@ -173,7 +173,7 @@ impl Faults {
     ) -> SimDuration {
         let Some(agent) = self.sender_with_unknown_schema(message) else { return SimDuration::ZERO };
         self.adapted.insert((message.to, agent));
-        let FaultEffect::NewForm(time) = &self.laws[self.new_schemas[&agent]].effect else {
+        let FaultEffect::NewForm(time) = &self.configs[self.new_schemas[&agent]].effect else {
             unreachable!("only this effect changes a schema")
         };
         let (entity, index) = (message.to.0.into(), u64::from(agent.0) << 1 | 1 << 40);
@@ -191,13 +191,13 @@ impl Faults {
     }
 }
 
-/// The agents, or the one station, that a fault hits.
+/// The agents, or the one station, that a fault affects.
 fn entities<P: Ports>(engine: &Engine<P>, target: &FaultTarget, provider: Option<StationId>) -> Vec<u32> {
     let agent_count = engine.agents.count();
     let station = |station: Option<StationId>| station.map(|station| station.0).into_iter().collect();
     match target {
-        FaultTarget::Coordinator(name) => station(engine.plant.coordinator_named(name.as_deref())),
-        FaultTarget::Store => station(engine.plant.first_store()),
+        FaultTarget::Coordinator(name) => station(engine.stations.coordinator_named(name.as_deref())),
+        FaultTarget::Store => station(engine.stations.first_store()),
         FaultTarget::Provider => station(provider),
         FaultTarget::Gate(index) => vec![AgentId(agent_count + index).mind().0],
         FaultTarget::Agent(agent) => Some(*agent).filter(|agent| *agent < agent_count).into_iter().collect(),
@@ -209,11 +209,11 @@ fn entities<P: Ports>(engine: &Engine<P>, target: &FaultTarget, provider: Option
     }
 }
 
-/// The released tasks that a coordinator may know: those for which no message of the client is in flight.
+/// The tasks that a coordinator may know of: those that have arrived and have no message from their client in flight.
 pub(in crate::swarm) fn submitted_tasks<P: Ports>(engine: &Engine<P>) -> Vec<TaskId> {
     let mut is_known = engine.tasks.released();
-    let from_clients = engine.plant.jobs.iter().filter(|(_, job)| job.message.from == Party::Client);
-    for (_, job) in from_clients.filter(|(_, job)| !job.stage.is_decision() && job.message.task.is_task()) {
+    let from_clients = engine.stations.jobs.iter().filter(|(_, job)| job.message.from == Party::Client);
+    for (_, job) in from_clients.filter(|(_, job)| !job.stage.is_execution() && job.message.task.is_task()) {
         is_known[job.message.task.index()] = false;
     }
     (0..).zip(is_known).filter(|(_, is_known)| *is_known).map(|(index, _)| TaskId(index)).collect()

@@ -1,4 +1,4 @@
-//! Messaging: a message is sent at one station, crosses the network, and is handled at another.
+//! The path of a message: it is sent at one station, crosses the network, and is handled at another.
 //!
 //! A message that is lost or rejected is sent again after a backoff, unless it is expendable.
 
@@ -11,7 +11,7 @@ use super::accounting::trace_log;
 use super::engine::Engine;
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::traffic::Traffic;
-use crate::swarm::transport::{Passage, Wire};
+use crate::swarm::transport::{Delivery, Wire};
 use crate::swarm::{Costs, Event, Message, Part, Party, Ports, StationId};
 
 /// The network, and the costs and counts of messages.
@@ -19,7 +19,7 @@ pub(in crate::swarm) struct Messaging {
     wire: Wire,
     costs: Costs,
     traffic: Traffic,
-    /// Agents that learn have many partners, whose table entries are rarely in the CPU cache.
+    /// Set if agents learn. They then have many partners, whose table entries are rarely in the CPU cache.
     prefetches_receivers: bool,
 }
 
@@ -77,7 +77,7 @@ impl Messaging {
     #[inline]
     pub(in crate::swarm) fn transmit<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
         let now = engine.now();
-        let entry = engine.plant.jobs.get_mut(job);
+        let entry = engine.stations.jobs.get_mut(job);
         entry.stage = Stage::OnWire;
         let message = entry.message;
         if let Some(log) = engine.latency.trace() {
@@ -86,14 +86,14 @@ impl Messaging {
         self.traffic.count_sent(&message, engine.settings.window.contains(now));
         if !P::IS_PLAIN && self.prefetches_receivers {
             self.traffic.prefetch_link(&message);
-            engine.plant.prefetch(message.to);
+            engine.stations.prefetch(message.to);
         }
         if engine.outages.get().is_some_and(|outages| outages.blocks(&message, engine.agents.count())) {
             return self.reject(engine, job);
         }
-        match self.wire.passage(sender_index(engine, &message), message.bytes) {
-            Passage::Arrives(after) => engine.calendar.schedule(now + after, Event::Arrived { job }),
-            Passage::Lost => self.reject(engine, job),
+        match self.wire.delivery(sender_index(engine, &message), message.bytes) {
+            Delivery::Arrives(after) => engine.calendar.schedule(now + after, Event::Arrived { job }),
+            Delivery::Lost => self.reject(engine, job),
         }
     }
 
@@ -101,7 +101,7 @@ impl Messaging {
     #[inline(always)]
     pub(in crate::swarm) fn admit<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) -> bool {
         let message = engine.message(job);
-        if engine.plant.is_full(message.to) {
+        if engine.stations.is_full(message.to) {
             self.reject(engine, job);
             return false;
         }
@@ -112,12 +112,12 @@ impl Messaging {
     /// Delivers a message that costs no CPU, without queueing. `message` is the job's message, perhaps with a new tag.
     #[inline(always)]
     pub(in crate::swarm) fn pass<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId, message: Message) {
-        engine.plant.jobs.get_mut(job).message = message;
+        engine.stations.jobs.get_mut(job).message = message;
         if engine.latency.is_traced() && message.to != StationId::CLIENT {
-            *engine.plant.jobs.visit_mut(job) = Visit::arriving(engine.now(), SimDuration::ZERO);
+            *engine.stations.jobs.visit_mut(job) = Visit::arriving(engine.now(), SimDuration::ZERO);
             trace_log::log_service(engine, message.to, job);
         }
-        if engine.changes.is_some() && engine.plant.coordinator_index(message.to).is_some() {
+        if engine.changes.is_some() && engine.stations.coordinator_index(message.to).is_some() {
             engine.refresh_context(message.task);
         }
         self.count_delivered(engine, &message);
@@ -129,13 +129,13 @@ impl Messaging {
         self.back_off(engine, job);
     }
 
-    /// Schedules the next attempt to send a message. An expendable message is lost for good instead.
+    /// Schedules the next attempt to send a message. An expendable message is permanently lost instead.
     pub(in crate::swarm) fn back_off<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
         if engine.message(job).is_expendable {
             let message = remove(engine, job);
             return engine.pending.lost.push_back(message);
         }
-        let attempt = engine.plant.jobs.get_mut(job).await_retry(Stage::Resting);
+        let attempt = engine.stations.jobs.get_mut(job).await_retry(Stage::AwaitingResend);
         let delay = self.wire.backoff(attempt, sender_index(engine, &engine.message(job)));
         engine.retry_after(job, delay);
     }
@@ -145,10 +145,11 @@ impl Messaging {
         let message = engine.message(job);
         engine.charge(message.task, Part::Retry);
         if let Party::Station(sender) = message.from {
-            let demand =
-                self.costs.sending(engine.plant.send_of(sender).unwrap_or(self.costs.send), message.bytes);
+            let demand = self
+                .costs
+                .sending(engine.stations.send_cost_of(sender).unwrap_or(self.costs.send), message.bytes);
             if !demand.is_zero() && !engine.is_at_gate(sender) {
-                engine.plant.jobs.get_mut(job).stage = Stage::Sending;
+                engine.stations.jobs.get_mut(job).stage = Stage::Sending;
                 return engine.enqueue(sender, job, demand);
             }
         }
@@ -171,7 +172,7 @@ pub(in crate::swarm) fn serve<P: Ports>(engine: &mut Engine<P>, work: Message, d
 /// Removes a message from the job table, and its bytes from the retained state.
 #[inline(always)]
 pub(in crate::swarm) fn remove<P: Ports>(engine: &mut Engine<P>, job: JobId) -> Message {
-    let message = engine.plant.jobs.remove(job);
+    let message = engine.stations.jobs.remove(job);
     engine.discard(message.bytes);
     message
 }
@@ -179,7 +180,7 @@ pub(in crate::swarm) fn remove<P: Ports>(engine: &mut Engine<P>, job: JobId) -> 
 #[inline(always)]
 fn insert<P: Ports>(engine: &mut Engine<P>, message: Message, stage: Stage) -> JobId {
     engine.retain(message.bytes);
-    engine.plant.jobs.insert(message, stage)
+    engine.stations.jobs.insert(message, stage)
 }
 
 /// The index of a sender's random stream for jitter and loss. All clients share the last one.
@@ -187,6 +188,6 @@ fn insert<P: Ports>(engine: &mut Engine<P>, message: Message, stage: Stage) -> J
 fn sender_index<P: Ports>(engine: &Engine<P>, message: &Message) -> usize {
     match message.from {
         Party::Station(station) => station.index(),
-        Party::Client => engine.plant.station_count(),
+        Party::Client => engine.stations.station_count(),
     }
 }

@@ -4,11 +4,11 @@
 //! agent taken ─▶ acquire each resource that is held throughout ─▶ work ─▶ acquire, use and release each other one
 //! ```
 //!
-//! A resource is a station with one core for each unit. Work that finds no free unit queues, polls or is abandoned,
-//! and its agent is blocked meanwhile. A workflow may also hold units from before its first step until it ends.
+//! A resource is a station with one core for each unit. Work that finds no free unit queues, polls or is abandoned, and
+//! its agent is blocked meanwhile. A workflow may also hold units from before its first step until it ends.
 //!
-//! The wait for a unit is charged to [`Part::StationWait`], and the use of a unit to [`Part::Decide`]. The messages that
-//! acquire and release a unit are not modelled.
+//! The wait for a unit is charged to [`Part::StationWait`], and the use of a unit to [`Part::Decide`]. The messages
+//! that acquire and release a unit are not modeled.
 
 pub(in crate::swarm) mod records;
 
@@ -26,31 +26,31 @@ use crate::swarm::{
 
 /// The resources of a run and their holders. A tag names a holder.
 ///
-/// A method that returns `Option<JobId>` returns a decision that now has all the units that it holds throughout. The
+/// A method that returns `Option<JobId>` returns an execution that now has all the units that it holds throughout. The
 /// caller must start its work.
 pub(in crate::swarm) struct Resources {
     configuration: HeldResources,
     holders: Pool<Holder>,
 }
 
-/// A decision or a whole workflow that needs resources.
+/// An execution or a whole workflow that needs resources.
 #[derive(Clone, Debug, Default)]
 struct Holder {
     /// `None` for a whole workflow.
-    decision: Option<JobId>,
+    execution: Option<JobId>,
     /// The number of phases that have begun: one for each unit held throughout, the work, one for each other unit.
     phase_count: usize,
     /// The units that are released at the end, in the order of their acquisition.
     units: Vec<JobId>,
     /// The unit that the holder waits for, or uses for a limited time.
     current: Option<JobId>,
-    /// When it asked for that unit.
+    /// The time at which the holder requested that unit.
     asked_at: SimTime,
-    /// The model call of the decision.
+    /// The model call of the execution.
     call: Option<Tag>,
 }
 
-/// What a holder waits for.
+/// The model call or the unit that a holder waits for.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct Awaited {
     pub(in crate::swarm) call: Option<Tag>,
@@ -75,19 +75,19 @@ impl Resources {
         !self.needs(engine, task).is_empty()
     }
 
-    /// Starts to acquire the resources of a decision, and stores the holder's tag in the decision's job.
+    /// Starts to acquire the resources of an execution, and stores the holder's tag in the execution's job.
     pub(in crate::swarm) fn acquire<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
-        decision: JobId,
+        execution: JobId,
     ) -> Option<JobId> {
-        let tag = self.open(Some(decision));
-        engine.plant.jobs.get_mut(decision).message.tag = tag;
-        self.begin_next_phase(engine, tag, engine.message(decision).task)
+        let tag = self.open(Some(execution));
+        engine.stations.jobs.get_mut(execution).message.tag = tag;
+        self.begin_next_phase(engine, tag, engine.message(execution).task)
     }
 
-    /// Starts to acquire the resources that a workflow holds as a whole. Returns whether there are any. The workflow is
-    /// then released again when it has them all.
+    /// Starts to acquire the resources that a workflow holds from start to end. Returns whether there are any. If so,
+    /// the workflow is passed to the coordination plane once it has them all.
     pub(in crate::swarm) fn acquire_for_workflow<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -102,7 +102,7 @@ impl Resources {
         true
     }
 
-    /// Whether a decision has a phase left.
+    /// Whether an execution has a phase left.
     pub(in crate::swarm) fn has_next_phase<P: Ports>(
         &self,
         engine: &Engine<P>,
@@ -113,7 +113,7 @@ impl Resources {
         self.holders[tag.0 as usize].phase_count <= needs.throughout.len() + needs.for_parts.len()
     }
 
-    /// Asks for the next unit of a holder, or lets it work if it has all that it holds throughout.
+    /// Requests the next unit of a holder, or lets it work once it has all the units that it holds throughout.
     pub(in crate::swarm) fn begin_next_phase<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
@@ -121,13 +121,13 @@ impl Resources {
         task: TaskId,
     ) -> Option<JobId> {
         let holder = self.holder(tag);
-        let (phase, decision) = (holder.phase_count, holder.decision);
+        let (phase, execution) = (holder.phase_count, holder.execution);
         holder.phase_count += 1;
-        let resource = if decision.is_some() {
+        let resource = if execution.is_some() {
             let Needs { throughout, for_parts, .. } = self.needs(engine, task);
             match phase.checked_sub(throughout.len()) {
                 None => throughout[phase],
-                Some(0) => return decision,
+                Some(0) => return execution,
                 Some(after_work) => for_parts[after_work - 1].0,
             }
         } else if let Some(resource) = self.configuration.of_workflows.get(phase) {
@@ -136,15 +136,15 @@ impl Resources {
             engine.pending.releases.push_back(task);
             return None;
         };
-        let station = engine.plant.resource(resource.into());
+        let station = engine.stations.resource(resource.into());
         let message = Message { tag, ..Message::new(Party::Client, station, task, 0, Kind(0)) };
-        let unit = engine.plant.jobs.insert(message, Stage::Holding);
+        let unit = engine.stations.jobs.insert(message, Stage::Holding);
         let holder = self.holder(tag);
         (holder.asked_at, holder.current) = (engine.now(), Some(unit));
         self.request(engine, unit)
     }
 
-    /// Lets a decision that is made again repeat the phases after its work.
+    /// Rewinds the holder of a repeated execution, so that it also repeats the phases after its work.
     pub(in crate::swarm) fn repeat_after_work<P: Ports>(
         &mut self,
         engine: &Engine<P>,
@@ -161,25 +161,25 @@ impl Resources {
         unit: JobId,
     ) -> Option<JobId> {
         let Message { to: station, task, .. } = engine.message(unit);
-        let law = self.law(engine, station);
-        let is_exhausted = !engine.plant.has_free_core(station);
-        if is_exhausted && law.kills {
+        let config = self.config(engine, station);
+        let is_exhausted = !engine.stations.has_free_core(station);
+        if is_exhausted && config.kills {
             engine.abort(task, Fate::GivenUp);
-            engine.plant.jobs.get_mut(unit).stage = Stage::Asking;
+            engine.stations.jobs.get_mut(unit).stage = Stage::AwaitingUnitRetry;
             engine.retry_after(unit, SimDuration::ZERO);
             return None;
         }
-        if is_exhausted && let Some(interval) = &law.asks_again {
-            let attempt = engine.plant.jobs.get_mut(unit).await_retry(Stage::Asking);
-            let word = mixed(Stream::RESOURCE_RETRY.draw(engine.tasks.get(task).work.key), attempt.into());
-            engine.retry_after(unit, interval.duration(word));
+        if is_exhausted && let Some(interval) = &config.asks_again {
+            let attempt = engine.stations.jobs.get_mut(unit).await_retry(Stage::AwaitingUnitRetry);
+            let draw = mixed(Stream::RESOURCE_RETRY.draw(engine.tasks.get(task).work.key), attempt.into());
+            engine.retry_after(unit, interval.duration(draw));
             return None;
         }
-        engine.plant.jobs.get_mut(unit).stage = Stage::Holding;
+        engine.stations.jobs.get_mut(unit).stage = Stage::Holding;
         if engine.arrive(station, unit, SimDuration::ZERO) { self.grant(engine, unit) } else { None }
     }
 
-    /// Gives a unit to the holder whose turn it is.
+    /// Gives a unit to the next waiting holder.
     pub(in crate::swarm) fn grant<P: Ports>(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
         engine.end_wait(unit, Part::StationWait);
         let Message { tag, task, to: station, .. } = engine.message(unit);
@@ -193,21 +193,21 @@ impl Resources {
         }
         holder.current = None;
         holder.units.push(unit);
-        // The task may have ended when the unit is released.
-        engine.plant.jobs.get_mut(unit).message.task = TaskId::NONE;
+        // Clear the task id, because the task may end before the unit is released.
+        engine.stations.jobs.get_mut(unit).message.task = TaskId::NONE;
         self.begin_next_phase(engine, tag, task)
     }
 
     /// Whether work is abandoned if it finds no free unit at `station`.
     pub(in crate::swarm) fn abandons_work<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> bool {
-        self.law(engine, station).kills
+        self.config(engine, station).kills
     }
 
-    /// Removes the unit that a decision has used or has failed to get. Returns that decision.
+    /// Removes the unit that an execution has used or has failed to get. Returns that execution.
     pub(in crate::swarm) fn end_current<P: Ports>(&mut self, engine: &mut Engine<P>, unit: JobId) -> JobId {
-        let holder = self.holder(engine.plant.jobs.remove(unit).tag);
+        let holder = self.holder(engine.stations.jobs.remove(unit).tag);
         holder.current = None;
-        holder.decision.expect("a whole workflow only queues for units, and holds them to its end")
+        holder.execution.expect("a whole workflow only queues for units, and holds them to its end")
     }
 
     /// Takes the oldest unit of a holder that ends. After the last unit it removes the holder.
@@ -229,22 +229,22 @@ impl Resources {
         self.holder(tag).call = call;
     }
 
-    /// Follows a decision to its new slot in the job table.
-    pub(in crate::swarm) fn move_decision(&mut self, tag: Tag, decision: JobId) {
-        self.holder(tag).decision = Some(decision);
+    /// Updates the holder of an execution that has moved to a new slot in the job table.
+    pub(in crate::swarm) fn move_execution(&mut self, tag: Tag, execution: JobId) {
+        self.holder(tag).execution = Some(execution);
     }
 
-    fn open(&mut self, decision: Option<JobId>) -> Tag {
+    fn open(&mut self, execution: Option<JobId>) -> Tag {
         let tag = Tag(self.holders.reuse_or(Holder::default));
         let holder = self.holder(tag);
-        (holder.decision, holder.phase_count, holder.current, holder.call) = (decision, 0, None, None);
+        (holder.execution, holder.phase_count, holder.current, holder.call) = (execution, 0, None, None);
         tag
     }
 
     /// How long a holder uses its current unit; `None` if it holds the unit throughout.
     fn use_time<P: Ports>(&self, engine: &Engine<P>, tag: Tag, task: TaskId) -> Option<SimDuration> {
         let holder = &self.holders[tag.0 as usize];
-        holder.decision?;
+        holder.execution?;
         let needs = self.needs(engine, task);
         let index = holder.phase_count.checked_sub(needs.throughout.len() + 2)?;
         let (_, time) = needs.for_parts.get(index)?;
@@ -262,11 +262,11 @@ impl Resources {
         &self.configuration.needs[engine.tasks.get(task).step().map_or(0, usize::from)]
     }
 
-    fn law<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> &ResourceLaw {
+    fn config<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> &ResourceLaw {
         &self.configuration.laws[resource_index(engine, station)]
     }
 }
 
 fn resource_index<P: Ports>(engine: &Engine<P>, station: StationId) -> usize {
-    engine.plant.resource_index(station).expect("a unit belongs to a resource")
+    engine.stations.resource_index(station).expect("a unit belongs to a resource")
 }

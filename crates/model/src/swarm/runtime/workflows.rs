@@ -1,4 +1,4 @@
-//! The life of a workflow: its arrival, its release and its end.
+//! The life cycle of a workflow, from its arrival to its end.
 
 pub(in crate::swarm) mod changes;
 pub(in crate::swarm) mod context;
@@ -6,8 +6,8 @@ pub(in crate::swarm) mod steps;
 
 use ceiling_core::kernel::SimTime;
 
-use super::decisions::Decisions;
 use super::engine::Engine;
+use super::execution::Executor;
 use crate::swarm::{
     CompletedTask, Event, Fate, Ports, Recorder, Source, Tag, Task, TaskAddress, TaskId, Work, Workload,
     WorkloadError,
@@ -67,32 +67,32 @@ impl Arrivals {
 #[inline(always)]
 pub(in crate::swarm) fn release<P: Ports>(
     engine: &mut Engine<P>,
-    decisions: &mut Decisions<P>,
+    executor: &mut Executor<P>,
     task: TaskId,
 ) -> bool {
     let (now, has_steps) = (engine.now(), engine.has_steps());
     let state = engine.tasks.get_mut(task);
     state.is_released = true;
-    engine.counters.count_release(now);
+    engine.counters.count_arrival(now);
     engine.recorder.on_released(now);
     if has_steps {
         state.workflow = engine.workflows.begin(state.work.key, state.work.kind);
     }
-    if let Some(records) = decisions.records.get_mut() {
+    if let Some(records) = executor.records.get_mut() {
         records.overtake(engine, task);
     }
-    !decisions.resources.get_mut().is_some_and(|resources| resources.acquire_for_workflow(engine, task))
+    !executor.resources.get_mut().is_some_and(|resources| resources.acquire_for_workflow(engine, task))
 }
 
 /// Handles a reply that has reached the client of `task`. The workflow ends unless it awaits another reply.
 pub(in crate::swarm) fn notify_client<P: Ports>(
     engine: &mut Engine<P>,
-    decisions: &mut Decisions<P>,
+    executor: &mut Executor<P>,
     task: TaskId,
 ) {
     let workflow = engine.tasks.get(task).workflow;
-    if !workflow.is_some() || engine.workflows.is_done(workflow) || steps::close_end(engine, task) {
-        complete(engine, decisions, task);
+    if !workflow.is_some() || engine.workflows.is_done(workflow) || steps::finish_final_step(engine, task) {
+        complete(engine, executor, task);
     } else {
         steps::retire(engine, task);
     }
@@ -101,46 +101,46 @@ pub(in crate::swarm) fn notify_client<P: Ports>(
 /// Ends the workflow of `task`. Returns the next task of its client, if it has a client.
 pub(in crate::swarm) fn complete<P: Ports>(
     engine: &mut Engine<P>,
-    decisions: &mut Decisions<P>,
+    executor: &mut Executor<P>,
     task: TaskId,
 ) -> Option<TaskId> {
-    let (now, fate) = (engine.now(), engine.fate(task));
+    let (now, status) = (engine.now(), engine.status(task));
     if let Some(log) = engine.latency.trace() {
         let state = engine.tasks.get(task);
         let ended = CompletedTask {
             task: TaskAddress::of(state),
             released_at: state.released_at,
             completed_at: now,
-            fate,
+            fate: status,
         };
         log.note_completed(task, ended, engine.settings.window.contains(state.released_at));
     }
-    if let Some(records) = decisions.records.get_mut() {
+    if let Some(records) = executor.records.get_mut() {
         records.end_waiting(engine, task);
     }
     let task = engine.tasks.end(task);
-    let (mut kept_bytes, mut held) = (0, Tag::NONE);
+    let (mut retained_bytes, mut held) = (0, Tag::NONE);
     if !P::IS_PLAIN && task.workflow.is_some() {
         engine.workflows.complete(task.workflow);
-        if fate == Fate::Open {
+        if status == Fate::Open {
             let barrier_ns = task.step().map_or(0, |step| engine.workflows.barrier_ns(task.workflow, step));
             engine.recorder.on_joined(task, barrier_ns);
         }
         held = engine.workflows.held(task.workflow);
-        kept_bytes = engine.workflows.remove_task(task.workflow);
+        retained_bytes = engine.workflows.remove_task(task.workflow);
     }
-    engine.counters.count_end(now, task, fate);
-    if fate == Fate::Open {
+    engine.counters.count_end(now, task, status);
+    if status == Fate::Open {
         if !task.workflow.is_some() {
             engine.recorder.on_step_ended(now, task, true);
         }
         engine.recorder.on_completed(now, task);
     } else {
-        engine.recorder.on_lost(now, task, fate);
+        engine.recorder.on_lost(now, task, status);
     }
     let (client, number) = (task.client, task.number);
-    engine.discard(kept_bytes);
-    decisions.release_units(engine, held);
+    engine.discard(retained_bytes);
+    executor.release_units(engine, held);
     if client == Task::NO_CLIENT {
         return None;
     }
@@ -152,7 +152,7 @@ pub(in crate::swarm) fn complete<P: Ports>(
     Some(next)
 }
 
-/// Creates a client's task. Returns it with its release time, which is after the think time.
+/// Creates a client's task. Returns it with its arrival time, which is after the think time.
 #[inline(always)]
 fn create_for_client<P: Ports>(engine: &mut Engine<P>, client: u32, number: u32) -> (TaskId, SimTime) {
     let next = engine.workload.closed_task(client, number);

@@ -1,9 +1,9 @@
-//! Activity log: what an agent has been doing since the oldest wait that it may still end.
+//! A log of an agent's recent activity, which explains why a task had to wait for that agent.
 //!
-//! A task that waits in a hub's list is charged for what the agent that ends its wait was doing
-//! meanwhile: deciding something else (then it waited for an agent), or waiting at the hub itself
-//! (then the hub was slow, and not the agents few). Lists are first come first served, so the
-//! instants asked for never go back, and the log can forget what lies before the last of them.
+//! A task in a hub's waiting list is charged according to what its eventual agent did during the wait. If the agent was
+//! executing another step, the task waited for an agent. If the agent was itself waiting at the hub, the cause is a
+//! slow hub and not a lack of agents. Waiting lists are FIFO, so queries never go back in time, and the log can drop
+//! everything before the latest query.
 
 use std::collections::VecDeque;
 
@@ -11,25 +11,25 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 
 use crate::swarm::Part;
 
-/// The longest log. An agent that retries for ever would otherwise add segments without end.
+/// The maximum length of a log. Without it, an agent that retries forever would add segments without limit.
 const SEGMENT_COUNT_MAX: usize = 4_096;
 
-/// A full log is shortened by adding up each part within blocks of this many segments.
+/// A full log is compacted by summing each latency component within blocks of this many segments.
 const BLOCK_LEN: usize = 64;
 
-/// One agent's recent past.
+/// The recent activity of one agent.
 #[derive(Clone, Debug, Default)]
 pub struct ActivityLog {
-    /// (part, until when), in order; the first begins at `begins_at`.
+    /// The latency component and the end of each segment, in order. The first segment starts at `begins_at`.
     segments: VecDeque<(Part, SimTime)>,
     begins_at: SimTime,
     ends_at: SimTime,
-    /// Nanoseconds of each part in the log.
+    /// The total nanoseconds of each latency component in the log.
     sums_ns: [u64; Part::COUNT],
 }
 
 impl ActivityLog {
-    /// The agent has been busy with `part` until `until`.
+    /// Records that the agent spent the time up to `until` on `part`.
     pub fn note(&mut self, until: SimTime, part: Part) {
         if until <= self.ends_at {
             return;
@@ -41,13 +41,13 @@ impl ActivityLog {
             _ => self.segments.push_back((part, until)),
         }
         if self.segments.len() >= SEGMENT_COUNT_MAX {
-            self.shorten();
+            self.compact();
         }
     }
 
-    /// Keeps the total of each part in each block, and forgets the order within the block.
+    /// Keeps the total of each latency component in each block, and discards the order within the block.
     #[cold]
-    fn shorten(&mut self) {
+    fn compact(&mut self) {
         let segments = Vec::from(std::mem::take(&mut self.segments));
         let mut at = self.begins_at;
         for block in segments.chunks(BLOCK_LEN) {
@@ -66,7 +66,7 @@ impl ActivityLog {
         }
     }
 
-    /// Forgets everything: nobody waits.
+    /// Clears the log. Call this when no task is waiting.
     pub fn forget(&mut self, now: SimTime) {
         self.segments.clear();
         self.sums_ns = [0; Part::COUNT];
@@ -74,7 +74,7 @@ impl ActivityLog {
         self.ends_at = now;
     }
 
-    /// Nanoseconds of each part since `from`, which is not before any instant asked for earlier.
+    /// The nanoseconds of each latency component since `from`, which must not be earlier than in any previous call.
     pub fn since(&mut self, from: SimTime) -> &[u64; Part::COUNT] {
         while let Some(&(part, until)) = self.segments.front() {
             if self.begins_at >= from {
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn the_past_is_cut_where_the_wait_began() {
+    fn since_counts_only_the_time_after_the_given_instant() {
         let mut log = ActivityLog::default();
         log.note(at(10), Part::Decide);
         log.note(at(13), Part::StationWait);

@@ -1,25 +1,24 @@
-//! Branch: a question that a task has asked beside others at the same time.
+//! Branches: the parallel requests of one task.
 //!
-//! The task waits for all of them. Each branch keeps an account of its own time; that of the branch
-//! that ends last is the task's, since it lies on the critical path.
+//! The task waits for all its branches, and each branch has its own latency account. The branch that ends last is on
+//! the critical path, so its account is charged to the task.
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::SimTime;
 
 use crate::swarm::{Part, TaskId};
 
-/// One of several questions that a task waits for.
+/// One of several parallel requests that a task waits for.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct Branch {
-    /// Whose it is; none: its place in the table is free.
+    /// The task that opened the branch; [`TaskId::NONE`] if the slot is free.
     parent: TaskId,
     accounted_until: SimTime,
-    /// Nanoseconds of each part that a message can be in, in the order of [`Branch::PARTS`].
+    /// The nanoseconds of each latency component that a message can have, in the order of [`Branch::PARTS`].
     parts_ns: [u64; Branch::PARTS.len()],
 }
 
-/// The table of branches. Their ids are those of tasks with the
-/// highest bit set.
+/// The table of branches. A branch id is a [`TaskId`] with the highest bit set.
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm) struct Branches {
     table: Pool<Branch>,
@@ -28,7 +27,7 @@ pub(in crate::swarm) struct Branches {
 impl Branch {
     const PARTS: [Part; 4] = [Part::StationWait, Part::StationService, Part::Wire, Part::Retry];
 
-    /// Whose it is.
+    /// The task that opened the branch.
     #[inline]
     pub(in crate::swarm) fn parent(&self) -> TaskId {
         self.parent
@@ -38,14 +37,15 @@ impl Branch {
     #[inline]
     pub(in crate::swarm) fn charge(&mut self, until: SimTime, part: Part) {
         if until > self.accounted_until {
-            let place = Branch::PARTS.iter().position(|own| *own == part);
-            let place = place.expect("a question waits, is served, travels or rests");
-            self.parts_ns[place] += (until - self.accounted_until).as_ns();
+            let index = Branch::PARTS.iter().position(|own| *own == part);
+            let index =
+                index.expect("a branch can only queue, be served, cross the network or wait for a retry");
+            self.parts_ns[index] += (until - self.accounted_until).as_ns();
             self.accounted_until = until;
         }
     }
 
-    /// Each part with its nanoseconds.
+    /// Each latency component with its nanoseconds.
     #[inline]
     pub(in crate::swarm) fn parts(&self) -> impl Iterator<Item = (Part, u64)> {
         Branch::PARTS.into_iter().zip(self.parts_ns)
@@ -55,13 +55,13 @@ impl Branch {
 impl TaskId {
     pub(in crate::swarm) const BRANCH: u32 = 1 << 31;
 
-    /// Whether this names a task itself: not one of its branches, nor the span of a poll, nor nothing.
+    /// Whether this id refers to a task, and not to a branch, a poll or nothing.
     #[inline]
     pub(in crate::swarm) fn is_task(self) -> bool {
         self.0 & TaskId::BRANCH == 0
     }
 
-    /// Whether this names a branch of a task, or the span of a poll.
+    /// Whether this id refers to a branch or a poll.
     #[inline]
     pub(in crate::swarm) fn is_branch(self) -> bool {
         self.is_some() && self.0 & TaskId::BRANCH != 0
@@ -101,7 +101,7 @@ impl Branches {
         &mut self.table[branch.branch_index()]
     }
 
-    /// All branches that are there.
+    /// All open branches.
     #[inline]
     pub(in crate::swarm) fn iter(&self) -> impl Iterator<Item = &Branch> {
         self.table.iter().filter(|branch| branch.parent.is_some())

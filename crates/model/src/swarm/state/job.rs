@@ -1,4 +1,4 @@
-//! Job: a message or a decision on its way through stations, in one table for the whole run.
+//! The table of jobs. A job is a message, a step execution, a model call or a request for a resource unit.
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
@@ -6,67 +6,69 @@ use ceiling_core::stations::{JobId, Visit, VisitTable};
 
 use crate::swarm::{Kind, Message, Party, StationId, Tag, TaskId};
 
-/// Where a job is on its way.
+/// The current stage of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
-    /// Its place in the table is free.
+    /// The slot is free.
     Free,
     /// A message at its sender's station.
     Sending,
-    /// A message on the wire.
+    /// A message that is crossing the network.
     OnWire,
-    /// A message that waits to be sent once more.
-    Resting,
+    /// A message that is waiting to be sent again.
+    AwaitingResend,
     /// A message at its receiver's station.
     Handling,
     /// A plane's own work at a station.
     Serving,
-    /// A decision at a mind.
-    Deciding,
-    /// A decision's call at the provider, which holds the mind.
+    /// A step execution at a model slot.
+    Executing,
+    /// A model call at the provider. It blocks its agent's model slot.
     Calling,
-    /// A call that was refused or failed, and waits to be made again.
-    Refused,
-    /// A unit of a resource that is waited for, or held.
+    /// A model call that was rejected or failed, and is waiting for its retry.
+    AwaitingCallRetry,
+    /// A request for a resource unit that is queued or granted.
     Holding,
-    /// A unit of a resource that was not free, and is asked for again later.
-    Asking,
-    /// It was withdrawn. Its place is free once the event or the queue comes to it that still names it.
-    Void,
+    /// A request for a resource unit that found none free, and is waiting for its retry.
+    AwaitingUnitRetry,
+    /// The former slot of a job that has moved. It is freed when the event or the queue that still refers to it reaches
+    /// it.
+    Tombstone,
 }
 
 impl Stage {
-    /// Whether the job is a decision, or what it needs: no CPU of a plane's is spent on it.
+    /// Whether the job is an execution, or its model call or resource unit. Such a job does not count as CPU time of a
+    /// plane.
     #[inline]
-    pub(crate) fn is_decision(self) -> bool {
-        matches!(self, Stage::Deciding | Stage::Calling | Stage::Holding)
+    pub(crate) fn is_execution(self) -> bool {
+        matches!(self, Stage::Executing | Stage::Calling | Stage::Holding)
     }
 
-    /// Whether the job stays at a station.
+    /// Whether the job is queued or in service at a station.
     #[inline]
     pub(crate) fn is_at_station(self) -> bool {
         match self {
             Stage::Sending | Stage::Handling | Stage::Serving => true,
-            Stage::Deciding | Stage::Calling | Stage::Holding => true,
-            Stage::Free | Stage::OnWire | Stage::Resting => false,
-            Stage::Refused | Stage::Asking | Stage::Void => false,
+            Stage::Executing | Stage::Calling | Stage::Holding => true,
+            Stage::Free | Stage::OnWire | Stage::AwaitingResend => false,
+            Stage::AwaitingCallRetry | Stage::AwaitingUnitRetry | Stage::Tombstone => false,
         }
     }
 
-    /// Whether a job is in the place.
+    /// Whether the slot holds a job.
     #[inline]
     fn is_present(self) -> bool {
-        !matches!(self, Stage::Free | Stage::Void)
+        !matches!(self, Stage::Free | Stage::Tombstone)
     }
 }
 
-/// One entry of the table: a cache line.
+/// An entry of the job table. It fills one cache line.
 #[derive(Clone, Copy, Debug)]
 #[repr(align(64))]
 pub(in crate::swarm) struct Job {
     pub(in crate::swarm) visit: Visit,
     pub(in crate::swarm) message: Message,
-    /// How often the message has been sent before.
+    /// The number of earlier attempts.
     pub(in crate::swarm) attempt: u16,
     pub(in crate::swarm) stage: Stage,
 }
@@ -83,7 +85,7 @@ impl Job {
         attempt
     }
 
-    /// The station at which the job stays, if its stage says that it does.
+    /// The station that the job is at. Only meaningful if [`Stage::is_at_station`] holds.
     #[inline]
     pub(in crate::swarm) fn station(&self) -> StationId {
         match (self.stage, self.message.from) {
@@ -97,17 +99,17 @@ impl Job {
 #[derive(Clone, Debug, Default)]
 pub(in crate::swarm) struct Jobs {
     table: Pool<Job>,
-    /// Places of jobs that were withdrawn.
-    void_count: u32,
+    /// The number of slots that hold a tombstone.
+    tombstone_count: u32,
 }
 
 impl Jobs {
-    /// An empty table with room for `job_count` jobs.
-    pub(in crate::swarm) fn with_room(job_count: usize) -> Self {
-        Jobs { table: Pool::with_room(job_count), void_count: 0 }
+    /// Creates an empty table with capacity for `job_count` jobs.
+    pub(in crate::swarm) fn with_capacity(job_count: usize) -> Self {
+        Jobs { table: Pool::with_room(job_count), tombstone_count: 0 }
     }
 
-    /// Jobs in the table now.
+    /// The number of occupied slots.
     #[inline]
     pub(in crate::swarm) fn count(&self) -> usize {
         self.table.count()
@@ -116,49 +118,49 @@ impl Jobs {
     #[inline(always)]
     pub(in crate::swarm) fn insert(&mut self, message: Message, stage: Stage) -> JobId {
         let visit = Visit::arriving(SimTime::ZERO, SimDuration::ZERO);
-        self.place(Job { visit, message, attempt: 0, stage })
+        self.insert_job(Job { visit, message, attempt: 0, stage })
     }
 
     #[inline(always)]
-    fn place(&mut self, job: Job) -> JobId {
+    fn insert_job(&mut self, job: Job) -> JobId {
         JobId::from_index(self.table.insert(job))
     }
 
     #[inline]
     pub(in crate::swarm) fn remove(&mut self, job: JobId) -> Message {
         let entry = &mut self.table[job.index()];
-        assert!(entry.stage != Stage::Free, "a job is taken out once");
+        assert!(entry.stage != Stage::Free, "a job is removed only once");
         entry.stage = Stage::Free;
         let message = entry.message;
         self.table.release(job.index() as u32);
         message
     }
 
-    /// Moves a job to another place, since an event or a queue still names the present one.
+    /// Moves a job to a new slot and leaves a tombstone, because an event or a queue still refers to the old slot.
     #[inline]
-    pub(in crate::swarm) fn leave_behind(&mut self, job: JobId) -> JobId {
+    pub(in crate::swarm) fn relocate(&mut self, job: JobId) -> JobId {
         let entry = self.table[job.index()];
-        self.table[job.index()].stage = Stage::Void;
-        self.void_count += 1;
-        self.place(entry)
+        self.table[job.index()].stage = Stage::Tombstone;
+        self.tombstone_count += 1;
+        self.insert_job(entry)
     }
 
-    /// Whether any place is void.
     #[inline]
-    pub(in crate::swarm) fn has_void(&self) -> bool {
-        self.void_count > 0
+    pub(in crate::swarm) fn has_tombstones(&self) -> bool {
+        self.tombstone_count > 0
     }
 
-    /// Frees a place that nothing names any more, if it is void. Returns whether it was.
+    /// Frees the slot if it holds a tombstone, and returns whether it did. Call this when the last reference to the
+    /// slot is gone.
     #[inline]
-    pub(in crate::swarm) fn free_void(&mut self, job: JobId) -> bool {
-        let is_void = self.table[job.index()].stage == Stage::Void;
-        if is_void {
+    pub(in crate::swarm) fn free_tombstone(&mut self, job: JobId) -> bool {
+        let is_tombstone = self.table[job.index()].stage == Stage::Tombstone;
+        if is_tombstone {
             self.table[job.index()].stage = Stage::Free;
-            self.void_count -= 1;
+            self.tombstone_count -= 1;
             self.table.release(job.index() as u32);
         }
-        is_void
+        is_tombstone
     }
 
     /// Hints that a job is needed soon.
@@ -179,20 +181,20 @@ impl Jobs {
         &mut self.table[job.index()]
     }
 
-    /// Places of the table, free ones included.
+    /// The number of slots, including free ones.
     #[inline]
-    pub(in crate::swarm) fn place_count(&self) -> usize {
+    pub(in crate::swarm) fn slot_count(&self) -> usize {
         self.table.len()
     }
 
-    /// The job in a place, if one is there.
+    /// The job in `slot`, if any.
     #[inline]
-    pub(in crate::swarm) fn at(&self, place: usize) -> Option<(JobId, Job)> {
-        let job = self.table[place];
-        job.stage.is_present().then(|| (JobId::from_index(place as u32), job))
+    pub(in crate::swarm) fn at(&self, slot: usize) -> Option<(JobId, Job)> {
+        let job = self.table[slot];
+        job.stage.is_present().then(|| (JobId::from_index(slot as u32), job))
     }
 
-    /// All jobs that are there, with their ids.
+    /// All jobs with their ids.
     #[inline]
     pub(in crate::swarm) fn iter(&self) -> impl Iterator<Item = (JobId, &Job)> {
         let numbered = self.table.iter().enumerate();
@@ -214,13 +216,13 @@ impl VisitTable for Jobs {
 }
 
 impl Message {
-    /// The decision of `task` at `mind`, as a job.
+    /// The job in which `task` is executed at `model_slot`.
     #[inline]
-    pub(in crate::swarm) fn decision(task: TaskId, mind: StationId) -> Message {
-        Message::new(Party::Client, mind, task, 0, Kind(0))
+    pub(in crate::swarm) fn execution(task: TaskId, model_slot: StationId) -> Message {
+        Message::new(Party::Client, model_slot, task, 0, Kind(0))
     }
 
-    /// The call at `provider` by which `task` is decided, as a job.
+    /// The job for the model call of `task` at `provider`.
     #[inline]
     pub(in crate::swarm) fn call(task: TaskId, provider: StationId, tag: Tag) -> Message {
         Message { tag, ..Message::new(Party::Client, provider, task, 0, Kind(0)) }

@@ -1,4 +1,4 @@
-//! Traffic: messages and bytes, by kind, and who exchanged them with whom.
+//! Counts messages and bytes by kind, and the pairs of stations that communicate.
 
 use ceiling_core::metrics::PairCounter;
 
@@ -7,11 +7,11 @@ use crate::swarm::{Kind, Message, Party, StationId};
 /// The counters of all messages of a run.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Traffic {
-    /// Over the whole run, for the bookkeeping.
+    /// The counts over the whole run, for the conservation checks.
     pub(in crate::swarm) sent: u64,
     pub(in crate::swarm) delivered: u64,
     pub(in crate::swarm) dropped: u64,
-    /// In the window: messages and bytes sent of each kind.
+    /// The messages and bytes that were sent in the window, by kind.
     pub(in crate::swarm) sent_by_kind: [u64; Kind::COUNT],
     pub(in crate::swarm) bytes_by_kind: [u64; Kind::COUNT],
     links: PairCounter,
@@ -38,12 +38,12 @@ impl Traffic {
         }
     }
 
-    /// A message has reached its receiver. Who is linked is told up to the end of the window, lest it depend on how long
-    /// the slowest task takes.
+    /// Counts a delivered message. Links are counted only until the window closes, so that their number does not depend
+    /// on how long the slowest task takes.
     #[inline]
-    pub(in crate::swarm) fn count_delivered(&mut self, message: &Message, is_behind_window: bool) {
+    pub(in crate::swarm) fn count_delivered(&mut self, message: &Message, is_after_window: bool) {
         self.delivered += 1;
-        if !is_behind_window
+        if !is_after_window
             && let Party::Station(sender) = message.from
             && message.to != StationId::CLIENT
         {
@@ -65,7 +65,7 @@ impl Traffic {
         }
     }
 
-    /// Distinct pairs of stations of which one has handled a message of the other.
+    /// The distinct pairs of stations between which a message was delivered.
     pub(in crate::swarm) fn links(&self) -> &PairCounter {
         &self.links
     }

@@ -1,29 +1,28 @@
-//! Workflow: what is under way of a workflow of several steps. A task alone has none of this.
+//! The state of multi-step workflows in progress. A single task has no entry here.
 //!
-//! A step that is done hands off to those that follow it: each gets a task of its own, which carries on the
-//! account of its predecessor. Where several steps come together, the last of those that are waited for
-//! carries the account on: it lies on the critical path. So the parts of the final task add up to the
-//! latency of its workflow.
+//! A finished step hands off to its successors. Each successor gets its own task, which continues the latency account
+//! of its predecessor. At a join, the hand-off that lets the step start is on the critical path, so its account
+//! continues. The latency components of the final task therefore add up to the latency of the workflow.
 
 use ceiling_core::internal::Pool;
 
-use crate::swarm::blueprint::{Blueprint, StepSet};
+use crate::swarm::workflow_graph::{Blueprint, StepSet};
 use crate::swarm::{AgentId, Fate, Tag};
 
-/// A workflow in progress. The number is used again once it has ended.
+/// A workflow in progress. The id is reused after the workflow has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::swarm) struct WorkflowId(u32);
 
 impl WorkflowId {
-    /// A task alone.
+    /// The placeholder for a single task.
     pub(in crate::swarm) const NONE: WorkflowId = WorkflowId(u32::MAX);
 
     pub(in crate::swarm) fn is_some(self) -> bool {
         self != WorkflowId::NONE
     }
 
-    /// Place in the table of workflows, but for a task alone.
-    pub(in crate::swarm) fn place(self) -> Option<usize> {
+    /// The slot in the workflow table; `None` for a single task.
+    pub(in crate::swarm) fn slot(self) -> Option<usize> {
         self.is_some().then_some(self.index())
     }
 
@@ -35,209 +34,208 @@ impl WorkflowId {
 /// One workflow in progress.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct Workflow {
-    /// The word from which its choices are drawn.
+    /// The random key from which the workflow's choices are drawn.
     key: u64,
     kind: u8,
-    /// The steps that it takes.
+    /// The steps that the workflow executes.
     taken: StepSet,
-    /// The last steps of its paths that are not done yet.
-    open_ends: StepSet,
+    /// The final steps that are not done yet.
+    pending_final_steps: StepSet,
     /// The steps that are done.
     done: StepSet,
-    /// Its tasks in progress.
+    /// The number of its tasks in progress.
     task_count: u32,
-    /// Bytes that are kept until it ends.
-    kept_bytes: u64,
-    /// Whether its client has been told.
+    /// The bytes that are retained until the workflow ends.
+    retained_bytes: u64,
+    /// Whether the client has been notified.
     is_completed: bool,
-    fate: Fate,
-    /// Where the units are noted that it holds as a whole.
+    status: Fate,
+    /// The holder of the resource units that the workflow holds from start to end.
     held: Tag,
 }
 
 /// The table of workflows.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Workflows {
-    blueprint: Blueprint,
-    /// Of each step, all that come before it.
+    graph: Blueprint,
+    /// The direct and indirect predecessors of each step.
     ancestors: Vec<StepSet>,
     table: Pool<Workflow>,
-    /// What has come together before each step, by workflow and step.
-    gathered: Vec<Gathered>,
-    /// Who has been given each step, by workflow and step.
+    /// By workflow and step: the state of the join before the step.
+    joins: Vec<Join>,
+    /// By workflow and step: the assigned agent.
     agents: Vec<AgentId>,
 }
 
-/// What has come together before a step.
+/// The hand-offs that have reached the join before a step.
 #[derive(Clone, Copy, Debug, Default)]
-struct Gathered {
-    /// How many hand-offs.
+struct Join {
+    /// The number of hand-offs.
     count: u32,
-    /// The time of decisions on the paths that they have come by, in total.
-    decide_ns: u64,
-    /// Once the step has begun, the barriers of the joins on the path that it carries on, its own included.
+    /// The total processing time on the paths of these hand-offs.
+    processing_ns: u64,
+    /// Once the step has started: the sum of the barrier times of all joins on its critical path, including this one.
     barrier_ns: i64,
 }
 
-/// A hand-off that comes to where its step can begin: what its account says.
+/// A hand-off that reaches the join before a step.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct HandOff {
-    /// The step that it comes from, if not from the client.
+    /// The step that hands off; `None` for the client.
     pub(in crate::swarm) before: Option<u16>,
-    /// The time of decisions on its path.
-    pub(in crate::swarm) decide_ns: u64,
+    /// The processing time on the path of the hand-off.
+    pub(in crate::swarm) processing_ns: u64,
 }
 
-impl Gathered {
-    /// By how much the decisions on the path that goes on exceed the mean of all paths that have come together, to
-    /// the nearest nanosecond. Below zero if the wire or a queue made a path of quick decisions the last one.
-    fn barrier_ns(&self, decide_ns: u64) -> i64 {
+impl Join {
+    /// The barrier time: the processing time `processing_ns` of the critical path minus the mean of all joined paths,
+    /// rounded to a nanosecond. It is negative if network or queueing delays made a path with little processing arrive
+    /// last.
+    fn barrier_ns(&self, processing_ns: u64) -> i64 {
         let count = i128::from(self.count);
-        let excess = i128::from(decide_ns) * count - i128::from(self.decide_ns);
+        let excess = i128::from(processing_ns) * count - i128::from(self.processing_ns);
         ((2 * excess + count).div_euclid(2 * count)) as i64
     }
 }
 
-/// Nobody has been given the step.
-const NOBODY: AgentId = AgentId(u32::MAX);
+/// The placeholder for a step without an agent.
+const UNASSIGNED: AgentId = AgentId(u32::MAX);
 
 impl Workflow {
-    /// What chooses behind `step`: a number between 0 and 1 of the workflow's own.
+    /// The uniform draw between 0 and 1 that selects the successor of `step`.
     fn chance(&self, step: u16) -> f64 {
         Blueprint::chance(self.key, step)
     }
 }
 
 impl Workflows {
-    pub(in crate::swarm) fn new(blueprint: Blueprint) -> Self {
+    pub(in crate::swarm) fn new(graph: Blueprint) -> Self {
         Workflows {
-            ancestors: blueprint.ancestors(),
-            blueprint,
+            ancestors: graph.ancestors(),
+            graph,
             table: Pool::default(),
-            gathered: Vec::new(),
+            joins: Vec::new(),
             agents: Vec::new(),
         }
     }
 
-    /// How many places the table has, free ones included.
-    pub(in crate::swarm) fn place_count(&self) -> usize {
+    /// The number of slots, including free ones.
+    pub(in crate::swarm) fn slot_count(&self) -> usize {
         self.table.len()
     }
 
-    pub(in crate::swarm) fn blueprint(&self) -> &Blueprint {
-        &self.blueprint
+    pub(in crate::swarm) fn graph(&self) -> &Blueprint {
+        &self.graph
     }
 
-    /// A workflow begins, with one task: the one that stands for it until its first steps begin.
+    /// Starts a workflow with one task, which represents the workflow until its first steps start.
     pub(in crate::swarm) fn begin(&mut self, key: u64, kind: u8) -> WorkflowId {
-        let (taken, open_ends, done) = (StepSet::EMPTY, StepSet::EMPTY, StepSet::EMPTY);
+        let (taken, pending_final_steps, done) = (StepSet::EMPTY, StepSet::EMPTY, StepSet::EMPTY);
         let mut workflow = Workflow {
             key,
             kind,
             taken,
-            open_ends,
+            pending_final_steps,
             done,
             task_count: 1,
-            kept_bytes: 0,
+            retained_bytes: 0,
             is_completed: false,
-            fate: Fate::Open,
+            status: Fate::Open,
             held: Tag::NONE,
         };
-        workflow.taken = self.blueprint.taken_by(key, kind);
+        workflow.taken = self.graph.taken_by(key, kind);
         let ends = workflow.taken.iter().filter(|step| self.followers_of(&workflow, *step).is_empty());
-        workflow.open_ends = ends.fold(StepSet::EMPTY, StepSet::with);
-        let step_count = self.blueprint.steps.len();
+        workflow.pending_final_steps = ends.fold(StepSet::EMPTY, StepSet::with);
+        let step_count = self.graph.steps.len();
         let index = self.table.insert(workflow);
-        self.gathered.resize(self.table.len() * step_count, Gathered::default());
-        self.agents.resize(self.table.len() * step_count, NOBODY);
-        let places = index as usize * step_count..(index as usize + 1) * step_count;
-        self.gathered[places.clone()].fill(Gathered::default());
-        self.agents[places].fill(NOBODY);
+        self.joins.resize(self.table.len() * step_count, Join::default());
+        self.agents.resize(self.table.len() * step_count, UNASSIGNED);
+        let slots = index as usize * step_count..(index as usize + 1) * step_count;
+        self.joins[slots.clone()].fill(Join::default());
+        self.agents[slots].fill(UNASSIGNED);
         WorkflowId(index)
     }
 
-    /// The word from which its choices are drawn: that of the task that stands for it.
+    /// The random key of a workflow, which is the key of its initial task.
     pub(in crate::swarm) fn key(&self, workflow: WorkflowId) -> u64 {
         self.table[workflow.index()].key
     }
 
-    /// Whether its client has been told.
+    /// Whether the client has been notified.
     pub(in crate::swarm) fn is_completed(&self, workflow: WorkflowId) -> bool {
         self.table[workflow.index()].is_completed
     }
 
-    /// Whether it can still be completed, and if not, why.
-    pub(in crate::swarm) fn fate(&self, workflow: WorkflowId) -> Fate {
-        self.table[workflow.index()].fate
+    pub(in crate::swarm) fn status(&self, workflow: WorkflowId) -> Fate {
+        self.table[workflow.index()].status
     }
 
-    /// It cannot be completed.
-    pub(in crate::swarm) fn doom(&mut self, workflow: WorkflowId, fate: Fate) {
-        self.table[workflow.index()].fate = fate;
+    /// Marks a workflow as aborted.
+    pub(in crate::swarm) fn abort(&mut self, workflow: WorkflowId, status: Fate) {
+        self.table[workflow.index()].status = status;
     }
 
-    /// It holds units of resources as a whole.
+    /// Stores the holder of the resource units that a workflow holds from start to end.
     pub(in crate::swarm) fn set_held(&mut self, workflow: WorkflowId, held: Tag) {
         self.table[workflow.index()].held = held;
     }
 
-    /// Where the units are noted that it holds as a whole, if it holds any.
+    /// The holder of the workflow's resource units, or [`Tag::NONE`].
     pub(in crate::swarm) fn held(&self, workflow: WorkflowId) -> Tag {
         self.table[workflow.index()].held
     }
 
-    /// Whether all of its ends are done.
+    /// Whether all final steps are done.
     pub(in crate::swarm) fn is_done(&self, workflow: WorkflowId) -> bool {
-        self.table[workflow.index()].open_ends.is_empty()
+        self.table[workflow.index()].pending_final_steps.is_empty()
     }
 
-    /// The steps that follow `step` this time; those at the beginning where it is none.
+    /// The successors of `step` in this workflow, or its first steps if `step` is `None`.
     pub(in crate::swarm) fn followers(&self, workflow: WorkflowId, step: Option<u16>) -> StepSet {
         match step {
             Some(step) => self.followers_of(&self.table[workflow.index()], step),
             None => {
                 let workflow = &self.table[workflow.index()];
-                self.blueprint.entry(workflow.kind).and(workflow.taken)
+                self.graph.entry(workflow.kind).and(workflow.taken)
             }
         }
     }
 
     fn followers_of(&self, workflow: &Workflow, step: u16) -> StepSet {
-        self.blueprint.followers(step, workflow.chance(step)).and(workflow.taken)
+        self.graph.followers(step, workflow.chance(step)).and(workflow.taken)
     }
 
-    /// Its client has been told.
+    /// Records that the client has been notified.
     pub(in crate::swarm) fn complete(&mut self, workflow: WorkflowId) {
         let workflow = &mut self.table[workflow.index()];
         assert!(!workflow.is_completed, "a workflow is completed once");
         workflow.is_completed = true;
     }
 
-    /// One more task of it is in progress.
+    /// Counts a new task of the workflow.
     pub(in crate::swarm) fn add_task(&mut self, workflow: WorkflowId) {
         self.table[workflow.index()].task_count += 1;
     }
 
-    /// One of its tasks has ended. The last one of a completed workflow takes it along. Returns how many bytes
-    /// are kept no longer.
+    /// Counts the end of a task, and removes the workflow after its last task. Returns the number of retained bytes
+    /// that this frees.
     pub(in crate::swarm) fn remove_task(&mut self, workflow: WorkflowId) -> u64 {
         let state = &mut self.table[workflow.index()];
         state.task_count -= 1;
         if state.task_count == 0 {
-            assert!(state.is_completed, "a workflow without a task cannot go on");
-            let kept_bytes = state.kept_bytes;
+            assert!(state.is_completed, "a workflow must be completed before its last task ends");
+            let retained_bytes = state.retained_bytes;
             self.table.release(workflow.0);
-            return kept_bytes;
+            return retained_bytes;
         }
         0
     }
 
-    /// More bytes are kept until it ends.
-    pub(in crate::swarm) fn keep(&mut self, workflow: WorkflowId, bytes: u32) {
-        self.table[workflow.index()].kept_bytes += u64::from(bytes);
+    /// Retains `bytes` until the workflow ends.
+    pub(in crate::swarm) fn retain(&mut self, workflow: WorkflowId, bytes: u32) {
+        self.table[workflow.index()].retained_bytes += u64::from(bytes);
     }
 
-    /// `step` is done.
     pub(in crate::swarm) fn note_done(&mut self, workflow: WorkflowId, step: u16) {
         let done = &mut self.table[workflow.index()].done;
         *done = done.with(step);
@@ -248,89 +246,92 @@ impl Workflows {
         self.table[workflow.index()].done
     }
 
-    /// All steps that come before `step`, near and far.
+    /// The direct and indirect predecessors of `step`.
     pub(in crate::swarm) fn ancestors(&self, step: u16) -> StepSet {
         self.ancestors[usize::from(step)]
     }
 
-    /// A hand-off has reached `step`. Returns whether that is what the step has waited for.
-    pub(in crate::swarm) fn gather(&mut self, workflow: WorkflowId, step: u16, hand_off: HandOff) -> bool {
+    /// Adds a hand-off to the join before `step`. Returns whether this hand-off lets the step start.
+    pub(in crate::swarm) fn add_hand_off(
+        &mut self,
+        workflow: WorkflowId,
+        step: u16,
+        hand_off: HandOff,
+    ) -> bool {
         let begins = self.would_begin(workflow, step);
         let carried_ns = hand_off.before.map_or(0, |before| self.barrier_ns(workflow, before));
-        let place = self.place(workflow, step);
-        let gathered = &mut self.gathered[place];
-        gathered.count += 1;
-        gathered.decide_ns += hand_off.decide_ns;
+        let index = self.step_index(workflow, step);
+        let joins = &mut self.joins[index];
+        joins.count += 1;
+        joins.processing_ns += hand_off.processing_ns;
         if begins {
-            gathered.barrier_ns = carried_ns + gathered.barrier_ns(hand_off.decide_ns);
+            joins.barrier_ns = carried_ns + joins.barrier_ns(hand_off.processing_ns);
         }
         begins
     }
 
-    /// The barriers of the joins on the path that led to `step`, which has begun: by how much the decisions on
-    /// it exceed the mean of those that came together with it, added up.
+    /// The sum of the barrier times of all joins on the critical path to `step`, which must have started.
     pub(in crate::swarm) fn barrier_ns(&self, workflow: WorkflowId, step: u16) -> i64 {
-        self.gathered[self.place(workflow, step)].barrier_ns
+        self.joins[self.step_index(workflow, step)].barrier_ns
     }
 
-    /// Whether one more hand-off is what `step` waits for.
+    /// Whether the next hand-off would let `step` start.
     pub(in crate::swarm) fn would_begin(&self, workflow: WorkflowId, step: u16) -> bool {
-        self.gathered[self.place(workflow, step)].count + 1 == self.awaited(workflow, step)
+        self.joins[self.step_index(workflow, step)].count + 1 == self.awaited(workflow, step)
     }
 
-    /// Whether what `step` waits for has come.
+    /// Whether `step` has received all the hand-offs that it needs.
     pub(in crate::swarm) fn has_begun(&self, workflow: WorkflowId, step: u16) -> bool {
-        self.gathered[self.place(workflow, step)].count >= self.awaited(workflow, step)
+        self.joins[self.step_index(workflow, step)].count >= self.awaited(workflow, step)
     }
 
-    /// How many hand-offs `step` waits for.
+    /// The number of hand-offs that `step` needs.
     fn awaited(&self, workflow: WorkflowId, step: u16) -> u32 {
         let all = || self.predecessors(workflow, step).count();
-        let quorum = self.blueprint.steps[usize::from(step)].quorum;
-        // There may be fewer parts than a quorum asks for. A first step waits for its client alone.
-        let may_lack_parts = !self.blueprint.drawn_parts.is_empty();
-        quorum.map_or_else(all, |quorum| if may_lack_parts { quorum.min(all()) } else { quorum }).max(1)
+        let quorum = self.graph.steps[usize::from(step)].quorum;
+        // A drawn fan-out may be smaller than the quorum. A first step needs one hand-off, from its client.
+        let has_drawn_fan_out = !self.graph.drawn_parts.is_empty();
+        quorum.map_or_else(all, |quorum| if has_drawn_fan_out { quorum.min(all()) } else { quorum }).max(1)
     }
 
-    /// The steps that it takes.
+    /// The steps that the workflow executes.
     pub(in crate::swarm) fn taken(&self, workflow: WorkflowId) -> StepSet {
         self.table[workflow.index()].taken
     }
 
-    /// The steps that `step` follows this time.
+    /// The predecessors that hand off to `step` in this workflow.
     pub(in crate::swarm) fn predecessors(&self, workflow: WorkflowId, step: u16) -> StepSet {
         let state = &self.table[workflow.index()];
         let leads_here = |before: &u16| self.followers_of(state, *before).contains(step);
-        let before = self.blueprint.steps[usize::from(step)].before.and(state.taken);
+        let before = self.graph.steps[usize::from(step)].before.and(state.taken);
         before.iter().filter(leads_here).fold(StepSet::EMPTY, StepSet::with)
     }
 
-    /// Whether `step` is the only end that is not done.
+    /// Whether `step` is the only final step that is not done.
     pub(in crate::swarm) fn is_last_end(&self, workflow: WorkflowId, step: u16) -> bool {
-        self.table[workflow.index()].open_ends.without(step).is_empty()
+        self.table[workflow.index()].pending_final_steps.without(step).is_empty()
     }
 
-    /// `step` is done, and nothing follows it. Returns whether it was the last one of all.
-    pub(in crate::swarm) fn close_end(&mut self, workflow: WorkflowId, step: u16) -> bool {
+    /// Marks the final step `step` as done. Returns whether all final steps are done.
+    pub(in crate::swarm) fn finish_final_step(&mut self, workflow: WorkflowId, step: u16) -> bool {
         let state = &mut self.table[workflow.index()];
-        state.open_ends = state.open_ends.without(step);
+        state.pending_final_steps = state.pending_final_steps.without(step);
         self.is_done(workflow)
     }
 
-    /// The agent that has been given `step`, if any has.
+    /// The agent assigned to `step`, if any.
     pub(in crate::swarm) fn agent(&self, workflow: WorkflowId, step: u16) -> Option<AgentId> {
-        Some(self.agents[self.place(workflow, step)]).filter(|agent| *agent != NOBODY)
+        Some(self.agents[self.step_index(workflow, step)]).filter(|agent| *agent != UNASSIGNED)
     }
 
-    /// `agent` has been given `step`.
     pub(in crate::swarm) fn set_agent(&mut self, workflow: WorkflowId, step: u16, agent: AgentId) {
-        let place = self.place(workflow, step);
-        self.agents[place] = agent;
+        let index = self.step_index(workflow, step);
+        self.agents[index] = agent;
     }
 
-    /// The place of a step in tables of all steps of workflows in progress.
-    pub(in crate::swarm) fn place(&self, workflow: WorkflowId, step: u16) -> usize {
-        workflow.index() * self.blueprint.steps.len() + usize::from(step)
+    /// The index of a step in the tables that hold all steps of all workflows in progress.
+    pub(in crate::swarm) fn step_index(&self, workflow: WorkflowId, step: u16) -> usize {
+        workflow.index() * self.graph.steps.len() + usize::from(step)
     }
 }
 
@@ -338,14 +339,14 @@ impl Workflows {
 mod tests {
     use super::*;
 
-    /// The barrier of a join at which paths of these decisions come together, the last of which goes on.
-    fn barrier_ns(decides_ns: &[u64]) -> i64 {
-        let (count, decide_ns) = (decides_ns.len() as u32, decides_ns.iter().sum());
-        Gathered { count, decide_ns, barrier_ns: 0 }.barrier_ns(decides_ns[decides_ns.len() - 1])
+    /// The barrier time of a join of paths with these processing times, where the last path is the critical one.
+    fn barrier_ns(paths_ns: &[u64]) -> i64 {
+        let (count, processing_ns) = (paths_ns.len() as u32, paths_ns.iter().sum());
+        Join { count, processing_ns, barrier_ns: 0 }.barrier_ns(paths_ns[paths_ns.len() - 1])
     }
 
     #[test]
-    fn a_barrier_is_what_goes_on_less_the_mean() {
+    fn the_barrier_time_is_the_critical_path_minus_the_mean_path() {
         assert_eq!(barrier_ns(&[1_000, 2_000, 6_000]), 3_000);
         assert_eq!(barrier_ns(&[5]), 0);
         assert_eq!(barrier_ns(&[6_000, 1_000, 2_000]), -1_000);

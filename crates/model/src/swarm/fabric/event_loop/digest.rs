@@ -1,7 +1,7 @@
 //! Encodes each event as one `u64` for the digest of the run.
 //!
-//! The value says what happens, where, and to which work. It contains no table index, so a digest does not depend on
-//! how the state is stored.
+//! The value identifies the type of the event, the station and the work. It contains no table index, so a digest does
+//! not depend on how the state is stored.
 
 use ceiling_core::stations::JobId;
 
@@ -9,38 +9,42 @@ use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{Event, Ports, Task};
 
-/// The value of the event that is handled next.
+/// Encodes the event that is handled next.
 #[inline(always)]
-pub(super) fn word_of<P: Ports>(engine: &Engine<P>, event: &Event) -> u64 {
-    let (code, word) = match *event {
-        Event::Served { job, .. } => (0, word_of_job(engine, job)),
+pub(super) fn encode_event<P: Ports>(engine: &Engine<P>, event: &Event) -> u64 {
+    let (code, value) = match *event {
+        Event::Served { job, .. } => (0, encode_job(engine, job)),
         Event::ShareServed { station, .. } => (1, station.0.into()),
-        Event::Arrived { job } => (2, word_of_job(engine, job)),
-        Event::Resent { job } => (3, word_of_job(engine, job)),
-        Event::Released { task } => (4, word_of_task(engine.tasks.get(task))),
+        Event::Arrived { job } => (2, encode_job(engine, job)),
+        Event::Resent { job } => (3, encode_job(engine, job)),
+        Event::Released { task } => (4, encode_task(engine.tasks.get(task))),
         Event::OpenReleased => (5, 0),
         Event::TimerFired(timer) => (6 + timer.owner as u64, timer.purpose.into()),
         Event::CallTimedOut { .. } => (10, 0),
-        Event::FaultTurned { law, entity } => (11, u64::from(law) << 32 | u64::from(entity)),
+        Event::FaultTurned { law: config_index, entity } => {
+            (11, u64::from(config_index) << 32 | u64::from(entity))
+        }
         Event::WindowOpened => (8, 0),
         Event::WindowClosed => (9, 0),
     };
-    word ^ code << 60
+    value ^ code << 60
 }
 
-/// Identifies a message by its ends, kind and length, and a decision by its task.
+/// Identifies a message by its ends, kind and length, and an execution by its task.
 #[inline(always)]
-fn word_of_job<P: Ports>(engine: &Engine<P>, job: JobId) -> u64 {
-    let job = engine.plant.jobs.get(job);
+fn encode_job<P: Ports>(engine: &Engine<P>, job: JobId) -> u64 {
+    let job = engine.stations.jobs.get(job);
     match job.stage {
-        Stage::Deciding | Stage::Calling | Stage::Refused => word_of_task(engine.tasks.get(job.message.task)),
-        _ => job.message.as_word(),
+        Stage::Executing | Stage::Calling | Stage::AwaitingCallRetry => {
+            encode_task(engine.tasks.get(job.message.task))
+        }
+        _ => job.message.digest_value(),
     }
 }
 
 /// Identifies a task by its client, its number and its step.
 #[inline]
-fn word_of_task(task: &Task) -> u64 {
+fn encode_task(task: &Task) -> u64 {
     let step = task.step().map_or(0, |step| u64::from(step) + 1);
     u64::from(task.client()) << 32 ^ u64::from(task.number()) ^ step << 48
 }

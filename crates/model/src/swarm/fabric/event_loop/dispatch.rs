@@ -16,15 +16,15 @@ use crate::swarm::{
 
 impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub(super) fn handle(&mut self, event: Event) {
-        let Fabric { engine, decisions, arrivals, .. } = &mut self.fabric;
+        let Fabric { engine, executor, arrivals, .. } = &mut self.fabric;
         match event {
-            Event::Served { station, job } if decisions.is_provider(station) => self.end_call(station, job),
+            Event::Served { station, job } if executor.is_provider(station) => self.end_call(station, job),
             Event::Served { station, job }
-                if decisions.resources.is_some() && engine.plant.resource_index(station).is_some() =>
+                if executor.resources.is_some() && engine.stations.resource_index(station).is_some() =>
             {
                 engine.depart(station, job);
-                let decision = decisions.resources.present().end_current(engine, job);
-                self.unblock(decision, Some(station));
+                let execution = executor.resources.present().end_current(engine, job);
+                self.unblock(execution, Some(station));
             }
             Event::Served { station, job } => {
                 if !self.continues(job) {
@@ -35,8 +35,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             }
             Event::Arrived { job } => self.receive(job),
             Event::Released { task } => self.release(task),
-            Event::ShareServed { station, epoch } if decisions.is_provider(station) => {
-                if let Some(call) = decisions.calls.present().end_in_batch(engine, epoch) {
+            Event::ShareServed { station, epoch } if executor.is_provider(station) => {
+                if let Some(call) = executor.calls.present().end_in_batch(engine, epoch) {
                     self.end_call(station, call);
                 }
             }
@@ -52,13 +52,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             }
             Event::Resent { job } => self.retry(job),
             Event::CallTimedOut { call, try_number } => {
-                decisions.calls.present().on_timeout(engine, Tag(call), try_number);
+                executor.calls.present().on_timeout(engine, Tag(call), try_number);
             }
             Event::TimerFired(timer) => match timer.owner {
                 Owner::Coordination => self.coordination.on_timer_fired(timer, &mut self.fabric),
                 Owner::Learning => self.learning.on_timer_fired(timer, &mut self.fabric),
             },
-            Event::FaultTurned { law, entity } => self.turn_fault(FaultId { law, entity }),
+            Event::FaultTurned { law: config_index, entity } => {
+                self.toggle_fault(FaultId { config_index, entity })
+            }
             Event::WindowOpened | Event::WindowClosed => {
                 let edge = usize::from(event == Event::WindowClosed);
                 engine.counters.mark_backlog(edge);
@@ -67,7 +69,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
-    /// Does the work that an event has made due at the same instant.
+    /// Handles the follow-up work that an event has queued for the same instant.
     pub(super) fn handle_pending(&mut self) {
         self.start_tasks();
         while let Some(message) = self.fabric.engine.pending.lost.pop_front() {
@@ -83,10 +85,10 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
-    /// Passes a new workflow to the coordination plane, once it has the resources that it holds as a whole.
+    /// Passes a new workflow to the coordination plane, once it has the resources that it holds for its whole duration.
     fn release(&mut self, task: TaskId) {
-        let Fabric { engine, decisions, .. } = &mut self.fabric;
-        if engine.tasks.get(task).is_released || workflows::release(engine, decisions, task) {
+        let Fabric { engine, executor, .. } = &mut self.fabric;
+        if engine.tasks.get(task).is_released || workflows::release(engine, executor, task) {
             self.coordination.on_released(task, &mut self.fabric);
         }
     }
@@ -106,10 +108,10 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Asks the learning plane for outcomes, and queues the task at its agent unless it has to wait for them.
     fn consult(&mut self, task: TaskId) {
-        let Fabric { engine, decisions, .. } = &mut self.fabric;
-        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is decided");
+        let Fabric { engine, executor, .. } = &mut self.fabric;
+        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is executed");
         let learns = !engine.is_gate(agent) && !engine.is_aborted(task);
-        if learns && let Some(knowledge) = decisions.knowledge.get_mut() {
+        if learns && let Some(knowledge) = executor.knowledge.get_mut() {
             knowledge.apply_view(engine, agent, task);
         }
         if !learns || self.learning.on_consult(agent, task, &mut self.fabric) == Readiness::Ready {
@@ -120,15 +122,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Delivers a message that has crossed the network.
     #[inline]
     fn receive(&mut self, job: JobId) {
-        let Fabric { engine, messaging, decisions, faults, .. } = &mut self.fabric;
-        let entry = engine.plant.jobs.get_mut(job);
+        let Fabric { engine, messaging, executor, faults, .. } = &mut self.fabric;
+        let entry = engine.stations.jobs.get_mut(job);
         entry.stage = Stage::Handling;
         let mut message = entry.message;
         engine.charge(message.task, Part::Wire);
         if message.to == StationId::CLIENT {
             messaging.pass(engine, job, message);
             messaging::remove(engine, job);
-            workflows::notify_client(engine, decisions, message.task);
+            workflows::notify_client(engine, executor, message.task);
         } else if engine.is_down(message.to) {
             messaging.reject(engine, job);
         } else if !faults.get().is_some_and(|faults| faults.delays(engine, &message))
@@ -145,54 +147,54 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Makes the next attempt of a message, a model call or a request for a resource.
     #[inline(never)]
     fn retry(&mut self, job: JobId) {
-        let Fabric { engine, messaging, decisions, .. } = &mut self.fabric;
+        let Fabric { engine, messaging, executor, .. } = &mut self.fabric;
         let abandoned = match engine.stage(job) {
-            Stage::Refused => {
-                let decision = decisions.calls.present().on_retry_due(engine, job);
-                decision.inspect(|decision| decisions.unlink_call(engine, *decision))
+            Stage::AwaitingCallRetry => {
+                let execution = executor.calls.present().on_retry_due(engine, job);
+                execution.inspect(|execution| executor.unlink_call(engine, *execution))
             }
-            Stage::Asking => decisions.retry_unit(engine, job),
+            Stage::AwaitingUnitRetry => executor.retry_unit(engine, job),
             _ => return messaging.resend(engine, job),
         };
-        if let Some(decision) = abandoned {
-            self.unblock(decision, None);
+        if let Some(execution) = abandoned {
+            self.unblock(execution, None);
         }
     }
 
     /// Ends an attempt that the provider has served.
     #[inline(never)]
     fn end_call(&mut self, provider: StationId, call: JobId) {
-        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        let Fabric { engine, executor, .. } = &mut self.fabric;
         engine.depart(provider, call);
-        let Some(decision) = decisions.calls.present().on_served(engine, call) else {
+        let Some(execution) = executor.calls.present().on_served(engine, call) else {
             return self.free_core(provider);
         };
-        decisions.unlink_call(engine, decision);
-        self.unblock(decision, Some(provider));
+        executor.unlink_call(engine, execution);
+        self.unblock(execution, Some(provider));
     }
 
-    /// Continues or ends a decision that was blocked at the station `used`. The queue of that station moves before the
-    /// agent's queue does, so that the agent's next task cannot overtake it.
+    /// Continues or ends an execution that was blocked at the station `used`. That station serves its queue first, so
+    /// that the agent's next task cannot overtake the jobs waiting there.
     #[inline(never)]
-    fn unblock(&mut self, decision: JobId, used: Option<StationId>) {
-        let mind = self.fabric.engine.message(decision).to;
-        let is_done = !self.continues(decision);
+    fn unblock(&mut self, execution: JobId, used: Option<StationId>) {
+        let model_slot = self.fabric.engine.message(execution).to;
+        let is_done = !self.continues(execution);
         if is_done {
-            self.fabric.engine.depart(mind, decision);
-            self.conclude(decision);
+            self.fabric.engine.depart(model_slot, execution);
+            self.conclude(execution);
         }
         if let Some(station) = used {
             self.free_core(station);
         }
         if is_done {
-            self.free_core(mind);
+            self.free_core(model_slot);
         }
     }
 
     #[inline(never)]
-    fn turn_fault(&mut self, fault: FaultId) {
-        let Fabric { engine, messaging, decisions, faults, .. } = &mut self.fabric;
-        match faults.present().turn(&mut Affected { engine, messaging, decisions }, fault) {
+    fn toggle_fault(&mut self, fault: FaultId) {
+        let Fabric { engine, messaging, executor, faults, .. } = &mut self.fabric;
+        match faults.present().toggle(&mut Affected { engine, messaging, executor }, fault) {
             Some(Crash::OfCoordinator(station)) => {
                 for task in faults::submitted_tasks(engine) {
                     if self.coordination.memory_of(task, &self.fabric) == Some(station) {
@@ -211,9 +213,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Starts the next phase of a job whose service has ended. Returns `false` if the job is complete.
     #[inline(always)]
     fn continues(&mut self, job: JobId) -> bool {
-        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        let Fabric { engine, executor, .. } = &mut self.fabric;
         (engine.locks.is_some() && locks::continue_under_lock(engine, job))
-            || decisions.continue_after_work(engine, job)
+            || executor.continue_after_work(engine, job)
     }
 
     /// Frees a core, and starts the next job in the station's queue.
@@ -225,15 +227,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     }
 
     fn begin(&mut self, job: JobId) {
-        let Fabric { engine, decisions, .. } = &mut self.fabric;
+        let Fabric { engine, executor, .. } = &mut self.fabric;
         match engine.stage(job) {
             Stage::Handling => self.begin_handling(job),
-            Stage::Deciding => decisions.begin(engine, job),
-            Stage::Calling if !P::IS_PLAIN => decisions.calls.present().begin(engine, job),
-            Stage::Holding if !P::IS_PLAIN => decisions.grant_unit(engine, job),
+            Stage::Executing => executor.begin(engine, job),
+            Stage::Calling if !P::IS_PLAIN => executor.calls.present().begin(engine, job),
+            Stage::Holding if !P::IS_PLAIN => executor.grant_unit(engine, job),
             _ => {
                 engine.end_wait(job, Part::StationWait);
-                engine.serve(job, engine.plant.jobs.get(job).visit.demand);
+                engine.serve(job, engine.stations.jobs.get(job).visit.demand);
             }
         }
     }
@@ -245,18 +247,18 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let demand = self.demand(&mut message);
         let Fabric { engine, faults, .. } = &mut self.fabric;
         let adaptation = faults.get_mut().map_or(SimDuration::ZERO, |faults| faults.adapt(engine, &message));
-        engine.plant.jobs.get_mut(job).message.tag = message.tag;
+        engine.stations.jobs.get_mut(job).message.tag = message.tag;
         engine.serve(job, demand + adaptation);
     }
 
-    /// Acts on a job that is complete.
+    /// Starts the next action for a job whose service is complete.
     fn conclude(&mut self, job: JobId) {
         let Fabric { engine, messaging, .. } = &mut self.fabric;
         match engine.stage(job) {
             Stage::Sending => messaging.transmit(engine, job),
             Stage::Handling => {
                 let message = messaging::remove(engine, job);
-                if !P::IS_PLAIN && message.kind.is_of_context() {
+                if !P::IS_PLAIN && message.kind.is_look_back() {
                     context::on_handled(engine, messaging, message);
                 } else if message.kind.is_learning() {
                     self.learning.on_handled(message, &mut self.fabric);
@@ -272,31 +274,31 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                     self.coordination.on_served(work, &mut self.fabric);
                 }
             }
-            Stage::Deciding => self.conclude_decision(job),
-            stage => unreachable!("a job in the stage {stage:?} is ended by its subsystem"),
+            Stage::Executing => self.finish_execution(job),
+            stage => unreachable!("a job in the stage {stage:?} is ended by its own subsystem"),
         }
     }
 
     #[inline(always)]
-    fn conclude_decision(&mut self, job: JobId) {
-        let Fabric { engine, decisions, context, .. } = &mut self.fabric;
-        let Message { task, tag, .. } = engine.plant.jobs.remove(job);
+    fn finish_execution(&mut self, job: JobId) {
+        let Fabric { engine, executor, context, .. } = &mut self.fabric;
+        let Message { task, tag, .. } = engine.stations.jobs.remove(job);
         // The coordination plane may end the task, so its agent and problem are read first.
         let state = engine.tasks.get(task);
-        let (agent, problem) = (state.agent().expect("a decision has an agent"), state.work.problem);
+        let (agent, problem) = (state.agent().expect("an executed task has an agent"), state.work.problem);
         let has_outcome = !P::IS_PLAIN && problem.is_some() && !engine.is_aborted(task);
-        let told = decisions.knowledge.get_mut().map(|knowledge| knowledge.conclude(engine, agent, task));
-        self.decided_count += 1;
+        let emitted = executor.knowledge.get_mut().map(|knowledge| knowledge.conclude(engine, agent, task));
+        self.finished_step_count += 1;
         context.end_step(engine, task);
         self.coordination.on_decided(agent, task, &mut self.fabric);
         if has_outcome {
-            let told = told.unwrap_or_default();
-            if told.experience.is_some() {
-                self.learning.on_concluded(agent, problem, told.experience, &mut self.fabric);
+            let emitted = emitted.unwrap_or_default();
+            if emitted.feedback.is_some() {
+                self.learning.on_concluded(agent, problem, emitted.feedback, &mut self.fabric);
             }
-            self.learning.on_concluded(agent, problem, told.finding, &mut self.fabric);
+            self.learning.on_concluded(agent, problem, emitted.own_result, &mut self.fabric);
         }
-        self.fabric.decisions.release_units(&mut self.fabric.engine, tag);
+        self.fabric.executor.release_units(&mut self.fabric.engine, tag);
     }
 
     /// Whether the handling of a message costs no CPU, so that it does not queue.
@@ -305,7 +307,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if self.fabric.engine.is_at_gate(message.to) {
             return true;
         }
-        if !P::IS_PLAIN && message.kind.is_of_context() {
+        if !P::IS_PLAIN && message.kind.is_look_back() {
             return context::demand(&self.fabric.engine, self.fabric.costs(), message).is_zero();
         }
         if message.kind.is_learning() {
@@ -316,7 +318,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     #[inline(always)]
     fn demand(&mut self, message: &mut Message) -> SimDuration {
-        if !P::IS_PLAIN && message.kind.is_of_context() {
+        if !P::IS_PLAIN && message.kind.is_look_back() {
             return context::demand(&self.fabric.engine, self.fabric.costs(), message);
         }
         if message.kind.is_learning() {

@@ -12,17 +12,17 @@ pub(super) fn next_event<P: Ports>(
     engine: &mut Engine<P>,
     messaging: &Messaging,
 ) -> Option<(SimTime, Event)> {
-    let Engine { calendar, plant, agents, tasks, latency, .. } = engine;
-    let (jobs, inboxes_work) = (&plant.jobs, !messaging.costs().are_zero());
-    let hint = |coming: &Event| match coming {
+    let Engine { calendar, stations, agents, tasks, latency, .. } = engine;
+    let (jobs, inboxes_use_cpu) = (&stations.jobs, !messaging.costs().are_zero());
+    let hint = |upcoming: &Event| match upcoming {
         Event::Served { station, job } => {
             jobs.prefetch(*job);
-            plant.prefetch(*station);
-            // After a decision, the agent's inbox sends the result.
+            stations.prefetch(*station);
+            // After a step, the agent's inbox sends the result.
             let inbox = StationId(station.0 ^ 1);
             messaging.traffic().prefetch(inbox);
-            if inboxes_work {
-                plant.prefetch(inbox);
+            if inboxes_use_cpu {
+                stations.prefetch(inbox);
             }
             agents.speeds().get(station.index() / 2).into_iter().for_each(prefetch_read);
         }
@@ -30,23 +30,23 @@ pub(super) fn next_event<P: Ports>(
         _ => (),
     };
     // By the time of the second hint the job is in the cache, so its task and its receiver are known.
-    let account_of = |job| {
+    let prefetch_task = |job| {
         let task = jobs.get(job).message.task;
         tasks.prefetch(task);
         if !P::IS_PLAIN {
             latency.polls().prefetch(task);
         }
     };
-    let last_hint = |coming: &Event| match coming {
+    let last_hint = |upcoming: &Event| match upcoming {
         Event::Served { station, job } => {
-            account_of(*job);
+            prefetch_task(*job);
             if !P::IS_PLAIN {
-                plant.first_waiting_at_member(*station).into_iter().for_each(account_of);
+                stations.first_waiting_at_member(*station).into_iter().for_each(prefetch_task);
             }
         }
         Event::Arrived { job } => {
-            account_of(*job);
-            plant.prefetch(jobs.get(*job).message.to);
+            prefetch_task(*job);
+            stations.prefetch(jobs.get(*job).message.to);
         }
         _ => (),
     };

@@ -10,7 +10,7 @@ use crate::swarm::{BooksError, Fate, Kind, Task};
 pub(in crate::swarm) struct Counters {
     window: Window,
     counts: RunCounts,
-    /// Workflows that were released in the window and have not ended.
+    /// Workflows that arrived in the window and have not ended.
     measured_in_progress: u64,
     /// Workflows in progress when the window opened and closed.
     backlogs: [u64; 2],
@@ -79,20 +79,20 @@ impl Counters {
     }
 
     #[inline]
-    pub(in crate::swarm) fn count_release(&mut self, now: SimTime) {
+    pub(in crate::swarm) fn count_arrival(&mut self, now: SimTime) {
         self.counts.released += 1;
         self.measured_in_progress += u64::from(self.window.contains(now));
     }
 
     /// Counts the end of a workflow, and checks that the components of its latency add up.
     #[inline]
-    pub(in crate::swarm) fn count_end(&mut self, now: SimTime, task: &Task, fate: Fate) {
+    pub(in crate::swarm) fn count_end(&mut self, now: SimTime, task: &Task, status: Fate) {
         let (parts_ns, latency_ns) = (task.parts_ns().iter().sum(), (now - task.released_at).as_ns());
         if parts_ns != latency_ns {
             self.error.get_or_insert(BooksError::PartsDoNotSum { parts_ns, latency_ns });
         }
         self.measured_in_progress -= u64::from(self.window.contains(task.released_at));
-        match fate {
+        match status {
             Fate::Open => self.counts.completed += 1,
             _ => self.counts.lost += 1,
         }

@@ -10,7 +10,7 @@ use crate::swarm::state::branch::{Branch, Branches};
 use crate::swarm::task::Tasks;
 use crate::swarm::{ActivityLog, AgentId, Part, Ports, Task, TaskId};
 
-/// The latency accounts other than those in the tasks, and the logs that follow each charge.
+/// The latency accounts of branches and polls, and the logs that record each charge. Tasks hold their own accounts.
 pub(in crate::swarm) struct LatencyAccounts<P> {
     branches: Branches,
     polls: PollSpans,
@@ -19,9 +19,9 @@ pub(in crate::swarm) struct LatencyAccounts<P> {
     trace: Optional<P, Box<TraceLog>>,
     /// Whether there are activity logs or a trace log.
     logs_charges: bool,
-    /// When the job whose service ended last arrived at its station.
+    /// The arrival time, at its station, of the most recently served job.
     last_arrived_at: SimTime,
-    /// When that service began.
+    /// The time at which that job's service began.
     last_began_at: SimTime,
 }
 
@@ -78,7 +78,7 @@ impl<P: Ports> LatencyAccounts<P> {
     #[inline(never)]
     fn log_charge(&mut self, id: TaskId, task: &Task, until: SimTime, part: Part) {
         if let Some(agent) = task.agent() {
-            // For a task in the waiting list, this agent's work is a wait for an agent.
+            // While this agent executes a step, a task in the waiting list is waiting for an agent.
             self.log_activity(agent, until, if part == Part::Decide { Part::WaitForAgent } else { part });
         }
         if let Some(trace) = self.trace.get_mut() {
@@ -145,8 +145,8 @@ impl<P: Ports> LatencyAccounts<P> {
         is_last
     }
 
-    /// Charges the tasks that wait for branches at the end of the run. The last branch to close is unknown, so the
-    /// first open one stands for all.
+    /// Charges the tasks that still wait for branches at the end of the run. It is unknown which branch would close
+    /// last, so the first open branch is used.
     pub(in crate::swarm) fn charge_open_branches(&mut self, tasks: &mut Tasks, until: SimTime) {
         for branch in self.branches.iter().copied().collect::<Vec<_>>() {
             if tasks.get(branch.parent()).accounted_until() < until {

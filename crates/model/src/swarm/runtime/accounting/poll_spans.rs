@@ -8,7 +8,7 @@ use ceiling_core::kernel::{SimTime, prefetch_read};
 
 use crate::swarm::{AgentId, Part, Tag, TaskId};
 
-/// The two ends of a poll, and the instant whose state its reply carries.
+/// The sender and the receiver of a poll, and the instant whose state its reply carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PollEnd {
     /// The agent that sent the poll.
@@ -26,15 +26,15 @@ pub(in crate::swarm) struct PollSpan {
     pub(in crate::swarm) end: PollEnd,
     pub(in crate::swarm) sent_at: SimTime,
     accounted_until: SimTime,
-    /// The stops beyond `STOPS_MAX`, of a poll that faults have interrupted.
-    further_stops: Box<[(SimTime, Part)]>,
-    /// The plane's number for the subject of the poll. The reply reports nothing else.
+    /// The segments beyond `SEGMENTS_MAX`. Only a poll that faults have interrupted has that many.
+    extra_segments: Box<[(SimTime, Part)]>,
+    /// The subject of the poll, as a number that the plane defines. The reply reports only results with this topic.
     pub(in crate::swarm) topic: Tag,
-    stop_count: u8,
+    segment_count: u8,
     is_open: bool,
     /// The latency components so far, and when each ended.
-    parts: [Part; PollSpan::STOPS_MAX],
-    ends_at: [SimTime; PollSpan::STOPS_MAX],
+    parts: [Part; PollSpan::SEGMENTS_MAX],
+    ends_at: [SimTime; PollSpan::SEGMENTS_MAX],
 }
 
 const _: () = assert!(size_of::<PollSpan>() == 128, "a span fills two cache lines");
@@ -64,9 +64,9 @@ pub struct Growth {
 }
 
 impl PollSpan {
-    /// The poll waits and is served at both ends, and crosses the network. The reply adds three more stops, because
-    /// its sending is part of the poll's handling.
-    const STOPS_MAX: usize = 8;
+    /// A request has five segments: a wait and a service at each end, and the network. The reply adds only three,
+    /// because its sending is part of the request's handling.
+    const SEGMENTS_MAX: usize = 8;
 
     /// The span of a poll that is sent now.
     #[inline(always)]
@@ -76,10 +76,10 @@ impl PollSpan {
             topic,
             sent_at: now,
             accounted_until: now,
-            parts: [Part::Wire; PollSpan::STOPS_MAX],
-            ends_at: [SimTime::ZERO; PollSpan::STOPS_MAX],
-            stop_count: 0,
-            further_stops: Box::default(),
+            parts: [Part::Wire; PollSpan::SEGMENTS_MAX],
+            ends_at: [SimTime::ZERO; PollSpan::SEGMENTS_MAX],
+            segment_count: 0,
+            extra_segments: Box::default(),
             is_open: true,
         }
     }
@@ -90,30 +90,30 @@ impl PollSpan {
             return;
         }
         self.accounted_until = until;
-        let stop = usize::from(self.stop_count);
-        if stop >= Self::STOPS_MAX {
-            return self.add_further_stop(until, part);
+        let segment = usize::from(self.segment_count);
+        if segment >= Self::SEGMENTS_MAX {
+            return self.add_extra_segment(until, part);
         }
-        (self.ends_at[stop], self.parts[stop]) = (until, part);
-        self.stop_count += 1;
+        (self.ends_at[segment], self.parts[segment]) = (until, part);
+        self.segment_count += 1;
     }
 
     #[cold]
-    fn add_further_stop(&mut self, until: SimTime, part: Part) {
-        self.further_stops = self.further_stops.iter().copied().chain([(until, part)]).collect();
+    fn add_extra_segment(&mut self, until: SimTime, part: Part) {
+        self.extra_segments = self.extra_segments.iter().copied().chain([(until, part)]).collect();
     }
 
-    /// The end and the component of each stop, in order.
-    pub(in crate::swarm) fn stops(&self) -> impl Iterator<Item = (SimTime, Part)> {
-        let first = self.ends_at.into_iter().zip(self.parts).take(self.stop_count.into());
-        first.chain(self.further_stops.iter().copied())
+    /// The end and the latency component of each segment, in order.
+    pub(in crate::swarm) fn segments(&self) -> impl Iterator<Item = (SimTime, Part)> {
+        let first = self.ends_at.into_iter().zip(self.parts).take(self.segment_count.into());
+        first.chain(self.extra_segments.iter().copied())
     }
 }
 
 impl TaskId {
     const POLL: u32 = 1 << 30;
 
-    /// Whether an id that names no task names a poll.
+    /// Whether this id refers to a poll. Only valid for an id that does not refer to a task.
     #[inline]
     pub(in crate::swarm) fn is_poll(self) -> bool {
         self.0 & TaskId::POLL != 0
@@ -201,16 +201,19 @@ mod tests {
     }
 
     #[test]
-    fn a_span_has_a_stop_for_each_part_that_took_time() {
+    fn a_span_has_one_segment_for_each_component_that_took_time() {
         let mut span = PollSpan::new(AgentId(0), AgentId(1), Tag::NONE, at(10));
         for (until, part) in [(10, Part::StationWait), (13, Part::StationService), (20, Part::Wire)] {
             span.charge(at(until), part);
         }
-        assert_eq!(span.stops().collect::<Vec<_>>(), [(at(13), Part::StationService), (at(20), Part::Wire)]);
-        // What was done at 12 is charged with what lies behind that.
+        assert_eq!(
+            span.segments().collect::<Vec<_>>(),
+            [(at(13), Part::StationService), (at(20), Part::Wire)]
+        );
+        // A step that finished at 12 ns is charged only with the rest of the span.
         let mut task = Task::new(Work::default(), at(0), 0, 0);
         task.charge(at(12), Part::Decide);
-        span.stops().for_each(|(until, part)| task.charge(until, part));
+        span.segments().for_each(|(until, part)| task.charge(until, part));
         assert_eq!(task.parts_ns()[Part::StationService as usize], 1);
         assert_eq!(task.parts_ns()[Part::Wire as usize], 7);
     }

@@ -4,88 +4,88 @@ use ceiling_core::kernel::SimTime;
 
 use crate::swarm::{AgentId, Fate, Kind, Part, StationId};
 
-/// Which task it is, in every run of a scenario with the same seed.
+/// Identifies a task across all runs of a scenario with the same seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TaskAddress {
-    /// Its client; none for an arrival of an open process.
+    /// The task's client; `None` in an open workload.
     pub client: Option<u32>,
-    /// Which of its client's tasks it is, or which arrival, from zero.
+    /// The index of the task among its client's tasks, or among all open arrivals, from zero.
     pub number: u32,
 }
 
-/// What a station was busy with.
+/// The type of job that a station served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Occupation {
-    /// A mind decided, or people at a gate.
+    /// An agent or a human gate executed a step.
     Decision,
-    /// The provider answered the call of a mind.
+    /// The provider served a model call.
     Call,
-    /// A message of a kind was sent.
+    /// The station sent a message of this kind.
     Sending(Kind),
-    /// A message of a kind was handled, or a plane's own job of that kind served.
+    /// The station handled a message of this kind, or served a plane's own job of this kind.
     Handling(Kind),
 }
 
 /// A job that a station has served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServedJob {
-    /// Which station.
+    /// The station.
     pub station: StationId,
-    /// What it was busy with.
+    /// The type of the job.
     pub occupation: Occupation,
-    /// The task that it was about.
+    /// The task that the job belonged to.
     pub task: Option<TaskAddress>,
     /// The step of the task's workflow.
     pub step: Option<u16>,
-    /// When the job came to the station.
+    /// The time at which the job arrived at the station.
     pub arrived_at: SimTime,
-    /// When its service began.
+    /// The start of the service.
     pub began_at: SimTime,
-    /// When it ended.
+    /// The end of the service.
     pub ended_at: SimTime,
-    /// The station that sent the message which was handled, and when it left there.
+    /// For a handled message: the sender's station, and the time at which the message left it.
     pub sent: Option<(StationId, SimTime)>,
-    /// Tokens that a decision read and wrote.
+    /// For a step execution: its input and output tokens.
     pub tokens: Option<(u32, u32)>,
 }
 
-/// A time that a task spent on one part of its latency, from the end of the one before it.
+/// An interval that a task spent in one latency component. It starts at the end of the previous entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TraceEntry {
-    /// Its end.
+    /// The end of the interval.
     pub until: SimTime,
-    /// The part.
+    /// The latency component.
     pub part: Part,
-    /// Where it ended: a station that had served a job, or that a message had reached.
+    /// The station at which the interval ended, because it finished a job or received a message.
     pub station: Option<StationId>,
-    /// What that station had done.
+    /// The type of that station's job.
     pub occupation: Option<Occupation>,
-    /// The other task that this was about: the one that was waited for.
+    /// The other task that the job belonged to, if the traced task was waiting for one.
     pub behind: Option<TaskAddress>,
     /// The step of the task's workflow.
     pub step: Option<u16>,
 }
 
-/// A decision of the task that is followed.
+/// A step execution of the traced task, with its use of outcomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TracedDecision {
-    /// When it was made.
+    /// The time at which the step ended.
     pub at: SimTime,
-    /// The agent that made it.
+    /// The agent that executed the step.
     pub agent: AgentId,
-    /// Whose outcome was tried, and whether that helped.
+    /// The originator of the outcome that was tried, and whether the reuse worked.
     pub reused: Option<(AgentId, bool)>,
 }
 
-/// A task that was completed.
+/// A task that has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CompletedTask {
     /// The task.
     pub task: TaskAddress,
-    /// When it was released.
+    /// The arrival time.
     pub released_at: SimTime,
-    /// When it was completed, or its client told that it will not be.
+    /// The time at which the task completed, or its client was notified of its failure.
     pub completed_at: SimTime,
-    /// Whether it was completed, and if not, why.
+    /// [`Fate::Open`] if the task completed, and otherwise the reason why it was aborted.
     pub fate: Fate,
 }

@@ -12,36 +12,36 @@ use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
 use crate::swarm::{AgentId, Decision, Event, Fate, Part, Party, Ports, StationId, Task, TaskId};
 
-/// What a run is to log.
+/// The settings of a trace log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TraceOrder {
-    /// The task that is followed; none: one of those released in the window is found.
+    /// The task to trace. With `None` the run searches the tasks that arrive in the window for one to trace.
     pub followed: Option<TaskAddress>,
-    /// Whether the first that was lost is found, and not the slowest that was completed.
+    /// Whether to search for the first aborted task instead of the slowest completed one.
     pub finds_lost: bool,
     /// The interval in which jobs are logged.
     pub span: (SimTime, SimTime),
-    /// The most jobs that are logged.
+    /// The maximum number of jobs to log.
     pub job_count_max: usize,
 }
 
-/// What was logged.
+/// The trace log of a run.
 #[derive(Clone, Debug)]
 pub struct TraceLog {
     order: TraceOrder,
-    /// What the present event is about.
-    present: Option<EventSubject>,
-    /// The trace entries of the followed task and its steps, by task slot.
+    /// The subject of the event that is being handled.
+    current_subject: Option<EventSubject>,
+    /// The trace entries of the traced task and its steps, by task slot.
     accounts: BTreeMap<u32, Vec<TraceEntry>>,
-    /// When messages under way left their sender, by slot in the table of jobs.
+    /// The departure time of each message in flight, by job slot.
     sent_at: BTreeMap<usize, SimTime>,
-    /// The followed task, or the slowest.
+    /// The traced task, or the task that the search found.
     pub completed: Option<CompletedTask>,
-    /// The account of the followed task.
+    /// The latency components of the traced task.
     pub entries: Vec<TraceEntry>,
-    /// The decisions of the followed task.
+    /// The step executions of the traced task.
     pub decisions: Vec<TracedDecision>,
-    /// Tasks that were completed in the span.
+    /// The tasks that ended in the span.
     pub tasks: Vec<CompletedTask>,
     /// The jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
@@ -67,8 +67,8 @@ impl TaskAddress {
 impl Occupation {
     fn of(job: &Job) -> Occupation {
         match job.stage {
-            Stage::Deciding => Occupation::Decision,
-            Stage::Calling | Stage::Refused => Occupation::Call,
+            Stage::Executing => Occupation::Decision,
+            Stage::Calling | Stage::AwaitingCallRetry => Occupation::Call,
             Stage::Sending => Occupation::Sending(job.message.kind),
             _ => Occupation::Handling(job.message.kind),
         }
@@ -79,7 +79,7 @@ impl TraceLog {
     pub(crate) fn new(order: TraceOrder) -> TraceLog {
         TraceLog {
             order,
-            present: None,
+            current_subject: None,
             accounts: BTreeMap::new(),
             sent_at: BTreeMap::new(),
             completed: None,
@@ -91,7 +91,7 @@ impl TraceLog {
         }
     }
 
-    fn follows(&self, task: &Task) -> bool {
+    fn is_traced(&self, task: &Task) -> bool {
         self.order.followed == Some(TaskAddress::of(task))
     }
 
@@ -100,33 +100,33 @@ impl TraceLog {
         (from..=until).contains(&at)
     }
 
-    /// A task's time up to an instant was charged.
+    /// Logs that a task's time up to `until` was charged to `part`.
     #[cold]
     pub(in crate::swarm) fn note_charge(&mut self, id: TaskId, task: &Task, until: SimTime, part: Part) {
-        if !self.follows(task) {
+        if !self.is_traced(task) {
             return;
         }
         let own = TaskAddress::of(task);
         let entries = self.accounts.entry(id.0).or_default();
         let last = entries.last().map_or(task.released_at, |entry| entry.until);
         if until > last {
-            let station = self.present.map(|subject| subject.station);
-            let occupation = self.present.and_then(|subject| subject.occupation);
-            let behind = self.present.and_then(|subject| subject.task).filter(|about| *about != own);
+            let station = self.current_subject.map(|subject| subject.station);
+            let occupation = self.current_subject.and_then(|subject| subject.occupation);
+            let behind = self.current_subject.and_then(|subject| subject.task).filter(|other| *other != own);
             entries.push(TraceEntry { until, part, station, occupation, behind, step: task.step() });
         }
     }
 
-    /// A task carries on the account of another one of the same workflow.
+    /// Logs that `to` continues the latency account of `from`, a task of the same workflow.
     #[cold]
-    pub(in crate::swarm) fn note_carried_on(&mut self, from: TaskId, to: TaskId, task: &Task) {
-        if self.follows(task) {
+    pub(in crate::swarm) fn note_continued(&mut self, from: TaskId, to: TaskId, task: &Task) {
+        if self.is_traced(task) {
             let entries = self.accounts.get(&from.0).cloned().unwrap_or_default();
             self.accounts.insert(to.0, entries);
         }
     }
 
-    /// A workflow has been completed, on the account of `task`.
+    /// Logs the end of a workflow whose final task is `id`.
     #[cold]
     pub(in crate::swarm) fn note_completed(
         &mut self,
@@ -156,7 +156,7 @@ impl TraceLog {
         }
     }
 
-    /// A decision about a problem has been made.
+    /// Logs the execution of a step that has a problem.
     #[cold]
     pub(in crate::swarm) fn note_decided(
         &mut self,
@@ -165,13 +165,13 @@ impl TraceLog {
         task: &Task,
         decision: &Decision,
     ) {
-        if self.follows(task) {
+        if self.is_traced(task) {
             let reused = decision.reused.map(|packet| (packet.originator(), !decision.has_failed));
             self.decisions.push(TracedDecision { at, agent, reused });
         }
     }
 
-    /// A message leaves its sender.
+    /// Logs that a message leaves its sender.
     #[cold]
     pub(in crate::swarm) fn note_sent(&mut self, job: JobId, now: SimTime) {
         self.sent_at.insert(job.index(), now);
@@ -194,26 +194,26 @@ impl TraceLog {
 #[cold]
 pub(in crate::swarm) fn log_event<P: Ports>(engine: &mut Engine<P>, event: &Event) {
     let subject = |station, job: Option<JobId>| {
-        let job = job.map(|job| engine.plant.jobs.get(job));
+        let job = job.map(|job| engine.stations.jobs.get(job));
         // The task of a withdrawn job may have ended.
-        let task = job.filter(|job| job.stage != Stage::Void).and_then(|job| task_of(engine, job));
+        let task = job.filter(|job| job.stage != Stage::Tombstone).and_then(|job| task_of(engine, job));
         EventSubject { station, occupation: job.map(Occupation::of), task: task.map(TaskAddress::of) }
     };
-    let present = match *event {
+    let current_subject = match *event {
         Event::Served { station, job } => Some(subject(station, Some(job))),
         Event::ShareServed { station, .. } => Some(subject(station, None)),
         Event::Arrived { job } | Event::Resent { job } => Some(subject(engine.message(job).to, Some(job))),
         _ => None,
     };
     if let Some(log) = engine.latency.trace() {
-        log.present = present;
+        log.current_subject = current_subject;
     }
 }
 
 /// Logs a job that a station has served, or a message that has passed it at no cost.
 #[cold]
 pub(in crate::swarm) fn log_service<P: Ports>(engine: &mut Engine<P>, station: StationId, id: JobId) {
-    let job = engine.plant.jobs.get(id);
+    let job = engine.stations.jobs.get(id);
     let task = task_of(engine, job);
     let occupation = Occupation::of(job);
     let sender = match (occupation, job.message.from) {

@@ -1,7 +1,7 @@
-//! A model server that computes its calls together, so that each further call slows all of them.
+//! A model server that batches its calls, so that each additional call slows all of them.
 //!
-//! With n calls, each proceeds at the rate 1 ÷ (1 + s (n − 1)), where s is the slowdown. The total throughput is
-//! n ÷ (1 + s (n − 1)) times that of one call, and never more than 1 ÷ s.
+//! With n calls, each proceeds at the rate 1 ÷ (1 + s (n − 1)), where s is the slowdown. The total throughput is n ÷ (1
+//! + s (n − 1)) times that of one call, which approaches 1 ÷ s as n grows.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::stations::{Pace, Together, Window};
@@ -9,8 +9,8 @@ use ceiling_core::stations::{Pace, Together, Window};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{Event, Ports, StationId};
 
-/// The resolution of a pace.
-const PARTS: f64 = 65_536.0;
+/// The fixed-point scale of a [`Pace`].
+const PACE_SCALE: f64 = 65_536.0;
 
 /// The calls that a server computes together.
 pub(super) struct Batch {
@@ -59,8 +59,11 @@ impl Batch {
     }
 
     fn pace(&self) -> Pace {
-        let further = f64::from(self.calls.len().max(1) - 1);
-        Pace { served: PARTS as u64, per: (PARTS * (1.0 + self.slowdown * further)).round() as u64 }
+        let other_count = f64::from(self.calls.len().max(1) - 1);
+        Pace {
+            served: PACE_SCALE as u64,
+            per: (PACE_SCALE * (1.0 + self.slowdown * other_count)).round() as u64,
+        }
     }
 
     /// Serves all calls up to `now`.

@@ -14,7 +14,7 @@ use crate::swarm::{ProviderLaw, RateLimit, StationId};
 
 /// The model provider in a run.
 pub(in crate::swarm) struct Provider {
-    law: ProviderLaw,
+    config: ProviderLaw,
     station: StationId,
     /// The calls in service, if they slow each other.
     batch: Option<Batch>,
@@ -35,16 +35,16 @@ pub(super) enum Response {
 }
 
 impl Provider {
-    pub(super) fn new(law: ProviderLaw, station: StationId) -> Self {
+    pub(super) fn new(config: ProviderLaw, station: StationId) -> Self {
         let bucket = |limit: RateLimit| TokenBucket::full(limit.per_minute, limit.burst);
         Provider {
             station,
-            batch: Batch::new(law.slowdown),
-            tokens: law.tokens.map(bucket),
-            requests: law.requests.map(bucket),
+            batch: Batch::new(config.slowdown),
+            tokens: config.tokens.map(bucket),
+            requests: config.requests.map(bucket),
             outage_failure_ratio: 0.0,
             outage_hang_ratio: 0.0,
-            law,
+            config,
         }
     }
 
@@ -54,7 +54,7 @@ impl Provider {
     }
 
     pub(in crate::swarm) fn limits_concurrency(&self) -> bool {
-        self.law.concurrency.is_some()
+        self.config.concurrency.is_some()
     }
 
     pub(in crate::swarm) fn is_batched(&self) -> bool {
@@ -84,8 +84,8 @@ impl Provider {
 
     /// Draws the response to an attempt of the work with the random key `key`.
     pub(super) fn response(&self, key: u64, attempt: u16) -> Response {
-        let hang_ratio = self.law.mishaps.hang_ratio + self.outage_hang_ratio;
-        let no_answer_ratio = hang_ratio + self.law.mishaps.failure_ratio + self.outage_failure_ratio;
+        let hang_ratio = self.config.mishaps.hang_ratio + self.outage_hang_ratio;
+        let no_answer_ratio = hang_ratio + self.config.mishaps.failure_ratio + self.outage_failure_ratio;
         match uniform(mixed(Stream::ATTEMPT_END.draw(key), attempt.into())) {
             chance if chance < hang_ratio => Response::Hang,
             chance if chance < no_answer_ratio => Response::Error,
@@ -95,7 +95,7 @@ impl Provider {
 
     /// Draws the Retry-After time of an attempt that was rejected or has failed.
     pub(super) fn retry_after(&self, key: u64, attempt: u16) -> SimDuration {
-        self.law.retry_after.duration(mixed(Stream::RETRY_AFTER.draw(key), attempt.into()))
+        self.config.retry_after.duration(mixed(Stream::RETRY_AFTER.draw(key), attempt.into()))
     }
 
     /// Starts or ends a fault that makes a fraction of the calls fail.
@@ -117,8 +117,8 @@ impl Provider {
     /// A model server's throughput in the window ÷ that of full batches; `None` unless 0 < slowdown ≤ 1. Its occupied
     /// slots would understate the load, because small batches are faster.
     pub(in crate::swarm) fn batch_utilization(&mut self, now: SimTime, window: Window) -> Option<f64> {
-        let served_ns = self.batch.as_mut().filter(|_| self.law.slowdown <= 1.0)?.served_ns(now, window);
-        Some((served_ns / self.law.concurrency_at_full_speed()? / window.length().as_ns() as f64).min(1.0))
+        let served_ns = self.batch.as_mut().filter(|_| self.config.slowdown <= 1.0)?.served_ns(now, window);
+        Some((served_ns / self.config.concurrency_at_full_speed()? / window.length().as_ns() as f64).min(1.0))
     }
 }
 

@@ -32,7 +32,7 @@ pub(in crate::swarm) struct SerialLocks {
 /// The serial part of a job in service.
 #[derive(Clone, Copy, Debug)]
 struct SerialPart {
-    /// The demand before it.
+    /// The demand of the parallel part, which comes first.
     parallel: SimDuration,
     demand: SimDuration,
     /// When the job gets the lock. Unknown during the parallel part.
@@ -60,7 +60,7 @@ impl Shift {
 }
 
 impl SerialLocks {
-    /// The time in the window during which the busiest lock is held.
+    /// The longest time in the window for which any one lock is held.
     pub(in crate::swarm) fn busy_ns_max(&self) -> Option<u64> {
         self.busy_ns.values().copied().max()
     }
@@ -78,7 +78,8 @@ impl SerialLocks {
         parallel
     }
 
-    /// Follows a job to its new slot after an interruption. Returns the demand to redo if the job loses its progress.
+    /// Updates the slot of a job that has moved after an interruption. Returns the demand to redo if the job loses its
+    /// progress.
     pub(in crate::swarm) fn move_job(
         &mut self,
         from: JobId,
@@ -93,7 +94,8 @@ impl SerialLocks {
         (!keeps_work).then_some(part.parallel)
     }
 
-    /// Stops a station that runs at `speed`. Its jobs either keep their turns, or the lock is free.
+    /// Stops a station that runs at `speed`. With `keeps_work` its jobs keep their order at the lock. Otherwise the
+    /// lock is released.
     pub(in crate::swarm) fn stop(&mut self, station: StationId, now: SimTime, speed: f64, keeps_work: bool) {
         if keeps_work {
             self.paused.insert(station, Pause { since: now, speed });
@@ -102,7 +104,7 @@ impl SerialLocks {
         }
     }
 
-    /// Restarts a station at `speed`. Returns the shift of the turns, if its jobs have kept them.
+    /// Restarts a station at `speed`. Returns the shift of the lock's schedule, if the station has kept its work.
     pub(in crate::swarm) fn restart(
         &mut self,
         station: StationId,
@@ -113,13 +115,13 @@ impl SerialLocks {
         Some(self.shift_lock(station, Shift { from: pause.since, to: now, stretch: pause.speed / speed }))
     }
 
-    /// Multiplies the speed of a station by `factor`. Returns the shift of the turns.
+    /// Multiplies the speed of a station by `factor`. Returns the shift of the lock's schedule.
     pub(in crate::swarm) fn change_speed(&mut self, station: StationId, now: SimTime, factor: f64) -> Shift {
         self.shift_lock(station, Shift { from: now, to: now, stretch: 1.0 / factor })
     }
 
     /// Moves the instant at which a job in service gets the lock.
-    pub(in crate::swarm) fn shift_turn(&mut self, job: JobId, shift: Shift) {
+    pub(in crate::swarm) fn shift_acquisition(&mut self, job: JobId, shift: Shift) {
         if let Some(part) = self.part(job) {
             part.begins_at = part.begins_at.map(|begins_at| shift.moved(begins_at));
         }
@@ -144,7 +146,7 @@ impl SerialLocks {
 pub(in crate::swarm) fn continue_under_lock<P: Ports>(engine: &mut Engine<P>, job: JobId) -> bool {
     let Some(part) = engine.locks.as_mut().and_then(|locks| locks.part(job).take()) else { return false };
     let now = engine.now();
-    let entry = *engine.plant.jobs.get(job);
+    let entry = *engine.stations.jobs.get(job);
     let (station, task) = (entry.station(), entry.message.task);
     if let Some(begins_at) = part.begins_at {
         engine.charge_until(task, begins_at.min(now), Part::StationWait);
@@ -159,7 +161,7 @@ pub(in crate::swarm) fn continue_under_lock<P: Ports>(engine: &mut Engine<P>, jo
     locks.free_at.insert(station, ends_at);
     *locks.busy_ns.entry(station).or_default() += engine.settings.window.overlap_ns(begins_at, ends_at);
     *locks.part(job) = Some(SerialPart { begins_at: Some(begins_at), ..part });
-    engine.plant.jobs.visit_mut(job).demand = ends_at - entry.visit.began_at;
+    engine.stations.jobs.visit_mut(job).demand = ends_at - entry.visit.began_at;
     engine.calendar.schedule(ends_at, Event::Served { station, job });
     true
 }

@@ -15,17 +15,17 @@ pub(in crate::swarm) struct Outages {
     speeds: BTreeMap<StationId, f64>,
     /// The agents on the far side of a network partition.
     partitioned: BTreeSet<AgentId>,
-    /// By station of a member: the job that it started last. Empty if no fault hits agents.
+    /// By station of an agent or gate: the job that it started last. Empty if no fault affects agents.
     last_started: Vec<JobId>,
 }
 
 impl Outages {
     /// Returns `None` if there are no faults.
-    pub(in crate::swarm) fn new(laws: &[FaultLaw], member_count: u32) -> Option<Outages> {
+    pub(in crate::swarm) fn new(configs: &[FaultLaw], member_count: u32) -> Option<Outages> {
         let hits_agents =
-            |law: &FaultLaw| matches!(law.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
-        let station_count = if laws.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
-        (!laws.is_empty()).then(|| Outages {
+            |config: &FaultLaw| matches!(config.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
+        let station_count = if configs.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
+        (!configs.is_empty()).then(|| Outages {
             stopped: BTreeMap::new(),
             speeds: BTreeMap::new(),
             partitioned: BTreeSet::new(),

@@ -6,7 +6,7 @@ use ceiling_core::stations::{Admission, JobId, Visit, VisitTable};
 use super::Engine;
 use crate::swarm::runtime::accounting::trace_log;
 use crate::swarm::state::job::Stage;
-use crate::swarm::state::plant::{Load, Plant};
+use crate::swarm::state::stations::{Load, Stations};
 use crate::swarm::{Event, Part, Ports, Recorder, StationId};
 
 impl<P: Ports> Engine<P> {
@@ -14,11 +14,11 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn arrive(&mut self, station: StationId, job: JobId, demand: SimDuration) -> bool {
         let now = self.now();
-        *self.plant.jobs.visit_mut(job) = Visit::arriving(now, demand);
+        *self.stations.jobs.visit_mut(job) = Visit::arriving(now, demand);
         let admission = self.with_load_reported(
             station,
             #[inline(always)]
-            |plant| plant.arrive(now, station, job),
+            |stations| stations.arrive(now, station, job),
         );
         admission == Admission::Begins
     }
@@ -35,7 +35,7 @@ impl<P: Ports> Engine<P> {
     /// Charges the wait that ends when the service of a job starts.
     #[inline(always)]
     pub(in crate::swarm) fn end_wait(&mut self, job: JobId, part: Part) {
-        self.charge(self.plant.jobs.get(job).message.task, part);
+        self.charge(self.stations.jobs.get(job).message.task, part);
     }
 
     /// Starts the service of a job and schedules its end.
@@ -50,17 +50,17 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn occupy(&mut self, job: JobId, demand: SimDuration) -> Option<(SimTime, Event)> {
         let now = self.now();
-        let entry = self.plant.jobs.get(job);
+        let entry = self.stations.jobs.get(job);
         let (station, kind, stage) = (entry.station(), entry.message.kind, entry.stage);
         let demand = self.locks.as_mut().map_or(demand, |locks| locks.parallel_part(job, demand));
         let demand = self.at_current_speed(station, job, demand);
-        if !stage.is_decision() {
+        if !stage.is_execution() {
             self.counters.add_cpu(now, kind, demand);
         }
         self.with_load_reported(
             station,
             #[inline(always)]
-            |plant| plant.begin(now, station, job, demand),
+            |stations| stations.begin(now, station, job, demand),
         )
     }
 
@@ -84,14 +84,14 @@ impl<P: Ports> Engine<P> {
     /// Ends the service of a job at a FIFO station. The core stays taken until [`Engine::free_core`].
     #[inline(always)]
     pub(in crate::swarm) fn depart(&mut self, station: StationId, job: JobId) {
-        self.plant.depart(self.now(), station, job);
+        self.stations.depart(self.now(), station, job);
         self.record_service(station, job);
     }
 
-    /// Ends a service at a processor-sharing station, unless the announcement `epoch` is outdated.
+    /// Ends a service at a processor-sharing station, unless the event's `epoch` is outdated.
     pub(in crate::swarm) fn depart_shared(&mut self, station: StationId, epoch: u32) -> Option<JobId> {
         let now = self.now();
-        let job = self.with_load_reported(station, |plant| plant.depart_shared(now, station, epoch))?;
+        let job = self.with_load_reported(station, |stations| stations.depart_shared(now, station, epoch))?;
         self.record_service(station, job);
         self.schedule_shared(station);
         Some(job)
@@ -99,7 +99,7 @@ impl<P: Ports> Engine<P> {
 
     /// Schedules the next departure from a processor-sharing station.
     pub(in crate::swarm) fn schedule_shared(&mut self, station: StationId) {
-        if let Some((at, event)) = self.plant.next_shared(station) {
+        if let Some((at, event)) = self.stations.next_shared(station) {
             self.calendar.schedule(at, event);
         }
     }
@@ -110,7 +110,7 @@ impl<P: Ports> Engine<P> {
         self.with_load_reported(
             station,
             #[inline(always)]
-            |plant| plant.take_turn(station),
+            |stations| stations.free_core(station),
         )
     }
 
@@ -118,21 +118,21 @@ impl<P: Ports> Engine<P> {
     /// caller must free its core.
     ///
     /// An event or a queue may still refer to the job's slot. The caller then moves the job to a new slot with
-    /// `leave_behind`, and the old slot stays void until that event or queue reaches it.
+    /// `relocate`, and the old slot holds a tombstone until that event or queue reaches it.
     pub(in crate::swarm) fn withdraw(&mut self, station: StationId, job: JobId) -> bool {
-        let entry = self.plant.jobs.get(job);
+        let entry = self.stations.jobs.get(job);
         let was_in_service = entry.visit.is_in_service();
         let part = match (entry.stage, was_in_service) {
-            (Stage::Calling | Stage::Deciding, true) => Part::Decide,
+            (Stage::Calling | Stage::Executing, true) => Part::Decide,
             (Stage::Calling, false) => Part::Provider,
-            (Stage::Deciding, false) => Part::WaitForAgent,
+            (Stage::Executing, false) => Part::WaitForAgent,
             (_, true) => Part::StationService,
             (_, false) => Part::StationWait,
         };
         self.charge(entry.message.task, part);
         match was_in_service {
-            true => self.plant.depart(self.now(), station, job),
-            false => self.plant.leave(self.now(), station, job),
+            true => self.stations.depart(self.now(), station, job),
+            false => self.stations.leave(self.now(), station, job),
         }
         was_in_service
     }
@@ -144,15 +144,15 @@ impl<P: Ports> Engine<P> {
             trace_log::log_service(self, station, job);
         }
         let now = self.now();
-        let entry = self.plant.jobs.get(job);
+        let entry = self.stations.jobs.get(job);
         let (task, visit, stage) = (entry.message.task, entry.visit, entry.stage);
-        if stage == Stage::Deciding && self.is_at_gate(station) {
-            self.recorder.on_gate_served(now, self.plant.gate_index(station), visit.wait());
+        if stage == Stage::Executing && self.is_at_gate(station) {
+            self.recorder.on_gate_served(now, self.stations.gate_index(station), visit.wait());
             return self.charge(task, Part::Human);
         }
-        if stage.is_decision() {
+        if stage.is_execution() {
             match stage {
-                Stage::Deciding => self.recorder.on_minds_changed(now, -1),
+                Stage::Executing => self.recorder.on_minds_changed(now, -1),
                 Stage::Calling => self.recorder.on_call_served(now, visit.wait()),
                 _ => (),
             }
@@ -162,7 +162,7 @@ impl<P: Ports> Engine<P> {
         // At a processor-sharing station, the wait of a job is known only now.
         self.charge_until(task, visit.began_at, Part::StationWait);
         self.charge(task, Part::StationService);
-        if let Some(index) = self.plant.coordinator_index(station) {
+        if let Some(index) = self.stations.coordinator_index(station) {
             self.refresh_context(task);
             self.recorder.on_coordinator_served(now, index, visit.wait(), now - visit.arrived_at);
         }
@@ -170,10 +170,10 @@ impl<P: Ports> Engine<P> {
 
     /// Changes a station, and reports the change of load if it is a coordinator that the recorder watches.
     #[inline(always)]
-    fn with_load_reported<T>(&mut self, station: StationId, change: impl FnOnce(&mut Plant) -> T) -> T {
-        let is_watched = self.recorder.watches_load() && self.plant.coordinator_index(station).is_some();
-        let before = is_watched.then(|| self.plant.load(station));
-        let outcome = change(&mut self.plant);
+    fn with_load_reported<T>(&mut self, station: StationId, change: impl FnOnce(&mut Stations) -> T) -> T {
+        let is_watched = self.recorder.watches_load() && self.stations.coordinator_index(station).is_some();
+        let before = is_watched.then(|| self.stations.load(station));
+        let outcome = change(&mut self.stations);
         if let Some(before) = before {
             self.report_load(station, before);
         }
@@ -182,7 +182,7 @@ impl<P: Ports> Engine<P> {
 
     #[inline(never)]
     fn report_load(&mut self, station: StationId, before: Load) {
-        let after = self.plant.load(station);
+        let after = self.stations.load(station);
         let (busy, waiting) =
             (after.busy_cores - before.busy_cores, after.waiting_count - before.waiting_count);
         if (busy, waiting) != (0, 0) {

@@ -6,8 +6,8 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
 
 use super::Affected;
-use crate::swarm::runtime::decisions::part_of_work;
 use crate::swarm::runtime::engine::{Engine, locks};
+use crate::swarm::runtime::execution::processing_component;
 use crate::swarm::state::job::{Job, Stage};
 use crate::swarm::{Event, Part, Ports, Recorder, StationId};
 
@@ -32,7 +32,7 @@ struct Stop {
 #[derive(Clone, Copy, Debug)]
 struct Interrupted {
     job: JobId,
-    /// At full speed, because the speed at the restart is not known yet.
+    /// The demand at full speed, because the station's speed at the restart is not known yet.
     demand: SimDuration,
 }
 
@@ -53,11 +53,11 @@ impl Stops {
             return;
         }
         run.engine.outages.present().stop(station, keeps_work);
-        if run.decisions.is_provider(station) {
-            return run.decisions.calls.present().fail_all(run.engine);
+        if run.executor.is_provider(station) {
+            return run.executor.calls.present().fail_all(run.engine);
         }
         let now = run.engine.now();
-        if run.engine.plant.pause_shared(now, station, true) {
+        if run.engine.stations.pause_shared(now, station, true) {
             return;
         }
         for job in in_service(run.engine, station) {
@@ -70,7 +70,7 @@ impl Stops {
         if let Some(locks) = &mut run.engine.locks {
             locks.stop(station, now, speed, keeps_work);
         }
-        stop.idle_core_count = run.engine.plant.block(station);
+        stop.idle_core_count = run.engine.stations.block(station);
     }
 
     pub(super) fn restart<P: Ports>(&mut self, run: &mut Affected<'_, P>, station: StationId) {
@@ -81,21 +81,21 @@ impl Stops {
         }
         let stop = self.stations.remove(&station).expect("the station is stopped");
         run.engine.outages.present().restart(station);
-        if run.decisions.is_provider(station) {
+        if run.executor.is_provider(station) {
             return;
         }
         let now = run.engine.now();
-        if run.engine.plant.pause_shared(now, station, false) {
+        if run.engine.stations.pause_shared(now, station, false) {
             return run.engine.schedule_shared(station);
         }
         let speed = run.engine.outages.present().speed(station).unwrap_or(1.0);
         let shift = run.engine.locks.as_mut().and_then(|locks| locks.restart(station, now, speed));
         for entry in stop.interrupted {
             if let Some((locks, shift)) = run.engine.locks.as_mut().zip(shift) {
-                locks.shift_turn(entry.job, shift);
+                locks.shift_acquisition(entry.job, shift);
             }
-            if !stop.keeps_work && run.engine.stage(entry.job) == Stage::Deciding {
-                run.decisions.read_record(run.engine, run.engine.message(entry.job).task);
+            if !stop.keeps_work && run.engine.stage(entry.job) == Stage::Executing {
+                run.executor.read_record(run.engine, run.engine.message(entry.job).task);
             }
             resume(run, station, entry);
         }
@@ -105,38 +105,38 @@ impl Stops {
 
 /// Multiplies the speed of a station by `factor`, also for the jobs in service.
 pub(super) fn change_speed<P: Ports>(run: &mut Affected<'_, P>, station: StationId, factor: f64) {
-    let Affected { engine, decisions, .. } = run;
+    let Affected { engine, executor, .. } = run;
     let outages = engine.outages.present();
     outages.multiply_speed(station, factor);
-    let is_batched = decisions.is_provider(station) && decisions.calls.present().provider().is_batched();
-    if outages.is_stopped(station) || engine.plant.is_shared(station) || is_batched {
+    let is_batched = executor.is_provider(station) && executor.calls.present().provider().is_batched();
+    if outages.is_stopped(station) || engine.stations.is_shared(station) || is_batched {
         return;
     }
     let now = engine.now();
     let shift = engine.locks.as_mut().map(|locks| locks.change_speed(station, now, factor));
-    for former in in_service(engine, station) {
-        let is_of_agent = engine.stage(former) == Stage::Deciding && !engine.is_at_gate(station);
-        if is_of_agent && decisions.is_blocked(engine, former) {
+    for old_slot in in_service(engine, station) {
+        let is_agent_step = engine.stage(old_slot) == Stage::Executing && !engine.is_at_gate(station);
+        if is_agent_step && executor.is_blocked(engine, old_slot) {
             continue;
         }
-        let remaining = engine.plant.interrupt(now, station, former).scaled(1.0 / factor);
-        let job = engine.plant.jobs.leave_behind(former);
-        if is_of_agent {
-            decisions.move_decision(engine, job);
+        let remaining = engine.stations.interrupt(now, station, old_slot).scaled(1.0 / factor);
+        let job = engine.stations.jobs.relocate(old_slot);
+        if is_agent_step {
+            executor.move_execution(engine, job);
         }
         if let Some((locks, shift)) = engine.locks.as_mut().zip(shift) {
-            locks.move_job(former, job, true);
-            locks.shift_turn(job, shift);
+            locks.move_job(old_slot, job, true);
+            locks.shift_acquisition(job, shift);
         }
         // This records the job's new slot. The remaining time is already scaled.
         engine.at_current_speed(station, job, SimDuration::ZERO);
-        let ends_at = engine.plant.go_on(now, station, job, remaining);
+        let ends_at = engine.stations.resume(now, station, job, remaining);
         engine.calendar.schedule(ends_at, Event::Served { station, job });
     }
 }
 
 fn in_service<P: Ports>(engine: &Engine<P>, station: StationId) -> Vec<JobId> {
-    let jobs = &engine.plant.jobs;
+    let jobs = &engine.stations.jobs;
     let is_served =
         |job: &Job| job.stage.is_at_station() && job.station() == station && job.visit.is_in_service();
     let last = engine.outages.get().and_then(|outages| outages.last_started(station));
@@ -149,26 +149,27 @@ fn in_service<P: Ports>(engine: &Engine<P>, station: StationId) -> Vec<JobId> {
 fn interrupt<P: Ports>(
     run: &mut Affected<'_, P>,
     station: StationId,
-    former: JobId,
+    old_slot: JobId,
     keeps_work: bool,
 ) -> Interrupted {
-    let Affected { engine, decisions, .. } = run;
-    let (now, Job { stage, message, visit, .. }) = (engine.now(), *engine.plant.jobs.get(former));
-    let is_of_agent = stage == Stage::Deciding && !engine.is_at_gate(station);
-    let was_blocked = is_of_agent && decisions.is_blocked(engine, former);
-    if is_of_agent {
-        decisions.cancel(engine, former);
+    let Affected { engine, executor, .. } = run;
+    let (now, Job { stage, message, visit, .. }) = (engine.now(), *engine.stations.jobs.get(old_slot));
+    let is_agent_step = stage == Stage::Executing && !engine.is_at_gate(station);
+    let was_blocked = is_agent_step && executor.is_blocked(engine, old_slot);
+    if is_agent_step {
+        executor.cancel(engine, old_slot);
     }
-    locks::charge_lock_wait(engine, former, now);
-    let part = if stage == Stage::Deciding { part_of_work(engine, station) } else { Part::StationService };
+    locks::charge_lock_wait(engine, old_slot, now);
+    let part =
+        if stage == Stage::Executing { processing_component(engine, station) } else { Part::StationService };
     engine.charge(message.task, part);
-    let remaining = engine.plant.interrupt(now, station, former);
+    let remaining = engine.stations.interrupt(now, station, old_slot);
     if !keeps_work {
         engine.recorder.on_redone(now, now - visit.began_at);
     }
-    // No event refers to a blocked decision, so it keeps its slot.
-    let job = if was_blocked { former } else { engine.plant.jobs.leave_behind(former) };
-    let parallel_part = engine.locks.as_mut().and_then(|locks| locks.move_job(former, job, keeps_work));
+    // No event refers to a blocked execution, so it keeps its slot.
+    let job = if was_blocked { old_slot } else { engine.stations.jobs.relocate(old_slot) };
+    let parallel_part = engine.locks.as_mut().and_then(|locks| locks.move_job(old_slot, job, keeps_work));
     let demand = if keeps_work { remaining } else { visit.demand };
     let demand = engine.outages.present().speed(station).map_or(demand, |speed| demand.scaled(speed));
     Interrupted { job, demand: parallel_part.unwrap_or(demand) }
@@ -176,26 +177,26 @@ fn interrupt<P: Ports>(
 
 /// Drops the messages in the queue of a station. Their senders retry.
 fn lose_queued_messages<P: Ports>(run: &mut Affected<'_, P>, station: StationId) {
-    for job in run.engine.plant.waiting(station) {
+    for job in run.engine.stations.waiting(station) {
         if run.engine.stage(job) == Stage::Handling {
             run.engine.withdraw(station, job);
-            let moved = run.engine.plant.jobs.leave_behind(job);
+            let moved = run.engine.stations.jobs.relocate(job);
             run.messaging.back_off(run.engine, moved);
         }
     }
 }
 
 fn resume<P: Ports>(run: &mut Affected<'_, P>, station: StationId, interrupted: Interrupted) {
-    let Affected { engine, decisions, .. } = run;
+    let Affected { engine, executor, .. } = run;
     let Interrupted { job, demand } = interrupted;
-    let (is_decision, task) = (engine.stage(job) == Stage::Deciding, engine.message(job).task);
+    let (is_execution, task) = (engine.stage(job) == Stage::Executing, engine.message(job).task);
     engine.charge(task, Part::Retry);
-    let blocks = is_decision && decisions.blocks_agent(engine, job);
-    let demand = if blocks || (is_decision && engine.is_aborted(task)) { SimDuration::ZERO } else { demand };
+    let blocks = is_execution && executor.blocks_agent(engine, job);
+    let demand = if blocks || (is_execution && engine.is_aborted(task)) { SimDuration::ZERO } else { demand };
     let demand = engine.at_current_speed(station, job, demand);
-    let ends_at = engine.plant.go_on(engine.now(), station, job, demand);
+    let ends_at = engine.stations.resume(engine.now(), station, job, demand);
     match blocks {
-        true => decisions.begin_blocked(engine, job),
+        true => executor.begin_blocked(engine, job),
         false => engine.calendar.schedule(ends_at, Event::Served { station, job }),
     }
 }

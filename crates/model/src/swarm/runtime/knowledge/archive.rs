@@ -1,7 +1,7 @@
-//! Archive: the outcomes that a coordinator remembers.
+//! The archive in which a coordinator stores outcomes.
 //!
-//! They come with results and go out with instructions. What filing and looking up cost is part of the
-//! coordinator's own jobs, as its coordination plane asks for it.
+//! Outcomes arrive with results and are sent out with instructions. The coordination plane adds the CPU time for
+//! storing and looking up to the coordinator's own jobs.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
@@ -10,14 +10,14 @@ use ceiling_outcome::OutcomeIndex;
 
 use crate::swarm::{Packet, TaskId, Work};
 
-/// An archive as a learning plane asks for it.
+/// The configuration of an archive, which the learning plane provides.
 #[derive(Clone, Debug)]
 pub struct ArchiveShape {
-    /// CPU to file an outcome, beyond the handling of its result.
+    /// The CPU time to store an outcome, in addition to handling the result that carries it.
     pub filing: Sampler,
-    /// CPU to look outcomes up for an instruction.
+    /// The CPU time to look up outcomes for an instruction.
     pub look_up: Sampler,
-    /// Outcomes that it holds; the oldest go first.
+    /// The maximum number of outcomes. The oldest is evicted first.
     pub capacity: usize,
 }
 
@@ -25,23 +25,22 @@ pub struct ArchiveShape {
 pub(in crate::swarm) struct Archive {
     pub(super) shape: ArchiveShape,
     pub(super) index: OutcomeIndex<Packet>,
-    /// What each task's result has with it, by the task's place.
-    carried: Vec<Told>,
+    /// By task slot: the packets attached to the task's result.
+    carried: Vec<Emitted>,
 }
 
-/// What an agent tells after a decision.
+/// The packets that an agent publishes after a step.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::swarm) struct Told {
-    /// The outcome that it tried, with what became of that.
-    pub(in crate::swarm) experience: Option<Packet>,
-    /// What it has found out.
-    pub(in crate::swarm) finding: Option<Packet>,
+pub(in crate::swarm) struct Emitted {
+    /// The outcome that the agent tried to reuse, with updated feedback.
+    pub(in crate::swarm) feedback: Option<Packet>,
+    /// The agent's own result.
+    pub(in crate::swarm) own_result: Option<Packet>,
 }
 
-impl Told {
-    /// All of it.
+impl Emitted {
     pub(in crate::swarm) fn packets(&self) -> impl Iterator<Item = &Packet> {
-        self.experience.iter().chain(&self.finding)
+        self.feedback.iter().chain(&self.own_result)
     }
 }
 
@@ -50,25 +49,25 @@ impl Archive {
         Archive { shape, index: OutcomeIndex::new(), carried: Vec::new() }
     }
 
-    /// `task`'s result will have this with it.
-    pub(in crate::swarm) fn attach(&mut self, task: TaskId, told: Told) {
+    /// Attaches packets to the result of `task`.
+    pub(in crate::swarm) fn attach(&mut self, task: TaskId, emitted: Emitted) {
         if self.carried.len() <= task.index() {
-            self.carried.resize(task.index() + 1, Told::default());
+            self.carried.resize(task.index() + 1, Emitted::default());
         }
-        self.carried[task.index()] = told;
+        self.carried[task.index()] = emitted;
     }
 
-    /// What `task`'s result has with it.
+    /// The packets attached to the result of `task`.
     pub(in crate::swarm) fn carried(&self, task: TaskId) -> impl Iterator<Item = &Packet> {
-        self.carried.get(task.index()).into_iter().flat_map(Told::packets)
+        self.carried.get(task.index()).into_iter().flat_map(Emitted::packets)
     }
 
-    /// Whether filing and looking up never cost CPU time.
+    /// Whether storing and looking up outcomes never cost CPU time.
     pub(in crate::swarm) fn is_free(&self) -> bool {
         self.shape.filing.is_zero() && self.shape.look_up.is_zero()
     }
 
-    /// The CPU time to file the outcomes that come with the result of `task`.
+    /// The CPU time to store the outcomes that come with the result of `task`.
     pub(in crate::swarm) fn filing_demand(&self, task: TaskId, work: &Work) -> SimDuration {
         let streams = [Stream::FILING, Stream::SECOND_FILING].into_iter().take(self.carried(task).count());
         streams.fold(SimDuration::ZERO, |sum, stream| sum + self.shape.filing.duration(stream.draw(work.key)))
@@ -82,8 +81,8 @@ impl Archive {
         }
     }
 
-    /// Takes what `task`'s result had with it.
-    pub(in crate::swarm) fn detach(&mut self, task: TaskId) -> Told {
-        self.carried.get_mut(task.index()).map_or_else(Told::default, std::mem::take)
+    /// Removes and returns the packets attached to the result of `task`.
+    pub(in crate::swarm) fn detach(&mut self, task: TaskId) -> Emitted {
+        self.carried.get_mut(task.index()).map_or_else(Emitted::default, std::mem::take)
     }
 }

@@ -1,7 +1,7 @@
-//! Fingerprints: a few bits of each packet in each memory, which are searched in place of the packets.
+//! A compact search index over the packets in the agents' memories.
 //!
-//! The memories of a large swarm do not fit into any cache. A search reads 2 or 4 bytes for each packet here instead of 40,
-//! and then only the packets that may be the ones it looks for.
+//! The memories of many agents do not fit into a CPU cache. A search reads a fingerprint of 2 or 4 bytes for each
+//! packet instead of all 40 bytes, and then reads only the packets that may match.
 
 use ceiling_core::kernel::prefetch_whole;
 use ceiling_core::random::mixed;
@@ -10,19 +10,20 @@ use multiversion::multiversion;
 
 use crate::swarm::{AgentId, Packet};
 
-/// By agent and slot. The slots of an agent are a ring buffer, filled as its memory is: first in, first out.
+/// The fingerprints, by agent and slot. An agent's slots are a ring buffer that evicts in FIFO order, as its memory
+/// does.
 pub(super) struct Fingerprints {
     /// A hash of the packet's number.
     hashes: Vec<u16>,
-    /// The lower half of its signature.
-    halves: Vec<u32>,
-    /// By agent, the slot that is filled next.
+    /// The lower 32 bits of the packet's signature.
+    signature_bits: Vec<u32>,
+    /// By agent: the slot that is written next.
     next_slots: Vec<u32>,
-    /// Packets that a memory holds.
+    /// The number of packets that one memory holds.
     capacity: usize,
 }
 
-/// Slots that are compared without a branch, so that the compiler compares several at once.
+/// The number of slots that are compared without branching, so that the compiler can vectorize the comparison.
 const BLOCK: usize = 32;
 
 impl Fingerprints {
@@ -30,50 +31,59 @@ impl Fingerprints {
         let slot_count = agent_count * capacity;
         Fingerprints {
             hashes: vec![0; slot_count],
-            halves: vec![0; slot_count],
+            signature_bits: vec![0; slot_count],
             next_slots: vec![0; agent_count],
             capacity,
         }
     }
 
-    /// `agent` keeps one more packet.
+    /// Adds the fingerprint of a packet that `agent` stores.
     pub(super) fn note(&mut self, agent: AgentId, packet: &Packet) {
         let next = &mut self.next_slots[agent.index()];
         let slot = agent.index() * self.capacity + *next as usize;
-        (self.hashes[slot], self.halves[slot]) = (hash(packet.number()), packet.signature().bits() as u32);
+        (self.hashes[slot], self.signature_bits[slot]) =
+            (hash(packet.number()), packet.signature().bits() as u32);
         *next = if *next as usize + 1 == self.capacity { 0 } else { *next + 1 };
     }
 
-    /// The places, counted from the oldest of the `count` packets of `agent`, at which one with this number may be.
+    /// The positions at which the packet with this `number` may be, among the `count` packets of `agent`. Position 0 is
+    /// the oldest.
     #[inline]
-    pub(super) fn places_of(&self, agent: AgentId, count: usize, number: u64) -> impl Iterator<Item = usize> {
+    pub(super) fn positions_of(
+        &self,
+        agent: AgentId,
+        count: usize,
+        number: u64,
+    ) -> impl Iterator<Item = usize> {
         let hashes = &self.hashes[agent.index() * self.capacity..][..count];
-        self.places(agent, count, move |from| first_equal(hashes, from, hash(number)))
+        self.positions(agent, count, move |from| first_equal(hashes, from, hash(number)))
     }
 
-    /// The same for packets whose signatures may differ from this one in at most `distance_max` bits.
+    /// The positions of the packets whose signatures may be within `distance_max` bits of `signature`.
     #[inline]
-    pub(super) fn places_near(
+    pub(super) fn positions_near(
         &self,
         agent: AgentId,
         count: usize,
         signature: Signature,
         distance_max: u32,
     ) -> impl Iterator<Item = usize> {
-        let halves = &self.halves[agent.index() * self.capacity..][..count];
-        self.places(agent, count, move |from| first_near(halves, from, signature.bits() as u32, distance_max))
+        let signature_bits = &self.signature_bits[agent.index() * self.capacity..][..count];
+        self.positions(agent, count, move |from| {
+            first_near(signature_bits, from, signature.bits() as u32, distance_max)
+        })
     }
 
-    /// Hints that a packet will be looked for and noted soon.
+    /// Hints that the fingerprints of `agent` will be searched and written soon.
     pub(super) fn prefetch(&self, agent: AgentId) {
         let start = agent.index() * self.capacity;
         prefetch_whole(&self.hashes[start..][..self.capacity.min(8 * BLOCK)]);
-        prefetch_whole(&self.halves[start + self.next_slots[agent.index()] as usize]);
+        prefetch_whole(&self.signature_bits[start + self.next_slots[agent.index()] as usize]);
     }
 
-    /// The places of the slots that `first_from` finds one after the other.
+    /// Calls `first_from` repeatedly to find all matching slots, and converts each slot to a position in order of age.
     #[inline]
-    fn places(
+    fn positions(
         &self,
         agent: AgentId,
         count: usize,
@@ -106,6 +116,6 @@ fn first_equal(hashes: &[u16], from: usize, hash: u16) -> Option<usize> {
 }
 
 #[multiversion(targets("x86_64+avx2+popcnt"))]
-fn first_near(halves: &[u32], from: usize, half: u32, distance_max: u32) -> Option<usize> {
-    Some(from + halves[from..].iter().position(|other| (other ^ half).count_ones() <= distance_max)?)
+fn first_near(signature_bits: &[u32], from: usize, bits: u32, distance_max: u32) -> Option<usize> {
+    Some(from + signature_bits[from..].iter().position(|other| (other ^ bits).count_ones() <= distance_max)?)
 }

@@ -1,25 +1,25 @@
-//! How outcomes enter an agent's memory, and which outcomes a decision emits.
+//! How outcomes enter an agent's memory, and which outcomes an agent publishes after a step.
 
 use ceiling_outcome::{Absorbed, Outcome, Policy, Signature};
 
-use super::archive::{Archive, Told};
+use super::archive::{Archive, Emitted};
 use super::{Decision, Knowledge};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{AgentId, ArchiveShape, Filed, KnowledgeLaw, Packet, Ports, Recorder, TaskId, Workload};
 
 impl Knowledge {
-    pub(in crate::swarm) fn law(&self) -> &KnowledgeLaw {
-        &self.law
+    pub(in crate::swarm) fn config(&self) -> &KnowledgeLaw {
+        &self.config
     }
 
-    /// Offers a packet for the next decision of `task`.
+    /// Offers a packet for the next execution of `task`.
     pub(in crate::swarm) fn offer<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         task: TaskId,
         packet: &Packet,
     ) {
-        let (now_ns, policy) = (engine.now().as_ns(), self.law.policy);
+        let (now_ns, policy) = (engine.now().as_ns(), self.config.policy);
         let task = engine.tasks.get_mut(task);
         if let Some(score) = policy.score(packet, task.work.problem.signature, now_ns) {
             self.offers_mut(task).offer(score, packet, policy.top_k);
@@ -36,13 +36,13 @@ impl Knowledge {
     ) {
         let state = engine.tasks.get_mut(task);
         if let Some(views) = self.views.as_mut().filter(|_| state.work.problem.is_some()) {
-            views.look(agent, task.index(), state);
+            views.apply(agent, task.index(), state);
         }
     }
 
-    /// The centre of a field of interest under the agent's current view.
-    pub(in crate::swarm) fn field_in_view(&self, agent: AgentId, centre: Signature) -> Signature {
-        self.views.as_ref().map_or(centre, |views| views.field(agent, centre))
+    /// The center of a field of interest under the agent's current view.
+    pub(in crate::swarm) fn field_in_view(&self, agent: AgentId, center: Signature) -> Signature {
+        self.views.as_ref().map_or(center, |views| views.field(agent, center))
     }
 
     /// Stores a packet that has reached `agent`. Returns whether the packet or its feedback was new.
@@ -70,40 +70,40 @@ impl Knowledge {
         }
     }
 
-    /// Records the result of a decision, and stores it in the agent's memory. Returns the packets that the agent emits.
+    /// Records the result of a step, and stores it in the agent's memory. Returns the packets that the agent publishes.
     #[inline]
     pub(in crate::swarm) fn conclude<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         agent: AgentId,
         task: TaskId,
-    ) -> Told {
+    ) -> Emitted {
         let (now, is_aborted) = (engine.now(), engine.is_aborted(task));
         let state = engine.tasks.get_mut(task);
         if !state.work.problem.is_some() {
-            return Told::default();
+            return Emitted::default();
         }
         if is_aborted {
             self.forget(state);
-            return Told::default();
+            return Emitted::default();
         }
-        let decision = self.decided(state);
-        state.spend_tokens(&decision, self.law.reuse_output_tokens);
+        let decision = self.finish(state);
+        state.spend_tokens(&decision, self.config.reuse_output_tokens);
         engine.recorder.on_decided(now, agent, state, &decision);
         if let Some(log) = engine.latency.trace() {
             log.note_decided(now, agent, state, &decision);
         }
-        let experience = self.feedback(engine, agent, &decision);
-        let told = Told { experience, finding: self.finding(engine, agent, task, &decision) };
+        let feedback = self.feedback(engine, agent, &decision);
+        let emitted = Emitted { feedback, own_result: self.own_result(engine, agent, task, &decision) };
         self.update_view(engine, agent, task, &decision);
-        if let Some(archive) = self.archive.as_mut().filter(|_| told.packets().next().is_some()) {
-            archive.attach(task, told);
+        if let Some(archive) = self.archive.as_mut().filter(|_| emitted.packets().next().is_some()) {
+            archive.attach(task, emitted);
         }
-        told
+        emitted
     }
 
-    pub(in crate::swarm) fn open_archive(&mut self, shape: ArchiveShape) {
-        self.archive = Some(Archive::new(shape));
+    pub(in crate::swarm) fn open_archive(&mut self, config: ArchiveShape) {
+        self.archive = Some(Archive::new(config));
     }
 
     #[inline]
@@ -111,10 +111,10 @@ impl Knowledge {
         self.archive.as_ref()
     }
 
-    /// Files the packets that came with the result of `task` in the archive.
+    /// Stores the packets that came with the result of `task` in the archive.
     pub(in crate::swarm) fn file<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
         let Some(archive) = &mut self.archive else { return };
-        let policy = Policy { capacity: archive.shape.capacity, ..self.law.policy };
+        let policy = Policy { capacity: archive.shape.capacity, ..self.config.policy };
         let (mut retained, mut discarded) = (0, 0);
         for packet in archive.detach(task).packets() {
             let filed = Filed::into_index(&mut archive.index, *packet, &policy);
@@ -130,7 +130,7 @@ impl Knowledge {
         if let Some(agent) = engine.tasks.get(task).agent() {
             self.apply_view(engine, agent, task);
         }
-        let (now_ns, policy) = (engine.now().as_ns(), self.law.policy);
+        let (now_ns, policy) = (engine.now().as_ns(), self.config.policy);
         let state = engine.tasks.get_mut(task);
         let problem = state.work.problem;
         let Some(archive) = self.archive.take_if(|_| problem.is_some()) else { return 0 };
@@ -155,7 +155,7 @@ impl Knowledge {
         if !packet.record().is_empty() && self.memories.update(agent, packet) {
             return true;
         }
-        match self.memories.absorb(agent, *packet, &self.law.policy) {
+        match self.memories.absorb(agent, *packet, &self.config.policy) {
             Absorbed::Copy => {
                 engine.recorder.on_copy(engine.now());
                 return false;
@@ -176,15 +176,15 @@ impl Knowledge {
         agent: AgentId,
         decision: &Decision,
     ) -> Option<Packet> {
-        let tried = decision.reused.as_ref().filter(|_| self.law.has_feedback)?;
-        let packet = self.experience(agent, tried, !decision.has_failed);
+        let tried = decision.reused.as_ref().filter(|_| self.config.has_feedback)?;
+        let packet = self.with_reuse_result(agent, tried, !decision.has_failed);
         self.store(engine, agent, &packet);
-        // A deceiver has published another answer under this packet's number.
+        // A lying agent has published a different answer under this packet's number, so it publishes no feedback on it.
         (packet.originator() != agent || !self.deceives(agent)).then_some(packet)
     }
 
-    /// The packet that publishes a decision, if the agent emits one.
-    fn finding<P: Ports>(
+    /// The packet with the agent's own result, if the agent publishes one.
+    fn own_result<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         agent: AgentId,
@@ -194,7 +194,7 @@ impl Knowledge {
         let (now, state) = (engine.now(), engine.tasks.get(task));
         let (answer, confidence) = decision.told?;
         let packet = self.packet(state, answer, confidence, now);
-        // A deceiver remembers its true result.
+        // A lying agent stores its true result, not the published one.
         let is_honest = (answer, confidence) == (decision.answer, decision.confidence);
         let believed =
             if is_honest { packet } else { self.packet(state, decision.answer, decision.confidence, now) };
@@ -204,7 +204,7 @@ impl Knowledge {
         Some(packet)
     }
 
-    /// Lets `agent` reconsider its definition of similarity and its network after a decision.
+    /// Lets `agent` reconsider its definition of similarity and its network after a step.
     fn update_view<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,

@@ -1,9 +1,8 @@
-//! Views: how agents see problems, where similarity has several definitions or agents are in several networks.
+//! How agents see problems when there are several definitions of similarity or several networks.
 //!
-//! The signature that an agent works with is the true one, changed by the noise of its reading and by a mask of its
-//! definition and network. Masks make signatures of different views as unlike as those of problems that have nothing to
-//! do with each other. So each view has packets, buckets and subscriptions of its own under every learning plane, and no
-//! plane needs code for it.
+//! An agent works with the true signature XOR its own reading noise XOR a mask for its definition and network. The
+//! masks make signatures from different views as dissimilar as those of unrelated problems. Each view therefore has its
+//! own packets, buckets and subscriptions under every learning plane, and the planes need no code for views.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Address, Purpose, mixed};
@@ -13,87 +12,89 @@ use crate::swarm::networks::Networks;
 use crate::swarm::similarity::{Likeness, Similarity};
 use crate::swarm::{AgentId, KnowledgeLaw, Packet, Task, Verification};
 
-/// How an agent sees a problem. While both are zero nobody has looked at it, or all see it as it is.
+/// The definition of similarity and the network under which an agent sees a problem. Both fields are zero if no view
+/// has been applied, or if the scenario has no views.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct View {
-    /// By which definition of similarity, counted from 1; 0 where there are none to choose from.
+    /// The definition of similarity, counted from 1; 0 if there is no choice of definitions.
     pub definition: u8,
-    /// As a member of which network, counted from 1; 0 where there are none.
+    /// The network, counted from 1; 0 if there are no networks.
     pub network: u8,
 }
 
-/// How agents see problems.
+/// The views of all agents.
 #[derive(Debug)]
 pub(in crate::swarm) struct Views {
     pub(in crate::swarm) similarity: Option<Similarity>,
     pub(in crate::swarm) networks: Option<Networks>,
-    /// By the task's place, the true signature of its problem and who has looked at it last.
-    looks: Vec<(Signature, AgentId)>,
+    /// By task slot: the true signature of the task's problem, and the agent whose view was applied last.
+    true_signatures: Vec<(Signature, AgentId)>,
 }
 
-/// The key of masks.
-const MASK: u64 = 0x6d61_736b_7669_6577;
+/// The hash key from which the masks are derived.
+const MASK_KEY: u64 = 0x6d61_736b_7669_6577;
 
 impl Views {
-    /// `None` if all see problems alike.
-    pub(in crate::swarm) fn of(law: &KnowledgeLaw, agent_count: usize, seed: u64) -> Option<Self> {
-        let similarity = law.similarity.clone().map(|law| Similarity::new(law, agent_count));
+    /// Returns `None` if all agents have the same view.
+    pub(in crate::swarm) fn of(config: &KnowledgeLaw, agent_count: usize, seed: u64) -> Option<Self> {
+        let similarity = config.similarity.clone().map(|config| Similarity::new(config, agent_count));
         let key = Address { seed, purpose: Purpose::Network, entity: 0, index: 0 }.block().draw(0);
-        let networks = law.networks.clone().map(|law| Networks::new(law, agent_count, key));
+        let networks = config.networks.clone().map(|config| Networks::new(config, agent_count, key));
         (similarity.is_some() || networks.is_some()).then_some(Views {
             similarity,
             networks,
-            looks: Vec::new(),
+            true_signatures: Vec::new(),
         })
     }
 
-    /// `agent` looks at the problem of the task at `place`. Another may have looked before, whose work it does again.
-    pub(in crate::swarm) fn look(&mut self, agent: AgentId, place: usize, task: &mut Task) {
-        if self.looks.len() <= place {
-            self.looks.resize(place + 1, (Signature::default(), agent));
+    /// Applies the view of `agent` to the task in `slot`. If the task is being redone, this replaces the view of the
+    /// previous agent.
+    pub(in crate::swarm) fn apply(&mut self, agent: AgentId, slot: usize, task: &mut Task) {
+        if self.true_signatures.len() <= slot {
+            self.true_signatures.resize(slot + 1, (Signature::default(), agent));
         }
-        let truth = match (task.view() == View::default(), self.looks[place]) {
+        let true_signature = match (task.view() == View::default(), self.true_signatures[slot]) {
             (true, _) => task.work.problem.signature,
-            (false, (_, looker)) if looker == agent => return,
-            (false, (truth, _)) => truth,
+            (false, (_, last_agent)) if last_agent == agent => return,
+            (false, (true_signature, _)) => true_signature,
         };
-        self.looks[place] = (truth, agent);
+        self.true_signatures[slot] = (true_signature, agent);
         let choose = |similarity: &Similarity| similarity.choose(agent, task.work.key) + 1;
         let view = View {
             definition: self.similarity.as_ref().map_or(0, choose),
             network: self.networks.as_ref().map_or(0, |networks| networks.of(agent) + 1),
         };
-        let change = self.change(view, agent, task.work.problem.id);
-        task.see(view, Signature::from_bits(truth.bits() ^ change));
+        let distortion = self.distortion(view, agent, task.work.problem.id);
+        task.set_view(view, Signature::from_bits(true_signature.bits() ^ distortion));
     }
 
-    /// A field of interest as `agent` sees it now: by the definition that has served it best, in its network.
-    pub(in crate::swarm) fn field(&self, agent: AgentId, centre: Signature) -> Signature {
+    /// The center of a field of interest under the preferred definition and the current network of `agent`.
+    pub(in crate::swarm) fn field(&self, agent: AgentId, center: Signature) -> Signature {
         let view = View {
             definition: self.similarity.as_ref().map_or(0, |similarity| similarity.best(agent) + 1),
             network: self.networks.as_ref().map_or(0, |networks| networks.of(agent) + 1),
         };
-        Signature::from_bits(centre.bits() ^ mask(view))
+        Signature::from_bits(center.bits() ^ mask(view))
     }
 
-    /// The bits in which `agent` sees a problem otherwise than it is.
-    fn change(&self, view: View, agent: AgentId, problem: u64) -> u64 {
+    /// The bits in which the signature that `agent` sees differs from the true one.
+    fn distortion(&self, view: View, agent: AgentId, problem: u64) -> u64 {
         let similarity = self.similarity.as_ref().filter(|_| view != View::default());
         let noise = |similarity: &Similarity| similarity.noise(view.definition - 1, agent, problem);
         mask(view) ^ similarity.map_or(0, noise)
     }
 
-    /// How much the outcome that `packet` tells of has to do with `task`, in truth.
+    /// The true similarity between the problems of `packet` and `task`, with the effects of both views removed.
     pub(in crate::swarm) fn likeness(views: Option<&Views>, packet: &Packet, task: &Task) -> Likeness {
         let Some(views) = views else {
             let similarity = packet.signature().similarity(task.work.problem.signature);
             return Likeness { similarity, works_ratio: 1.0 };
         };
-        let agent = task.agent().expect("a task is decided by the agent that it was given to");
+        let agent = task.agent().expect("a task is assigned before it is executed");
         let seen =
             [(packet.view(), packet.originator(), packet.problem()), (task.view(), agent, task.work.problem)];
         let [found, own] = seen.map(|(view, agent, problem)| {
-            Signature::from_bits(problem.signature.bits() ^ views.change(view, agent, problem.id))
+            Signature::from_bits(problem.signature.bits() ^ views.distortion(view, agent, problem.id))
         });
         Likeness {
             similarity: found.similarity(own),
@@ -101,7 +102,7 @@ impl Views {
         }
     }
 
-    /// The agent of `task` begins to decide it. Returns what its network's rules add.
+    /// Records that the agent of `task` starts a step. Returns the time that its network's rules add.
     pub(in crate::swarm) fn begin(&mut self, task: &Task, now: SimTime) -> SimDuration {
         let (Some(networks), Some(agent)) = (&mut self.networks, task.agent()) else {
             return SimDuration::ZERO;
@@ -110,7 +111,7 @@ impl Views {
         networks.rules(task.view().network - 1).toll
     }
 
-    /// What is done about wrong outcomes that seem to work: where there are no networks, as `common` says.
+    /// The verification of the task's network, or `common` if there are no networks.
     pub(in crate::swarm) fn verification(
         &self,
         task: &Task,
@@ -120,10 +121,10 @@ impl Views {
     }
 }
 
-/// The bits in which all signatures of a view differ from the true ones.
+/// The bits that a view flips in every signature.
 fn mask(view: View) -> u64 {
     match view == View::default() {
         true => 0,
-        false => mixed(MASK, u64::from(view.definition) << 8 | u64::from(view.network)),
+        false => mixed(MASK_KEY, u64::from(view.definition) << 8 | u64::from(view.network)),
     }
 }

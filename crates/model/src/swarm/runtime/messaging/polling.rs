@@ -12,12 +12,12 @@ use crate::swarm::{AgentId, Message, Part, PollEnd, Ports, Tag, TaskId};
 /// A completed step whose successor has not been notified.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct Unseen {
-    /// The next step. Its account ends when the previous step was done.
+    /// The task of the next step. Its latency has been charged up to the end of the previous step.
     pub(in crate::swarm) task: TaskId,
     /// The agent that did the previous step.
     pub(in crate::swarm) asked: AgentId,
     pub(in crate::swarm) topic: Tag,
-    /// The context that the reply has to carry.
+    /// The bytes of context that the reply has to carry.
     pub(in crate::swarm) context_bytes: u32,
 }
 
@@ -103,7 +103,7 @@ fn reports<P: Ports>(engine: &Engine<P>, span: &PollSpan, result: &Unseen) -> bo
 }
 
 fn charge_span<P: Ports>(engine: &mut Engine<P>, span: &PollSpan, task: TaskId) {
-    for (until, part) in std::iter::once((span.sent_at, Part::PollGap)).chain(span.stops()) {
+    for (until, part) in std::iter::once((span.sent_at, Part::PollGap)).chain(span.segments()) {
         engine.latency.charge_task_only(&mut engine.tasks, task, until, part);
     }
 }

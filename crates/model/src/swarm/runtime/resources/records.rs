@@ -9,8 +9,8 @@
 //! meanwhile, either that update is lost, or the conflict is detected and the step is repeated with a new duration. The
 //! record is drawn from the workflow's key, so all steps of a workflow update the same one.
 //!
-//! If newer work cancels waiting work, a workflow is overtaken when another is released for the same record before any
-//! of its steps has started. The messages that read and write a record are not modelled.
+//! If newer work cancels waiting work, a workflow is overtaken when another arrives for the same record before any of
+//! its steps has started. The messages that read and write a record are not modeled.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimTime;
@@ -35,14 +35,14 @@ pub struct RecordLaw {
 
 /// The records of a run. Records of all kinds are numbered consecutively.
 pub(in crate::swarm) struct Records {
-    laws: Vec<RecordLaw>,
+    configs: Vec<RecordLaw>,
     /// By step: the kind that it updates.
     updates: Vec<Option<u16>>,
     /// By kind: the number of its first record.
     offsets: Vec<usize>,
     /// By record: the number of writes.
     versions: Vec<u32>,
-    /// By task slot.
+    /// By task slot: the version that the task has read, and when.
     reads: Vec<Read>,
     /// By kind: the time in the window between read and write, of the updates that were written.
     updating_ns: Vec<u128>,
@@ -56,7 +56,7 @@ struct Read {
     at: SimTime,
 }
 
-/// A workflow of which no step has started.
+/// A workflow that has not started any step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Waiting {
     Task(TaskId),
@@ -72,25 +72,26 @@ impl Waiting {
 
 impl Records {
     /// Returns `None` if there are no records.
-    pub(in crate::swarm) fn new(laws: Vec<RecordLaw>, held: &HeldResources) -> Option<Self> {
-        if laws.is_empty() {
+    pub(in crate::swarm) fn new(configs: Vec<RecordLaw>, held: &HeldResources) -> Option<Self> {
+        if configs.is_empty() {
             return None;
         }
         let mut record_count = 0;
         let mut offsets = Vec::new();
-        for law in &laws {
+        for config in &configs {
             offsets.push(record_count);
-            record_count += law.count as usize;
+            record_count += config.count as usize;
         }
-        let waiting_count = if laws.iter().any(|law| law.cancels_waiting) { record_count } else { 0 };
+        let waiting_count =
+            if configs.iter().any(|config| config.cancels_waiting) { record_count } else { 0 };
         Some(Records {
             updates: held.needs.iter().map(|needs| needs.updates).collect(),
             offsets,
             versions: vec![0; record_count],
             reads: Vec::new(),
-            updating_ns: vec![0; laws.len()],
+            updating_ns: vec![0; configs.len()],
             waiting: vec![None; waiting_count],
-            laws,
+            configs,
         })
     }
 
@@ -119,7 +120,7 @@ impl Records {
         let (now, record) = (engine.now(), self.record(kind, engine.workflow_key(task)));
         let read = self.reads[task.index()];
         let has_changed = self.versions[record] != read.version;
-        if has_changed && self.laws[usize::from(kind)].notices_conflicts {
+        if has_changed && self.configs[usize::from(kind)].notices_conflicts {
             engine.recorder.on_conflict(now);
             return false;
         }
@@ -134,8 +135,8 @@ impl Records {
         for record in self.contested(engine.workflow_key(task)) {
             match self.waiting[record].replace(Waiting::of(engine, task)) {
                 Some(Waiting::Task(older)) => engine.abort(older, Fate::Overtaken),
-                Some(Waiting::Steps(older)) if engine.workflows.fate(older) == Fate::Open => {
-                    engine.workflows.doom(older, Fate::Overtaken);
+                Some(Waiting::Steps(older)) if engine.workflows.status(older) == Fate::Open => {
+                    engine.workflows.abort(older, Fate::Overtaken);
                 }
                 _ => (),
             }
@@ -154,14 +155,14 @@ impl Records {
     }
 
     fn record(&self, kind: u16, workflow_key: u64) -> usize {
-        let word = Stream::RECORD.draw_at(workflow_key, kind);
-        self.offsets[usize::from(kind)] + below(word, self.laws[usize::from(kind)].count.into()) as usize
+        let draw = Stream::RECORD.draw_at(workflow_key, kind);
+        self.offsets[usize::from(kind)] + below(draw, self.configs[usize::from(kind)].count.into()) as usize
     }
 
     /// The records of a workflow for which newer work cancels waiting work.
     fn contested(&self, workflow_key: u64) -> Vec<usize> {
-        let kinds = (0..self.laws.len() as u16).filter(|kind| {
-            self.laws[usize::from(*kind)].cancels_waiting && self.updates.contains(&Some(*kind))
+        let kinds = (0..self.configs.len() as u16).filter(|kind| {
+            self.configs[usize::from(*kind)].cancels_waiting && self.updates.contains(&Some(*kind))
         });
         kinds.map(|kind| self.record(kind, workflow_key)).collect()
     }

@@ -6,9 +6,10 @@
 //! carried:      the messages that hand the work on grow with its history
 //! ```
 //!
-//! An agent looks back before it queues the step, and is free for other work meanwhile. It asks for every ancestor
-//! step that is done by then, except those that it did itself. Each parallel question is a job at the sender. A question
-//! is handled and answered in one job. With serial questions, the handling of an answer includes the next question.
+//! An agent looks back before it queues the step, and is free for other work meanwhile. It requests the context of
+//! every ancestor step that is done by then, except those that it did itself. Each parallel request is a job at the
+//! sender. A request is handled and answered in one job. With serial requests, the handling of an answer includes
+//! sending the next request.
 //!
 //! If no step looks back, no context is carried either. Otherwise every step adds to it. Context that steps look back
 //! at is retained until the workflow ends. Each plane decides how much of a carried context it retains.
@@ -21,28 +22,28 @@ use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::messaging::Messaging;
 use crate::swarm::{Costs, Kind, Message, Party, Ports, Recorder, StepSet, Tag, TaskId};
 
-/// How a step comes to know what the steps before it have left.
+/// How a step gets the context that earlier steps have produced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ContextFlow {
-    /// It asks whoever did them.
+    /// The step requests the context from the agents that executed the earlier steps.
     LookBack,
-    /// The messages that lead to it bring it along.
+    /// The messages that hand the work on carry the context with them.
     Carried,
 }
 
-/// In which order a step that looks back asks.
+/// The order in which a step requests the context of earlier steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum LookBack {
-    /// All at the same time.
+    /// All requests are sent at once.
     Parallel,
-    /// One when the one before has answered, in the order of the steps.
+    /// Each request is sent when the previous one has been answered, in the order of the steps.
     Serial,
 }
 
 impl ContextFlow {
-    /// Its name, as it is written.
+    /// The name in scenario files.
     pub fn name(self) -> &'static str {
         match self {
             ContextFlow::LookBack => "look_back",
@@ -52,18 +53,19 @@ impl ContextFlow {
 }
 
 impl Kind {
-    /// A question for the context of a step.
+    /// A request for the context of a step.
     const LOOK_BACK: Kind = Kind(14);
-    /// The answer.
+    /// The answer to such a request.
     const CONTEXT: Kind = Kind(15);
 
-    /// The kinds that are a fabric's own, with their names: the last of those before the learning planes.
+    /// The message kinds that the fabric itself sends, with their names. They come just before the kinds of the
+    /// learning plane.
     pub const OF_CONTEXT: [(&'static str, Kind); 2] =
         [("look_back", Kind::LOOK_BACK), ("context", Kind::CONTEXT)];
 
-    /// Whether a step that looks back sends it, or is answered with it.
+    /// Whether this is a look-back request or its answer.
     #[inline]
-    pub(crate) fn is_of_context(self) -> bool {
+    pub(crate) fn is_look_back(self) -> bool {
         self == Kind::LOOK_BACK || self == Kind::CONTEXT
     }
 }
@@ -117,7 +119,8 @@ impl StepContext {
         }
     }
 
-    /// Sends the first or all questions for the context of `task`. Returns whether there are any.
+    /// Sends the look-back requests of `task`: the first if they are serial, and otherwise all. Returns whether there
+    /// are any.
     #[inline]
     pub(in crate::swarm) fn look_back<P: Ports>(
         self,
@@ -128,7 +131,7 @@ impl StepContext {
         if !engine.has_steps() || self.flow != Some(ContextFlow::LookBack) {
             return false;
         }
-        let steps = &engine.workflows.blueprint().steps;
+        let steps = &engine.workflows.graph().steps;
         let order = engine.tasks.get(task).step().and_then(|step| steps[usize::from(step)].look_back);
         let Some(order) = order else { return false };
         let mut next = next_to_ask(engine, task, None);
@@ -138,7 +141,7 @@ impl StepContext {
                 LookBack::Parallel => engine.latency.fork(&mut engine.tasks, task, engine.calendar.now()),
                 LookBack::Serial => task,
             };
-            messaging.send(engine, question(engine, task, account, step), SimDuration::ZERO);
+            messaging.send(engine, request(engine, task, account, step), SimDuration::ZERO);
             next = next_to_ask(engine, task, Some(step)).filter(|_| order == LookBack::Parallel);
         }
         asks
@@ -146,7 +149,7 @@ impl StepContext {
 
     #[inline]
     fn uses<P: Ports>(self, engine: &Engine<P>, flow: ContextFlow) -> bool {
-        engine.has_steps() && self.flow == Some(flow) && engine.workflows.blueprint().looks_back()
+        engine.has_steps() && self.flow == Some(flow) && engine.workflows.graph().looks_back()
     }
 }
 
@@ -154,11 +157,11 @@ impl StepContext {
 pub(in crate::swarm) fn retain_for_workflow<P: Ports>(engine: &mut Engine<P>, task: TaskId, bytes: u32) {
     if bytes > 0 {
         engine.retain(bytes);
-        engine.workflows.keep(engine.tasks.get(task).workflow, bytes);
+        engine.workflows.retain(engine.tasks.get(task).workflow, bytes);
     }
 }
 
-/// The CPU time to handle a question or an answer, including the message that is sent in response.
+/// The CPU time to handle a request or an answer, including the message that is sent in response.
 pub(in crate::swarm) fn demand<P: Ports>(
     engine: &Engine<P>,
     costs: &Costs,
@@ -166,13 +169,13 @@ pub(in crate::swarm) fn demand<P: Ports>(
 ) -> SimDuration {
     let response_bytes = match message.kind {
         Kind::LOOK_BACK => Some(bytes_of(engine, message.tag.0 as u16)),
-        _ => next_question(engine, message).map(|next| next.bytes),
+        _ => next_request(engine, message).map(|next| next.bytes),
     };
     let sending = response_bytes.map_or(SimDuration::ZERO, |bytes| costs.sending(costs.send, bytes));
     costs.handling(costs.handle, message.bytes) + sending
 }
 
-/// Answers a question, or continues the task that has received an answer.
+/// Answers a request, or continues the task that has received an answer.
 pub(in crate::swarm) fn on_handled<P: Ports>(
     engine: &mut Engine<P>,
     messaging: &mut Messaging,
@@ -184,7 +187,7 @@ pub(in crate::swarm) fn on_handled<P: Ports>(
         let Party::Station(asker) = message.from else { unreachable!("only agents look back") };
         let (from, bytes) = (Party::Station(message.to), bytes_of(engine, message.tag.0 as u16));
         messaging.send_at_once(engine, Message { from, to: asker, bytes, kind: Kind::CONTEXT, ..message });
-    } else if let Some(next) = next_question(engine, &message) {
+    } else if let Some(next) = next_request(engine, &message) {
         messaging.send_at_once(engine, next);
     } else if !message.task.is_branch() || engine.latency.join(&mut engine.tasks, message.task) {
         engine.pending.with_context.push_back(task);
@@ -192,7 +195,7 @@ pub(in crate::swarm) fn on_handled<P: Ports>(
 }
 
 fn bytes_of<P: Ports>(engine: &Engine<P>, step: u16) -> u32 {
-    engine.workflows.blueprint().steps[usize::from(step)].context_bytes
+    engine.workflows.graph().steps[usize::from(step)].context_bytes
 }
 
 fn done_ancestors<P: Ports>(engine: &Engine<P>, task: TaskId) -> StepSet {
@@ -201,7 +204,7 @@ fn done_ancestors<P: Ports>(engine: &Engine<P>, task: TaskId) -> StepSet {
     engine.workflows.done(task.workflow).and(engine.workflows.ancestors(step))
 }
 
-/// The first done ancestor after `last` that another agent did.
+/// The first finished ancestor after `last` that another agent executed.
 fn next_to_ask<P: Ports>(engine: &Engine<P>, task: TaskId, last: Option<u16>) -> Option<u16> {
     let state = engine.tasks.get(task);
     let is_next =
@@ -209,20 +212,20 @@ fn next_to_ask<P: Ports>(engine: &Engine<P>, task: TaskId, last: Option<u16>) ->
     done_ancestors(engine, task).iter().find(is_next)
 }
 
-/// The question that follows an answer, if the questions are serial.
-fn next_question<P: Ports>(engine: &Engine<P>, answer: &Message) -> Option<Message> {
+/// The request that follows an answer, if the requests are serial.
+fn next_request<P: Ports>(engine: &Engine<P>, answer: &Message) -> Option<Message> {
     if answer.task.is_branch() {
         return None;
     }
     let step = next_to_ask(engine, answer.task, Some(answer.tag.0 as u16))?;
-    Some(question(engine, answer.task, answer.task, step))
+    Some(request(engine, answer.task, answer.task, step))
 }
 
-/// The question of `task` for the context of `step`. Its waits are charged to `account`.
-fn question<P: Ports>(engine: &Engine<P>, task: TaskId, account: TaskId, step: u16) -> Message {
+/// The request of `task` for the context of `step`. Its waits are charged to `account`.
+fn request<P: Ports>(engine: &Engine<P>, task: TaskId, account: TaskId, step: u16) -> Message {
     let task = engine.tasks.get(task);
     let from = Party::Station(task.agent().expect("a step looks back once it has an agent").inbox());
     let to = engine.workflows.agent(task.workflow, step).expect("a step that is done has an agent").inbox();
-    let bytes = engine.workflows.blueprint().look_back_bytes;
+    let bytes = engine.workflows.graph().look_back_bytes;
     Message { tag: Tag(step.into()), ..Message::new(from, to, account, bytes, Kind::LOOK_BACK) }
 }

@@ -9,7 +9,7 @@ use crate::swarm::{AgentId, Part, Ports, Task, TaskId, Workload};
 /// The workflow and the step of `task`.
 ///
 /// # Panics
-/// If the task stands for a whole workflow.
+/// If the task represents a whole workflow and not a step.
 pub(in crate::swarm) fn step_of<P: Ports>(engine: &Engine<P>, task: TaskId) -> (WorkflowId, u16) {
     let task = engine.tasks.get(task);
     (task.workflow, task.step().expect("the task is a step, and not a whole workflow"))
@@ -20,7 +20,7 @@ pub(in crate::swarm) fn step_of<P: Ports>(engine: &Engine<P>, task: TaskId) -> (
 pub(in crate::swarm) fn assign<P: Ports>(engine: &mut Engine<P>, task: TaskId, agent: AgentId) {
     engine.tasks.get_mut(task).set_agent(agent);
     record_agent(engine, task);
-    if engine.changes.is_some() && engine.plant.has_coordinators() {
+    if engine.changes.is_some() && engine.stations.has_coordinators() {
         engine.refresh_context(task);
     }
 }
@@ -49,11 +49,11 @@ pub(in crate::swarm) fn follow<P: Ports>(engine: &mut Engine<P>, task: TaskId, f
 }
 
 /// Adds a hand-off to the join before a step. Returns whether the step begins. Otherwise `task` ends.
-pub(in crate::swarm) fn gather<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> bool {
+pub(in crate::swarm) fn add_hand_off<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> bool {
     let (workflow, step) = step_of(engine, task);
     let state = engine.tasks.get(task);
-    let hand_off = HandOff { before: state.before(), decide_ns: state.parts_ns()[Part::Decide as usize] };
-    let begins = engine.workflows.gather(workflow, step, hand_off);
+    let hand_off = HandOff { before: state.before(), processing_ns: state.parts_ns()[Part::Decide as usize] };
+    let begins = engine.workflows.add_hand_off(workflow, step, hand_off);
     if !begins {
         retire(engine, task);
     }
@@ -61,25 +61,25 @@ pub(in crate::swarm) fn gather<P: Ports>(engine: &mut Engine<P>, task: TaskId) -
 }
 
 /// Marks a final step as done. Returns whether all final steps of its workflow are done.
-pub(in crate::swarm) fn close_end<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> bool {
+pub(in crate::swarm) fn finish_final_step<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> bool {
     let (workflow, step) = step_of(engine, task);
-    engine.workflows.close_end(workflow, step)
+    engine.workflows.finish_final_step(workflow, step)
 }
 
 /// Ends a task without ending its workflow.
 pub(in crate::swarm) fn retire<P: Ports>(engine: &mut Engine<P>, task: TaskId) {
     let workflow = engine.tasks.end(task).workflow;
     if workflow.is_some() {
-        let kept_bytes = engine.workflows.remove_task(workflow);
-        engine.discard(kept_bytes);
+        let retained_bytes = engine.workflows.remove_task(workflow);
+        engine.discard(retained_bytes);
     }
 }
 
 /// Creates a copy of `task` that does not continue the workflow.
 pub(in crate::swarm) fn split<P: Ports>(engine: &mut Engine<P>, task: TaskId) -> TaskId {
     let mut copy = *engine.tasks.get(task);
-    // Open branches, offered outcomes and the outcome under trial stay with the original.
-    (copy.branch_count, copy.offers, copy.trial) = (0, Task::NOTHING, Task::NOTHING);
+    // Open branches, offered outcomes and the reuse attempt stay with the original.
+    (copy.branch_count, copy.offers, copy.trial) = (0, Task::NO_SLOT, Task::NO_SLOT);
     copy.is_released = false;
     if copy.workflow.is_some() {
         engine.workflows.add_task(copy.workflow);
@@ -92,21 +92,21 @@ pub(in crate::swarm) fn split<P: Ports>(engine: &mut Engine<P>, task: TaskId) ->
 /// Draws a new duration for the work of `task`. Each `number` gives another duration.
 pub(in crate::swarm) fn redraw<P: Ports>(engine: &mut Engine<P>, task: TaskId, number: u64) {
     let task = engine.tasks.get_mut(task);
-    let word = Stream::TIME_OF_CLAIM.draw_at(task.work.key, number);
-    task.work.solve = engine.workload.solve_anew(&task.work, task.step(), word);
+    let draw = Stream::TIME_OF_CLAIM.draw_at(task.work.key, number);
+    task.work.solve = engine.workload.solve_anew(&task.work, task.step(), draw);
 }
 
 /// Copies the latency account of `from` to `to`.
 pub(in crate::swarm) fn copy_account<P: Ports>(engine: &mut Engine<P>, from: TaskId, to: TaskId) {
     let source = *engine.tasks.get(from);
-    engine.tasks.get_mut(to).carry_on(&source);
+    engine.tasks.get_mut(to).continue_account(&source);
     inherit(engine, from, to);
 }
 
 /// Passes the trace entries and the age of the context from one task to another.
 fn inherit<P: Ports>(engine: &mut Engine<P>, from: TaskId, to: TaskId) {
     if let Some(log) = engine.latency.trace() {
-        log.note_carried_on(from, to, engine.tasks.get(to));
+        log.note_continued(from, to, engine.tasks.get(to));
     }
     if let Some(changes) = engine.changes.get_mut() {
         changes.copy(from, to);

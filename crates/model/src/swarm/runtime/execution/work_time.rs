@@ -21,7 +21,7 @@ impl WorkTime {
         let now = engine.now();
         let task = engine.tasks.get_mut(task);
         let factor = engine.workload.slowdown(now) / engine.agents.speed(task.agent());
-        // Without a factor the times stay exact.
+        // Skip the floating-point scaling for a factor of 1, so that the times stay exact.
         let scaled = |time: SimDuration| if factor == 1.0 { time } else { time.scaled(factor) };
         let reuse = scaled(self.reuse);
         task.solve_begins_at = now + reuse;

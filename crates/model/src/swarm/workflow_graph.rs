@@ -1,7 +1,7 @@
-//! Blueprint: a workflow as a directed acyclic graph of steps, valid by construction.
+//! The workflow graph: a directed acyclic graph of steps that is valid by construction.
 //!
-//! Which way a workflow takes is drawn as it is released, from words of its own, so it is the same under
-//! every topology; what can be known of a graph is therefore known before it runs.
+//! A workflow's path through the graph is drawn from its own random key when it arrives. The path is therefore the same
+//! under every topology, and can be computed before the run.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
@@ -9,68 +9,68 @@ use ceiling_core::random::uniform;
 
 use super::{LookBack, Rework};
 
-/// Steps that a workflow may have: their sets are words of 64 bits.
+/// The maximum number of steps in a workflow. A [`StepSet`] is a 64-bit mask.
 pub const STEPS_MAX: usize = 64;
 
-/// A workflow's steps and what binds them, in an order in which every step comes behind those before it.
+/// A workflow graph: the steps and their dependencies, in topological order.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Blueprint {
-    /// None: a workflow is one task, and needs no graph.
+    /// The steps. Empty if each workflow is a single task.
     pub steps: Vec<Step>,
-    /// By kind of work: the steps with which its workflows begin. None: with all that nothing comes before.
+    /// The first steps for each kind of work. If this is empty, workflows start at all steps without predecessors.
     pub entries: Vec<StepSet>,
-    /// Length of a question for a context.
+    /// The size of a look-back request for context, in bytes.
     pub look_back_bytes: u32,
-    /// How long a workflow may take; later ones count as late. `None`: as long as it takes.
+    /// The latency above which a workflow counts as late. `None` means no deadline.
     pub deadline: Option<SimDuration>,
-    /// How often a workflow's context changes from outside, in 1/s.
+    /// The rate of outside changes to the context of one workflow, in 1/s.
     pub changes_hz: f64,
-    /// Steps that a different number of agents do in each workflow.
+    /// The steps whose fan-out varies from workflow to workflow.
     pub drawn_parts: Vec<DrawnParts>,
 }
 
-/// A step of which the number of parts is drawn for each workflow.
+/// A step whose number of parallel branches is drawn for each workflow.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DrawnParts {
-    /// Its number, from which its random words follow.
+    /// The step's number, which selects its random draw.
     pub number: u16,
-    /// How many parts there may be, each as likely; ascending.
+    /// The possible numbers of branches, in ascending order. All are equally likely.
     pub counts: Vec<u8>,
-    /// The steps of each part, in all rounds.
+    /// The steps of each branch, including their repetitions in later rounds.
     pub parts: Vec<StepSet>,
 }
 
 impl DrawnParts {
-    /// The steps of the parts that the workflow with `key` does not have.
-    fn missing(&self, key: u64) -> StepSet {
-        let place = uniform(Stream::FAN_OUT.draw_at(key, self.number)) * self.counts.len() as f64;
-        let count = self.counts[place as usize];
-        self.parts.iter().skip(count.into()).fold(StepSet::EMPTY, |missing, part| missing.or(*part))
+    /// The steps of the branches that the workflow with the random key `key` skips.
+    fn skipped_steps(&self, key: u64) -> StepSet {
+        let index = uniform(Stream::FAN_OUT.draw_at(key, self.number)) * self.counts.len() as f64;
+        let count = self.counts[index as usize];
+        self.parts.iter().skip(count.into()).fold(StepSet::EMPTY, |skipped, branch| skipped.or(*branch))
     }
 }
 
 /// One step of a workflow.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// What it is called.
+    /// The name of the step.
     pub name: String,
-    /// Whose work it is: a place in the table of roles, behind which come the gates.
+    /// The index of the role that executes the step. Human gates are numbered after the roles.
     pub role: u16,
-    /// Whether people do it, at a gate.
+    /// Whether the step is done by people at a gate.
     pub is_human: bool,
-    /// The steps that come directly before it.
+    /// The direct predecessors.
     pub before: StepSet,
-    /// Of them, how many have to be done; `None`: all that are taken.
+    /// The number of predecessors that must finish before the step starts. `None` means all that the workflow executes.
     pub quorum: Option<u32>,
-    /// How it looks back at the context of all steps before it, if it does.
+    /// How the step requests the context of its ancestors. `None` if it does not need that context.
     pub look_back: Option<LookBack>,
-    /// Bytes that it adds to the context.
+    /// The bytes that the step adds to the context.
     pub context_bytes: u32,
-    /// The steps that follow it in any case.
+    /// The unconditional successors.
     pub followers: StepSet,
-    /// Of these exactly one follows, with its share of the workflows. Empty: no choice is made.
+    /// Alternative successors with their probabilities. Exactly one is chosen, unless the list is empty.
     pub choices: Vec<(u16, f64)>,
-    /// What it has to do with work that is sent back.
+    /// The step's role in a rework loop.
     pub rework: Rework,
 }
 
@@ -79,50 +79,50 @@ pub struct Step {
 pub struct StepSet(u64);
 
 impl StepSet {
-    /// No step.
+    /// The empty set.
     pub const EMPTY: StepSet = StepSet(0);
 
-    /// The same set with `step` in it.
+    /// Returns the set with `step` added.
     pub const fn with(self, step: u16) -> StepSet {
         StepSet(self.0 | 1 << step)
     }
 
-    /// The same set without `step`.
+    /// Returns the set with `step` removed.
     pub const fn without(self, step: u16) -> StepSet {
         StepSet(self.0 & !(1 << step))
     }
 
-    /// What is in both sets.
+    /// The intersection of the two sets.
     pub const fn and(self, other: StepSet) -> StepSet {
         StepSet(self.0 & other.0)
     }
 
-    /// What is in this set and not in the other.
+    /// The steps of this set that are not in `other`.
     pub const fn without_all(self, other: StepSet) -> StepSet {
         StepSet(self.0 & !other.0)
     }
 
-    /// What is in either set.
+    /// The union of the two sets.
     pub const fn or(self, other: StepSet) -> StepSet {
         StepSet(self.0 | other.0)
     }
 
-    /// Whether `step` is in it.
+    /// Whether the set contains `step`.
     pub const fn contains(self, step: u16) -> bool {
         self.0 >> step & 1 == 1
     }
 
-    /// Whether it is empty.
+    /// Whether the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// How many steps are in it.
+    /// The number of steps in the set.
     pub const fn count(self) -> u32 {
         self.0.count_ones()
     }
 
-    /// Its steps, in their order.
+    /// Iterates over the steps in ascending order.
     pub fn iter(self) -> impl Iterator<Item = u16> {
         let mut rest = self.0;
         std::iter::from_fn(move || {
@@ -134,7 +134,7 @@ impl StepSet {
 }
 
 impl Blueprint {
-    /// No steps: a workflow is one task.
+    /// The empty graph, in which each workflow is a single task.
     pub fn of_a_task_alone() -> Self {
         Blueprint {
             steps: Vec::new(),
@@ -146,66 +146,67 @@ impl Blueprint {
         }
     }
 
-    /// Whether a workflow is one task.
+    /// Whether each workflow is a single task.
     pub fn is_a_task_alone(&self) -> bool {
         self.steps.is_empty()
     }
 
-    /// Whether any step needs the context of those before it.
+    /// Whether any step needs the context of its ancestors.
     pub fn looks_back(&self) -> bool {
         self.steps.iter().any(|step| step.look_back.is_some())
     }
 
-    /// The steps that repeat others.
+    /// The steps that repeat an earlier step in a rework loop.
     pub fn repetitions(&self) -> StepSet {
         let repetitions = (0..).zip(&self.steps).filter(|(_, step)| step.rework.repeats.is_some());
         repetitions.fold(StepSet::EMPTY, |set, (number, _)| set.with(number))
     }
 
-    /// Of each step, all that come before it, near and far.
+    /// The direct and indirect predecessors of each step.
     pub fn ancestors(&self) -> Vec<StepSet> {
         let mut ancestors: Vec<StepSet> = Vec::with_capacity(self.steps.len());
         for step in &self.steps {
-            let of_before = |set: StepSet, before: u16| set.or(ancestors[usize::from(before)]).with(before);
-            let own = step.before.iter().fold(StepSet::EMPTY, of_before);
+            let add_predecessor =
+                |set: StepSet, before: u16| set.or(ancestors[usize::from(before)]).with(before);
+            let own = step.before.iter().fold(StepSet::EMPTY, add_predecessor);
             ancestors.push(own);
         }
         ancestors
     }
 
-    /// The steps that nothing comes behind; one that is done again is still the same end.
+    /// The number of steps without successors. Repetitions of a step are not counted again.
     pub fn end_count(&self) -> usize {
         let is_end = |step: &&Step| step.followers.is_empty() && step.choices.is_empty();
         self.steps.iter().filter(is_end).filter(|step| step.rework.repeats.is_none()).count()
     }
 
-    /// The steps that nothing comes before.
+    /// The steps without predecessors.
     pub fn first(&self) -> StepSet {
         let first = (0..).zip(&self.steps).filter(|(_, step)| step.before.is_empty());
         first.fold(StepSet::EMPTY, |set, (number, _)| set.with(number))
     }
 
-    /// The steps that follow `step` if `chance` (between 0 and 1) chooses.
+    /// The successors of `step`, given a uniform draw `chance` between 0 and 1 that selects among the alternatives.
     pub fn followers(&self, step: u16, chance: f64) -> StepSet {
         let step = &self.steps[usize::from(step)];
         let mut rest = chance;
-        if let Some((earlier, share)) = step.rework.sends_back {
-            if chance < share {
+        if let Some((earlier, probability)) = step.rework.sends_back {
+            if chance < probability {
                 return StepSet::EMPTY.with(earlier);
             }
-            // What is left of the line chooses as if it were all of it.
-            rest = (chance - share) / (1.0 - share);
+            // Rescale the rest of the interval to [0, 1), so that the same draw also makes the choice.
+            rest = (chance - probability) / (1.0 - probability);
         }
-        let chosen = step.choices.iter().find(|(_, share)| {
-            rest -= share;
+        let chosen = step.choices.iter().find(|(_, probability)| {
+            rest -= probability;
             rest < 0.0
         });
-        // Shares add up to one but for their rounding.
+        // Rounding can leave the sum of the probabilities slightly below 1.
         let chosen = chosen.or(step.choices.last());
         chosen.map_or(step.followers, |(choice, _)| step.followers.with(*choice))
     }
 
-    /// The steps that come about in some workflow: behind a choice, all that have a share.
+    /// The steps that at least some workflows execute. Alternatives with probability 0 are not followed.
     pub fn reachable(&self) -> StepSet {
         let mut reached = self.first();
         for (number, step) in (0..).zip(&self.steps) {
@@ -214,15 +215,19 @@ impl Blueprint {
             }
             let back = step.rework.sends_back;
             reached = back.iter().fold(reached, |set, (earlier, _)| set.with(*earlier));
-            if back.is_none_or(|(_, share)| share < 1.0) {
-                let chosen = step.choices.iter().filter(|(_, share)| *share > 0.0).map(|(choice, _)| *choice);
+            if back.is_none_or(|(_, probability)| probability < 1.0) {
+                let chosen = step
+                    .choices
+                    .iter()
+                    .filter(|(_, probability)| *probability > 0.0)
+                    .map(|(choice, _)| *choice);
                 reached = step.followers.iter().chain(chosen).fold(reached, StepSet::with);
             }
         }
         reached
     }
 
-    /// Whether `step` waits for a quorum that too few of the steps `taken` lead to.
+    /// Whether `step` can never start, because fewer of the steps in `taken` lead to it than its quorum requires.
     pub fn awaits_in_vain(&self, step: u16, taken: StepSet, chance: impl Fn(u16) -> f64) -> bool {
         let plan = &self.steps[usize::from(step)];
         let Some(quorum) = plan.quorum else { return false };
@@ -230,29 +235,28 @@ impl Blueprint {
         (plan.before.and(taken).iter().filter(leads_here).count() as u32) < quorum
     }
 
-    /// What chooses behind `step` in the workflow with `key`: a number between 0 and 1 of its own.
+    /// The uniform draw between 0 and 1 that selects the successor of `step` in the workflow with the random key `key`.
     pub(super) fn chance(key: u64, step: u16) -> f64 {
         uniform(Stream::BRANCH.draw_at(key, step))
     }
 
-    /// The steps that the workflow with `key` takes, which is of a `kind`: the key is the word from which its choices are
-    /// drawn.
+    /// The steps that a workflow of the given `kind` executes. Its choices are drawn from the random key `key`.
     pub fn taken_by(&self, key: u64, kind: u8) -> StepSet {
         let taken = self.taken_from(self.entry(kind), |step| Self::chance(key, step));
-        self.drawn_parts.iter().fold(taken, |taken, drawn| taken.without_all(drawn.missing(key)))
+        self.drawn_parts.iter().fold(taken, |taken, drawn| taken.without_all(drawn.skipped_steps(key)))
     }
 
-    /// The steps with which workflows of a kind begin.
+    /// The first steps of workflows of the given `kind`.
     pub fn entry(&self, kind: u8) -> StepSet {
         self.entries.get(usize::from(kind)).copied().unwrap_or_else(|| self.first())
     }
 
-    /// The steps that a workflow takes if `chance` of a step is what chooses behind it.
+    /// The steps that a workflow executes, where `chance` returns the draw that selects each step's successor.
     pub fn taken(&self, chance: impl Fn(u16) -> f64) -> StepSet {
         self.taken_from(self.first(), chance)
     }
 
-    /// The same of a workflow that begins with certain steps.
+    /// Like [`Blueprint::taken`], for a workflow that starts at the steps in `entry`.
     pub fn taken_from(&self, entry: StepSet, chance: impl Fn(u16) -> f64) -> StepSet {
         let mut taken = entry;
         for number in 0..self.steps.len() as u16 {
@@ -269,14 +273,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_holds_what_was_put_into_it() {
+    fn a_step_set_contains_the_added_steps() {
         let set = StepSet::EMPTY.with(3).with(63).with(3);
         assert_eq!(set.iter().collect::<Vec<u16>>(), [3, 63]);
         assert_eq!((set.count(), set.without(3).iter().next()), (2, Some(63)));
     }
 
     #[test]
-    fn of_the_choices_exactly_one_is_taken() {
+    fn exactly_one_alternative_successor_is_taken() {
         let step = |before, followers, choices: &[(u16, f64)]| {
             let choices = choices.to_vec();
             let (quorum, look_back) = (None, None);

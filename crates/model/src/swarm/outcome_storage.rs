@@ -1,25 +1,25 @@
-//! Filing: what becomes of an outcome that comes to a place where many are kept.
+//! Adds an outcome to a store, and reports how the size of the store changes.
 
 use ceiling_outcome::{Absorbed, Outcome, OutcomeIndex, Policy};
 
 use super::Packet;
 
-/// How many bytes more and fewer are kept.
+/// The change in the size of a store after an outcome was added.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Filed {
-    /// Bytes that have come.
+    /// The bytes added.
     pub retained: u32,
-    /// Bytes that have left.
+    /// The bytes evicted.
     pub discarded: u32,
 }
 
 impl Filed {
-    /// `packet` has come, and another has made room for it, if any.
+    /// The change when `packet` is added and `displaced`, if any, is evicted.
     pub fn of(packet: &Packet, displaced: Option<&Packet>) -> Self {
         Filed { retained: packet.bytes(), discarded: displaced.map_or(0, Packet::bytes) }
     }
 
-    /// Files an outcome, or takes over what a copy of a known one says of its reuses.
+    /// Adds an outcome to `index`. If the index already has it, only merges the copy's reuse feedback.
     pub fn into_index(index: &mut OutcomeIndex<Packet>, packet: Packet, policy: &Policy) -> Self {
         index.update(packet.number(), packet.record());
         match index.absorb(packet, policy) {

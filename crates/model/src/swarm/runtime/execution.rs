@@ -1,4 +1,4 @@
-//! A decision is the execution of one step by an agent, or by the people of a gate.
+//! Step execution. An *execution* is the job in which an agent or a human gate works on one step.
 //!
 //! ```text
 //! queue ─▶ acquire resources ─▶ read the record ─▶ work, or model call ─▶ use resources ─▶ write the record
@@ -23,8 +23,8 @@ use super::resources::records::Records;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{Event, Message, Part, Ports, Recorder, StationId, Tag, TaskId, Workload};
 
-/// The subsystems that take part in a decision. Each protects its own fields.
-pub(in crate::swarm) struct Decisions<P> {
+/// The subsystems that take part in an execution. Each keeps its own fields private.
+pub(in crate::swarm) struct Executor<P> {
     pub(in crate::swarm) priorities: Optional<P, Priorities>,
     pub(in crate::swarm) resources: Optional<P, Resources>,
     pub(in crate::swarm) records: Optional<P, Records>,
@@ -32,13 +32,13 @@ pub(in crate::swarm) struct Decisions<P> {
     pub(in crate::swarm) calls: Optional<P, CallClient>,
 }
 
-/// The meaning of the tag of a decision's job.
+/// The meaning of the tag of an execution's job.
 #[derive(Clone, Copy, Debug)]
 enum Link {
     None,
-    /// The decision has a model call and needs no resources.
+    /// The execution has a model call and needs no resources.
     Call(Tag),
-    /// The decision needs resources. Their holder knows its call.
+    /// The execution needs resources. Its resource holder stores the tag of its call.
     Holder(Tag),
 }
 
@@ -55,7 +55,7 @@ impl Link {
     }
 }
 
-impl<P: Ports> Decisions<P> {
+impl<P: Ports> Executor<P> {
     /// Queues `task` at its agent.
     ///
     /// # Panics
@@ -65,11 +65,11 @@ impl<P: Ports> Decisions<P> {
         if let Some(knowledge) = self.knowledge.get_mut() {
             knowledge.keep_offered(engine, task);
         }
-        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is decided");
+        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is executed");
         if engine.is_gate(agent) {
             engine.recorder.on_gate_reached(engine.now());
         }
-        let job = engine.plant.jobs.insert(Message::decision(task, agent.mind()), Stage::Deciding);
+        let job = engine.stations.jobs.insert(Message::execution(task, agent.mind()), Stage::Executing);
         let next = match self.priorities.get_mut() {
             Some(priorities) => priorities.queue(engine, agent.mind(), job),
             None => engine.arrive(agent.mind(), job, SimDuration::ZERO).then_some(job),
@@ -79,50 +79,50 @@ impl<P: Ports> Decisions<P> {
         }
     }
 
-    /// Starts a decision whose turn it is.
+    /// Starts an execution that has reached the head of its agent's queue.
     #[inline]
-    pub(in crate::swarm) fn begin(&mut self, engine: &mut Engine<P>, decision: JobId) {
-        let Message { task, to: mind, .. } = engine.message(decision);
-        let is_human = engine.is_at_gate(mind);
+    pub(in crate::swarm) fn begin(&mut self, engine: &mut Engine<P>, execution: JobId) {
+        let Message { task, to: model_slot, .. } = engine.message(execution);
+        let is_human = engine.is_at_gate(model_slot);
         engine.charge(task, if is_human { Part::Human } else { Part::WaitForAgent });
-        let demand = match self.priorities.get_mut().and_then(|priorities| priorities.begin(engine, decision))
-        {
-            Some(remaining) => remaining,
-            None if is_human => self.human_demand(engine, task),
-            None => self.agent_demand(engine, task),
-        };
-        if self.blocks_agent(engine, decision) {
-            engine.occupy(decision, demand);
-            self.begin_blocked(engine, decision);
+        let demand =
+            match self.priorities.get_mut().and_then(|priorities| priorities.begin(engine, execution)) {
+                Some(remaining) => remaining,
+                None if is_human => self.human_demand(engine, task),
+                None => self.agent_demand(engine, task),
+            };
+        if self.blocks_agent(engine, execution) {
+            engine.occupy(execution, demand);
+            self.begin_blocked(engine, execution);
         } else {
-            engine.serve(decision, demand);
+            engine.serve(execution, demand);
         }
     }
 
-    /// Whether a decision blocks its agent for a model call or a resource, so that its end is not known in advance.
+    /// Whether an execution blocks its agent for a model call or a resource, so that its end is not known in advance.
     #[inline]
-    pub(in crate::swarm) fn blocks_agent(&self, engine: &Engine<P>, decision: JobId) -> bool {
+    pub(in crate::swarm) fn blocks_agent(&self, engine: &Engine<P>, execution: JobId) -> bool {
         if !self.may_block() {
             return false;
         }
-        let Message { task, to: mind, .. } = engine.message(decision);
+        let Message { task, to: model_slot, .. } = engine.message(execution);
         let blocks = self.calls.is_some() || self.needs_resources(engine, task);
-        blocks && !engine.is_at_gate(mind) && !engine.is_aborted(task)
+        blocks && !engine.is_at_gate(model_slot) && !engine.is_aborted(task)
     }
 
-    /// Whether any decision of the run may block its agent.
+    /// Whether any execution of the run may block its agent.
     #[inline]
     pub(in crate::swarm) fn may_block(&self) -> bool {
         self.calls.is_some() || self.resources.is_some()
     }
 
-    /// Starts the first phase of a decision that blocks its agent.
-    pub(in crate::swarm) fn begin_blocked(&mut self, engine: &mut Engine<P>, decision: JobId) {
-        if self.needs_resources(engine, engine.message(decision).task) {
-            let ready = self.resources.present().acquire(engine, decision);
+    /// Starts the first phase of an execution that blocks its agent.
+    pub(in crate::swarm) fn begin_blocked(&mut self, engine: &mut Engine<P>, execution: JobId) {
+        if self.needs_resources(engine, engine.message(execution).task) {
+            let ready = self.resources.present().acquire(engine, execution);
             self.work_if_ready(engine, ready);
         } else {
-            self.call(engine, decision);
+            self.call(engine, execution);
         }
     }
 
@@ -130,11 +130,11 @@ impl<P: Ports> Decisions<P> {
     #[inline]
     pub(in crate::swarm) fn continue_after_work(&mut self, engine: &mut Engine<P>, job: JobId) -> bool {
         let has_phases = self.resources.is_some() || self.records.is_some();
-        has_phases && engine.stage(job) == Stage::Deciding && self.begin_next_phase(engine, job)
+        has_phases && engine.stage(job) == Stage::Executing && self.begin_next_phase(engine, job)
     }
 
-    fn begin_next_phase(&mut self, engine: &mut Engine<P>, decision: JobId) -> bool {
-        let Message { tag, task, to: mind, .. } = engine.message(decision);
+    fn begin_next_phase(&mut self, engine: &mut Engine<P>, execution: JobId) -> bool {
+        let Message { tag, task, to: model_slot, .. } = engine.message(execution);
         if engine.is_aborted(task) {
             return false;
         }
@@ -150,36 +150,36 @@ impl<P: Ports> Decisions<P> {
         if self.records.get_mut().is_none_or(|records| records.write(engine, task)) {
             return false;
         }
-        engine.charge(task, part_of_work(engine, mind));
-        self.repeat(engine, decision);
+        engine.charge(task, processing_component(engine, model_slot));
+        self.repeat(engine, execution);
         true
     }
 
-    /// Repeats a decision after a write conflict, with a new duration.
-    fn repeat(&mut self, engine: &mut Engine<P>, decision: JobId) {
-        let Message { task, tag, to: mind, .. } = engine.message(decision);
-        let entry = engine.plant.jobs.get_mut(decision);
+    /// Repeats an execution after a write conflict, with a new duration.
+    fn repeat(&mut self, engine: &mut Engine<P>, execution: JobId) {
+        let Message { task, tag, to: model_slot, .. } = engine.message(execution);
+        let entry = engine.stations.jobs.get_mut(execution);
         entry.attempt = entry.attempt.saturating_add(1);
         let state = engine.tasks.get_mut(task);
-        let word = Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, u64::from(entry.attempt));
-        state.work.solve = engine.workload.solve_anew(&state.work, state.step(), word);
-        if self.blocks_agent(engine, decision) {
+        let draw = Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, u64::from(entry.attempt));
+        state.work.solve = engine.workload.solve_anew(&state.work, state.step(), draw);
+        if self.blocks_agent(engine, execution) {
             if let Link::Holder(holder) = Link::of(tag) {
                 self.resources.present().repeat_after_work(engine, holder, task);
             }
-            return self.work_if_ready(engine, Some(decision));
+            return self.work_if_ready(engine, Some(execution));
         }
-        let demand = match engine.is_at_gate(mind) {
+        let demand = match engine.is_at_gate(model_slot) {
             true => self.human_demand(engine, task),
             false => self.plan_work(engine, task).begin(engine, task),
         };
-        let (now, demand) = (engine.now(), engine.at_current_speed(mind, decision, demand));
-        engine.plant.interrupt(now, mind, decision);
-        let ends_at = engine.plant.go_on(now, mind, decision, demand);
-        engine.calendar.schedule(ends_at, Event::Served { station: mind, job: decision });
+        let (now, demand) = (engine.now(), engine.at_current_speed(model_slot, execution, demand));
+        engine.stations.interrupt(now, model_slot, execution);
+        let ends_at = engine.stations.resume(now, model_slot, execution, demand);
+        engine.calendar.schedule(ends_at, Event::Served { station: model_slot, job: execution });
     }
 
-    /// The demand of a decision at an agent; zero if a call or a resource decides its end.
+    /// The service time of an execution at an agent; zero if a model call or a resource determines its end.
     #[inline]
     fn agent_demand(&mut self, engine: &mut Engine<P>, task: TaskId) -> SimDuration {
         let now = engine.now();
@@ -230,29 +230,29 @@ impl<P: Ports> Decisions<P> {
         self.resources.get().is_some_and(|resources| resources.are_needed(engine, task))
     }
 
-    /// Starts the work of a decision that has acquired its resources.
+    /// Starts the work of an execution that has acquired its resources.
     fn work_if_ready(&mut self, engine: &mut Engine<P>, ready: Option<JobId>) {
-        let Some(decision) = ready else { return };
+        let Some(execution) = ready else { return };
         if self.calls.is_some() {
-            return self.call(engine, decision);
+            return self.call(engine, execution);
         }
-        let Message { task, to: mind, .. } = engine.message(decision);
+        let Message { task, to: model_slot, .. } = engine.message(execution);
         let demand = self.plan_work(engine, task).begin(engine, task);
-        let ends_at = engine.now() + engine.at_current_speed(mind, decision, demand);
-        let visit = engine.plant.jobs.visit_mut(decision);
+        let ends_at = engine.now() + engine.at_current_speed(model_slot, execution, demand);
+        let visit = engine.stations.jobs.visit_mut(execution);
         visit.demand = ends_at - visit.began_at;
-        engine.calendar.schedule(ends_at, Event::Served { station: mind, job: decision });
+        engine.calendar.schedule(ends_at, Event::Served { station: model_slot, job: execution });
     }
 
-    fn call(&mut self, engine: &mut Engine<P>, decision: JobId) {
-        let Message { task, tag, .. } = engine.message(decision);
+    fn call(&mut self, engine: &mut Engine<P>, execution: JobId) {
+        let Message { task, tag, .. } = engine.message(execution);
         let time = self.plan_work(engine, task);
         let task = engine.tasks.get(task);
         let tokens = self.knowledge.get().map_or(task.work.own_tokens(), |knowledge| knowledge.tokens(task));
-        let call = self.calls.present().call(engine, CallRequest { decision, time, tokens: tokens.total() });
+        let call = self.calls.present().call(engine, CallRequest { execution, time, tokens: tokens.total() });
         match Link::of(tag) {
             Link::Holder(holder) => self.resources.present().set_call(holder, Some(call)),
-            _ => engine.plant.jobs.get_mut(decision).message.tag = Tag(call.0 | Link::CALL_BIT),
+            _ => engine.stations.jobs.get_mut(execution).message.tag = Tag(call.0 | Link::CALL_BIT),
         }
     }
 
@@ -262,22 +262,22 @@ impl<P: Ports> Decisions<P> {
         self.calls.get().is_some_and(|calls| calls.provider().station() == station)
     }
 
-    /// Unlinks a decision from its call, which has ended.
-    pub(in crate::swarm) fn unlink_call(&mut self, engine: &mut Engine<P>, decision: JobId) {
-        let tag = &mut engine.plant.jobs.get_mut(decision).message.tag;
+    /// Unlinks an execution from its call, which has ended.
+    pub(in crate::swarm) fn unlink_call(&mut self, engine: &mut Engine<P>, execution: JobId) {
+        let tag = &mut engine.stations.jobs.get_mut(execution).message.tag;
         match Link::of(*tag) {
             Link::Holder(holder) => self.resources.present().set_call(holder, None),
             _ => *tag = Tag::NONE,
         }
     }
 
-    /// Gives a unit of a resource to the holder whose turn it is.
+    /// Gives a unit of a resource to the next waiting holder.
     pub(in crate::swarm) fn grant_unit(&mut self, engine: &mut Engine<P>, unit: JobId) {
         let ready = self.resources.present().grant(engine, unit);
         self.work_if_ready(engine, ready);
     }
 
-    /// Asks again for a unit that was not free. If the work is abandoned instead, returns its decision, which ends.
+    /// Asks again for a unit that was not free. If the work is abandoned instead, returns its execution, which ends.
     pub(in crate::swarm) fn retry_unit(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
         let Message { task, to: station, .. } = engine.message(unit);
         engine.charge(task, Part::StationWait);
@@ -291,7 +291,7 @@ impl<P: Ports> Decisions<P> {
         None
     }
 
-    /// Releases all units of the decision or workflow with this tag. Waiting work takes them at once.
+    /// Releases all units of the execution or workflow with this tag. Waiting work takes them at once.
     #[inline]
     pub(in crate::swarm) fn release_units(&mut self, engine: &mut Engine<P>, tag: Tag) {
         if self.resources.is_some()
@@ -300,7 +300,7 @@ impl<P: Ports> Decisions<P> {
             while let Some(unit) = self.resources.present().take_unit(holder) {
                 let station = engine.message(unit).to;
                 engine.depart(station, unit);
-                engine.plant.jobs.remove(unit);
+                engine.stations.jobs.remove(unit);
                 self.grant_next_unit(engine, station);
             }
         }
@@ -312,18 +312,18 @@ impl<P: Ports> Decisions<P> {
         }
     }
 
-    /// Whether a decision waits for its call or a unit, so that no event refers to its own job.
-    pub(in crate::swarm) fn is_blocked(&self, engine: &Engine<P>, decision: JobId) -> bool {
-        match Link::of(engine.message(decision).tag) {
+    /// Whether an execution waits for its call or a unit, so that no event refers to its own job.
+    pub(in crate::swarm) fn is_blocked(&self, engine: &Engine<P>, execution: JobId) -> bool {
+        match Link::of(engine.message(execution).tag) {
             Link::None => false,
             Link::Call(_) => true,
             Link::Holder(holder) => self.resources.get().is_some_and(|all| all.awaited(holder).is_any()),
         }
     }
 
-    /// Cancels the call of a decision whose agent has crashed, and releases its units.
-    pub(in crate::swarm) fn cancel(&mut self, engine: &mut Engine<P>, decision: JobId) {
-        let tag = std::mem::replace(&mut engine.plant.jobs.get_mut(decision).message.tag, Tag::NONE);
+    /// Cancels the call of an execution whose agent has crashed, and releases its units.
+    pub(in crate::swarm) fn cancel(&mut self, engine: &mut Engine<P>, execution: JobId) {
+        let tag = std::mem::replace(&mut engine.stations.jobs.get_mut(execution).message.tag, Tag::NONE);
         let holder = match Link::of(tag) {
             Link::None => return,
             Link::Call(call) => return self.calls.present().cancel(engine, call),
@@ -336,8 +336,8 @@ impl<P: Ports> Decisions<P> {
         if let Some(unit) = awaited.unit {
             let station = engine.message(unit).to;
             let was_in_use = engine.stage(unit) == Stage::Holding && engine.withdraw(station, unit);
-            let moved = engine.plant.jobs.leave_behind(unit);
-            engine.plant.jobs.remove(moved);
+            let moved = engine.stations.jobs.relocate(unit);
+            engine.stations.jobs.remove(moved);
             if was_in_use {
                 self.grant_next_unit(engine, station);
             }
@@ -345,15 +345,15 @@ impl<P: Ports> Decisions<P> {
         self.release_units(engine, holder);
     }
 
-    /// Follows a decision to its new slot in the job table.
-    pub(in crate::swarm) fn move_decision(&mut self, engine: &Engine<P>, decision: JobId) {
-        if let Link::Holder(holder) = Link::of(engine.message(decision).tag) {
-            self.resources.present().move_decision(holder, decision);
+    /// Updates the resource holder of an execution that has moved to a new slot in the job table.
+    pub(in crate::swarm) fn move_execution(&mut self, engine: &Engine<P>, execution: JobId) {
+        if let Link::Holder(holder) = Link::of(engine.message(execution).tag) {
+            self.resources.present().move_execution(holder, execution);
         }
     }
 }
 
-/// The latency component of the work on a decision at `mind`.
-pub(in crate::swarm) fn part_of_work<P: Ports>(engine: &Engine<P>, mind: StationId) -> Part {
-    if engine.is_at_gate(mind) { Part::Human } else { Part::Decide }
+/// The latency component for the processing time of an execution at `model_slot`.
+pub(in crate::swarm) fn processing_component<P: Ports>(engine: &Engine<P>, model_slot: StationId) -> Part {
+    if engine.is_at_gate(model_slot) { Part::Human } else { Part::Decide }
 }

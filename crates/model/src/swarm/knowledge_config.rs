@@ -1,7 +1,7 @@
-//! Knowledge law: how agents deal with outcomes, as a scenario says it, and what chance makes of it.
+//! The configuration of outcome reuse, and the random draws that depend on it.
 //!
-//! All that chance decides is addressed by the task's own key, so the same task turns out the same in every topology, as
-//! far as it is decided in the same way.
+//! Every draw is derived from the task's random key. A task that is executed in the same way therefore has the same
+//! result under every topology.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
@@ -12,97 +12,100 @@ use super::networks::NetworksLaw;
 use super::similarity::{Likeness, SimilarityLaw};
 use super::{Answer, Packet, Task};
 
-/// How agents deal with outcomes: a scenario's, the same for all of them.
+/// How agents use outcomes. All agents of a scenario have the same configuration.
 #[derive(Clone, Debug)]
 pub struct KnowledgeLaw {
-    /// What is similar enough, how outcomes are ranked, and how many an agent's memory holds.
+    /// The similarity threshold, the ranking of outcomes and the capacity of an agent's memory.
     pub policy: Policy,
-    /// What an outcome has to promise (confidence × similarity factor) to be tried: mean time of a reuse
-    /// ÷ mean time of a solve.
+    /// The score (confidence × similarity factor) that an outcome must exceed to be tried: the mean time of a reuse ÷
+    /// the mean time to solve from scratch.
     pub success_ratio_min: f64,
-    /// The same for each step of a workflow, where it has several: they differ in how long they take to solve.
+    /// The `success_ratio_min` of each step of a multi-step workflow, because steps differ in duration.
     pub success_ratio_min_by_step: Vec<f64>,
-    /// Nominal time of a reuse.
+    /// The nominal duration of a reuse.
     pub reuse: Sampler,
-    /// Tokens that the model writes for a reuse; it reads those of the task.
+    /// The output tokens of a reuse. Its input tokens are those of the task.
     pub reuse_output_tokens: u32,
-    /// Probability that the reuse of a right outcome of the identical problem works.
+    /// The probability that reusing a correct outcome of the identical problem works.
     pub works_right_ratio: f64,
-    /// The same of a wrong outcome.
+    /// The probability that reusing a wrong outcome of the identical problem appears to work.
     pub works_wrong_ratio: f64,
-    /// Probability that an answer from scratch is wrong.
+    /// The probability that an answer from scratch is wrong.
     pub error_ratio: f64,
-    /// Confidence that is put into a right answer.
+    /// The confidence that an agent assigns to a correct answer.
     pub confidence_right: Sampler,
-    /// Confidence that is put into a wrong answer.
+    /// The confidence that an agent assigns to a wrong answer.
     pub confidence_wrong: Sampler,
-    /// What is done about wrong outcomes that seem to work.
+    /// The check for wrong outcomes that appear to work, if any.
     pub verification: Option<Verification>,
-    /// Which decisions are told.
+    /// Which results agents publish.
     pub emission: Emission,
-    /// Length of a packet's summary, in bytes.
+    /// The length of a packet's summary, in bytes.
     pub summary_bytes: u32,
-    /// Whom agents believe where outcomes contradict each other.
+    /// How an agent chooses among outcomes that contradict each other.
     pub aggregation: Aggregation,
-    /// Outcomes that an agent has to have before it reuses one.
+    /// The number of matching outcomes that an agent needs before it reuses one.
     pub quorum: usize,
-    /// Whether agents tell what became of a reuse.
+    /// Whether agents publish feedback on whether a reuse worked.
     pub has_feedback: bool,
-    /// Who tells wrong outcomes, if that is simulated.
+    /// The agents that publish wrong outcomes, if any.
     pub misleading: Option<MisleadingLaw>,
-    /// Definitions of similarity between which agents choose, if there are several.
+    /// The definitions of similarity that agents choose from, if there are several.
     pub similarity: Option<SimilarityLaw>,
-    /// Networks between which agents choose, if there are several.
+    /// The networks that agents choose from, if there are several.
     pub networks: Option<NetworksLaw>,
-    /// So many right reuses in a row make a problem a mastered one, if that is measured.
+    /// The number of consecutive correct reuses after which a problem counts as mastered, if mastery is measured.
     pub mastery: Option<u32>,
 }
 
-/// Every reuse that seems to work is looked at once more.
+/// An additional check of every reuse that appears to work.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Verification {
-    /// Probability that a wrong one is caught.
+    /// The probability that the check detects a wrong outcome.
     pub catch_ratio: f64,
-    /// Nominal time that it takes.
+    /// The nominal duration of the check.
     pub time: SimDuration,
 }
 
-/// Which decisions are told.
+/// Which results an agent publishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Emission {
-    /// Those from scratch.
+    /// Only results that it solved from scratch.
     Solved,
-    /// All.
+    /// All results, including reused ones.
     Always,
 }
 
-/// Agents that tell wrong outcomes.
+/// The configuration of agents that publish wrong outcomes.
 #[derive(Clone, Debug)]
 pub struct MisleadingLaw {
-    /// Share of the agents.
+    /// The fraction of the agents that mislead.
     pub agent_ratio: f64,
-    /// Share of what they tell that is wrong.
+    /// The fraction of their published outcomes that is wrong.
     pub wrong_ratio: f64,
-    /// Whether they know better, and decide rightly themselves.
+    /// Whether they lie on purpose, and use their true results themselves.
     pub is_deliberate: bool,
-    /// Whether they all give the same wrong answer.
+    /// Whether they collude by giving the same wrong answer.
     pub agrees: bool,
-    /// Confidence that they put into it.
+    /// The confidence that they assign to a wrong answer.
     pub confidence: Sampler,
 }
 
 impl KnowledgeLaw {
-    /// What the record of its reuses adds to a packet at most.
+    /// The maximum number of bytes that reuse feedback adds to a packet.
     pub const RECORD_BYTES: u32 = 9;
 
-    /// What an outcome has to promise to be tried for `task`.
+    /// The score that an outcome must exceed to be tried for `task`.
     pub(super) fn success_ratio_min_of(&self, task: &Task) -> f64 {
-        let of_step = task.step().and_then(|step| self.success_ratio_min_by_step.get(usize::from(step)));
-        of_step.copied().unwrap_or(self.success_ratio_min)
+        let step_threshold =
+            task.step().and_then(|step| self.success_ratio_min_by_step.get(usize::from(step)));
+        step_threshold.copied().unwrap_or(self.success_ratio_min)
     }
 
-    /// Whether trying an outcome works, and the nominal time until it has worked, failed or been caught.
-    /// P(it seems to work) = a × the similarity factor, a being that of right or wrong outcomes.
+    /// Draws whether reusing `packet` works. Also returns the nominal time of the attempt, including verification.
+    ///
+    /// The reuse appears to work with the probability `works_right_ratio` or `works_wrong_ratio` × the similarity
+    /// factor.
     pub(super) fn trial(
         &self,
         packet: &Packet,
@@ -110,9 +113,9 @@ impl KnowledgeLaw {
         likeness: Likeness,
         verification: Option<Verification>,
     ) -> (bool, SimDuration) {
-        let at_best = if packet.is_right() { self.works_right_ratio } else { self.works_wrong_ratio };
+        let base_ratio = if packet.is_right() { self.works_right_ratio } else { self.works_wrong_ratio };
         let factor = self.policy.similarity_factor(likeness.similarity) * likeness.works_ratio;
-        let seems_to_work = chance(task, Stream::REUSE_WORKS) < at_best * factor;
+        let seems_to_work = chance(task, Stream::REUSE_WORKS) < base_ratio * factor;
         let verification = verification.filter(|_| seems_to_work);
         let is_caught = verification.is_some_and(|verification| {
             !packet.is_right() && chance(task, Stream::IS_CAUGHT) < verification.catch_ratio
@@ -122,18 +125,18 @@ impl KnowledgeLaw {
         (seems_to_work && !is_caught, time)
     }
 
-    /// What the agent of `task` finds out if it solves it, and how sure it is.
+    /// Draws the answer and the confidence that the agent of `task` gets by solving it from scratch.
     pub(super) fn solution(&self, task: &Task, misleads: bool) -> Belief {
-        let mistaken = self.misleading.as_ref().filter(|law| misleads && !law.is_deliberate);
-        let error_ratio = mistaken.map_or(self.error_ratio, |law| law.wrong_ratio);
+        let unreliable = self.misleading.as_ref().filter(|config| misleads && !config.is_deliberate);
+        let error_ratio = unreliable.map_or(self.error_ratio, |config| config.wrong_ratio);
         if chance(task, Stream::IS_WRONG) >= error_ratio {
             return Belief {
                 answer: Answer::RIGHT,
                 confidence: confidence(task, &self.confidence_right, Stream::CONFIDENCE_RIGHT),
             };
         }
-        match mistaken {
-            Some(law) => law.lie(task),
+        match unreliable {
+            Some(config) => config.lie(task),
             None => {
                 let answer = Answer::alone(Stream::WRONG_ANSWER.draw(task.work.key));
                 Belief {
@@ -144,11 +147,11 @@ impl KnowledgeLaw {
         }
     }
 
-    /// What the agent of `task` tells others if it believes `believed`.
-    pub(super) fn statement(&self, task: &Task, misleads: bool, believed: Belief) -> Belief {
-        let liar = self.misleading.as_ref().filter(|law| misleads && law.is_deliberate);
-        let lies = liar.filter(|law| chance(task, Stream::MISLEADS) < law.wrong_ratio);
-        lies.map_or(believed, |law| law.lie(task))
+    /// The answer and the confidence that the agent of `task` publishes when its own result is `believed`.
+    pub(super) fn published_belief(&self, task: &Task, misleads: bool, believed: Belief) -> Belief {
+        let liar = self.misleading.as_ref().filter(|config| misleads && config.is_deliberate);
+        let lies = liar.filter(|config| chance(task, Stream::MISLEADS) < config.wrong_ratio);
+        lies.map_or(believed, |config| config.lie(task))
     }
 }
 
@@ -160,7 +163,7 @@ pub(super) struct Belief {
 }
 
 impl MisleadingLaw {
-    /// A wrong answer, and the confidence that is put into it.
+    /// Draws a wrong answer and its confidence.
     fn lie(&self, task: &Task) -> Belief {
         let answer = match self.agrees {
             true => Answer::AGREED,
@@ -169,7 +172,7 @@ impl MisleadingLaw {
         Belief { answer, confidence: confidence(task, &self.confidence, Stream::CONFIDENCE_MISLEADING) }
     }
 
-    /// By agent, whether it misleads others. Who does at one share does at each larger one, too.
+    /// Whether each agent misleads. An agent that misleads at one `agent_ratio` also misleads at every higher ratio.
     pub(super) fn misleaders(&self, agent_count: usize, seed: u64) -> Vec<bool> {
         let address = Address { seed, purpose: Purpose::Misleading, entity: 0, index: 0 };
         let key = address.block().draw(0);
@@ -182,13 +185,13 @@ impl MisleadingLaw {
     }
 }
 
-/// A number between 0 and 1 of the task's own.
+/// A uniform draw between 0 and 1, derived from the task's random key.
 fn chance(task: &Task, stream: Stream) -> f64 {
     uniform(stream.draw(task.work.key))
 }
 
-fn confidence(task: &Task, law: &Sampler, stream: Stream) -> f64 {
-    law.draw(stream.draw(task.work.key)).clamp(0.0, 1.0)
+fn confidence(task: &Task, distribution: &Sampler, stream: Stream) -> f64 {
+    distribution.draw(stream.draw(task.work.key)).clamp(0.0, 1.0)
 }
 
 #[cfg(test)]
@@ -198,16 +201,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_misleads_at_one_share_does_at_each_larger_one() {
+    fn raising_the_misleading_fraction_only_adds_misleading_agents() {
         let confidence = Distribution::Constant(ceiling_core::quantities::Number::new(1.0).unwrap());
-        let law = |agent_ratio| MisleadingLaw {
+        let config = |agent_ratio| MisleadingLaw {
             agent_ratio,
             wrong_ratio: 1.0,
             is_deliberate: true,
             agrees: false,
             confidence: confidence.sampler(&mut NoTables).unwrap(),
         };
-        let counts = [0.0, 0.1, 0.25, 1.0].map(|ratio| law(ratio).misleaders(40, 7));
+        let counts = [0.0, 0.1, 0.25, 1.0].map(|ratio| config(ratio).misleaders(40, 7));
         let count = |misleads: &Vec<bool>| misleads.iter().filter(|one| **one).count();
         assert_eq!(counts.each_ref().map(count), [0, 4, 10, 40]);
         assert!(counts[1].iter().zip(&counts[2]).all(|(few, more)| !few || *more));

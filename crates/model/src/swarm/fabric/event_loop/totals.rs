@@ -3,27 +3,27 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{RunCounts, TimeWeightedLevel};
 
-use crate::swarm::books::balance;
+use crate::swarm::conservation::check_conservation;
 use crate::swarm::runtime::accounting::poll_spans::Growth;
 use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::runtime::engine::{Engine, locks};
-use crate::swarm::state::busiest::BusyStation;
-use crate::swarm::state::crew::CrewsOfAgents;
+use crate::swarm::state::agent_group::AgentGrouping;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::state::plant_account::PlantAccount;
+use crate::swarm::state::peak_utilization::BusyStation;
+use crate::swarm::state::station_totals::StationTotals;
 use crate::swarm::state::traffic::Traffic;
 use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
 use crate::swarm::{BooksError, Fabric, Kind, Part, Ports, Recorder, Task};
 
 /// The totals of a run that has ended.
-pub struct Remains<R> {
+pub struct RunTotals<R> {
     /// The recorder of the run.
     pub recorder: R,
     /// The counts that the conservation checks compare.
     pub counts: RunCounts,
-    /// The accounts of all stations.
-    pub plant: PlantAccount,
+    /// The statistics of all stations.
+    pub stations: StationTotals,
     /// The retained bytes over the window.
     pub state_bytes: TimeWeightedLevel,
     /// The number of distinct pairs of stations that exchanged a message.
@@ -40,43 +40,44 @@ pub struct Remains<R> {
     pub backlogs: [u64; 2],
     /// The growth of the polls in flight.
     pub poll_growth: Growth,
-    /// The busiest station of each name, except those that execute steps.
+    /// The most utilized station of each name, except those that execute steps.
     pub busiest: Vec<BusyStation>,
     /// A model server's throughput as a fraction of its maximum.
     pub model_server_ratio: Option<f64>,
     /// By kind of record: the duration of the updates that were written.
     pub updating_ns: Vec<u128>,
-    /// The time during which the busiest lock of a hub was held, if hubs have serial work.
+    /// The longest time for which any one hub's lock was held, if hubs have serial work.
     pub serial_ns: Option<u64>,
 }
 
-pub(super) fn close<P: Ports>(fabric: Fabric<P>) -> Result<Remains<P::Recorder>, BooksError> {
-    let Fabric { mut engine, messaging, polling, mut decisions, teams, .. } = fabric;
+pub(super) fn close<P: Ports>(fabric: Fabric<P>) -> Result<RunTotals<P::Recorder>, BooksError> {
+    let Fabric { mut engine, messaging, polling, mut executor, teams, .. } = fabric;
     if let Some(error) = engine.counters.take_error() {
         return Err(error);
     }
     let traffic = messaging.traffic();
     let counts = final_counts(&engine, traffic);
-    balance(&counts)?;
+    check_conservation(&counts)?;
     let (now, window) = (engine.now(), engine.settings.window);
     let until = now.min(engine.settings.drain_until);
     let poll_growth = engine.latency.polls().growth();
-    charge_jobs(&mut engine, until, decisions.may_block());
+    charge_jobs(&mut engine, until, executor.may_block());
     engine.latency.charge_open_branches(&mut engine.tasks, until);
     polling.charge_unseen(&mut engine, until);
-    // Every other task waits in a plane's list.
+    // All remaining tasks are waiting in a plane's queue.
     engine.tasks.iter_mut().for_each(|task| task.charge(until, Part::WaitForAgent));
     in_progress(&engine.tasks, &engine.workflows).for_each(|task| engine.recorder.on_censored(until, task));
-    let plant = engine.plant.close(now, CrewsOfAgents { teams: &teams, speeds: engine.agents.speeds() })?;
-    let provider = decisions.calls.get_mut().map(CallClient::provider_mut);
-    Ok(Remains {
+    let stations =
+        engine.stations.close(now, AgentGrouping { teams: &teams, speeds: engine.agents.speeds() })?;
+    let provider = executor.calls.get_mut().map(CallClient::provider_mut);
+    Ok(RunTotals {
         busiest: engine
-            .plant
-            .busiest(&plant, provider.as_ref().is_some_and(|provider| provider.limits_concurrency())),
+            .stations
+            .busiest(&stations, provider.as_ref().is_some_and(|provider| provider.limits_concurrency())),
         model_server_ratio: provider.and_then(|provider| provider.batch_utilization(now, window)),
-        updating_ns: decisions.records.get().map_or_else(Vec::new, |records| records.updating_ns().to_vec()),
+        updating_ns: executor.records.get().map_or_else(Vec::new, |records| records.updating_ns().to_vec()),
         serial_ns: engine.locks.and_then(|locks| locks.busy_ns_max()),
-        plant,
+        stations,
         recorder: engine.recorder,
         backlogs: engine.counters.backlogs(),
         poll_growth,
@@ -95,7 +96,7 @@ fn final_counts<P: Ports>(engine: &Engine<P>, traffic: &Traffic) -> RunCounts {
         sent: traffic.sent,
         delivered: traffic.delivered,
         dropped: traffic.dropped,
-        in_flight: engine.plant.jobs.iter().filter(|(_, job)| job.stage == Stage::OnWire).count() as u64,
+        in_flight: engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::OnWire).count() as u64,
         in_progress: in_progress(&engine.tasks, &engine.workflows).count() as u64,
         censored: engine.counters.measured_in_progress(),
         ..*engine.counters.counts()
@@ -105,19 +106,19 @@ fn final_counts<P: Ports>(engine: &Engine<P>, traffic: &Traffic) -> RunCounts {
 /// Charges the task of each job up to `until`, by the job's stage.
 fn charge_jobs<P: Ports>(engine: &mut Engine<P>, until: SimTime, agents_may_block: bool) {
     let part = |job: &Job, is_at_gate: bool| match (job.stage, job.visit.is_in_service()) {
-        (Stage::Deciding, _) if is_at_gate => Some(Part::Human),
-        // The job of its call or its unit charges a blocked decision.
-        (Stage::Deciding, true) if agents_may_block => None,
-        (Stage::Deciding | Stage::Calling | Stage::Holding, true) => Some(Part::Decide),
-        (Stage::Deciding, false) => Some(Part::WaitForAgent),
-        (Stage::Calling, false) | (Stage::Refused, _) => Some(Part::Provider),
+        (Stage::Executing, _) if is_at_gate => Some(Part::Human),
+        // A blocked execution is charged through the job of its model call or resource unit.
+        (Stage::Executing, true) if agents_may_block => None,
+        (Stage::Executing | Stage::Calling | Stage::Holding, true) => Some(Part::Decide),
+        (Stage::Executing, false) => Some(Part::WaitForAgent),
+        (Stage::Calling, false) | (Stage::AwaitingCallRetry, _) => Some(Part::Provider),
         (Stage::OnWire, _) => Some(Part::Wire),
-        (Stage::Resting, _) => Some(Part::Retry),
+        (Stage::AwaitingResend, _) => Some(Part::Retry),
         (_, true) => Some(Part::StationService),
         (_, false) => Some(Part::StationWait),
     };
-    for slot in 0..engine.plant.jobs.place_count() {
-        if let Some((id, job)) = engine.plant.jobs.at(slot)
+    for slot in 0..engine.stations.jobs.slot_count() {
+        if let Some((id, job)) = engine.stations.jobs.at(slot)
             && let Some(part) = part(&job, engine.is_at_gate(job.message.to))
         {
             if job.visit.is_in_service() {
@@ -128,13 +129,13 @@ fn charge_jobs<P: Ports>(engine: &mut Engine<P>, until: SimTime, agents_may_bloc
     }
 }
 
-/// One task of each workflow that is released and has not ended.
+/// One task of each workflow that has arrived and has not ended.
 fn in_progress<'a>(tasks: &'a Tasks, workflows: &'a Workflows) -> impl Iterator<Item = &'a Task> {
-    let mut is_seen = vec![false; workflows.place_count()];
+    let mut is_seen = vec![false; workflows.slot_count()];
     tasks.iter().filter(move |task| {
-        let Some(place) = task.workflow.place() else { return task.is_released };
+        let Some(index) = task.workflow.slot() else { return task.is_released };
         task.is_released
             && !workflows.is_completed(task.workflow)
-            && !std::mem::replace(&mut is_seen[place], true)
+            && !std::mem::replace(&mut is_seen[index], true)
     })
 }

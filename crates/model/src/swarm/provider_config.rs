@@ -4,63 +4,64 @@ use ceiling_core::random::Sampler;
 
 use super::{Discipline, Retry, StationShape};
 
-/// The model service as a scenario sets it up.
+/// The configuration of the model provider.
 #[derive(Clone, Debug)]
 pub struct ProviderLaw {
-    /// Calls that are served at the same time; `None`: all.
+    /// The maximum number of calls in service at the same time. `None` means unlimited.
     pub concurrency: Option<u32>,
-    /// By how much each further call lengthens all that are served, in proportion to a call alone.
+    /// The time that each additional concurrent call adds to every call in service, as a fraction of a single call's
+    /// duration.
     pub slowdown: f64,
-    /// Places for calls that wait; `None` is without limit.
+    /// The queue capacity. `None` means unlimited.
     pub queue_places: Option<u32>,
-    /// How many tokens calls may take; `None`: any.
+    /// The rate limit on tokens, if any.
     pub tokens: Option<RateLimit>,
-    /// How many calls are admitted; `None`: any.
+    /// The rate limit on requests, if any.
     pub requests: Option<RateLimit>,
-    /// How long who is refused waits, at least.
+    /// The Retry-After time: the minimum delay that the provider asks of a rejected caller.
     pub retry_after: Sampler,
-    /// What goes wrong with calls, and what callers do about it.
+    /// The failure rates of calls, and the callers' timeout and retry policy.
     pub mishaps: CallMishaps,
 }
 
-/// What goes wrong with calls that are not refused, and what callers do about it.
+/// The ways in which admitted calls fail, and the callers' timeout and retry policy.
 #[derive(Clone, Debug, Default)]
 pub struct CallMishaps {
-    /// Share of the calls that fail: they take as long as an answer.
+    /// The fraction of calls that fail. A failure takes as long as an answer.
     pub failure_ratio: f64,
-    /// Share of the calls that are never answered.
+    /// The fraction of calls that are never answered.
     pub hang_ratio: f64,
-    /// How long a caller waits for the answer to a try; `None`: for ever.
+    /// The timeout of each attempt. With `None` a caller waits forever.
     pub timeout: Option<Sampler>,
-    /// When a call is made again; `None`: as the provider says.
+    /// The retry policy. With `None` a caller retries without limit, after the provider's Retry-After time.
     pub retry: Option<CallRetry>,
 }
 
 impl CallMishaps {
-    /// Whether anything can go wrong beside refusals, or callers have an end to their patience.
+    /// Whether calls can fail, hang or time out, or callers have a retry policy.
     pub fn are_possible(&self) -> bool {
         let fails = self.failure_ratio > 0.0 || self.hang_ratio > 0.0;
         fails || self.timeout.is_some() || self.retry.is_some()
     }
 }
 
-/// When a caller tries again.
+/// The retry policy for model calls.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct CallRetry {
-    /// Tries in all; `None`: until one succeeds.
+    /// The maximum number of attempts, including the first. `None` means unlimited.
     pub try_count_max: Option<u16>,
-    /// The waits between them.
+    /// The backoff between attempts.
     pub waits: Retry,
-    /// Whether who is refused waits as long as the provider says, if that is longer.
+    /// Whether a rejected caller waits for the provider's Retry-After time if that is longer than the backoff.
     pub heeds_provider: bool,
 }
 
-/// A limit on what can be taken in a minute: tokens, or requests.
+/// A token-bucket rate limit on tokens or requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RateLimit {
-    /// How many come back in a minute.
+    /// The refill rate, per minute.
     pub per_minute: u32,
-    /// How many can be taken at once when none were taken for long.
+    /// The size of the bucket: the amount available at once after an idle period.
     pub burst: u32,
 }
 

@@ -1,0 +1,84 @@
+//! The configuration of an injected fault: its target, effect and schedule.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::Sampler;
+
+/// The configuration of a fault.
+#[derive(Clone, Debug)]
+pub struct FaultLaw {
+    /// The affected part of the system.
+    pub target: FaultTarget,
+    /// The effect on the target.
+    pub effect: FaultEffect,
+    /// When the fault begins and ends.
+    pub schedule: FaultSchedule,
+}
+
+/// The part of the system that a fault affects.
+#[derive(Clone, Debug, PartialEq)]
+pub enum FaultTarget {
+    /// A coordinator, by its name in reports (`hub`, `shard 2`). A name without a number selects the first coordinator
+    /// of that name, and `None` selects the first of all.
+    Coordinator(Option<String>),
+    /// The first store of the learning plane.
+    Store,
+    /// The model provider.
+    Provider,
+    /// The human gate with this index.
+    Gate(u32),
+    /// One agent, by its number.
+    Agent(u32),
+    /// This fraction of the agents, spread evenly over the agent numbers.
+    Agents(f64),
+    /// The network, and thus every message.
+    Wire,
+}
+
+/// The effect of a fault while it is active.
+#[derive(Clone, Debug)]
+pub enum FaultEffect {
+    /// The target stops serving jobs.
+    Crash {
+        /// Whether all jobs wait and resume after the repair, so that no work is lost.
+        keeps_work: bool,
+    },
+    /// The target's speed is multiplied by this factor.
+    Slow(f64),
+    /// This fraction of the model calls fails.
+    FailingCalls(f64),
+    /// This fraction of the model calls is never answered.
+    HangingCalls(f64),
+    /// This fraction of the messages is lost.
+    Loss(f64),
+    /// A network partition separates the affected agents from all other stations.
+    Cut,
+    /// The agent switches to a new message schema. Each receiver spends the sampled time adapting when it first sees
+    /// the new schema.
+    NewForm(Sampler),
+}
+
+impl FaultEffect {
+    /// Whether the target is completely unavailable to others.
+    pub fn is_outage(&self) -> bool {
+        matches!(self, FaultEffect::Crash { .. } | FaultEffect::Cut)
+    }
+}
+
+/// When a fault begins and ends.
+#[derive(Clone, Debug)]
+pub enum FaultSchedule {
+    /// The fault occurs once.
+    Once {
+        /// The start time, measured from the start of the run.
+        at: SimDuration,
+        /// The duration. With `None` the fault continues to the end of the run.
+        lasts: Option<Sampler>,
+    },
+    /// The fault recurs, independently for each affected agent.
+    Repeated {
+        /// The time from the end of one occurrence to the start of the next.
+        between: Sampler,
+        /// The duration of each occurrence.
+        lasts: Sampler,
+    },
+}

@@ -1,0 +1,55 @@
+//! The configuration of the locks and pools that work holds in addition to its agent.
+
+use ceiling_core::random::Sampler;
+
+use super::{Discipline, StationShape};
+
+/// The configuration of a lock or pool.
+#[derive(Clone, Debug)]
+pub struct ResourceLaw {
+    /// The name of the resource.
+    pub name: String,
+    /// The number of units that can be held at the same time.
+    pub units: u32,
+    /// The polling interval of work that finds no free unit. With `None` the work queues instead.
+    pub asks_again: Option<Sampler>,
+    /// Whether work that finds no free unit is abandoned.
+    pub kills: bool,
+}
+
+/// The resources that a step or a single task needs, by index.
+#[derive(Clone, Debug, Default)]
+pub struct Needs {
+    /// The resources of which the step holds one unit from before its work until it is done.
+    pub throughout: Vec<u16>,
+    /// The resources of which the step uses one unit after its work, each with the duration of that use.
+    pub for_parts: Vec<(u16, Sampler)>,
+    /// The kind of shared record that the step updates, if any.
+    pub updates: Option<u16>,
+}
+
+/// The resources of a scenario, and the steps and workflows that need them.
+#[derive(Clone, Debug, Default)]
+pub struct HeldResources {
+    /// The resources.
+    pub laws: Vec<ResourceLaw>,
+    /// The needs of each step. A single task uses the first entry.
+    pub needs: Vec<Needs>,
+    /// The resources of which a workflow holds one unit from start to end.
+    pub of_workflows: Vec<u16>,
+}
+
+impl Needs {
+    /// Whether the step needs no resource units.
+    pub fn is_empty(&self) -> bool {
+        self.throughout.is_empty() && self.for_parts.is_empty()
+    }
+}
+
+impl ResourceLaw {
+    /// The resource's station, which has one core for each unit.
+    pub(super) fn shape(&self) -> StationShape {
+        let (cores, discipline) = (self.units, Discipline::Fifo);
+        StationShape { name: "resource", cores, discipline, places: None, send: None }
+    }
+}

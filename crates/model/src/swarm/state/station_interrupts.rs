@@ -1,0 +1,125 @@
+//! The station operations that faults and priorities need: interrupting, resuming and reordering jobs.
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::stations::{Admission, JobId, VisitTable};
+
+use super::stations::{Server, ServerMut, Stations};
+use crate::swarm::{Message, StationId};
+
+impl Stations {
+    /// The jobs in a station's queue, in order. A processor-sharing station has no queue.
+    pub(in crate::swarm) fn waiting(&mut self, station: StationId) -> Vec<JobId> {
+        let (ServerMut::Fifo(server), jobs) = self.server(station) else { return Vec::new() };
+        let waiting = std::iter::successors(server.first_waiting(), |job| jobs.visit(*job).behind());
+        waiting.filter(|job| !jobs.visit(*job).has_left()).collect()
+    }
+
+    /// The last job of the longest prefix of a station's queue in which all jobs satisfy `is_ahead`.
+    pub(in crate::swarm) fn last_waiting(
+        &mut self,
+        station: StationId,
+        is_ahead: impl Fn(&Message) -> bool,
+    ) -> Option<JobId> {
+        let (ServerMut::Fifo(server), jobs) = self.server(station) else { return None };
+        let waiting = std::iter::successors(server.first_waiting(), |job| jobs.visit(*job).behind());
+        let waiting = waiting.filter(|job| !jobs.visit(*job).has_left());
+        waiting.take_while(|job| is_ahead(&jobs.get(*job).message)).last()
+    }
+
+    /// Adds an arriving job to the queue after the job `after`, or at the front if that is `None`.
+    pub(in crate::swarm) fn arrive_after(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        job: JobId,
+        after: Option<JobId>,
+    ) -> Admission {
+        let window = self.window;
+        match self.server(station) {
+            (ServerMut::Fifo(server), jobs) => server.arrive_behind(now, job, after, jobs, window),
+            (ServerMut::Shared(_), _) => Admission::Begins,
+        }
+    }
+
+    /// Returns an interrupted job to the queue after the job `after`, or at the front if that is `None`.
+    pub(in crate::swarm) fn requeue_after(&mut self, station: StationId, job: JobId, after: Option<JobId>) {
+        if let (ServerMut::Fifo(server), jobs) = self.server(station) {
+            server.link_behind(job, after, jobs);
+        }
+    }
+
+    /// Takes the idle cores of a station out of service and returns their number. Call [`Stations::free_core`] once for
+    /// each to restore them.
+    pub(in crate::swarm) fn block(&mut self, station: StationId) -> u32 {
+        match self.server(station).0 {
+            ServerMut::Fifo(server) => server.block(),
+            ServerMut::Shared(_) => 0,
+        }
+    }
+
+    /// Interrupts a job in service at a FIFO station. Returns its remaining demand.
+    pub(in crate::swarm) fn interrupt(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        job: JobId,
+    ) -> SimDuration {
+        let window = self.window;
+        match self.server(station) {
+            (ServerMut::Fifo(server), jobs) => server.interrupt(now, job, jobs, window),
+            (ServerMut::Shared(_), _) => SimDuration::ZERO,
+        }
+    }
+
+    /// Resumes an interrupted job with `demand`. Returns its departure time.
+    pub(in crate::swarm) fn resume(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        job: JobId,
+        demand: SimDuration,
+    ) -> SimTime {
+        match self.server(station) {
+            (ServerMut::Fifo(server), jobs) => server.go_on(now, job, demand, jobs),
+            (ServerMut::Shared(_), _) => now,
+        }
+    }
+
+    /// Whether a station uses processor sharing.
+    pub(in crate::swarm) fn is_shared(&self, station: StationId) -> bool {
+        self.service_index(station)
+            .is_some_and(|index| matches!(self.services[index].server, Server::Shared(_)))
+    }
+
+    /// Pauses or resumes a processor-sharing station. Returns `false` for a FIFO station.
+    pub(in crate::swarm) fn pause_shared(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        is_paused: bool,
+    ) -> bool {
+        let window = self.window;
+        match self.server(station).0 {
+            ServerMut::Fifo(_) => false,
+            ServerMut::Shared(server) => {
+                server.set_paused(now, is_paused, window);
+                true
+            }
+        }
+    }
+
+    /// The coordinator with this name in reports. A name without a number selects the first coordinator of that name,
+    /// and `None` selects the first of all.
+    pub(in crate::swarm) fn coordinator_named(&self, name: Option<&str>) -> Option<StationId> {
+        let matches = |index: &usize| {
+            let station = self.coordinator(*index);
+            name.is_none_or(|name| self.name(station) == name || self.base_name(*index) == name)
+        };
+        (0..self.coordinator_count).find(matches).map(|index| self.coordinator(index))
+    }
+
+    /// The first store, if there is one.
+    pub(in crate::swarm) fn first_store(&self) -> Option<StationId> {
+        (self.store_count > 0).then(|| self.store(0))
+    }
+}

@@ -1,0 +1,366 @@
+//! The table of all stations of a run, and the jobs at them.
+
+use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
+use ceiling_core::stations::{Admission, JobId, ProcessorSharing, Station, Window};
+
+use super::job::Jobs;
+use crate::swarm::{Discipline, Event, FabricParts, Ports, ResourceLaw, StationId, StationShape};
+
+/// A station with either queueing discipline.
+#[derive(Clone, Debug)]
+pub(in crate::swarm) enum Server {
+    Fifo(Station),
+    Shared(ProcessorSharing),
+}
+
+/// A station that belongs to no agent or gate: a coordinator, a store, the provider or a resource.
+#[derive(Clone, Debug)]
+pub(in crate::swarm) struct Service {
+    pub(in crate::swarm) shape: StationShape,
+    pub(super) server: Server,
+}
+
+/// A mutable reference to a station with either queueing discipline.
+pub(in crate::swarm) enum ServerMut<'a> {
+    Fifo(&'a mut Station),
+    Shared(&'a mut ProcessorSharing),
+}
+
+/// All stations of a run.
+#[derive(Clone, Debug)]
+pub(in crate::swarm) struct Stations {
+    /// The stations of the agents, followed by those of the gates. Member a has its inbox at 2a and its model slot at
+    /// 2a + 1.
+    members: Vec<Station>,
+    pub(super) agent_count: u32,
+    /// The coordinators, followed by the stores, the provider and the resources.
+    pub(super) services: Vec<Service>,
+    pub(super) coordinator_count: usize,
+    pub(super) store_count: usize,
+    /// The names of the resources, whose stations come last.
+    resource_names: Vec<String>,
+    pub(in crate::swarm) jobs: Jobs,
+    pub(in crate::swarm) window: Window,
+}
+
+/// The current load of a station.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::swarm) struct Load {
+    pub(in crate::swarm) busy_cores: i64,
+    pub(in crate::swarm) waiting_count: i64,
+}
+
+impl Stations {
+    pub(in crate::swarm) fn new<P: Ports>(parts: &FabricParts<P>, window: Window) -> Self {
+        let agent_count = parts.agent_count;
+        let agent_station_count = 2 * agent_count as usize;
+        let mut members = Vec::with_capacity(agent_station_count + 2 * parts.gates.len());
+        members.resize(agent_station_count, Station::new(1));
+        members.extend(parts.gates.iter().flat_map(|gate| [Station::new(1), Station::new(gate.staff)]));
+        let provider = parts.provider.as_ref().map(|config| config.shape(agent_count));
+        let resources: Vec<StationShape> = parts.held.laws.iter().map(ResourceLaw::shape).collect();
+        let server = |shape: &StationShape| match shape.discipline {
+            Discipline::Fifo => Server::Fifo(Station::new(shape.cores)),
+            Discipline::ProcessorSharing => Server::Shared(ProcessorSharing::new(shape.cores)),
+        };
+        let service = |shape: &StationShape| Service { shape: *shape, server: server(shape) };
+        Stations {
+            members,
+            agent_count,
+            services: parts
+                .coordinators
+                .iter()
+                .chain(&parts.stores)
+                .chain(&provider)
+                .chain(&resources)
+                .map(service)
+                .collect(),
+            coordinator_count: parts.coordinators.len(),
+            store_count: parts.stores.len(),
+            resource_names: parts.held.laws.iter().map(|config| config.name.clone()).collect(),
+            jobs: Jobs::with_capacity(agent_station_count),
+            window,
+        }
+    }
+
+    /// The number of stations of all types.
+    #[inline]
+    pub(in crate::swarm) fn station_count(&self) -> usize {
+        self.members.len() + self.services.len()
+    }
+
+    /// The number of locks and pools.
+    #[inline]
+    pub(in crate::swarm) fn resource_count(&self) -> usize {
+        self.resource_names.len()
+    }
+
+    /// The number of agents and gates.
+    #[inline]
+    pub(in crate::swarm) fn member_count(&self) -> u32 {
+        self.members.len() as u32 / 2
+    }
+
+    /// Whether a station is the inbox or the staff of a human gate.
+    #[inline]
+    pub(in crate::swarm) fn is_at_gate(&self, station: StationId) -> bool {
+        (2 * self.agent_count as usize..self.members.len()).contains(&station.index())
+    }
+
+    /// The index of the gate that a station belongs to.
+    #[inline]
+    pub(in crate::swarm) fn gate_index(&self, station: StationId) -> usize {
+        station.index() / 2 - self.agent_count as usize
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn has_coordinators(&self) -> bool {
+        self.coordinator_count > 0
+    }
+
+    /// The station of the coordinator at `index`.
+    #[inline]
+    pub(in crate::swarm) fn coordinator(&self, index: usize) -> StationId {
+        StationId((self.members.len() + index) as u32)
+    }
+
+    /// The station of the store at `index`.
+    #[inline]
+    pub(in crate::swarm) fn store(&self, index: usize) -> StationId {
+        self.coordinator(self.coordinator_count + index)
+    }
+
+    /// The station of the provider. Only valid if the run has one.
+    #[inline]
+    pub(in crate::swarm) fn provider(&self) -> StationId {
+        self.store(self.store_count)
+    }
+
+    /// The station of the resource at `index`.
+    #[inline]
+    pub(in crate::swarm) fn resource(&self, index: usize) -> StationId {
+        StationId((self.station_count() - self.resource_count() + index) as u32)
+    }
+
+    /// The index of the resource that `station` represents, if any.
+    #[inline]
+    pub(in crate::swarm) fn resource_index(&self, station: StationId) -> Option<usize> {
+        let index = station.index().checked_sub(self.station_count() - self.resource_count())?;
+        (index < self.resource_count()).then_some(index)
+    }
+
+    /// The index of the coordinator that `station` represents, if any.
+    #[inline]
+    pub(in crate::swarm) fn coordinator_index(&self, station: StationId) -> Option<usize> {
+        self.service_index(station).filter(|index| *index < self.coordinator_count)
+    }
+
+    /// The index of `station` in `services`, unless it belongs to an agent or a gate.
+    #[inline]
+    pub(super) fn service_index(&self, station: StationId) -> Option<usize> {
+        station.index().checked_sub(self.members.len())
+    }
+
+    /// The station's fixed CPU time to send a message; `None` if it is the same as at an inbox.
+    #[inline]
+    pub(in crate::swarm) fn send_cost_of(&self, station: StationId) -> Option<SimDuration> {
+        self.services[self.service_index(station)?].shape.send
+    }
+
+    #[inline]
+    pub(in crate::swarm) fn load(&self, station: StationId) -> Load {
+        let (busy_cores, waiting_count) = match self.service_index(station) {
+            None => {
+                let station = &self.members[station.index()];
+                (station.busy_cores(), station.waiting_count())
+            }
+            Some(index) => match &self.services[index].server {
+                Server::Fifo(station) => (station.busy_cores(), station.waiting_count()),
+                Server::Shared(station) => (station.busy_cores(), station.waiting_count()),
+            },
+        };
+        Load { busy_cores: busy_cores.into(), waiting_count: waiting_count.into() }
+    }
+
+    /// Whether a station's queue is full, so that it rejects incoming messages. A station never rejects its own jobs.
+    #[inline(always)]
+    pub(in crate::swarm) fn is_full(&self, station: StationId) -> bool {
+        let Some(index) = self.service_index(station) else { return false };
+        let StationShape { cores, places, .. } = self.services[index].shape;
+        places.is_some_and(|places| {
+            let Load { busy_cores, waiting_count } = self.load(station);
+            busy_cores == i64::from(cores) && waiting_count >= i64::from(places)
+        })
+    }
+
+    /// Whether a job that arrives now would be served at once.
+    #[inline]
+    pub(in crate::swarm) fn has_free_core(&self, station: StationId) -> bool {
+        let cores = self.service_index(station).map_or(1, |index| self.services[index].shape.cores);
+        self.load(station).busy_cores < i64::from(cores)
+    }
+
+    /// Adds a job to a station.
+    #[inline(always)]
+    pub(in crate::swarm) fn arrive(&mut self, now: SimTime, station: StationId, job: JobId) -> Admission {
+        let window = self.window;
+        match self.server(station) {
+            (ServerMut::Fifo(server), jobs) => server.arrive(now, job, jobs, window),
+            (ServerMut::Shared(_), _) => Admission::Begins,
+        }
+    }
+
+    /// Hints that the station of an agent or gate is needed soon.
+    #[inline]
+    pub(in crate::swarm) fn prefetch(&self, station: StationId) {
+        if let Some(station) = self.members.get(station.index()) {
+            prefetch_read(station);
+        }
+    }
+
+    /// The job at the head of the queue of an agent's or gate's station.
+    #[inline]
+    pub(in crate::swarm) fn first_waiting_at_member(&self, station: StationId) -> Option<JobId> {
+        self.members.get(station.index())?.first_waiting()
+    }
+
+    /// Starts the service of a job. Returns the station's next departure event, which a later change may make outdated.
+    #[inline(always)]
+    pub(in crate::swarm) fn begin(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        job: JobId,
+        demand: SimDuration,
+    ) -> Option<(SimTime, Event)> {
+        let window = self.window;
+        match self.server(station) {
+            (ServerMut::Fifo(server), jobs) => {
+                Some((server.begin(now, job, demand, jobs), Event::Served { station, job }))
+            }
+            (ServerMut::Shared(server), jobs) => {
+                server.begin(now, job, demand, jobs, window);
+                Self::next_departure_event(server, station)
+            }
+        }
+    }
+
+    /// Records the departure of a job whose service has ended. Its core stays occupied until [`Stations::free_core`].
+    #[inline(always)]
+    pub(in crate::swarm) fn depart(&mut self, now: SimTime, station: StationId, job: JobId) {
+        let window = self.window;
+        if let (ServerMut::Fifo(server), jobs) = self.server(station) {
+            server.depart(now, job, jobs, window);
+        }
+    }
+
+    /// Removes a waiting job from a station's queue.
+    #[inline]
+    pub(in crate::swarm) fn leave(&mut self, now: SimTime, station: StationId, job: JobId) {
+        let window = self.window;
+        if let (ServerMut::Fifo(server), jobs) = self.server(station) {
+            server.leave(now, job, jobs, window);
+        }
+    }
+
+    /// Frees a core. Returns the next job in the queue.
+    #[inline(always)]
+    pub(in crate::swarm) fn free_core(&mut self, station: StationId) -> Option<JobId> {
+        if self.jobs.has_tombstones() {
+            self.remove_withdrawn(station);
+        }
+        match self.server(station) {
+            (ServerMut::Fifo(server), jobs) => server
+                .take_turn(jobs)
+                .inspect(|_| server.first_waiting().into_iter().for_each(|next| jobs.prefetch(next))),
+            (ServerMut::Shared(_), _) => None,
+        }
+    }
+
+    /// Frees the slots of withdrawn jobs at the head of a station's queue.
+    #[cold]
+    fn remove_withdrawn(&mut self, station: StationId) {
+        while let (ServerMut::Fifo(server), jobs) = self.server(station)
+            && let Some(job) = server.unlink_left(jobs)
+        {
+            jobs.free_tombstone(job);
+        }
+    }
+
+    /// Records the departure from a processor-sharing station, unless the event's `epoch` is outdated.
+    #[inline]
+    pub(in crate::swarm) fn depart_shared(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        epoch: u32,
+    ) -> Option<JobId> {
+        let window = self.window;
+        match self.server(station) {
+            (ServerMut::Shared(server), jobs) => server.depart(now, epoch, jobs, window),
+            (ServerMut::Fifo(_), _) => None,
+        }
+    }
+
+    /// The next departure from a processor-sharing station.
+    #[inline]
+    pub(in crate::swarm) fn next_shared(&mut self, station: StationId) -> Option<(SimTime, Event)> {
+        match self.server(station) {
+            (ServerMut::Shared(server), _) => Self::next_departure_event(server, station),
+            (ServerMut::Fifo(_), _) => None,
+        }
+    }
+
+    /// The name of a station in reports.
+    pub(in crate::swarm) fn name(&self, station: StationId) -> String {
+        if let Some(index) = self.resource_index(station) {
+            return self.resource_names[index].clone();
+        }
+        match self.service_index(station) {
+            Some(index) => self.service_name(index),
+            None if self.is_at_gate(station) => format!("gate {}", station.0 / 2 - self.agent_count),
+            None if self.is_inbox(station) => format!("inbox {}", station.0 / 2),
+            None => format!("mind {}", station.0 / 2),
+        }
+    }
+
+    /// The name of the service at `index`, without its number.
+    pub(super) fn base_name(&self, index: usize) -> &'static str {
+        self.services[index].shape.name
+    }
+
+    /// The name of the service at `index`. Services with the same name are numbered from zero.
+    fn service_name(&self, index: usize) -> String {
+        let name = self.services[index].shape.name;
+        let has_same_name = |other: &&Service| other.shape.name == name;
+        if self.services.iter().filter(has_same_name).count() == 1 {
+            return name.to_owned();
+        }
+        format!("{name} {}", self.services[..index].iter().filter(has_same_name).count())
+    }
+
+    /// Whether the station of an agent or gate is its inbox, and not its model slot.
+    #[inline]
+    pub(super) fn is_inbox(&self, station: StationId) -> bool {
+        station.0.is_multiple_of(2)
+    }
+
+    #[inline]
+    fn next_departure_event(server: &ProcessorSharing, station: StationId) -> Option<(SimTime, Event)> {
+        let (at, epoch) = server.next_departure()?;
+        Some((at, Event::ShareServed { station, epoch }))
+    }
+
+    /// Borrows a station together with the job table.
+    #[inline(always)]
+    pub(super) fn server(&mut self, station: StationId) -> (ServerMut<'_>, &mut Jobs) {
+        let server = match station.index().checked_sub(self.members.len()) {
+            None => ServerMut::Fifo(&mut self.members[station.index()]),
+            Some(index) => match &mut self.services[index].server {
+                Server::Fifo(station) => ServerMut::Fifo(station),
+                Server::Shared(station) => ServerMut::Shared(station),
+            },
+        };
+        (server, &mut self.jobs)
+    }
+}
