@@ -5,14 +5,14 @@ pub mod learning;
 pub mod swarm;
 pub mod workload;
 
-/// For the other crates of the workspace. These items are not public API and may change in any release.
+/// Items for the other crates of the workspace. They are not public API, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::swarm::fabric::event_loop::closing::Remains;
+    pub use crate::swarm::fabric::event_loop::totals::RunTotals;
     pub use crate::swarm::fabric::event_loop::{End, Run};
     pub use crate::swarm::features::{Configuration, Feature, Features};
     pub use crate::swarm::runtime::accounting::poll_spans::Growth;
     pub use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
-    pub use crate::swarm::state::busiest::{BusyStation, StationOwner};
+    pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
     pub use crate::workload::phases::PhaseOverload;
 }

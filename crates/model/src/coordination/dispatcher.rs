@@ -1,7 +1,7 @@
-//! Dispatcher: assigns steps to agents, and queues those without an idle one.
+//! Assigns steps to agents, and queues steps for which no agent is idle.
 //!
-//! An agent with a step is reserved until its plane says that it is free again. With early binding a step waits for the
-//! agent that it is bound to; with late binding for any agent of its role.
+//! An agent stays reserved until the plane frees it. With early binding, a step is bound to one agent and waits for
+//! that agent. With late binding, it waits for any agent of its role.
 
 mod loads;
 mod partners;
@@ -15,22 +15,21 @@ pub(super) use self::partners::{Partners, partner};
 use super::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Assignment, Fabric, Ports, TaskId, Team};
 
-/// The agents of all roles, and the steps that wait for them. If several hubs divide the agents, each has a group of
-/// its own for every role.
+/// Tracks idle agents and queued steps. Agents form one *group* per hub and role.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Dispatcher {
     role_count: usize,
-    /// The agents in the order of their groups; those without a role are left out.
+    /// All agents that have a role, sorted by group.
     order: Vec<AgentId>,
-    /// By agent: its index in that order.
-    places: Vec<u32>,
-    /// By agent: its group.
+    /// For each agent, its index in `order`.
+    positions: Vec<u32>,
+    /// For each agent, the index of its group.
     group_of: Vec<u32>,
-    /// By hub and role.
+    /// Indexed by hub, then by role.
     groups: Vec<Group>,
-    /// By agent, with early binding: the steps that wait for it.
+    /// For each agent, the queued steps that are bound to it. Empty with late binding.
     bound: Vec<WaitingList>,
-    /// By agent, with early binding: whether it has a step.
+    /// For each agent, whether it has a step. Used only with early binding.
     is_reserved: Vec<bool>,
     loads: LoadTree,
 }
@@ -38,29 +37,29 @@ pub(super) struct Dispatcher {
 /// The agents of one role at one hub.
 #[derive(Clone, Debug, Default)]
 struct Group {
-    /// The index of its first agent in the order of all.
+    /// Index of the group's first agent in `Dispatcher::order`.
     first: u32,
     agent_count: u32,
-    /// Those without a step, the longest idle first.
+    /// Idle agents, the longest idle first.
     idle: VecDeque<AgentId>,
-    /// Steps that wait for any of them.
+    /// Steps that wait for any agent of the group.
     waiting: WaitingList,
-    /// The next agent in turn, for `round_robin`.
+    /// Offset of the next agent for `round_robin`.
     next: u32,
-    /// Whether it is a gate: that accepts any number of steps.
+    /// Whether the group is a human gate, which accepts any number of steps.
     is_gate: bool,
 }
 
-/// Stands for the group of an agent without a role.
+/// The group index of an agent without a role.
 const NO_GROUP: u32 = u32::MAX;
 
 impl Dispatcher {
-    /// For all agents and gates of a run, which are idle.
+    /// Creates a dispatcher for a single hub. All agents and gates start idle.
     pub(super) fn of<P: Ports>(fabric: &Fabric<P>) -> Self {
         Dispatcher::divided(fabric, 1, |_| 0)
     }
 
-    /// For all agents and gates of a run, which are idle, divided among `hub_count` hubs.
+    /// Creates a dispatcher whose agents and gates are divided among `hub_count` hubs. All of them start idle.
     pub(super) fn divided<P: Ports>(
         fabric: &Fabric<P>,
         hub_count: usize,
@@ -71,7 +70,7 @@ impl Dispatcher {
         let mut dispatcher = Dispatcher {
             role_count,
             group_of: vec![NO_GROUP; member_count],
-            places: vec![0; member_count],
+            positions: vec![0; member_count],
             groups: vec![Group::default(); hub_count * role_count],
             is_reserved: vec![false; member_count],
             ..Dispatcher::default()
@@ -89,8 +88,8 @@ impl Dispatcher {
             group.agent_count = group.idle.len() as u32;
             dispatcher.order.extend(&group.idle);
         }
-        for (place, agent) in (0..).zip(&dispatcher.order) {
-            dispatcher.places[agent.index()] = place;
+        for (position, agent) in (0..).zip(&dispatcher.order) {
+            dispatcher.positions[agent.index()] = position;
         }
         if fabric.assignment() != Assignment::AnyIdle {
             dispatcher.bound = vec![WaitingList::default(); member_count];
@@ -116,8 +115,8 @@ impl Dispatcher {
         self.groups[self.group(hub, role)].agent_count > 0
     }
 
-    /// Binds `task` to an agent of a group, whether or not that is idle; `None` with late binding. Call it once for
-    /// each task: it takes turns and counts loads.
+    /// Binds `task` to an agent of `group`, idle or not. Returns `None` with late binding. Call this only once per
+    /// task, because it advances the round robin and increments the agent's load.
     pub(super) fn bind<P: Ports>(
         &mut self,
         task: TaskId,
@@ -125,34 +124,34 @@ impl Dispatcher {
         fabric: &Fabric<P>,
     ) -> Option<AgentId> {
         let group = &mut self.groups[group];
-        let place = match fabric.assignment() {
+        let position = match fabric.assignment() {
             Assignment::AnyIdle => return None,
             Assignment::Fixed => return Some(partner(task, fabric)),
             Assignment::RoundRobin => {
-                let place = group.first + group.next;
+                let position = group.first + group.next;
                 group.next = (group.next + 1) % group.agent_count;
-                place
+                position
             }
             Assignment::LeastLoaded => {
-                // Agents with equal loads are equally likely.
+                // Break ties uniformly at random.
                 let tie = Stream::LOAD_TIE.draw(fabric.task(task).work.key);
-                let place = self.loads.least(group.first..group.first + group.agent_count, tie);
-                self.loads.change(place, |load| load + 1);
-                place
+                let position = self.loads.least(group.first..group.first + group.agent_count, tie);
+                self.loads.change(position, |load| load + 1);
+                position
             }
         };
-        Some(self.order[place as usize])
+        Some(self.order[position as usize])
     }
 
-    /// Takes back a binding, since another hand-off has begun the step.
+    /// Undoes [`Self::bind`] when another hand-off has already started the step.
     pub(super) fn unbind(&mut self, partner: Option<AgentId>) {
         if let Some(agent) = partner {
             self.lower_load(agent);
         }
     }
 
-    /// Reserves the agent that a task is bound to or, if it is bound to none, the longest idle one of the group. `None`
-    /// if that agent, or every agent, has a step.
+    /// Reserves `partner` or, if that is `None`, the longest idle agent of `group`. Returns `None` if no such agent is
+    /// idle.
     pub(super) fn reserve(&mut self, group: usize, partner: Option<AgentId>) -> Option<AgentId> {
         match partner {
             _ if self.groups[group].is_gate => self.groups[group].idle.front().copied(),
@@ -161,7 +160,7 @@ impl Dispatcher {
         }
     }
 
-    /// Queues `task` for the agent that it is bound to or, if it is bound to none, for any agent of the group.
+    /// Queues `task` for `partner` or, if that is `None`, for any agent of `group`.
     pub(super) fn wait(&mut self, task: TaskId, priority: u8, group: usize, partner: Option<AgentId>) {
         match partner {
             Some(agent) => self.bound[agent.index()].push(task, priority),
@@ -169,8 +168,8 @@ impl Dispatcher {
         }
     }
 
-    /// Binds `task` and reserves its agent. If none is idle, the task is queued.
-    pub(super) fn place<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) -> Option<AgentId> {
+    /// Binds `task` and reserves an agent for it. If no agent is idle, queues the task and returns `None`.
+    pub(super) fn reserve_or_queue<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) -> Option<AgentId> {
         let group = self.group(0, fabric.role(task));
         let partner = self.bind(task, group, fabric);
         let agent = self.reserve(group, partner);
@@ -180,8 +179,8 @@ impl Dispatcher {
         agent
     }
 
-    /// `agent` has done its step. Returns the step that has waited for it longest, for which it stays reserved; if
-    /// there is none, the agent is idle.
+    /// Handles the end of a step at `agent`. Returns the agent's next queued step, for which it stays reserved. If
+    /// there is none, the agent becomes idle.
     pub(super) fn free(&mut self, agent: AgentId) -> Option<TaskId> {
         let task = self.take_waiting(agent);
         if task.is_none() {
@@ -190,13 +189,13 @@ impl Dispatcher {
         task
     }
 
-    /// How many steps wait for any agent of their role at a hub.
+    /// Counts the steps at `hub` that wait for any agent of their role.
     pub(super) fn waiting_count(&self, hub: usize) -> usize {
         let groups = self.groups.iter().skip(hub * self.role_count).take(self.role_count);
         groups.map(|group| group.waiting.len()).sum()
     }
 
-    /// Removes and returns the step that has waited longest for `agent`, which is reserved and does it next.
+    /// Dequeues the next step for `agent`, which must still be reserved.
     pub(super) fn take_waiting(&mut self, agent: AgentId) -> Option<TaskId> {
         let group = self.group_of(agent);
         let task = match self.bound.get_mut(agent.index()) {
@@ -209,14 +208,14 @@ impl Dispatcher {
         task
     }
 
-    /// `agent` has one step less to do.
+    /// Decrements the agent's count of unfinished steps, for `least_loaded`.
     pub(super) fn lower_load(&mut self, agent: AgentId) {
         if !self.loads.is_empty() {
-            self.loads.change(self.places[agent.index()], |load| load - 1);
+            self.loads.change(self.positions[agent.index()], |load| load - 1);
         }
     }
 
-    /// `agent`, which was reserved, has no step to do next.
+    /// Marks a reserved agent as idle.
     pub(super) fn idle(&mut self, agent: AgentId) {
         self.lower_load(agent);
         let group = self.group_of(agent);

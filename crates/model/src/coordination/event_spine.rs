@@ -1,40 +1,48 @@
-//! Event spine: an ordered log through which all work passes.
+//! The event spine: an ordered log through which all work passes.
 //!
 //! ```text
 //! client ──publish──▶ partition ──deliver──▶ agent ──publish──▶ partition ──deliver──▶ … ──final──▶ client
 //!                     partition ◀──ready──── agent
 //! ```
 //!
-//! A *partition* has a sequencer of one core. It appends each published event, which takes the place of handling a
-//! message, and numbers it as the append begins. An event is visible once the replicas have it, in the order of the
-//! numbers. Replication delays an event and takes no CPU. An event about several steps has a number for each. All
-//! agents of a role are one consumer *group* with one subscription, on the partition role mod P; an event about several
-//! steps is published once to each of their partitions, and the end of a workflow to that of the step's own role: the
-//! log notifies the client of each end. An event whose step is a join stays in the log until the last one that the join
-//! needs has come; then one delivery brings the envelopes of all.
+//! **Partitions.** Each partition has a single-core sequencer, which appends each published event (`append` replaces
+//! the usual cost of handling a message). An event gets its sequence number when the append starts. Events become
+//! visible in sequence order once they are replicated. Replication adds delay but uses no CPU. An event that triggers
+//! several steps gets one number per step.
 //!
-//! Late binding (`assignment = "any_idle"`): an agent that has done a step publishes that and then sends a *ready*; the
-//! member that is ready longest gets the next event. Sending the delivery is part of the append, if a member is ready
-//! as the append begins and no earlier event of the group waits for one; part of handling a *ready*, if an event waits;
-//! and else a job of its own. All members are ready at first. Early binding (`"fixed"`, what brokers call assignment by
-//! partition): a workflow has a fixed member for each step, which gets its events at once. A single task of a closed
-//! client goes to its home agent, whose subscription is on partition agent mod P. A gate accepts any number of events,
-//! and sends no *ready*. A delivery carries its number and that of the one before it to the same member, whose inbox
-//! holds it until that one has been handled (a wait at a station): so an inbox handles events in order, while minds
-//! work concurrently.
+//! **Consumer groups.** The agents of a role form one group with one subscription, on partition `role mod P`. An event
+//! that triggers several steps is published once to each of their partitions. The event of a final step is published to
+//! the partition of that step's own role, and the log notifies the client of each such event. At a join, events stay in
+//! the log until the last required one arrives. One delivery then carries all their envelopes.
 //!
-//! The *envelope* of an event carries the context of its history, unless `context = "look_back"`. With
-//! `orders_records`, an event whose step updates a record is delivered when the one before it about the same record is
-//! done, and its member is found then. The log keeps
-//! every event until its workflow ends; of a single task, the first event until the last one has been appended.
+//! **Late binding** (`assignment = "any_idle"`). After finishing a step, an agent publishes the event and then sends a
+//! *ready* message. The member that has been ready longest gets the next event. All members start ready. The CPU time
+//! for sending a delivery is charged:
 //!
-//! *Charged for*: every append and every send of a sequencer, the handling of every *ready*, replication, the
-//! agents' sends and handling, the wire, the bytes of the envelope; an agent sends all that follows a step in
-//! one job. *Not charged for*: followers' disks and cores; acknowledgements; subscribing; a rebalancing of groups.
+//! - to the append, if a member is ready when the append starts and no earlier event of the group is waiting
+//! - to the handling of a *ready* message, if an event is waiting
+//! - to a separate job otherwise
+//!
+//! **Early binding** (`"fixed"`, which brokers call assignment by partition). Each step of a workflow has a fixed
+//! member, which gets its events immediately. A closed-loop client's single task goes to the client's home agent, whose
+//! subscription is on partition `agent mod P`. A human gate accepts any number of events and sends no *ready*.
+//!
+//! **Ordering.** A delivery carries its own number and the number of the previous delivery to the same member. The
+//! inbox holds a delivery until the previous one is handled, which counts as station wait. Inboxes therefore handle
+//! events in order, while model slots run concurrently. With `orders_records`, an event whose step updates a shared
+//! record is delivered only after the previous update of that record is done, and its member is chosen then.
+//!
+//! **Context and retention.** An event's *envelope* carries the context of the preceding steps, unless `context =
+//! "look_back"`. The log retains every event until its workflow ends. For a single task, it retains the first event
+//! until the last one is appended.
+//!
+//! *Modeled costs*: the sequencer's appends, sends and handling of *ready* messages; replication; the agents' sending
+//! and handling (an agent sends all messages after a step in one job); the network; the size of the envelope.
+//! *Not modeled*: the replicas' disks and CPU, acknowledgments, subscribing, and group rebalancing.
 
 mod delivering;
+mod delivery_order;
 mod log;
-mod order;
 mod parameters;
 mod publishing;
 mod record_order;
@@ -42,8 +50,8 @@ mod record_order;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
 
+use self::delivery_order::Subscriptions;
 use self::log::{Binding, Events, Partition};
-use self::order::Subscriptions;
 pub use self::parameters::EventSpineParameters;
 use self::record_order::RecordOrder;
 use super::bottleneck::JobDemand;
@@ -54,7 +62,7 @@ use crate::swarm::{
     Ports, Source, StationShape, Tag, TaskId, Timer,
 };
 
-/// The event spine in a run.
+/// The runtime state of the event spine.
 #[derive(Clone, Debug)]
 pub struct EventSpine {
     parameters: EventSpineParameters,
@@ -63,13 +71,13 @@ pub struct EventSpine {
     events: Events,
     subscriptions: Subscriptions,
     dispatcher: Dispatcher,
-    /// By role: events that are not visible yet, and for which no member was ready as they were appended.
+    /// For each role, the number of events that are not yet visible and had no ready member when they were appended.
     unbound_counts: Vec<u32>,
-    /// Events that wait until another about the same record is done.
+    /// Events that wait for an earlier update of the same shared record.
     record_order: RecordOrder,
-    /// Whether an event goes to any member that is ready.
+    /// Whether an event goes to any ready member, instead of a fixed one.
     binds_late: bool,
-    /// Buffer for the tasks of the steps that follow the one that is done.
+    /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
 
@@ -81,7 +89,7 @@ const FINAL: Kind = Kind(3);
 impl PlaneParameters for EventSpineParameters {
     type Plane = EventSpine;
     const SUMMARY: &'static str =
-        "an ordered log: what is done is published, and delivered to whoever is next";
+        "agents publish finished steps to an ordered log, which delivers them to the next agent";
     const EXAMPLE: &'static str = "[topology.coordination.event_spine]\npartitions = 1\n";
     const ASSIGNMENTS: &'static [Assignment] = &[Assignment::AnyIdle, Assignment::Fixed];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::Carried, ContextFlow::LookBack];
@@ -102,7 +110,8 @@ impl PlaneParameters for EventSpineParameters {
         }
     }
 
-    /// A single task takes two events and two sends, to its agent and to its client; in an open process also a *ready*.
+    /// A single task costs two appends and two sends (to its agent and to its client). With open arrivals, it also
+    /// costs one *ready* message.
     fn bottleneck(
         spine: &EventSpine,
         costs: &Costs,
@@ -118,11 +127,12 @@ impl PlaneParameters for EventSpineParameters {
             if is_open { spine.handle(costs, Message::length(*ready_bytes)) } else { SimDuration::ZERO };
         let appends = spine.append(costs, event_bytes).as_s() * 2.0;
         let sends = (spine.send(costs, event_bytes) + spine.send(costs, final_bytes)).as_s();
-        // The group of all agents is on one partition; a closed client's agent has a subscription of its own.
+        // With open arrivals, all agents form one group on one partition. With closed-loop clients, each agent has its
+        // own subscription.
         let partition_count = partitions.get();
-        let share = |partition| (agent_count + partition_count - 1 - partition) / partition_count;
+        let agents_on = |partition| (agent_count + partition_count - 1 - partition) / partition_count;
         let agent_counts =
-            if is_open { vec![agent_count] } else { (0..partition_count).map(share).collect() };
+            if is_open { vec![agent_count] } else { (0..partition_count).map(agents_on).collect() };
         let demand_s = appends + sends + ready.as_s();
         let append = JobDemand::of(spine.append(costs, event_bytes));
         let publish = |sent_bytes| append.and(spine.send(costs, sent_bytes).as_s(), 0.0);
@@ -135,7 +145,7 @@ impl PlaneParameters for EventSpineParameters {
             wait_factor: JobDemand::wait_factor(&jobs),
             background_cores_per_agent: 0.0,
             is_on_path: true,
-            // From the client, and to it.
+            // The messages from and to the client.
             further_bytes: vec![event_bytes, final_bytes],
             further_s: 2.0 * spine.replication.mean(),
             result_bytes: event_bytes,
@@ -146,33 +156,33 @@ impl PlaneParameters for EventSpineParameters {
 }
 
 impl EventSpine {
-    /// CPU of a sequencer to append an event of `bytes`.
+    /// The sequencer's CPU time to append an event of size `bytes`.
     fn append(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.handling(self.parameters.append.unwrap_or(costs.handle), bytes)
     }
 
-    /// CPU of a sequencer to handle any other message.
+    /// The sequencer's CPU time to handle a message that is not an event.
     fn handle(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.handling(self.parameters.handle.unwrap_or(costs.handle), bytes)
     }
 
-    /// CPU of a sequencer to send a message.
+    /// The sequencer's CPU time to send a message.
     fn send(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.sending(self.parameters.send.unwrap_or(costs.send), bytes)
     }
 
     /// The partition with the subscription for `task`.
     fn partition<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
-        let place = match fabric.task(task).step() {
+        let key = match fabric.task(task).step() {
             Some(_) => fabric.role(task).into(),
             None if self.binds_late => 0,
             None => fabric.home(task).0,
         };
-        place as usize % self.partitions.len()
+        key as usize % self.partitions.len()
     }
 
-    /// An append begins: numbers the event, and binds it to a member if one is ready. Returns the CPU for the append
-    /// and for the deliveries that are part of it.
+    /// Starts an append: numbers the event, and binds it to a member if one is ready. Returns the CPU time for the
+    /// append and for the deliveries that are sent with it.
     fn begin_append<P: Ports>(&mut self, publish: &Message, fabric: &mut Fabric<P>) -> SimDuration {
         let partition = self.partition(publish.task, fabric);
         let mut demand = self.append(fabric.costs(), publish.bytes);
@@ -195,7 +205,7 @@ impl EventSpine {
         demand
     }
 
-    /// The member that gets the event about `task`, if that is known as its append begins.
+    /// Chooses the member that receives the event for `task`, if that is possible when the append starts.
     fn bind<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> Binding {
         if fabric.task(task).step().is_some() && !fabric.would_begin(task) {
             return Binding::Incomplete;
@@ -204,7 +214,7 @@ impl EventSpine {
             let is_step = fabric.task(task).step().is_some();
             return Binding::To(if is_step { partner(task, fabric) } else { fabric.home(task) });
         }
-        // Earlier events of the group come first.
+        // An event must not overtake earlier events of its group.
         let role = fabric.role(task);
         let unbound_count = &mut self.unbound_counts[usize::from(role)];
         let group = self.dispatcher.group(0, role);
@@ -219,13 +229,13 @@ impl EventSpine {
         Binding::To(member)
     }
 
-    /// An event has been appended: the steps that can begin with it are delivered once it is visible.
+    /// Finishes an append. The steps that the event triggers are delivered once it is visible.
     fn on_appended<P: Ports>(&mut self, publish: Message, fabric: &mut Fabric<P>) {
         if let Some(record) = self.events.get(publish.task).frees {
-            self.go_on_with(record, fabric);
+            self.release_ordered_record(record, fabric);
         }
         let partition = self.partition(publish.task, fabric);
-        self.keep(&publish, fabric);
+        self.retain_event(&publish, fabric);
         let is_end = self.events.get(publish.task).binding == Binding::Client;
         let kind = if is_end { FINAL } else { PUBLISH };
         let replication = fabric.sample_hop(&self.replication, publish.task, kind, partition);
@@ -258,8 +268,8 @@ impl EventSpine {
         }
     }
 
-    /// The log keeps an event until its workflow has ended.
-    fn keep<P: Ports>(&self, publish: &Message, fabric: &mut Fabric<P>) {
+    /// Accounts for the memory of an event, which the log retains until the workflow ends.
+    fn retain_event<P: Ports>(&self, publish: &Message, fabric: &mut Fabric<P>) {
         if fabric.has_steps() {
             fabric.keep_for_workflow(publish.task, publish.bytes);
         } else if self.events.get(publish.task).binding == Binding::Client {
@@ -354,7 +364,7 @@ impl Coordination for EventSpine {
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
-        let agent = fabric.task(job.task).agent().expect("an agent publishes, or is delivered to");
+        let agent = fabric.task(job.task).agent().expect("a publish or delivery job has an agent");
         match job.kind {
             PUBLISH => self.publish_done(agent, job.task, fabric),
             _ => self.deliver(agent, job.task, fabric),

@@ -1,4 +1,4 @@
-//! Hierarchy: a tree of hubs. The root owns the tasks, and leaves ask for a quota of them at a time.
+//! A tree of hubs. The root owns the tasks, and leaves request them in batches of `quota`.
 //!
 //! ```text
 //! open arrivals                                       closed clients, and steps of workflows
@@ -14,32 +14,36 @@
 //! every hub but the root, each interval:  hub ──summary──▶ the hub above it
 //! ```
 //!
-//! Agents are dealt to the leaves in turn, so that each leaf has its part of every role. A leaf is a hub to its
-//! agents, with the same parameters: it handles their results, and instructs them. The root grants tasks to a leaf,
-//! `quota` at a time: a leaf sends a request when what it has and has requested, less what its waiting agents need, is
-//! not above `low_water`. Hubs in between forward requests, grants and transfers.
+//! Agents are distributed over the leaves round robin, so each leaf gets an even portion of every role. A leaf acts as
+//! a hub for its agents: it handles their results and sends their instructions. A leaf sends a request to the root when
+//! its supply (granted or requested) minus its current need is at most `low_water`. Intermediate hubs forward requests,
+//! grants and transfers.
 //!
-//! *Open tasks* wait in the root's list. A request gets up to a quota of them, in the job that handles it; if there are
-//! none, it is queued at the root and gets the next task that is submitted. Tasks that reach a leaf go to its idle
-//! agents, and wait there if it has none, though other leaves may have some: the root sees no agents. *Closed clients*
-//! and *workflows* bring tasks that have their agents, or their leaves, without the root; there a grant is `quota`
-//! permits, one for each instruction. A leaf without a permit holds the instruction back. At the beginning every leaf
-//! has a quota of permits, or its requests are queued at the root.
+//! With *open arrivals*, single tasks queue at the root. The job that handles a request grants up to `quota` of them.
+//! If no task is queued, the request waits at the root for the next submitted task. A granted task goes to an idle
+//! agent of its leaf. If there is none, it waits at that leaf even if other leaves have idle agents, because the root
+//! does not track agents.
 //!
-//! A wait for the root is charged to where the request and the grant that end it spent that time: on the wire (with the
-//! rest before a lost one is sent again), in a station's queue, in its service. The time before that request is a wait
-//! for an agent.
+//! With *closed-loop clients* and *workflows*, a task's agent or leaf is chosen without the root. A grant then consists
+//! of `quota` permits, and each instruction uses one. A leaf without permits delays its instructions. Each leaf starts
+//! with `quota` permits or, with open arrivals, with its first requests queued at the root.
 //!
-//! A workflow enters at the root and is sent to its steps' leaves; where a step belongs, where joins are
-//! gathered and who notifies the client is as with the shards of `sharded_hub`. A hand-off to another leaf goes
-//! over the lowest common hub: a job at each hub on its way.
+//! The time that a task waits for a grant is attributed to the latency components of the request and the grant: network
+//! (including retransmission delays), station wait and station service. Time before the request counts as waiting for
+//! an agent.
 //!
-//! *Charged for*: what a hub is charged for, at each leaf; requests, grants, transfers and summaries at every hub on
-//! their way, wire and both ends. *Not charged for*: the lists of waiting tasks at the root and the leaves (but for
-//! their state). No hub sees every result, so none can be the memory of all.
+//! A workflow enters at the root and is sent to the leaves of its steps. Step ownership, joins and client notification
+//! work as in `sharded_hub`. A hand-off to another leaf travels through the lowest common ancestor, and costs one job
+//! at each hub on the route.
+//!
+//! *Modeled costs*: the costs of `hub` at each leaf; sending, network transit and handling of requests, grants,
+//! transfers and summaries on every hop.
+//! *Not modeled*: the CPU time to manage the task queues (their memory is counted).
+//!
+//! No hub sees every result, so this plane does not support `hub_memory`.
 
 mod granting;
-mod running;
+mod handlers;
 mod tree;
 
 use std::collections::VecDeque;
@@ -59,41 +63,45 @@ use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::{Assignment, ContextFlow, Costs, Kind, Message, Source, TaskId};
 
-/// A tree of hubs as a scenario writes it.
+/// Configuration of a tree of hubs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct HierarchyParameters {
-    /// Hubs directly below each hub that is not a leaf. Assumed.
+    /// Number of children of each non-leaf hub. Default: 4 (assumed).
     pub fan_out: NonZeroU32,
-    /// Levels of hubs, from the root to the leaves; 1 is a hub alone. Assumed.
+    /// Number of levels, including the root and the leaves. With 1, there is a single hub. Default: 2 (assumed).
     pub levels: NonZeroU32,
-    /// Tasks that the root grants at a time. Assumed.
+    /// Number of tasks that the root grants per request. Default: 8 (assumed), or `low_water` + 1 if that is larger.
     pub quota: NonZeroU32,
-    /// What a leaf has left when it asks for more. Assumed.
+    /// A leaf requests more tasks when it has at most this many left. Must be less than `quota`. Default: 2 (assumed),
+    /// or `quota` − 1 if that is smaller.
     pub low_water: u32,
-    /// Every hub: what can be written of a `hub`. What concerns agents concerns leaves alone.
+    /// Settings for every hub in the tree, with the keys and defaults of `hub`. Keys that concern agents apply only to
+    /// the leaves.
     pub hub: HubParameters,
-    /// Cores of the root; left out, those of every hub.
+    /// Number of cores of the root. Default: `hub.cores`.
     pub root_cores: Option<NonZeroU32>,
-    /// CPU of the root to take up a request, beyond `handle`. Assumed: as much as a hub's for a result.
+    /// CPU time for the root to process a request, in addition to `handle`. Default: 40 ms (assumed equal to a hub's
+    /// `result`).
     pub request: Distribution<SimDuration>,
-    /// Interval of each hub's summaries to the hub above it. Assumed.
+    /// Interval at which each hub sends a summary to its parent. Default: 1 s (assumed).
     pub summary_interval: SimDuration,
-    /// CPU to take up a summary, beyond `handle`. Assumed.
+    /// CPU time to process a summary, in addition to `handle`. Default: 0 s (assumed).
     pub summary: Distribution<SimDuration>,
-    /// CPU to take up a hand-off from another hub, beyond `handle`. Assumed: its result has been taken up.
+    /// CPU time to process a hand-off from another hub, in addition to `handle`. Default: 0 s, assuming that the
+    /// sending hub has already processed the result.
     pub transfer: Distribution<SimDuration>,
-    /// Length of a request. Assumed.
+    /// Size of a request. Default: 64 B (assumed).
     pub request_bytes: Bytes,
-    /// Length of a grant, beyond that of the submitted tasks that it brings. Assumed.
+    /// Size of a grant, excluding the tasks that it contains. Default: 64 B (assumed).
     pub grant_bytes: Bytes,
-    /// Length of a summary. Assumed.
+    /// Size of a summary. Default: 512 B (assumed).
     pub summary_bytes: Bytes,
-    /// Length of a hand-off from hub to hub. Assumed: an outcome packet.
+    /// Size of a hand-off between hubs. Default: 512 B (assumed to be an outcome packet).
     pub transfer_bytes: Bytes,
 }
 
-/// A tree of hubs in a run.
+/// The runtime state of a tree of hubs.
 #[derive(Clone, Debug)]
 pub struct Hierarchy {
     parameters: HierarchyParameters,
@@ -103,20 +111,20 @@ pub struct Hierarchy {
     grant_bytes: u32,
     summary_bytes: u32,
     hubs: Hubs<Tree>,
-    /// Whether tasks wait at the root until a leaf asks for them.
+    /// Whether tasks queue at the root until a leaf requests them.
     is_pooled: bool,
-    /// Whether sending requests and grants costs nothing.
+    /// Whether sending requests and grants takes no CPU time.
     is_sending_free: bool,
     requests: Pool<Request>,
-    /// Requests that are sent at the end of a visit to their leaf, each with the visit's message.
+    /// Requests to send when a job at their leaf ends, each with the task and message kind of that job.
     piggybacked: Vec<((TaskId, Kind), u32)>,
-    /// Requests that wait at the root for tasks, first come first served.
+    /// Requests that wait at the root for tasks, in FIFO order.
     unanswered: VecDeque<u32>,
-    /// By hub: its summaries so far.
+    /// For each hub, the number of summaries sent.
     summary_counts: Vec<u32>,
 }
 
-/// How many hubs there may be.
+/// The maximum number of hubs in a tree.
 const HUBS_MAX: u32 = 10_000;
 
 impl Default for HierarchyParameters {
@@ -142,7 +150,7 @@ impl Default for HierarchyParameters {
 }
 
 impl HierarchyParameters {
-    /// How many hubs and leaves there are, if they fit into a run.
+    /// The numbers of hubs and leaves, or `None` if the tree exceeds `HUBS_MAX`.
     fn counts(&self) -> Option<TreeSize> {
         Tree::counts(self.fan_out.get(), self.levels.get()).filter(|size| size.hub_count <= HUBS_MAX)
     }
@@ -150,7 +158,7 @@ impl HierarchyParameters {
 
 impl PlaneParameters for HierarchyParameters {
     type Plane = Hierarchy;
-    const SUMMARY: &'static str = "a tree of hubs whose root grants its leaves a quota of tasks at a time";
+    const SUMMARY: &'static str = "a tree of hubs in which the root grants tasks to the leaves in batches";
     const EXAMPLE: &'static str = r#"[topology.coordination.hierarchy]
 fan_out = 4
 levels = 2
@@ -165,22 +173,19 @@ result = { exponential = { mean = "40 ms" } }
 
     fn mistake(&self) -> Option<ParameterError> {
         if self.counts().is_none() {
-            let message = "so many hubs do not fit into one run";
-            return Some((
-                "levels",
-                message,
-                "write fewer levels or a smaller fan-out: 10000 hubs are the most",
-            ));
+            let message = "the hierarchy has more than 10,000 hubs";
+            return Some(("levels", message, "reduce `levels` or `fan_out`"));
         }
         if self.low_water >= self.quota.get() {
-            let message = "a leaf that has just been granted a quota would ask again";
-            return Some(("low_water", message, "write less than `quota`"));
+            let message = "`low_water` is not below `quota`, so a leaf would request more tasks right after every \
+                 grant";
+            return Some(("low_water", message, "set `low_water` to less than `quota`"));
         }
         if self.summary_interval.is_zero() {
-            let message = "summaries would follow each other without end at one instant";
-            return Some(("summary_interval", message, "write a duration above zero"));
+            let message = "the summary interval is zero, so simulated time would never advance";
+            return Some(("summary_interval", message, "use a duration greater than zero"));
         }
-        self.hub.contradiction_below_hub()
+        self.hub.nested_validation_error()
     }
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> Hierarchy {
@@ -221,14 +226,14 @@ result = { exponential = { mean = "40 ms" } }
             let per_agent = station.demand_s + station.background_cores_per_agent;
             f64::from(station.agent_count_max()) * per_agent / f64::from(station.cores)
         };
-        // Of equal ones the lowest: its service is part of every task's cycle.
+        // On a tie, prefer the lowest level, because its service time is part of every task's cycle.
         let busiest =
             (0..stations.len()).rev().max_by(|a, b| load(&stations[*a]).total_cmp(&load(&stations[*b])));
         Some(stations.swap_remove(busiest?))
     }
 
-    /// Each level, from the leaves to the root. An open process has its tasks granted one by one while none wait at the
-    /// root, and by whole quotas when it is overloaded; permits are always granted by whole quotas.
+    /// Returns one entry per level, from the leaves to the root. With open arrivals, a grant holds one task at light
+    /// load and a full quota under overload. Permits are always granted in full quotas.
     fn stations(
         plane: &Hierarchy,
         costs: &Costs,
@@ -241,9 +246,9 @@ result = { exponential = { mean = "40 ms" } }
         }
         let mut stations = plane.levels(costs, source, agent_count, plane.parameters.quota.get());
         if source == Source::Open {
-            let alone = plane.levels(costs, source, agent_count, 1);
-            for (station, alone) in stations.iter_mut().zip(alone) {
-                station.demand_s_alone = alone.demand_s;
+            let unbatched = plane.levels(costs, source, agent_count, 1);
+            for (station, unbatched) in stations.iter_mut().zip(unbatched) {
+                station.demand_s_alone = unbatched.demand_s;
             }
         }
         stations
@@ -251,7 +256,7 @@ result = { exponential = { mean = "40 ms" } }
 }
 
 impl Hierarchy {
-    /// The closed form of each level, from the leaves to the root, where every grant is of so many tasks.
+    /// Computes the mean demands of each level, from the leaves to the root, if each grant holds `granted_count` tasks.
     fn levels(&self, costs: &Costs, source: Source, agent_count: u32, granted_count: u32) -> Vec<Bottleneck> {
         let hubs = &self.hubs;
         let handle_s = |bytes| hubs.handle_bytes(costs, bytes).as_s();
@@ -267,12 +272,12 @@ impl Hierarchy {
         let groups = hubs.layout.agents_by_level(agent_count);
         let top = groups.len() - 1;
         let level = |(height, agent_counts): (usize, Vec<u32>)| {
-            // A leaf is a hub that gets its tasks from above.
+            // A leaf behaves like a hub that receives no submissions, because its parent supplies the tasks.
             let closed = Source::Closed { client_count: agent_count };
             let mut station = hubs.bottleneck_of(costs, if top == 0 { source } else { closed }, agent_counts);
             let below = hubs.layout.child_count(height > 0);
             if height > 0 {
-                // Tasks visit only the leaf: its CPU is time at another station.
+                // Tasks visit only the leaf, so its CPU time counts here as time at another station.
                 station.further_s = station.demand_s;
                 (station.demand_s, station.background_cores_per_agent) = (0.0, 0.0);
                 station.is_on_path = false;

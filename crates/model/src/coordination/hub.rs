@@ -1,4 +1,4 @@
-//! Hub: a central orchestrator that handles every result and sends every instruction.
+//! A central orchestrator that handles every result and sends every instruction.
 //!
 //! ```text
 //! closed clients          open arrivals
@@ -12,20 +12,20 @@
 //! client ──submit──▶ hub ──instruct──▶ agent ──result──▶ hub ──instruct──▶ … hub ──final──▶ client
 //! ```
 //!
-//! `dispatch = "with_result"`: a result is handled and the next instruction sent in one job, of demand
-//! handle + result + per_agent × N + instruction + per_waiting × tasks that wait + send. A closed client's agent gets the instruction ahead of the
-//! client's think time; an open task waits in the hub's list, at no CPU, until such a job sends its instruction.
-//! `"separate"`: every instruction is a job of its own, of demand instruction + send, queued when its task is released
-//! and an agent is free.
+//! With `dispatch = "with_result"`, one job handles a result and sends the next instruction. Its demand is handle +
+//! result + per_agent × N + instruction + per_waiting × queued tasks + send. The agent of a closed-loop client receives
+//! the instruction before the client's think time. An open-loop task waits in the hub's queue, using no CPU, until such
+//! a job sends its instruction. With `"separate"`, each instruction is a separate job with the demand instruction +
+//! send, which is queued once the task has arrived and an agent is free.
 //!
-//! An agent is reserved from its instruction to its result; of the idle ones, the longest idle is next. A
-//! task is completed when its result has been handled. At the beginning of a run agents have their clients' first
-//! instructions.
+//! An agent is reserved from its instruction until its result, and the longest idle agent is chosen first. A task is
+//! complete when the hub has handled its result. At the start of a run, agents already have the first instructions of
+//! their clients.
 //!
-//! *Charged for*: handling and sending at both ends, the wire, its own demand per result (or the decision of its
-//! supervisor, and the tokens of that), instruction and submit, a term per agent, heartbeats, an archive if it
-//! keeps one; of a context that it carries, the bytes, and their keeping until the workflow ends. *Not charged
-//! for*: its list (but for its state), fail-over.
+//! *Modeled costs*: sending and handling at both ends; the network; the hub's processing of each submission, result and
+//! instruction (or the supervisor's model call and its tokens); a per-agent term; heartbeats; the archive, if there is
+//! one; the size of carried context, and its memory until the workflow ends.
+//! *Not modeled*: the CPU time to manage the task queue (its memory is counted), and failover.
 
 use ceiling_core::random::Samplers;
 
@@ -34,7 +34,7 @@ use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::{AgentId, Assignment, ContextFlow, Costs, Fabric, Ports, Source};
 
-/// The hub in a run.
+/// The runtime state of a single hub.
 pub type Hub = Hubs<Alone>;
 
 /// The layout of a single hub.
@@ -56,7 +56,7 @@ result = { exponential = { mean = "40 ms" } }
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
     fn mistake(&self) -> Option<ParameterError> {
-        self.contradiction()
+        self.validation_error()
     }
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> Hub {

@@ -1,18 +1,18 @@
-//! Hubs: the behaviour of hubs, whether one has all agents or several divide them.
+//! The hub logic that `hub`, `sharded_hub` and `hierarchy` share.
 //!
-//! A plane's [`Layout`] says how many hubs there are, which hub has an agent, and the route from hub to hub. Each hub
-//! has its station, its queue of waiting tasks and its idle agents; no hub sees those of another. A hand-off to a step
-//! of another hub is a *transfer* from hub to hub.
+//! A plane's [`Layout`] defines the number of hubs, the hub of each agent, and the routes between hubs. Each hub has
+//! its own station, task queue and idle agents, and cannot see those of other hubs. A hand-off to a step at another hub
+//! is a *transfer*.
 //!
-//! A *visit* to a hub is the job that handles one message. If `dispatch = "with_result"`, instructions that can leave
-//! then are part of the same job: they are chosen when it begins, and sent when it ends.
+//! A *visit* is the job in which a hub handles one message. With `dispatch = "with_result"`, a visit also includes the
+//! instructions that are ready to send: they are chosen when it starts, and sent when it ends.
 
-mod charges;
+mod demands;
 mod layout;
 mod parameters;
 mod queue;
-mod stepping;
 mod supervisor;
+mod workflows;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
@@ -21,8 +21,8 @@ pub use self::layout::Layout;
 pub(super) use self::layout::Transfer;
 pub use self::parameters::{Dispatch, HubParameters, SupervisorParameters};
 pub(super) use self::queue::HubQueue;
-use self::stepping::Visits;
 use self::supervisor::Supervisor;
+use self::workflows::Visits;
 use super::dispatcher::Dispatcher;
 use crate::swarm::{
     AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationId, StationShape, Tag,
@@ -38,21 +38,21 @@ pub struct Hubs<L> {
     serial: Option<Sampler>,
     instruction: Sampler,
     heartbeat: Sampler,
-    /// The language model that decides on results, if there is one.
+    /// The language model that processes results, if any.
     supervisor: Option<Supervisor>,
     transfer: Sampler,
     transfer_bytes: u32,
     pub(super) is_open: bool,
     agent_count: u32,
-    /// The station of the first hub; those of the others follow.
+    /// The station of the first hub. The other hubs have consecutive IDs.
     first_station: StationId,
     free_kinds: [bool; 6],
     pub(super) layout: L,
     pub(super) queues: Vec<HubQueue>,
     heartbeat_counts: Vec<u32>,
-    /// Whether workflows have several steps. Then the dispatcher assigns agents, else the queues do.
+    /// Whether workflows have several steps. If so, `dispatcher` assigns agents. Otherwise `queues` does.
     pub(super) has_steps: bool,
-    /// Whether the client is notified of each end of a workflow, since several hubs may handle them.
+    /// Whether each final step notifies the client separately, because different hubs may handle them.
     notifies_each_end: bool,
     dispatcher: Dispatcher,
     visits: Visits,
@@ -66,7 +66,7 @@ const FINAL: Kind = Kind(4);
 const TRANSFER: Kind = Kind(5);
 
 impl<L: Layout> Hubs<L> {
-    /// Hubs that are ready to run, with parameters found under keys that begin with `prefix`.
+    /// Creates the hubs. `prefix` is the key path of `parameters` within the plane's table, for error messages.
     pub(super) fn new(
         parameters: &HubParameters,
         prefix: &str,
@@ -74,17 +74,17 @@ impl<L: Layout> Hubs<L> {
         layout: L,
         samplers: &mut Samplers<'_>,
     ) -> Self {
-        let mut make = |key, law| samplers.make(&format!("{prefix}{key}"), law);
+        let mut make = |key, distribution| samplers.make(&format!("{prefix}{key}"), distribution);
         Hubs {
             submit: make("submit", &parameters.submit),
             result: make("result", &parameters.result),
-            serial: parameters.serial.as_ref().map(|law| make("serial", law)),
+            serial: parameters.serial.as_ref().map(|distribution| make("serial", distribution)),
             instruction: make("instruction", &parameters.instruction),
             heartbeat: make("heartbeat", &parameters.heartbeat),
             supervisor: parameters
                 .supervisor
                 .as_ref()
-                .map(|written| Supervisor::prepare(written, prefix, samplers)),
+                .map(|supervisor| Supervisor::prepare(supervisor, prefix, samplers)),
             transfer: samplers.make("transfer", &transfer.demand),
             transfer_bytes: transfer.bytes,
             parameters: parameters.clone(),
@@ -109,7 +109,7 @@ impl<L: Layout> Hubs<L> {
         StationId(self.first_station.0 + hub as u32)
     }
 
-    /// Which hub a station is, if it is one.
+    /// The index of the hub at `station`, or `None` if the station is not a hub.
     pub(super) fn hub_at(&self, station: StationId) -> Option<usize> {
         let hub = station.index().checked_sub(self.first_station.index())?;
         (hub < self.queues.len()).then_some(hub)
@@ -123,33 +123,35 @@ impl<L: Layout> Hubs<L> {
         }
     }
 
-    /// The hub at whose station a job is.
+    /// The hub that runs `job`.
     fn hub_of(&self, job: &Message) -> usize {
         job.to.index() - self.first_station.index()
     }
 
-    /// A message to a hub about `task`.
+    /// Builds a message to `hub` for `task`.
     fn message(&self, from: Party, hub: usize, task: TaskId, kind: Kind) -> Message {
         Message::new(from, self.station(hub), task, self.length(kind), kind)
     }
 
-    /// A job of a hub for `task` that no message brings.
+    /// Builds a job that `hub` runs for `task` without an incoming message.
     fn job(&self, hub: usize, task: TaskId, kind: Kind) -> Message {
         self.message(Party::Station(self.station(hub)), hub, task, kind)
     }
 
-    /// Sends the instruction to decide `task` to its agent.
+    /// Sends the instruction for `task` to its agent.
     pub(super) fn instruct<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
-        let agent = fabric.task(task).agent().expect("a task has its agent before its instruction");
+        let agent =
+            fabric.task(task).agent().expect("a task is assigned to an agent before it is instructed");
         let from = Party::Station(self.station(self.hub_of_member(agent)));
         let bytes = self.length(INSTRUCTION).saturating_add(fabric.context_before(task));
         let bytes = bytes.saturating_add(fabric.brief(task));
         fabric.reply(Message::new(from, agent.inbox(), task, bytes, INSTRUCTION));
     }
 
-    /// Instructs the agent of `task` in a job of its own, or holds the task until its hub has a permit.
+    /// Sends the instruction for `task` in a separate job, or holds it until the hub has a permit.
     fn instruct_if_permitted<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
-        let agent = fabric.task(task).agent().expect("a task has its agent before its instruction");
+        let agent =
+            fabric.task(task).agent().expect("a task is assigned to an agent before it is instructed");
         let hub = self.hub_of_member(agent);
         if self.layout.take_permit(hub) {
             self.dispatch(task, fabric);
@@ -170,18 +172,20 @@ impl<L: Layout> Hubs<L> {
         if demand.is_zero() {
             return self.instruct(task, fabric);
         }
-        let agent = fabric.task(task).agent().expect("a task has its agent before its instruction");
+        let agent =
+            fabric.task(task).agent().expect("a task is assigned to an agent before it is instructed");
         fabric.serve(self.job(self.hub_of_member(agent), task, INSTRUCTION), demand);
     }
 
-    /// A visit for a submitted task begins: assigns an idle agent, if instructions are part of the visit.
+    /// Assigns an idle agent to a submitted task when its visit starts. Applies only to `dispatch = "with_result"`.
     fn match_submit<P: Ports>(&mut self, hub: usize, task: TaskId, fabric: &mut Fabric<P>) -> Option<TaskId> {
         let agent = if self.is_combined() { self.queues[hub].idle.pop_front() } else { None };
         fabric.assign(task, agent?);
         Some(task)
     }
 
-    /// A visit for a result begins: assigns a waiting task to its agent, if instructions are part of the visit.
+    /// Assigns a queued task to `agent` when the visit for its result starts. Applies only to `dispatch =
+    /// "with_result"`.
     fn match_result<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> Option<TaskId> {
         let hub = self.hub_of_member(agent);
         let queue = &mut self.queues[hub];
@@ -192,12 +196,12 @@ impl<L: Layout> Hubs<L> {
         Some(task)
     }
 
-    /// Assigns waiting tasks to idle agents. Both can be there at the end of a visit that found no match as it began.
+    /// Assigns queued tasks to idle agents. Both can exist after a visit that found no match when it started.
     pub(super) fn match_waiting<P: Ports>(&mut self, hub: usize, fabric: &mut Fabric<P>) {
         while !self.queues[hub].waiting.is_empty()
             && let Some(agent) = self.queues[hub].idle.pop_front()
         {
-            let task = self.queues[hub].waiting.pop().expect("the list was found not to be empty");
+            let task = self.queues[hub].waiting.pop().expect("the queue is not empty");
             fabric.discard(self.length(SUBMIT));
             fabric.assign_waiting(task, agent);
             self.dispatch(task, fabric);
@@ -239,10 +243,10 @@ impl<L: Layout> Coordination for Hubs<L> {
     const KINDS: &'static [&'static str] = L::KINDS;
     const WATCHES_AGENTS: bool = true;
 
-    /// A hub alone knows which tasks wait for an agent, and how far workflows of several steps are.
+    /// Only the hub knows which tasks wait for an agent, and how far multi-step workflows have progressed.
     fn memory_of<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<StationId> {
-        let is_given = fabric.task(task).agent().is_some();
-        (self.has_steps || !is_given).then(|| self.station(self.hub_of_member(fabric.home(task))))
+        let is_assigned = fabric.task(task).agent().is_some();
+        (self.has_steps || !is_assigned).then(|| self.station(self.hub_of_member(fabric.home(task))))
     }
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
@@ -298,7 +302,7 @@ impl<L: Layout> Coordination for Hubs<L> {
         }
         let state = fabric.task(task);
         if state.agent().is_none() {
-            // A client's first task: its agent has the instruction from the beginning.
+            // The agent already has the instruction for its client's first task.
             fabric.assign(task, fabric.home(task));
             fabric.decide(task);
         } else if !self.is_combined() {
@@ -325,9 +329,9 @@ impl<L: Layout> Coordination for Hubs<L> {
                 TRANSFER => fabric.sample_hop(&self.transfer, message.task, TRANSFER, hub),
                 _ => self.result_demand(hub, message.task, fabric),
             };
-            let (tag, along) = self.begin_visit(message, fabric);
+            let (tag, send_demand) = self.begin_visit(message, fabric);
             message.tag = tag;
-            return handle + own + along;
+            return handle + own + send_demand;
         }
         let (own, instructed) = match message.kind {
             HEARTBEAT => {

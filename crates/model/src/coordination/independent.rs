@@ -1,15 +1,14 @@
-//! Independent: no coordination at all. The control with which every other plane is compared.
+//! Agents without any coordination. This is the baseline for all other planes.
 //!
 //! ```text
-//! client ─▶ agent decides ─▶ client
+//! client ─▶ agent ─▶ client
 //! ```
 //!
-//! A closed client's tasks are decided by its home agent; a task of an open process goes to an agent drawn for it from
-//! all, and waits there if that one is busy. The steps of a workflow follow each other without messages or delay: what
-//! is left is the work itself, and the wait for agents that any assignment causes. An agent that has decided is free at
-//! once, while its inbox works off `step_cpu`.
+//! A closed-loop client's tasks run on its home agent. An open-loop task goes to a random agent, and waits if that
+//! agent is busy. The steps of a workflow follow each other without messages or delay, so latency consists only of the
+//! work itself and the wait for an agent. An agent is free as soon as its step ends, while its inbox spends `step_cpu`.
 //!
-//! *Charged for*: the agent's own `step_cpu`. *Not charged for*: anything else; there are no messages.
+//! *Modeled costs*: only the agent's `step_cpu`. There are no messages.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
@@ -23,24 +22,24 @@ use crate::swarm::{
     StationShape, TaskId,
 };
 
-/// Independent agents as a scenario writes them: there is nothing to set.
+/// Configuration of independent agents. It has no keys.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct IndependentParameters {}
 
 const STEP: Kind = Kind(0);
 
-/// Independent agents in a run.
+/// The runtime state of independent agents.
 #[derive(Clone, Debug)]
 pub struct Independent {
     dispatcher: Dispatcher,
-    /// Buffer for the tasks of the steps that follow the one that is done.
+    /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
 
 impl PlaneParameters for IndependentParameters {
     type Plane = Independent;
-    const SUMMARY: &'static str = "each agent takes its own tasks and tells nobody: the control";
+    const SUMMARY: &'static str = "each agent runs its own tasks and sends no messages (the baseline)";
     const EXAMPLE: &'static str = "[topology.coordination.independent]\n";
     const ASSIGNMENTS: &'static [Assignment] =
         &[Assignment::Fixed, Assignment::RoundRobin, Assignment::LeastLoaded, Assignment::AnyIdle];
@@ -56,7 +55,7 @@ impl PlaneParameters for IndependentParameters {
 }
 
 impl Independent {
-    /// Begins the steps that follow a finished one, or the first steps of a workflow.
+    /// Starts the successors of a finished step, or the first steps of a workflow.
     fn hand_off<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let mut followers = std::mem::take(&mut self.followers);
         fabric.follow(task, &mut followers);
@@ -67,7 +66,7 @@ impl Independent {
         }
         for next in followers.drain(..) {
             if fabric.gather(next)
-                && let Some(agent) = self.dispatcher.place(next, fabric)
+                && let Some(agent) = self.dispatcher.reserve_or_queue(next, fabric)
             {
                 fabric.assign(next, agent);
                 fabric.decide(next);
@@ -76,7 +75,7 @@ impl Independent {
         self.followers = followers;
     }
 
-    /// `task` is done.
+    /// Completes a single task, or hands a finished step off to its successors.
     fn end<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         if fabric.has_steps() {
             return self.hand_off(task, fabric);
@@ -84,7 +83,7 @@ impl Independent {
         fabric.complete(task);
     }
 
-    /// `agent` has decided a step: it begins the next one that waits for it.
+    /// Starts the next queued step, if any, on an agent that has just finished one.
     fn free<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         if let Some(next) = self.dispatcher.free(agent) {
             fabric.assign_waiting(next, agent);

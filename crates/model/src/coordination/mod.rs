@@ -1,7 +1,7 @@
-//! Coordination planes: how agents get their next steps, and where their results go.
+//! Coordination strategies (*planes*): how agents get their next steps, and where their results go.
 //!
-//! One file per plane, and the registry below: one line each. A plane that is added there appears
-//! in the scenario schema, in `ceiling list`, in error messages, and in the conformance tests.
+//! Each plane has one module, and one line in `registry.rs`. Registering a plane adds it to the scenario schema,
+//! `ceiling list`, error messages and the conformance tests.
 
 mod bottleneck;
 mod dispatcher;

@@ -1,18 +1,18 @@
-//! Peer: choreography. Whoever has done a step hands the workflow off to those that follow.
+//! Peer-to-peer choreography: the agent that finishes a step hands the workflow off to the agents of the next steps.
 //!
 //! ```text
 //! client ──hand_off──▶ agent ──hand_off──▶ agent ──hand_off──▶ … agent ──final──▶ client
 //!                            └─hand_off──▶ agent ──hand_off────┘
 //! ```
 //!
-//! Each workflow has a fixed agent for every step from the beginning, its *partners*; hand-offs carry their names, so
-//! no agent has to ask. All hand-offs of a step are one job of its agent, with a send for each. At a join the receiving
-//! agent waits for the hand-offs that it needs; if there are several ends, the client waits for all. No message is sent
-//! if the same agent does the next step.
+//! The agents of all steps (the workflow's *partners*) are fixed when the workflow starts. Hand-offs carry their names,
+//! so no lookup is needed. An agent sends all hand-offs of a step in one job, and pays one send for each. At a join,
+//! the receiving agent waits for the required hand-offs. If there are several final steps, the client waits for all of
+//! them. No message is sent if the same agent runs the next step.
 //!
-//! *Charged for*: the sending and handling of every hand-off at both ends, the wire, the final message of
-//! each end; of a context that is carried, the bytes. *Not charged for*: finding partners; keeping the first
-//! hand-offs of a join. Agents keep nothing of a context that they carry.
+//! *Modeled costs*: sending and handling each hand-off, the network, the final response of each final step, and the
+//! size of carried context.
+//! *Not modeled*: finding partners, buffering the early hand-offs of a join, and the memory for carried context.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Bytes;
@@ -27,13 +27,13 @@ use crate::swarm::{
     StationId, StationShape, TaskId,
 };
 
-/// Peers as a scenario writes them.
+/// Configuration of peer-to-peer hand-offs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct PeerParameters {
-    /// Length of a hand-off. Assumed: an outcome packet.
+    /// Size of a hand-off. Default: 512 B (assumed to be an outcome packet).
     pub hand_off_bytes: Bytes,
-    /// Length of the message that tells the client. Assumed.
+    /// Size of the final response to the client. Default: 512 B (assumed).
     pub final_bytes: Bytes,
 }
 
@@ -43,12 +43,12 @@ impl Default for PeerParameters {
     }
 }
 
-/// Peers in a run.
+/// The runtime state of peer-to-peer hand-offs.
 #[derive(Clone, Debug)]
 pub struct Peer {
     hand_off_bytes: u32,
     final_bytes: u32,
-    /// Buffer for the tasks of the steps that follow the one that is done.
+    /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
 
@@ -57,7 +57,8 @@ const FINAL: Kind = Kind(1);
 
 impl PlaneParameters for PeerParameters {
     type Plane = Peer;
-    const SUMMARY: &'static str = "whoever has done a step hands off to those that follow: choreography";
+    const SUMMARY: &'static str =
+        "each agent hands its result directly to the agents of the next steps (choreography)";
     const EXAMPLE: &'static str = "[topology.coordination.peer]\n";
     const ASSIGNMENTS: &'static [Assignment] = &[Assignment::Fixed];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
@@ -76,7 +77,7 @@ impl PlaneParameters for PeerParameters {
 }
 
 impl Peer {
-    /// Sends the hand-offs to all steps that follow `task`: the sending is part of the job that has just ended.
+    /// Sends a hand-off to each successor of `task`. The job that just ended included the CPU time for sending.
     fn hand_off<P: Ports>(&mut self, from: Party, task: TaskId, fabric: &mut Fabric<P>) {
         let mut followers = std::mem::take(&mut self.followers);
         let bytes = self.hand_off_bytes.saturating_add(fabric.context_behind(task));
@@ -94,7 +95,7 @@ impl Peer {
         self.followers = followers;
     }
 
-    /// A hand-off has been handled: its step begins, if no other hand-off is missing.
+    /// Accepts a hand-off, and starts its step if no other hand-off is missing.
     fn accept<P: Ports>(task: TaskId, fabric: &mut Fabric<P>) {
         let agent = partner(task, fabric);
         if fabric.gather(task) {

@@ -1,45 +1,46 @@
-//! Point to point: a waiting step polls the agents of the steps before it until they are done.
+//! Point-to-point polling: a waiting step polls the agents of its predecessors until they are done.
 //!
 //! ```text
 //! client ──start──▶ agents of the first steps
-//! agent of a step that waits ──poll──▶ agent of a step before it    every poll_interval, answered or not
-//!                            ◀─reply──                              with the state as the poll's handling ends
+//! agent of a waiting step ──poll──▶ agent of a predecessor    every poll_interval, even if unanswered
+//!                         ◀─reply──                           reports the state when handling of the poll ends
 //! agents of the last steps ──final──▶ client
 //! ```
 //!
-//! Each workflow has a fixed agent for every step from the beginning, its *partners*. Every waiting step has a timer
-//! from the workflow's release on: it polls first after a random part of `poll_interval`, and then once in each. A
-//! reply that says done ends the polling for that step; the waiting step begins once all steps directly before it, or
-//! the quorum of them, are known to be done, and then its timer stops. An agent that does both steps sends no poll.
-//! `watch` says who is polled:
+//! The agents of all steps (the workflow's *partners*) are fixed when the workflow arrives. From then on, each waiting
+//! step polls once per `poll_interval`, starting at a random phase. It stops polling a step once a reply reports that
+//! step as done. It starts, and its timer stops, when all its direct predecessors (or a quorum of them) are known to be
+//! done. No poll is needed if one agent runs both steps.
 //!
-//! - `predecessor`: the agents of the steps directly before it.
-//! - `ancestors`: those of all steps before it. Only those directly before it are waited for.
-//! - `role`: all agents of the roles of the steps directly before it, whoever has them.
-//! - `role_standing`: every agent polls all agents of the roles whose steps come directly before those of its own role,
-//!   during the whole run. A reply reports all steps of the polled agent for which the poller waits. With the other
-//!   three a step causes more polls the longer it waits; here their number does not depend on the work.
+//! `watch` selects the agents to poll:
 //!
-//! An agent is polled once in a round, even for several steps. A poll or a reply that the wire loses is not sent again:
-//! the next one follows with the timer. With `max_outstanding` unanswered polls a round is skipped.
+//! - `predecessor`: the agents of the direct predecessors.
+//! - `ancestors`: the agents of all earlier steps. The step still waits only for its direct predecessors.
+//! - `role`: all agents that have the role of a direct predecessor.
+//! - `role_standing`: for the whole run, every agent polls all agents of the roles that directly precede its own role.
+//!   A reply reports all steps of the polled agent that the poller waits for. The number of polls is independent of the
+//!   load, whereas in the other modes it grows with the time that steps wait.
 //!
-//! *Charged for*: a send for each poll at the poller, one job of handling and the reply's send at the polled agent, a
-//! handling at the poller; the wire; the time from a step's end until the first poll is sent whose reply reports it
-//! (poll gap). Polls compete with all other work at the inboxes, and slow it in no other way. *Not charged for*:
-//! finding partners; keeping results until they are polled.
+//! A round polls each agent once, even for several steps. A lost poll or reply is not resent, because the next round
+//! replaces it. A round is skipped if `max_outstanding` polls are unanswered.
+//!
+//! *Modeled costs*: sending each poll, handling it and sending the reply (one job), and handling the reply; the
+//! network; the *poll gap*, from the end of a step until the first poll that detects it is sent. Polls slow other work
+//! only by competing for the inboxes.
+//! *Not modeled*: finding partners, and storing results until they are polled.
 
+mod continuous_polling;
 mod parameters;
-mod standing;
-mod waiting;
+mod waiting_steps;
 
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::Samplers;
 
+use self::continuous_polling::preceding;
 pub use self::parameters::{PointToPointParameters, Watch};
-use self::standing::preceding;
-use self::waiting::{Waiter, Waiting, ancestors};
+use self::waiting_steps::{Waiter, Waiting, ancestors};
 use super::dispatcher::{Partners, partner};
 use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
@@ -48,34 +49,33 @@ use crate::swarm::{
     PollEnd, Ports, Source, StationId, StationShape, StepSet, Tag, TaskId, Team, Timer,
 };
 
-/// Point to point in a run.
+/// The runtime state of point-to-point polling.
 #[derive(Clone, Debug)]
 pub struct PointToPoint {
     watch: Watch,
     poll_interval: SimDuration,
-    /// With so many unanswered polls a round is skipped.
+    /// A round is skipped if this many polls are unanswered.
     outstanding_max: u32,
     start_bytes: u32,
     poll_bytes: u32,
     reply_bytes: u32,
     final_bytes: u32,
     waiting: Waiting,
-    /// By agent, with `role_standing`.
+    /// Indexed by agent. Used only with `role_standing`.
     standing: Vec<Standing>,
-    /// By role, with `role_standing`: the roles that its agents poll.
+    /// For each role, the roles that its agents poll. Used only with `role_standing`.
     preceding: Vec<Vec<u16>>,
-    /// Buffer for the tasks of the steps that follow the one that is done.
+    /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
-    /// Buffer for the tasks of the steps that a reply reports as done.
+    /// Reusable buffer for the steps that a reply unblocks.
     reported: Vec<TaskId>,
-    /// Buffer for the agents that the present round polls.
-    asked: Vec<AgentId>,
+    /// Reusable buffer for the agents to poll in the current round.
+    targets: Vec<AgentId>,
 }
 
-/// The standing polls of an agent.
+/// The polling state of an agent with `role_standing`.
 #[derive(Clone, Copy, Debug, Default)]
 struct Standing {
-    /// Its role.
     role: u16,
     /// Polls that are neither answered nor lost.
     outstanding: u32,
@@ -85,16 +85,16 @@ const START: Kind = Kind(0);
 const POLL: Kind = Kind(1);
 const REPLY: Kind = Kind(2);
 const FINAL: Kind = Kind(3);
-/// The agent's own work after a decision.
+/// The job for an agent's `step_cpu` after a step.
 const STEP: Kind = Kind(4);
 
-/// The purposes of timers: the polls of a waiting step, and the standing polls of an agent.
-const OF_STEP: u8 = 0;
-const OF_AGENT: u8 = 1;
+/// Timer purposes: the polls of a waiting step, and an agent's polls with `role_standing`.
+const STEP_POLL_TIMER: u8 = 0;
+const AGENT_POLL_TIMER: u8 = 1;
 
 impl PlaneParameters for PointToPointParameters {
     type Plane = PointToPoint;
-    const SUMMARY: &'static str = "a step that waits polls those before it on a timer until they say done";
+    const SUMMARY: &'static str = "a waiting step polls the agents of earlier steps until they are done";
     const EXAMPLE: &'static str = r#"[topology.coordination.point_to_point]
 watch = "predecessor"
 poll_interval = "5 s"
@@ -104,9 +104,9 @@ max_outstanding = 1
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
     fn mistake(&self) -> Option<ParameterError> {
-        let message = "polls would follow each other without end at one instant";
-        let mistake = ("poll_interval", message, "write a duration above zero, such as \"200 ms\"");
-        self.poll_interval.is_zero().then_some(mistake)
+        let message = "the poll interval is zero, so simulated time would never advance";
+        let error = ("poll_interval", message, "use a duration greater than zero, such as \"200 ms\"");
+        self.poll_interval.is_zero().then_some(error)
     }
 
     fn prepare(&self, _samplers: &mut Samplers<'_>) -> PointToPoint {
@@ -123,7 +123,7 @@ max_outstanding = 1
             preceding: Vec::new(),
             followers: Vec::new(),
             reported: Vec::new(),
-            asked: Vec::new(),
+            targets: Vec::new(),
         }
     }
 
@@ -137,7 +137,7 @@ max_outstanding = 1
 }
 
 impl PointToPoint {
-    /// CPU to handle a message; for a poll, to send the reply as well.
+    /// CPU time to handle a message. For a poll, this includes sending the reply.
     fn handling<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
         let handle = fabric.inbox_handling(message.bytes);
         let costs = fabric.costs();
@@ -147,15 +147,15 @@ impl PointToPoint {
         }
     }
 
-    /// The length of the reply to `poll`, with the context that it carries.
+    /// The size of the reply to `poll`, including any carried context.
     fn reply_length<P: Ports>(&self, poll: &Message, fabric: &Fabric<P>) -> u32 {
         self.reply_bytes.saturating_add(fabric.context_told(poll))
     }
 
-    /// A workflow is released: its waiting steps get timers for their polls.
+    /// Starts a poll timer for each waiting step of a new workflow.
     fn begin_to_wait<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
-        let first_place = fabric.place_of_step(task, 0);
-        self.waiting.begin_workflow(first_place, fabric.blueprint().steps.len());
+        let first_index = fabric.place_of_step(task, 0);
+        self.waiting.begin_workflow(first_index, fabric.blueprint().steps.len());
         let partners = Partners::of(task, fabric);
         for step in fabric.taken(task).iter() {
             let asker = partners.at(step, fabric);
@@ -166,19 +166,19 @@ impl PointToPoint {
             let is_other = |step: &u16| partners.at(*step, fabric) != asker;
             let unknown = watched.iter().filter(is_other).fold(StepSet::EMPTY, StepSet::with);
             if !unknown.is_empty() {
-                let slot = self.waiting.wait(first_place, step, asker, partners, unknown);
+                let slot = self.waiting.wait(first_index, step, asker, partners, unknown);
                 let phase = fabric.phase_of_step(self.poll_interval, task, step);
-                fabric.set_timer(phase, timer(OF_STEP, slot));
+                fabric.set_timer(phase, timer(STEP_POLL_TIMER, slot));
             }
         }
     }
 
-    /// The timer of a waiting step has fired.
+    /// Runs one round of polls for a waiting step.
     fn poll_for_step<P: Ports>(&mut self, slot: u32, fabric: &mut Fabric<P>) {
         if !self.waiting.on_timer(slot) {
             return;
         }
-        fabric.set_timer(self.poll_interval, timer(OF_STEP, slot));
+        fabric.set_timer(self.poll_interval, timer(STEP_POLL_TIMER, slot));
         let Waiter { asker, partners, unknown, outstanding, .. } = *self.waiting.get_mut(slot);
         if outstanding >= self.outstanding_max {
             return;
@@ -187,40 +187,40 @@ impl PointToPoint {
             match self.watch {
                 Watch::Role => {
                     let role = fabric.blueprint().steps[usize::from(step)].role;
-                    self.asked.extend(agents_of(fabric.teams()[usize::from(role)]));
+                    self.targets.extend(agents_of(fabric.teams()[usize::from(role)]));
                 }
-                _ => self.asked.push(partners.at(step, fabric)),
+                _ => self.targets.push(partners.at(step, fabric)),
             }
         }
         self.waiting.get_mut(slot).outstanding += self.send_polls(asker, Tag(slot), fabric);
     }
 
-    /// The timer of an agent's standing polls has fired.
+    /// Runs one round of polls for an agent with `role_standing`.
     fn poll_for_agent<P: Ports>(&mut self, asker: AgentId, fabric: &mut Fabric<P>) {
-        fabric.set_timer(self.poll_interval, timer(OF_AGENT, asker.0));
+        fabric.set_timer(self.poll_interval, timer(AGENT_POLL_TIMER, asker.0));
         let Standing { role, outstanding } = self.standing[asker.index()];
         if outstanding >= self.outstanding_max {
             return;
         }
         for role in &self.preceding[usize::from(role)] {
-            self.asked.extend(agents_of(fabric.teams()[usize::from(*role)]));
+            self.targets.extend(agents_of(fabric.teams()[usize::from(*role)]));
         }
         self.standing[asker.index()].outstanding += self.send_polls(asker, Tag::NONE, fabric);
     }
 
-    /// Sends a poll to each agent in `self.asked`, once for duplicates. Returns how many were sent.
+    /// Sends one poll to each distinct agent in `self.targets`, except the poller. Returns the number sent.
     fn send_polls<P: Ports>(&mut self, asker: AgentId, waiter: Tag, fabric: &mut Fabric<P>) -> u32 {
-        let mut asked = std::mem::take(&mut self.asked);
+        let mut asked = std::mem::take(&mut self.targets);
         asked.sort_unstable();
         asked.dedup();
         asked.retain(|agent| *agent != asker);
-        let asked_count = asked.len() as u32;
+        let poll_count = asked.len() as u32;
         asked.drain(..).for_each(|agent| fabric.poll(asker, agent, waiter, self.poll_bytes, POLL));
-        self.asked = asked;
-        asked_count
+        self.targets = asked;
+        poll_count
     }
 
-    /// A reply has been handled: the steps that it reports as done are accepted.
+    /// Handles a reply, and accepts the hand-offs of the steps that it reports as done.
     fn on_replied<P: Ports>(&mut self, reply: Message, fabric: &mut Fabric<P>) {
         let mut reported = std::mem::take(&mut self.reported);
         let PollEnd { asker, asked, seen_at } = fabric.hear(&reply, &mut reported);
@@ -229,7 +229,8 @@ impl PointToPoint {
         self.reported = reported;
     }
 
-    /// A poll has ended: its reply shows the state of an agent at an instant, or it was lost (`None`).
+    /// Ends a poll. `seen` holds the polled agent and the time of its reported state, or is `None` if the poll or its
+    /// reply was lost.
     fn end_poll<P: Ports>(
         &mut self,
         asker: AgentId,
@@ -243,7 +244,7 @@ impl PointToPoint {
         }
     }
 
-    /// `agent` learns that a step before that of `task` is done: the step of `task` begins, if it waits for no other.
+    /// Notifies `agent` that a predecessor of `task` is done. The step starts if it waits for no other predecessor.
     fn accept<P: Ports>(&mut self, task: TaskId, agent: AgentId, fabric: &mut Fabric<P>) {
         if fabric.gather(task) {
             self.waiting.begin(fabric.place_of(task));
@@ -253,7 +254,8 @@ impl PointToPoint {
         }
     }
 
-    /// The step of `task` is done. Following steps of the same agent are notified now, others when they next poll.
+    /// Finishes the step of `task`. Successors on the same agent are notified immediately, and others at their next
+    /// poll.
     fn hand_off<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         self.waiting.note_done(fabric.place_of(task), fabric.now());
         let mut followers = std::mem::take(&mut self.followers);
@@ -293,7 +295,7 @@ impl Coordination for PointToPoint {
             for agent in agents_of(team) {
                 self.standing[agent.index()].role = role;
                 let phase = fabric.phase_of_agent(self.poll_interval, agent);
-                fabric.set_timer(phase, timer(OF_AGENT, agent.0));
+                fabric.set_timer(phase, timer(AGENT_POLL_TIMER, agent.0));
             }
         }
     }
@@ -361,7 +363,7 @@ impl Coordination for PointToPoint {
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         match timer.purpose {
-            OF_STEP => self.poll_for_step(timer.entity, fabric),
+            STEP_POLL_TIMER => self.poll_for_step(timer.entity, fabric),
             _ => self.poll_for_agent(AgentId(timer.entity), fabric),
         }
     }

@@ -1,4 +1,4 @@
-//! Registry: the one list of coordination planes.
+//! The list of all coordination planes, and the trait that their parameters implement.
 
 use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
@@ -14,27 +14,28 @@ use crate::swarm::{Assignment, Blueprint, ContextFlow, Coordination, Costs, Kind
 /// An invalid parameter of a plane: its key, the error message and a help text.
 pub(super) type ParameterError = (&'static str, &'static str, &'static str);
 
-/// What a plane's file holds beside its handlers.
+/// The description, validation and closed-form model of a coordination plane, implemented by its parameters.
 pub trait PlaneParameters {
-    /// The plane in a run.
+    /// The plane's runtime state.
     type Plane: Coordination;
-    /// What it is, in one line.
+    /// A one-line description.
     const SUMMARY: &'static str;
-    /// A fragment of a scenario that chooses it.
+    /// A scenario fragment that selects the plane.
     const EXAMPLE: &'static str;
-    /// Whether one of its stations handles every result and every instruction, so that it can have a memory.
+    /// Whether one station handles every result and every instruction, as `hub_memory` requires.
     const CAN_REMEMBER: bool = false;
-    /// How it can assign the steps of workflows to agents, the default first.
+    /// The supported ways to assign workflow steps to agents. The first is the default.
     const ASSIGNMENTS: &'static [Assignment];
-    /// How a step can get the context of those before it, the default first. Empty: it has it at no cost.
+    /// The supported ways for a step to get the context of earlier steps. The first is the default. If the list is
+    /// empty, context is free.
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack];
 
-    /// What makes no sense though its type allows it: the key, what is wrong, and what would fit.
+    /// Validates the parameters. Returns the key, message and help of the first error.
     fn mistake(&self) -> Option<ParameterError> {
         None
     }
 
-    /// Makes the plane ready to run.
+    /// Creates the plane's runtime state.
     fn prepare(&self, samplers: &mut Samplers<'_>) -> Self::Plane;
 
     /// The station that saturates first in a run of `seed`, if the plane has a closed form for it.
@@ -46,7 +47,7 @@ pub trait PlaneParameters {
         seed: u64,
     ) -> Option<Bottleneck>;
 
-    /// The stations that could saturate first, if there are several kinds, beginning with those that every task visits.
+    /// Returns one bottleneck candidate per kind of station, starting with those that every task visits.
     fn stations(
         plane: &Self::Plane,
         costs: &Costs,
@@ -57,62 +58,62 @@ pub trait PlaneParameters {
         Self::bottleneck(plane, costs, source, agent_count, seed).into_iter().collect()
     }
 
-    /// Whether its demands or its agents depend on more than the work under way.
+    /// Whether the plane's demands or active agents depend on past work, and not only on the work in progress.
     fn has_history(_: &Self::Plane) -> bool {
         false
     }
 
-    /// How many random numbers divide the agents among stations; 0 if the division is not random.
+    /// The number of random draws needed to assign agents to stations, or 0 if the assignment is not random.
     fn draws_of_placement(_: &Self::Plane, _agent_count: u32) -> u64 {
         0
     }
 
-    /// The busy share of the busiest inbox that periodic messages between agents cause, whatever work there is. `None`
-    /// if the plane has no such messages, or no closed form for them.
+    /// The highest inbox utilization caused by periodic, load-independent messages between agents. Returns `None` if
+    /// the plane has no such messages, or no closed form for them.
     fn inbox_load(_: &Self::Plane, _: &Costs, _: &Blueprint, _: &[Team]) -> Option<f64> {
         None
     }
 }
 
-/// A plane as the registry knows it.
+/// The registry's description of a coordination plane.
 #[derive(Clone, Copy, Debug)]
 pub struct PlaneEntry {
-    /// Its name: that of its file, its table and its label.
+    /// The name of the plane's module and scenario table, and its label in results.
     pub name: &'static str,
-    /// What it is, in one line.
+    /// A one-line description.
     pub summary: &'static str,
-    /// A fragment of a scenario that chooses it.
+    /// A scenario fragment that selects the plane.
     pub example: &'static str,
-    /// Whether one of its stations handles every result and every instruction, so that it can have a memory.
+    /// Whether one station handles every result and every instruction, as `hub_memory` requires.
     pub can_remember: bool,
-    /// How it can assign the steps of workflows to agents, the default first.
+    /// The supported ways to assign workflow steps to agents. The first is the default.
     pub assignments: &'static [Assignment],
-    /// How a step can get the context of those before it, the default first.
+    /// The supported ways for a step to get the context of earlier steps. The first is the default.
     pub context_flows: &'static [ContextFlow],
-    /// The names of its messages.
+    /// The names of the plane's message kinds.
     pub kinds: &'static [&'static str],
-    /// The schema of its parameters.
+    /// Returns the JSON Schema of the plane's parameters.
     pub schema: fn() -> schemars::Schema,
 }
 
-/// Something that is done with a plane, whichever it is.
+/// An operation that is generic over the plane's concrete type.
 pub trait CoordinationVisitor {
-    /// Its result.
+    /// The operation's result.
     type Outcome;
-    /// Does it.
+    /// Runs the operation on `plane`.
     fn visit<C: Coordination + Clone>(self, plane: &C) -> Self::Outcome;
 }
 
-/// Declares every plane once: its name, its type in a run, its parameters.
+/// Generates the registry from one line per plane: name, runtime type and parameter type.
 macro_rules! coordination_planes {
     ($($name:ident $plane:ident $parameters:ident;)*) => {
-        /// The coordination plane of a topology, as a scenario writes it: a table named after it.
+        /// The coordination strategy of a topology. Select one with a table of its name.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
         #[expect(clippy::large_enum_variant, reason = "one per topology, and never in a hot path")]
         pub enum CoordinationChoice {
             $(
-                #[doc = concat!("Chooses `", stringify!($name), "`.")]
+                #[doc = concat!("Selects `", stringify!($name), "`.")]
                 $plane($parameters),
             )*
         }
@@ -138,7 +139,7 @@ macro_rules! coordination_planes {
                 context_flows: <$parameters as PlaneParameters>::CONTEXT_FLOWS,
                 kinds: {
                     let kinds = <$plane as Coordination>::KINDS;
-                    assert!(kinds.len() <= Kind::OF_CONTEXT[0].1.index(), "the kinds behind belong to the fabric");
+                    assert!(kinds.len() <= Kind::OF_CONTEXT[0].1.index(), "the higher message kinds are reserved for the simulation context");
                     kinds
                 },
                 schema: || schemars::schema_for!($parameters),
@@ -149,27 +150,27 @@ macro_rules! coordination_planes {
                 match self { $(CoordinationChoice::$plane(_) => stringify!($name),)* }
             }
 
-            /// Whether one of its stations handles every result and every instruction, so that it can have a memory.
+            /// Whether one station handles every result and every instruction, as `hub_memory` requires.
             pub fn can_remember(&self) -> bool {
                 match self { $(CoordinationChoice::$plane(_) => <$parameters as PlaneParameters>::CAN_REMEMBER,)* }
             }
 
-            /// How it can assign the steps of workflows to agents, the default first.
+            /// The supported ways to assign workflow steps to agents. The first is the default.
             pub fn assignments(&self) -> &'static [Assignment] {
                 match self { $(CoordinationChoice::$plane(_) => <$parameters as PlaneParameters>::ASSIGNMENTS,)* }
             }
 
-            /// How a step can get the context of those before it, the default first.
+            /// The supported ways for a step to get the context of earlier steps. The first is the default.
             pub fn context_flows(&self) -> &'static [ContextFlow] {
                 match self { $(CoordinationChoice::$plane(_) => <$parameters as PlaneParameters>::CONTEXT_FLOWS,)* }
             }
 
-            /// What makes no sense in the chosen plane's parameters: the key, what is wrong, and what would fit.
+            /// Validates the parameters. Returns the key, message and help of the first error.
             pub fn mistake(&self) -> Option<ParameterError> {
                 match self { $(CoordinationChoice::$plane(parameters) => parameters.mistake(),)* }
             }
 
-            /// Makes the chosen plane ready to run.
+            /// Creates the plane's runtime state.
             pub fn prepare(&self, samplers: &mut Samplers<'_>) -> CoordinationPlane {
                 match self { $(
                     CoordinationChoice::$plane(parameters) =>
@@ -179,24 +180,25 @@ macro_rules! coordination_planes {
         }
 
         impl CoordinationPlane {
-            /// Whether agents that have no work ask for it again and again.
+            /// Whether idle agents poll for work.
             pub fn is_asked_by_idle_agents(&self) -> bool {
                 matches!(self, CoordinationPlane::WorkQueue(queue) if queue.is_asked_by_idle_agents())
             }
 
-            /// Whether its demands or its agents depend on more than the work under way: a supervisor's history, or scaling.
+            /// Whether the plane's demands or active agents depend on past work, as with a supervisor's history or
+            /// autoscaling.
             pub fn has_history(&self) -> bool {
                 match self { $(
                     CoordinationPlane::$plane(plane) => <$parameters as PlaneParameters>::has_history(plane),
                 )* }
             }
 
-            /// How many stations coordinate a swarm.
+            /// The number of coordination stations in a run with `agent_count` agents.
             pub fn coordinator_count(&self, agent_count: u32) -> usize {
                 match self { $(CoordinationPlane::$plane(plane) => plane.coordinators(agent_count).len(),)* }
             }
 
-            /// Hands the plane to `visitor`, as the type that it is.
+            /// Calls `visitor` with the plane's concrete type.
             pub fn accept<V: CoordinationVisitor>(&self, visitor: V) -> V::Outcome {
                 match self { $(CoordinationPlane::$plane(plane) => visitor.visit(plane),)* }
             }
@@ -215,7 +217,7 @@ macro_rules! coordination_planes {
                 )* }
             }
 
-            /// How many random numbers divide the agents among stations; 0 if the division is not random.
+            /// The number of random draws needed to assign agents to stations, or 0 if the assignment is not random.
             pub fn draws_of_placement(&self, agent_count: u32) -> u64 {
                 match self { $(
                     CoordinationPlane::$plane(plane) =>
@@ -223,7 +225,7 @@ macro_rules! coordination_planes {
                 )* }
             }
 
-            /// The stations that could saturate first; none if the plane has no closed form.
+            /// The stations that could saturate first. Empty if the plane has no closed form.
             pub fn stations(
                 &self,
                 costs: &Costs,
@@ -237,8 +239,8 @@ macro_rules! coordination_planes {
                 )* }
             }
 
-            /// The busy share of the busiest inbox that periodic messages between agents cause, if the plane has a
-            /// closed form for it.
+            /// The highest inbox utilization caused by periodic messages between agents, if the plane has a closed form
+            /// for it.
             pub fn inbox_load(&self, costs: &Costs, blueprint: &Blueprint, teams: &[Team]) -> Option<f64> {
                 match self { $(
                     CoordinationPlane::$plane(plane) =>

@@ -1,4 +1,4 @@
-//! Sharded hub: several hubs that divide the agents. None of them sees those of the others.
+//! Several hubs (*shards*) that divide the agents among them. A shard sees only its own agents.
 //!
 //! ```text
 //! closed clients            open arrivals
@@ -13,23 +13,25 @@
 //!                                                                        … other shard ──final──▶ client
 //! ```
 //!
-//! Agents are placed by consistent hashing (Karger et al. 1997): each shard has many points on a circle of hashes,
-//! and an agent belongs to the shard whose point comes next behind its own. So shards have unequal numbers of
-//! agents, and the one with the most saturates first; an additional shard takes agents from all others and moves
-//! no others. Every shard is a hub with the same parameters: one shard is the `hub`.
+//! Agents are assigned to shards by consistent hashing (Karger et al. 1997). Each shard has many points on a hash ring,
+//! and an agent belongs to the shard of the first point after its own hash. Shards therefore differ in size, and the
+//! largest saturates first. Adding a shard moves agents only to the new shard. All shards have the same parameters, and
+//! a single shard behaves like `hub`.
 //!
-//! A task belongs to its home shard: that of its client's agent or, of an open process, of an agent drawn for it. It
-//! waits there though other shards may have idle agents: the price of not asking them. A step that is bound early
-//! belongs to its partner's shard. One that is bound late belongs to the workflow's home shard or, where that has no
-//! agent of the role, to that of an agent drawn from all who have it; `round_robin` and `least_loaded` choose among the
-//! shard's own agents. A hand-off to another shard is a *transfer*: a send in the job that handles the result, and at
-//! the other shard a job like that of a submit. Joins are gathered at the step's shard, so that each hand-off from
-//! another one costs a transfer. The final message leaves from the shard that handles the end; where there are several
-//! ends, no shard knows that all are done, so each notifies the client, as peers do.
+//! A task belongs to its home shard: the shard of its client's agent or, with open arrivals, of a random agent. It
+//! waits there even if other shards have idle agents. With fixed assignment, a step belongs to its partner's shard.
+//! Otherwise it belongs to the workflow's home shard or, if that has no agent of the role, to the shard of a random
+//! agent of the role. `round_robin` and `least_loaded` choose among the shard's own agents.
 //!
-//! *Charged for*: what a hub is charged for, at each shard; the sending, the wire and the handling of
-//! transfers. *Not charged for*: finding an agent's shard (the circle is replicated), keeping the
-//! replicas of the circle equal, moving agents. No shard sees every result, so none can be the memory of all.
+//! A hand-off to another shard is a *transfer*. It costs a send in the job that handles the result, and a job like a
+//! submission at the other shard. A join is collected at the shard of its step, so each hand-off from another shard
+//! costs a transfer. The shard that handles a final step sends the final response. If there are several final steps, no
+//! shard knows when all are done, so each notifies the client, as in `peer`.
+//!
+//! *Modeled costs*: the costs of `hub` at each shard; sending, network transit and handling of transfers.
+//! *Not modeled*: looking up an agent's shard (the ring is replicated), synchronizing the ring, and moving agents.
+//!
+//! No shard sees every result, so this plane does not support `hub_memory`.
 
 mod ring;
 
@@ -47,24 +49,25 @@ use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::{AgentId, Assignment, ContextFlow, Costs, Fabric, Message, Ports, Source};
 
-/// A sharded hub as a scenario writes it.
+/// Configuration of a sharded hub.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ShardedHubParameters {
-    /// How many hubs divide the agents. Assumed.
+    /// Number of shards, at most 10,000. Default: 4 (assumed).
     pub shards: NonZeroU32,
-    /// Points of each shard on the circle of hashes: the more, the more equal the shares. 160: as in ketama, the
-    /// consistent hashing of memcached's clients.
+    /// Number of points (virtual nodes) per shard on the hash ring. More points spread the agents more evenly. Default:
+    /// 160, as in ketama, the consistent hashing of memcached clients.
     pub points: NonZeroU32,
-    /// Every shard: what can be written of a `hub`.
+    /// Settings for every shard, with the keys and defaults of `hub`.
     pub hub: HubParameters,
-    /// CPU to take up a hand-off from another shard, beyond `handle`. Assumed: its result has been taken up.
+    /// CPU time to process a hand-off from another shard, in addition to `handle`. Default: 0 s, assuming that the
+    /// sending shard has already processed the result.
     pub transfer: Distribution<SimDuration>,
-    /// Length of a hand-off from shard to shard. Assumed: an outcome packet.
+    /// Size of a hand-off between shards. Default: 512 B (assumed to be an outcome packet).
     pub transfer_bytes: Bytes,
 }
 
-/// The sharded hub in a run.
+/// The runtime state of a sharded hub.
 pub type ShardedHub = Hubs<Shards>;
 
 /// Hubs that divide the agents by consistent hashing.
@@ -72,11 +75,11 @@ pub type ShardedHub = Hubs<Shards>;
 pub struct Shards {
     shard_count: u32,
     point_count: u32,
-    /// By agent: its shard.
+    /// The shard of each agent.
     shard_of: Vec<u32>,
 }
 
-/// The largest numbers of shards, and of points on the circle.
+/// The maximum number of shards, and of points on the ring in total.
 const SHARDS_MAX: u32 = 10_000;
 const POINTS_MAX: u64 = 10_000_000;
 
@@ -108,13 +111,13 @@ result = { exponential = { mean = "40 ms" } }
 
     fn mistake(&self) -> Option<ParameterError> {
         if self.shards.get() > SHARDS_MAX {
-            return Some(("shards", "so many hubs do not fit into one run", "write 10000 or less"));
+            return Some(("shards", "there are more than 10,000 shards", "use at most 10,000 shards"));
         }
         if u64::from(self.shards.get()) * u64::from(self.points.get()) > POINTS_MAX {
-            let message = "so many points do not fit onto one circle";
-            return Some(("points", message, "write fewer: 160 for each shard are usual"));
+            let message = "the hash ring has more than 10,000,000 points (`shards` × `points`)";
+            return Some(("points", message, "reduce `points`; 160 per shard is typical"));
         }
-        self.hub.contradiction_below_hub()
+        self.hub.nested_validation_error()
     }
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> ShardedHub {

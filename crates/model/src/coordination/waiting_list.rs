@@ -1,44 +1,44 @@
-//! Waiting list: work that waits, the most urgent first, and of equal priority the oldest.
+//! A priority queue of tasks: highest priority first, and FIFO within a priority.
 
 use std::collections::VecDeque;
 
 use crate::swarm::TaskId;
 
-/// A line for each priority that has ever waited, the highest first.
+/// One queue for each priority seen so far, in descending order of priority.
 #[derive(Clone, Debug, Default)]
 pub(super) struct WaitingList(Vec<(u8, VecDeque<TaskId>)>);
 
 impl WaitingList {
     pub(super) fn len(&self) -> usize {
-        self.0.iter().map(|(_, line)| line.len()).sum()
+        self.0.iter().map(|(_, queue)| queue.len()).sum()
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.0.iter().all(|(_, line)| line.is_empty())
+        self.0.iter().all(|(_, queue)| queue.is_empty())
     }
 
     pub(super) fn push(&mut self, task: TaskId, priority: u8) {
-        let place = self.0.partition_point(|(other, _)| *other > priority);
-        if self.0.get(place).is_none_or(|(other, _)| *other != priority) {
-            self.0.insert(place, (priority, VecDeque::new()));
+        let index = self.0.partition_point(|(other, _)| *other > priority);
+        if self.0.get(index).is_none_or(|(other, _)| *other != priority) {
+            self.0.insert(index, (priority, VecDeque::new()));
         }
-        self.0[place].1.push_back(task);
+        self.0[index].1.push_back(task);
     }
 
     pub(super) fn pop(&mut self) -> Option<TaskId> {
-        self.0.iter_mut().find_map(|(_, line)| line.pop_front())
+        self.0.iter_mut().find_map(|(_, queue)| queue.pop_front())
     }
 
-    /// The first of each line.
+    /// The oldest task of each priority.
     pub(super) fn firsts(&self) -> impl Iterator<Item = TaskId> {
-        self.0.iter().filter_map(|(_, line)| line.front().copied())
+        self.0.iter().filter_map(|(_, queue)| queue.front().copied())
     }
 
-    /// Takes a task out. Returns whether it was there.
+    /// Removes `task`. Returns whether it was queued.
     pub(super) fn remove(&mut self, task: TaskId) -> bool {
-        let mut lines = self.0.iter_mut().map(|(_, line)| line);
-        lines.any(|line| match line.iter().position(|waiting| *waiting == task) {
-            Some(place) => line.remove(place).is_some(),
+        let mut queues = self.0.iter_mut().map(|(_, queue)| queue);
+        queues.any(|queue| match queue.iter().position(|waiting| *waiting == task) {
+            Some(index) => queue.remove(index).is_some(),
             None => false,
         })
     }
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_most_urgent_is_first_and_of_equals_the_oldest() {
+    fn pops_by_priority_then_in_fifo_order() {
         let mut list = WaitingList::default();
         for (task, priority) in [(1, 0), (2, 5), (3, 0), (4, 5), (5, 1)] {
             list.push(TaskId(task), priority);

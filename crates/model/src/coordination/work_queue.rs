@@ -1,45 +1,51 @@
-//! Work queue: clients put their work into a queue, and agents fetch it.
+//! A work queue: clients enqueue jobs, and agents fetch them.
 //!
 //! ```text
 //! client ──put──▶ queue                agent ──fetch──▶ queue
-//!                                      agent ◀─deliver── queue        there is work
-//!                                      agent ◀──empty─── queue        there is none
+//!                                      agent ◀─deliver── queue        if a job is queued
+//!                                      agent ◀──empty─── queue        otherwise
 //!                                      agent ──done───▶ queue ──final──▶ client
 //! ```
 //!
-//! An agent that has done its work asks for more at once. If there is none, it depends on `fetch`: with `poll` it is told
-//! so, and asks again after a while; with `long_poll` the answer waits until there is work, or for a while; with
-//! `notified` it waits as long as it takes. An answer that waits is sent with the visit that brings the work. Agents take
-//! the work of their role, the most urgent first; what follows a step is put into the queue with the visit that tells of it.
-//! Work for people at a gate is delivered at once.
+//! An agent fetches more work as soon as it finishes. If the queue is empty, `fetch` determines what happens:
 //!
-//! With a `claim_gap` an agent that asks sees jobs whose claims are not written yet, and does them too. With a `lease` a
-//! job waits again for anybody when its time is over, though its agent may still be at it. The first who has done a job
-//! completes it.
+//! - `poll`: the queue replies immediately, and the agent polls again after a delay.
+//! - `long_poll`: the queue holds the request until a job arrives or the request times out.
+//! - `notified`: the queue holds the request until a job arrives.
 //!
-//! With `scaling` agents come and go with what waits; the swarm's size is the most that there are.
+//! A held request is answered by the visit that enqueues the job. Agents take jobs of their own role, highest priority
+//! first. The visit that handles a finished step also enqueues its successors. Jobs for a human gate are delivered
+//! immediately.
 //!
-//! A task is completed when the queue has handled that it is done; a workflow of several steps when its client is told.
+//! With a `claim_gap`, a fetch can also return jobs whose claims are not yet written, so they run more than once. With
+//! a `lease`, a job is requeued when its lease expires, even if its agent is still working on it. The first agent to
+//! finish a job completes it.
 //!
-//! *Charged for*: every message at both ends, empty answers too, the wire, the queue's demands for putting, looking and
-//! noting; of a context that is carried, the bytes. *Not charged for*: keeping jobs on disk, writing claims and leases.
+//! With `scaling`, agents start and stop according to the backlog, and the scenario's number of agents is the maximum.
+//!
+//! A single task is complete when the queue has handled its `done` message, and a multi-step workflow when its client
+//! is notified.
+//!
+//! *Modeled costs*: sending and handling every message, including empty replies; the network; the queue's `put`, `take`
+//! and `done` times; the size of carried context.
+//! *Not modeled*: persisting jobs, and writing claims and leases.
 
 mod claims;
 mod fetching;
+mod job_queue;
 mod parameters;
 mod scaling;
 mod serving;
-mod waiting;
 mod workers;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Sampler, Samplers};
 
 use self::claims::Claims;
+use self::job_queue::Waiting;
 pub use self::parameters::{Fetch, LongPollParameters, PollParameters, WorkQueueParameters};
-use self::scaling::{SCALES, STARTS, Scaling};
+use self::scaling::{SCALE_TIMER, STARTUP_TIMER, Scaling};
 use self::serving::Visits;
-use self::waiting::Waiting;
 use self::workers::Workers;
 use super::bottleneck::JobDemand;
 use super::{Bottleneck, PlaneParameters};
@@ -49,7 +55,7 @@ use crate::swarm::{
     Party, Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
 };
 
-/// The work queue in a run.
+/// The runtime state of the work queue.
 #[derive(Clone, Debug)]
 pub struct WorkQueue {
     parameters: WorkQueueParameters,
@@ -57,14 +63,14 @@ pub struct WorkQueue {
     take: Sampler,
     done: Sampler,
     station: StationId,
-    /// By role.
+    /// One queue per role.
     queues: Vec<Waiting>,
     workers: Workers,
     visits: Visits,
     claims: Claims,
-    /// If agents come and go.
+    /// The autoscaler, if `scaling` is set.
     scaling: Option<Scaling>,
-    /// Buffer for the tasks of the steps that follow the one that is done.
+    /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
 
@@ -75,21 +81,21 @@ const DELIVER: Kind = Kind(3);
 const DONE: Kind = Kind(4);
 const FINAL: Kind = Kind(5);
 
-/// The purposes of timers: an agent asks again, an answer has waited long enough, a lease is over.
-const ASKS: u8 = 0;
-const GIVES_UP: u8 = 1;
-const RUNS_OUT: u8 = 2;
+/// Timer purposes: an agent polls again, a long poll times out, and a lease expires.
+const POLL_TIMER: u8 = 0;
+const LONG_POLL_TIMER: u8 = 1;
+const LEASE_TIMER: u8 = 2;
 
 impl PlaneParameters for WorkQueueParameters {
     type Plane = WorkQueue;
-    const SUMMARY: &'static str = "clients put work into a queue, and agents fetch it";
+    const SUMMARY: &'static str = "clients put jobs into a queue, and agents fetch them";
     const EXAMPLE: &'static str =
         "[topology.coordination.work_queue]\nfetch = { long_poll = { wait = \"20 s\" } }\n";
     const ASSIGNMENTS: &'static [Assignment] = &[Assignment::AnyIdle];
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[ContextFlow::LookBack, ContextFlow::Carried];
 
     fn mistake(&self) -> Option<ParameterError> {
-        self.contradiction()
+        self.validation_error()
     }
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> WorkQueue {
@@ -112,8 +118,9 @@ impl PlaneParameters for WorkQueueParameters {
         plane.parameters.scaling.is_some()
     }
 
-    /// A task takes three jobs: it is put, fetched and done. How often idle agents ask for nothing depends on how many
-    /// are idle, so with polls there is no closed form, nor where jobs are done twice.
+    /// A task costs three jobs at the queue: put, fetch and done. There is no closed form with polling, because the
+    /// rate of empty polls depends on the number of idle agents. There is also none with batches, duplicate execution
+    /// or autoscaling.
     fn bottleneck(
         queue: &WorkQueue,
         costs: &Costs,
@@ -124,8 +131,8 @@ impl PlaneParameters for WorkQueueParameters {
         let WorkQueueParameters {
             fetch, batch, claim_gap, lease, job_bytes, fetch_bytes, done_bytes, ..
         } = &queue.parameters;
-        let is_plain = batch.get() == 1 && claim_gap.is_zero() && lease.is_none();
-        if matches!(fetch, Fetch::Poll(_)) || !is_plain || queue.parameters.scaling.is_some() {
+        let is_simple = batch.get() == 1 && claim_gap.is_zero() && lease.is_none();
+        if matches!(fetch, Fetch::Poll(_)) || !is_simple || queue.parameters.scaling.is_some() {
             return None;
         }
         let [job_bytes, fetch_bytes, done_bytes] =
@@ -146,7 +153,7 @@ impl PlaneParameters for WorkQueueParameters {
             wait_factor: JobDemand::wait_factor(&jobs),
             background_cores_per_agent: 0.0,
             is_on_path: true,
-            // From the client.
+            // The message from the client.
             further_bytes: vec![job_bytes],
             further_s: 0.0,
             result_bytes: done_bytes,
@@ -161,12 +168,12 @@ impl WorkQueue {
         self.parameters.fetch != Fetch::Notified
     }
 
-    /// CPU of the queue to handle a message.
+    /// The queue's CPU time to handle a message.
     fn handle(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.handling(self.parameters.handle.unwrap_or(costs.handle), bytes)
     }
 
-    /// CPU of the queue to send a message.
+    /// The queue's CPU time to send a message.
     fn send(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.sending(self.parameters.send.unwrap_or(costs.send), bytes)
     }
@@ -175,7 +182,7 @@ impl WorkQueue {
         self.send(fabric.costs(), bytes)
     }
 
-    /// The length of the job of `task`, with the context that it carries.
+    /// The size of the job for `task`, including any carried context.
     fn job_length<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> u32 {
         Message::length(self.parameters.job_bytes).saturating_add(fabric.context_before(task))
     }
@@ -196,7 +203,7 @@ impl Coordination for WorkQueue {
         self.queues = vec![Waiting::default(); fabric.teams().len()];
         self.workers = Workers::of(fabric, self.parameters.fetch);
         fabric.keep_activities();
-        self.scaling = self.parameters.scaling.map(|law| Scaling::begin(law, fabric));
+        self.scaling = self.parameters.scaling.map(|parameters| Scaling::begin(parameters, fabric));
         for agent in (0..fabric.agent_count()).map(AgentId) {
             if !self.is_up(agent) {
                 continue;
@@ -204,11 +211,11 @@ impl Coordination for WorkQueue {
             match self.parameters.fetch {
                 Fetch::Poll(poll) => {
                     let phase = fabric.phase(poll.interval, agent.inbox().0);
-                    self.ask_after(phase, agent, fabric);
+                    self.request_work_after(phase, agent, fabric);
                 }
                 Fetch::LongPoll(poll) => {
                     let phase = fabric.phase(poll.wait, agent.inbox().0);
-                    fabric.set_timer(phase, timer(GIVES_UP, agent));
+                    fabric.set_timer(phase, timer(LONG_POLL_TIMER, agent));
                     self.workers.wait(agent, fabric.now() + phase);
                 }
                 Fetch::Notified => self.workers.wait(agent, SimTime::MAX),
@@ -245,9 +252,9 @@ impl Coordination for WorkQueue {
         }
         let own = if message.kind == PUT { &self.put } else { &self.done };
         let own = fabric.sample(own, message.task, message.kind);
-        let (tag, along) = self.begin_visit(message, fabric);
+        let (tag, send_demand) = self.begin_visit(message, fabric);
         message.tag = tag;
-        self.handle(fabric.costs(), message.bytes) + own + along
+        self.handle(fabric.costs(), message.bytes) + own + send_demand
     }
 
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
@@ -262,9 +269,10 @@ impl Coordination for WorkQueue {
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
         match job.kind {
             FINAL => self.notify_client(job.task, fabric),
-            EMPTY => self.tell_nothing(AgentId(job.tag.0), fabric),
+            EMPTY => self.reply_empty(AgentId(job.tag.0), fabric),
             _ => {
-                let agent = fabric.task(job.task).agent().expect("a job has its agent before it is sent");
+                let agent =
+                    fabric.task(job.task).agent().expect("a job is assigned to an agent before it is sent");
                 self.hand_over(agent, job.task, fabric);
             }
         }
@@ -278,35 +286,35 @@ impl Coordination for WorkQueue {
             return;
         }
         let worker = self.workers.get_mut(agent);
-        worker.left_count -= 1;
-        if worker.left_count == 0 {
-            self.ask(agent, fabric);
+        worker.unfinished_count -= 1;
+        if worker.unfinished_count == 0 {
+            self.request_work(agent, fabric);
         }
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         match timer.purpose {
-            ASKS => {
+            POLL_TIMER => {
                 let agent = AgentId(timer.entity);
-                self.workers.get_mut(agent).asks_later = false;
-                self.ask(agent, fabric);
+                self.workers.get_mut(agent).has_poll_timer = false;
+                self.request_work(agent, fabric);
             }
-            SCALES => self.scale(timer.entity as u16, fabric),
-            STARTS => self.start_agent(AgentId(timer.entity), fabric),
-            GIVES_UP => {
+            SCALE_TIMER => self.scale(timer.entity as u16, fabric),
+            STARTUP_TIMER => self.start_agent(AgentId(timer.entity), fabric),
+            LONG_POLL_TIMER => {
                 let agent = AgentId(timer.entity);
-                if !self.workers.gives_up(agent, fabric.now()) {
+                if !self.workers.expire_long_poll(agent, fabric.now()) {
                     return;
                 }
                 let demand = self.sending(Message::length(self.parameters.fetch_bytes), fabric);
                 if demand.is_zero() {
-                    return self.tell_nothing(agent, fabric);
+                    return self.reply_empty(agent, fabric);
                 }
                 let job = Message { tag: Tag(agent.0), ..self.own_job(TaskId::NONE, EMPTY) };
                 fabric.serve(job, demand);
             }
             _ => {
-                if let Some(task) = self.claims.run_out(timer.entity) {
+                if let Some(task) = self.claims.expire_lease(timer.entity) {
                     let copy = self.claims.copy(task, fabric);
                     fabric.charge_stops(copy, &[(Part::Retry, fabric.now())]);
                     self.offer(copy, fabric);
@@ -317,7 +325,7 @@ impl Coordination for WorkQueue {
 }
 
 fn sender(message: &Message) -> AgentId {
-    let Party::Station(inbox) = message.from else { panic!("an agent asks for work") };
+    let Party::Station(inbox) = message.from else { panic!("a fetch request comes from an agent") };
     AgentId(inbox.0 / 2)
 }
 

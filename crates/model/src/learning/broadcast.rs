@@ -1,17 +1,17 @@
-//! Broadcast: an agent sends each outcome to every other agent.
+//! Broadcast learning: an agent sends each outcome to every other agent.
 //!
 //! ```text
 //! emit       agent ──packet──▶ agent 0, agent 1, … all others
 //! ```
 //!
-//! One job at the sender's inbox sends N − 1 packets, which leave at its end; each is handled at its
-//! receiver's inbox and kept in its own memory. A consult sends no message: it searches the agent's own
-//! memory.
+//! One job at the sender's inbox sends N − 1 packets, which all leave when the job ends. Each receiver handles the
+//! packet at its inbox and stores it in local memory. A consult searches local memory and sends no messages.
 //!
-//! *Charged for*: a send and a handling for each packet and each receiver, and the wire. *Not charged for*: a
-//! search in the own memory. A multicast that the network copies is `send` close to zero; nothing makes N − 1
-//! agents handle less. At e outcomes per cycle Z of an agent, each inbox is full at
-//! (N − 1) e (handle + send) ÷ Z = 1.
+//! *Modeled costs*: one send and one handling per packet and receiver, and the network.
+//! *Not modeled*: searching local memory.
+//!
+//! To model network multicast, set `send` close to zero. The N − 1 receivers must still handle every packet. If each
+//! agent emits e outcomes per cycle of length Z, the inboxes saturate when (N − 1) e (handle + send) ÷ Z = 1.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
@@ -24,11 +24,11 @@ use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
 use crate::swarm::{AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Tag, TaskId};
 
-/// Broadcast as a scenario writes it.
+/// Configuration of broadcast learning.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct BroadcastParameters {
-    /// What becomes of a packet that the wire loses.
+    /// Whether lost packets are resent: `at_most_once` or `repeated`. Default: `at_most_once`.
     pub delivery: Delivery,
 }
 
@@ -38,7 +38,7 @@ impl Default for BroadcastParameters {
     }
 }
 
-/// Broadcast in a run.
+/// The runtime state of broadcast learning.
 #[derive(Clone, Debug)]
 pub struct Broadcast {
     parameters: BroadcastParameters,
@@ -49,7 +49,7 @@ const PACKET: Kind = Kind(Kind::LEARNING);
 
 impl LearningParameters for BroadcastParameters {
     type Plane = Broadcast;
-    const SUMMARY: &'static str = "every agent sends what it finds out to all others";
+    const SUMMARY: &'static str = "every agent sends each outcome to all other agents";
     const EXAMPLE: &'static str = "[topology.learning.broadcast]\n";
 
     fn prepare(&self, _samplers: &mut Samplers<'_>) -> Broadcast {
@@ -111,7 +111,7 @@ impl Learning for Broadcast {
         self.payloads.release(message.tag.0);
     }
 
-    /// Every agent is told of what any other found out.
+    /// Every agent receives the outcomes of every other agent.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }

@@ -1,17 +1,17 @@
-//! Delivery: whether a lost message is sent again, if nobody waits for it.
+//! The delivery guarantee for one-way messages.
 //!
-//! Requests and their answers are always sent again, since a mind waits for them.
+//! Requests and replies are always resent if lost, because an agent is blocked on them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What becomes of a message that nobody waits for and that the wire loses.
+/// What happens when the network loses a one-way message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Delivery {
-    /// It is lost.
+    /// The message is not resent.
     AtMostOnce,
-    /// Its sender notices and sends it again.
+    /// The sender detects the loss and resends the message.
     Repeated,
 }
 

@@ -1,25 +1,28 @@
-//! Gossip: every interval an agent tells a few others, drawn anew, what it has heard last.
+//! Gossip: in each round, an agent sends its most recent packets to a few random agents.
 //!
 //! ```text
 //! each round   agent ──news──▶ fanout agents, drawn at random
 //! ```
 //!
-//! News are the packets that an agent found out itself or that were new to it as they came: at most `packets`
-//! of them, of which the oldest give way. All of them go in one message to each of `fanout` agents, in one job
-//! of as many sends at the sender's inbox. With `forward = { rounds = n }` each packet is sent in n rounds and then
-//! no more; with `"while_kept"` for as long as it is among the news. Expired packets are not sent. A consult sends
-//! no messages: an agent knows what it was told and has not forgotten.
+//! An agent's *news* consists of the packets that it produced, or received for the first time. It holds at most
+//! `packets` of them, and drops the oldest first. Each round sends all the news in one message to each of `fanout`
+//! agents, as one job at the sender's inbox. With `forward = { rounds = n }`, a packet is sent in n rounds. With
+//! `"while_kept"`, it is sent for as long as it stays in the news. Expired packets are not sent. A consult searches
+//! local memory and sends no messages.
 //!
-//! An agent's rounds are `interval` apart, from a phase of its own; with `synchronised = true` all have them at
-//! the same instants. What arrives at the instant of a round waits for the next. An agent without news sends nothing,
-//! and has no timer set.
+//! An agent's rounds are `interval` apart and start at a random phase. With `synchronised = true`, all agents have the
+//! same phase. A packet that arrives at the exact time of a round waits for the next one. An agent without news sends
+//! nothing and sets no timer.
 //!
-//! An agent forwards what is new to its own memory: without a memory it sends only what it found out itself, and what
-//! it has forgotten is news again.
+//! An agent forwards only packets that are new to its local memory. Without a memory, it sends only its own packets. A
+//! packet that it has evicted counts as new again.
 //!
-//! *Charged for*: a send and a handling for each message, with the length of all packets in it; the wire; the
-//! news that are held beside the memory. *Not charged for*: knowing who the others are; a search in the own
-//! memory. While all have news, an inbox is full at fanout (handle + send) ÷ interval = 1, whatever N is.
+//! *Modeled costs*: one send and one handling per message, including the size of its packets; the network; the memory
+//! for the news.
+//! *Not modeled*: membership discovery, and searching local memory.
+//!
+//! While all agents have news, the inboxes saturate when fanout (handle + send) ÷ interval = 1, for any number of
+//! agents.
 
 use std::num::NonZeroU32;
 
@@ -38,35 +41,35 @@ use crate::swarm::{
     AgentId, Fabric, Kind, Learning, Message, Owner, Packet, Party, Ports, Problem, Tag, TaskId, Timer,
 };
 
-/// Gossip as a scenario writes it.
+/// Configuration of gossip.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct GossipParameters {
-    /// Time between two rounds of an agent. 200 ms: the default of a widely used library (HashiCorp's
-    /// memberlist) in a local network.
+    /// Time between two rounds of an agent. Default: 200 ms, the LAN default of HashiCorp's memberlist.
     pub interval: SimDuration,
-    /// Whether all agents have their rounds at the same instants, not each from a phase of its own.
+    /// Whether all agents run their rounds at the same time, instead of at random phases. Default: false.
     pub synchronised: bool,
-    /// Agents that are told in each round. 3: the default of the same library.
+    /// Number of random agents that an agent sends to in each round. Default: 3, as in HashiCorp's memberlist.
     pub fanout: u32,
-    /// Packets that a message carries at most, and that an agent has as its news. Assumed.
+    /// Maximum number of packets that an agent buffers for forwarding, and so sends per message. Default: 8 (assumed).
     pub packets: NonZeroU32,
-    /// How often an agent tells each packet. Four rounds are assumed: with `fanout` 3 they are twelve pushes,
-    /// which miss an agent with a probability of e⁻¹² (the library: 4 × log₁₀ N rounds).
+    /// How long an agent keeps forwarding a packet: `{ rounds = n }` or `while_kept`. Default: 4 rounds (assumed;
+    /// memberlist uses 4 × log₁₀ N). With a `fanout` of 3, that is 12 pushes per agent, so a packet misses a given
+    /// agent with probability e⁻¹².
     pub forward: Forward,
-    /// Length of what a message has beside its packets. Assumed.
+    /// Size of a message, excluding its packets. Default: 64 B (assumed).
     pub header_bytes: Bytes,
-    /// What becomes of a message that the wire loses.
+    /// Whether lost messages are resent: `at_most_once` or `repeated`. Default: `at_most_once`.
     pub delivery: Delivery,
 }
 
-/// How often an agent tells a packet.
+/// How long an agent keeps forwarding a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Forward {
-    /// In so many rounds, unless newer ones take its place.
+    /// For this number of rounds, unless newer packets displace it first.
     Rounds(NonZeroU32),
-    /// In every round, until newer ones take its place.
+    /// In every round, until newer packets displace it.
     WhileKept,
 }
 
@@ -84,33 +87,33 @@ impl Default for GossipParameters {
     }
 }
 
-/// Gossip in a run.
+/// The runtime state of gossip.
 #[derive(Clone, Debug)]
 pub struct Gossip {
     parameters: GossipParameters,
     header_bytes: u32,
-    /// One for each agent.
+    /// Indexed by agent.
     outboxes: Vec<Outbox>,
     batches: SharedPayloads<Batch>,
-    /// The numbers of the receivers of the present round.
+    /// Reusable buffer for the IDs of the current round's receivers.
     peers: Vec<u32>,
 }
 
-/// What an agent has to send, and when.
+/// The packets that an agent will forward, and the timing of its rounds.
 #[derive(Clone, Debug, Default)]
 struct Outbox {
-    /// The oldest first.
+    /// The packets to forward, oldest first.
     news: Vec<News>,
-    /// Its first round.
+    /// The time of the agent's first round.
     phase: SimDuration,
-    /// Whether the timer of its next round is set.
+    /// Whether the timer for the next round is set.
     is_scheduled: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct News {
     packet: Packet,
-    /// Rounds in which it is still to be sent.
+    /// The number of rounds in which the packet is still to be sent.
     round_count: u32,
 }
 
@@ -125,7 +128,8 @@ const NEWS: Kind = Kind(Kind::LEARNING);
 
 impl LearningParameters for GossipParameters {
     type Plane = Gossip;
-    const SUMMARY: &'static str = "every interval an agent tells a few others what it has heard last";
+    const SUMMARY: &'static str =
+        "each agent periodically sends its most recent outcomes to a few random agents";
     const EXAMPLE: &'static str = r#"[topology.learning.gossip]
 interval = "200 ms"
 fanout = 3
@@ -135,8 +139,8 @@ forward = { rounds = 4 }
     fn contradiction(&self) -> Option<Contradiction> {
         self.interval.is_zero().then_some(Contradiction {
             key: "interval",
-            message: "rounds would follow each other without end at one instant",
-            help: "write a duration above zero, such as \"200 ms\"",
+            message: "the gossip interval is zero, so simulated time would never advance",
+            help: "use a duration greater than zero, such as \"200 ms\"",
         })
     }
 
@@ -152,7 +156,7 @@ forward = { rounds = 4 }
 }
 
 impl Gossip {
-    /// Adds a packet to the news of `agent`. If there are too many, the oldest is dropped.
+    /// Adds a packet to the news of `agent`, dropping the oldest packet if the buffer is full.
     fn add_news<P: Ports>(&mut self, agent: AgentId, packet: Packet, fabric: &mut Fabric<P>) {
         if fabric.agent_count() == 1 || self.parameters.fanout == 0 {
             return;
@@ -162,7 +166,7 @@ impl Gossip {
             Forward::WhileKept => u32::MAX,
         };
         let news = &mut self.outboxes[agent.index()].news;
-        // The agent may have forgotten the packet while it is still among the news, or know more of its reuses.
+        // The packet can already be in the news if local memory evicted it, or if this copy has a newer reuse record.
         if let Some(known) = news.iter_mut().find(|known| known.packet.number() == packet.number()) {
             if packet.record() != known.packet.record() {
                 *known = News { packet, round_count };
@@ -177,7 +181,7 @@ impl Gossip {
         self.schedule_round(agent, fabric);
     }
 
-    /// Sets the timer of the next round of `agent`, unless it is set.
+    /// Sets the timer for the next round of `agent`, unless it is already set.
     fn schedule_round<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         let interval_ns = self.parameters.interval.as_ns();
         let outbox = &mut self.outboxes[agent.index()];
@@ -191,13 +195,13 @@ impl Gossip {
         }
     }
 
-    /// A round of `agent` begins: its news become a batch, and each has one round less to go.
+    /// Starts a round: copies the agent's news into a batch, and decrements each packet's remaining rounds.
     fn begin_round<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         let interval = self.parameters.interval;
         let now_ns = fabric.now().as_ns();
-        let Some(policy) = fabric.knowledge_law().map(|law| law.policy) else { return };
+        let Some(policy) = fabric.knowledge_law().map(|knowledge| knowledge.policy) else { return };
         let Outbox { news, phase, is_scheduled } = &mut self.outboxes[agent.index()];
-        let too_old_bytes = drop_unless(news, |item| policy.is_alive(&item.packet, now_ns));
+        let expired_bytes = drop_unless(news, |item| policy.is_alive(&item.packet, now_ns));
         let (batch, Batch { packets, round }) = self.batches.allocate(Batch::default);
         *round = (now_ns - phase.as_ns()) / interval.as_ns();
         packets.clear();
@@ -205,12 +209,12 @@ impl Gossip {
             packets.push(item.packet);
             item.round_count -= u32::from(item.round_count != u32::MAX);
         }
-        let told_bytes = drop_unless(news, |item| item.round_count > 0);
+        let finished_bytes = drop_unless(news, |item| item.round_count > 0);
         *is_scheduled = !news.is_empty();
         if *is_scheduled {
             fabric.set_timer(interval, timer_of(agent));
         }
-        fabric.discard(too_old_bytes + told_bytes);
+        fabric.discard(expired_bytes + finished_bytes);
         self.send_batch(agent, batch, fabric);
     }
 
@@ -249,19 +253,19 @@ impl Gossip {
         self.parameters.fanout.min(agent_count - 1)
     }
 
-    /// Draws the receivers of a round of `agent`: any set of the others with the same probability.
+    /// Draws the receivers for a round of `agent`, uniformly from the other agents and without replacement.
     fn draw_peers<P: Ports>(&mut self, agent: AgentId, round: u64, fabric: &Fabric<P>) {
         let entity = agent.0.into();
         let address = Address { seed: fabric.seed(), purpose: Purpose::Gossip, entity, index: round };
         let key = address.block().draw(0);
         let other_count = fabric.agent_count() - 1;
         choose(key, other_count, self.peer_count(fabric.agent_count()), &mut self.peers);
-        // The agent itself is left out, so numbers from its own on move up by one.
+        // Skip the agent itself by shifting all IDs from its own upward.
         self.peers.iter_mut().for_each(|number| *number += u32::from(*number >= agent.0));
     }
 }
 
-/// Drops the news that do not satisfy `is_kept`. Returns their length.
+/// Drops the packets that do not satisfy `is_kept`. Returns their total size in bytes.
 fn drop_unless(news: &mut Vec<News>, is_kept: impl Fn(&News) -> bool) -> u32 {
     let dropped = news.iter().filter(|item| !is_kept(item));
     let bytes = dropped.map(|item| item.packet.bytes()).sum();
@@ -306,8 +310,8 @@ impl Learning for Gossip {
 
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let agent = agent_at(&message);
-        for place in 0..self.batches.get(message.tag.0).packets.len() {
-            let packet = self.batches.get(message.tag.0).packets[place];
+        for index in 0..self.batches.get(message.tag.0).packets.len() {
+            let packet = self.batches.get(message.tag.0).packets[index];
             if fabric.learn(agent, &packet) {
                 self.add_news(agent, packet, fabric);
             }
@@ -327,7 +331,7 @@ impl Learning for Gossip {
         self.begin_round(AgentId(timer.entity), fabric);
     }
 
-    /// Every agent can come to use what any other found out: those between them pass it on.
+    /// Every agent can receive the outcomes of every other agent, directly or by forwarding.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }

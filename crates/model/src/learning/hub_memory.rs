@@ -1,17 +1,17 @@
-//! Hub memory: the hub remembers what results tell, and sends it along with instructions.
+//! Hub memory: the hub stores the outcomes in results, and attaches relevant ones to its instructions.
 //!
 //! ```text
-//! agent ──result + packet──▶ hub     filed with the result
-//! agent ◀─instruct + packets─ hub    looked up for the instruction, the best few attached
+//! agent ──result + packet──▶ hub     stored while the result is handled
+//! agent ◀─instruct + packets─ hub    the best matches for the task
 //! ```
 //!
-//! It sends no messages of its own: packets make results and instructions longer, and what the hub does
-//! with them is part of the jobs that it has anyway. An instruction brings what the hub knew when it was sent. A
-//! client's first instruction is there from the beginning of the run, and brings nothing.
+//! This plane sends no messages of its own. Packets increase the size of results and instructions, and storing and
+//! looking them up extends the hub's existing jobs. An instruction contains the outcomes that the hub had when it was
+//! sent. A client's first instruction exists from the start of the run, and contains none.
 //!
-//! *Charged for*: the look-up for every instruction and the filing of every packet, on the hub's cores; the
-//! bytes on the wire and at the agents. *Not charged for*: `cpu_per_kib` of attached packets at the hub that
-//! sends them; storage, but for the state that is held.
+//! *Modeled costs*: the hub's CPU time for one lookup per instruction and for storing each packet; the size of packets
+//! on the network and at the agents.
+//! *Not modeled*: the hub's `cpu_per_kib` for attached packets, and storage (its memory is counted).
 
 use std::num::NonZeroU32;
 
@@ -23,16 +23,16 @@ use serde::{Deserialize, Serialize};
 use super::registry::LearningParameters;
 use crate::swarm::{ArchiveShape, Fabric, Learning, Ports};
 
-/// The hub's memory as a scenario writes it.
+/// Configuration of the hub's memory of outcomes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct HubMemoryParameters {
-    /// CPU of the hub to look up what may help, for each instruction. 0.8 ms: a query of a vector index
-    /// (pgvector HNSW, 250 k to 1 M vectors); a cache that knows identical problems only takes 10 µs.
+    /// CPU time for the hub to look up relevant outcomes for each instruction. Default: 0.8 ms, a vector index query
+    /// (pgvector HNSW, 250,000 to 1 million vectors). An exact-match cache takes about 10 µs.
     pub look_up: Distribution<SimDuration>,
-    /// CPU of the hub to file the packet that comes with a result. Assumed to be part of `result`.
+    /// CPU time for the hub to store the packet in a result. Default: 0 s (assumed to be included in `result`).
     pub filing: Distribution<SimDuration>,
-    /// Outcomes that the hub remembers, first in, first out. Assumed.
+    /// Maximum number of outcomes stored. The oldest is evicted first. Default: 100,000 (assumed).
     pub capacity: NonZeroU32,
 }
 
@@ -46,7 +46,7 @@ impl Default for HubMemoryParameters {
     }
 }
 
-/// The hub's memory in a run.
+/// The runtime state of the hub's memory.
 #[derive(Clone, Debug)]
 pub struct HubMemory {
     shape: ArchiveShape,
@@ -54,7 +54,8 @@ pub struct HubMemory {
 
 impl LearningParameters for HubMemoryParameters {
     type Plane = HubMemory;
-    const SUMMARY: &'static str = "the hub remembers what results tell, and sends it along with instructions";
+    const SUMMARY: &'static str =
+        "the hub stores the outcomes in results, and attaches relevant ones to its instructions";
     const EXAMPLE: &'static str = r#"[topology.learning.hub_memory]
 look_up = "0.8 ms"
 "#;
@@ -74,7 +75,7 @@ impl Learning for HubMemory {
         fabric.keep_archive(self.shape.clone());
     }
 
-    /// Every agent can come to use what any other found out: the hub passes it on.
+    /// Every agent can receive the outcomes of every other agent through the hub.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }

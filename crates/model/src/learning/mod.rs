@@ -1,6 +1,6 @@
-//! Learning planes: how what one agent finds out reaches another.
+//! Learning strategies (*planes*): how the outcomes of one agent reach other agents.
 //!
-//! One file per plane, and the registry below: one line each.
+//! Each plane has one module, and one line in `registry.rs`.
 
 mod broadcast;
 mod delivery;
@@ -26,12 +26,12 @@ pub use shared_store::{Eviction, SharedStore, SharedStoreParameters, StoreKind};
 
 use crate::swarm::{AgentId, Fabric, Message, Ports};
 
-/// The agent at whose inbox a message is handled.
+/// The agent whose inbox handles `message`.
 fn agent_at(message: &Message) -> AgentId {
     AgentId(message.to.0 / 2)
 }
 
-/// CPU of an agent to send `count` messages of `bytes`.
+/// CPU time for an agent to send `count` messages of size `bytes`.
 fn sending<P: Ports>(bytes: u32, count: usize, fabric: &Fabric<P>) -> SimDuration {
     let costs = fabric.costs();
     SimDuration::from_ns(costs.sending(costs.send, bytes).as_ns() * count as u64)

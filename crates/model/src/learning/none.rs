@@ -1,6 +1,4 @@
-//! None: what an agent finds out stays with it, in its own memory.
-//!
-//! *Charged for*: nothing. *Not charged for*: nothing; there are no messages.
+//! No sharing: each agent keeps its outcomes in local memory. There are no messages and no costs.
 
 use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
@@ -9,18 +7,18 @@ use serde::{Deserialize, Serialize};
 use super::registry::LearningParameters;
 use crate::swarm::Learning;
 
-/// No learning, as a scenario writes it: there is nothing to set.
+/// Disables the sharing of outcomes. It has no keys.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct NoneParameters {}
 
-/// No learning, in a run.
+/// The learning plane that shares nothing.
 #[derive(Clone, Debug)]
 pub struct None;
 
 impl LearningParameters for NoneParameters {
     type Plane = None;
-    const SUMMARY: &'static str = "what an agent finds out stays with it";
+    const SUMMARY: &'static str = "agents do not share their outcomes";
     const EXAMPLE: &'static str = "[topology.learning.none]\n";
 
     const NEEDS_PROBLEMS: bool = false;

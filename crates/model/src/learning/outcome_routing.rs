@@ -1,41 +1,45 @@
-//! Outcome routing: packets find their way to agents with similar problems, without a hub.
+//! Outcome routing: packets are routed to agents with similar problems, without a hub.
 //!
 //! ```text
-//! emit       agent ──publish──▶ … ──▶ owner ──push──▶ subscribers          one of each per band
-//!                                     owner ──publish──▶ other holders      a copy
+//! emit       agent ──publish──▶ … ──▶ owner ──push──▶ subscribers          once per band
+//!                                     owner ──publish──▶ other holders      replication
 //! consult    agent ──pull─────▶ … ──▶ holder
-//!            agent ◀──answer───────── holder                               the mind waits
-//!                                     holder ──subscribe──▶ owner           if it is another
+//!            agent ◀──answer───────── holder                               the agent waits
+//!                                     holder ──subscribe──▶ owner           unless the holder is the owner
 //! interest   agent ──subscribe▶ … ──▶ owner
-//! upkeep     agent ──join─────▶ … ──▶ owner of a finger ──finger─▶ agent    a DHT that changes
-//!            holder ──publish──▶ new holder                                what the bucket has
-//!            agent 0 ──index_update──▶ down a tree of all agents           an index that changes
+//! upkeep     agent ──join─────▶ … ──▶ owner of a finger ──finger─▶ agent    after churn, with a DHT
+//!            holder ──publish──▶ new holder                                the bucket's packets
+//!            agent 0 ──index_update──▶ down a tree of all agents           after changes to the index
 //! ```
 //!
-//! A signature is cut into bands; each value of a band is a bucket. The agent that owns the bucket's key is its
-//! rendezvous; with `holders` above 1 its successors hold replicas of the bucket (`replication`).
-//! `route = "dht"` forwards messages from agent to agent, by the fingers of a Chord ring or by Kademlia's
-//! contacts, every hop a job at an inbox; `route = "index"` sends straight to a holder of the bucket. A message
-//! that is sent in response is part of the job that it responds to: a hop takes handle + send, a publish handle +
-//! send per copy and per subscriber. What an agent publishes, pulls or subscribes itself is one job with a send for
-//! each band.
+//! A problem's signature is split into bands, and each value of a band is a bucket. The agent that owns a bucket's key
+//! is its *rendezvous agent*. If `holders` is greater than 1, the owner's successors hold replicas of the bucket. With
+//! `route = "dht"`, messages are forwarded from agent to agent along Chord fingers or Kademlia contacts, and each hop
+//! is a job at an inbox. With `route = "index"`, they go directly to a holder.
 //!
-//! A pull is also a subscription. Where nothing is pulled (`mode = "push"`), an agent subscribes to each
-//! problem that it does not know as it meets it. With `delivery = "at_most_once"` a lost packet, copy or
-//! subscription is lost; pulls and answers, for which an agent waits, are always sent again.
+//! A job includes sending the messages that it causes: a hop takes handle + send, and a publish at the owner takes
+//! handle + one send per replica and subscriber. An agent starts a publish, pull or subscription with one job that has
+//! one send per band.
 //!
-//! A popular bucket makes its rendezvous a hot spot. Several holders divide its pulls (on a ring all of them still
-//! pass the owner's predecessor, which stays as hot); `split = true` divides all messages for the bucket by their
-//! signatures: those about one and the same problem stay together.
+//! A pull also subscribes the agent. With `mode = "push"` there are no pulls, so an agent subscribes to each unknown
+//! problem that it encounters. With `delivery = "at_most_once"`, lost packets, replicas and subscriptions are not
+//! resent. Pulls and answers are always resent, because an agent waits for them.
 //!
-//! *Charged for*: every hop, push, copy, answer, subscription and its renewal, at both ends and on the wire;
-//! with churn the look-ups of each finger or prefix, what is handed over to new holders, and the batches of
-//! the index. *Not charged for*: the search in a bucket, unless `look_up` says so; the initial overlay and
-//! index; keeping routing tables up to date, which they are at once after each change; keeping track of the other
-//! holders. The contents of a bucket are lost if all its holders change, or if it is split; its subscriptions are lost
-//! if its owner changes.
+//! A popular bucket makes its rendezvous agent a hot spot. Replicas spread its pulls, although with Chord they all
+//! still pass through the owner's predecessor. `split = true` spreads all of the bucket's messages by signature, which
+//! keeps messages about the same problem together.
+//!
+//! A bucket loses its packets if all its holders change or if it is split, and loses its subscriptions if its owner
+//! changes.
+//!
+//! *Modeled costs*: sending, network transit and handling of every hop, push, replica, answer, subscription and
+//! renewal; with churn, the lookups for each finger or prefix, the packets handed over to new holders, and index
+//! updates.
+//! *Not modeled*: searching a bucket (unless `look_up` is set), building the initial overlay and index, repairing
+//! routing tables (they are correct immediately after each change), and tracking the other holders.
 
 mod bucket;
+mod chord;
 mod directory;
 mod holders;
 mod kademlia;
@@ -46,7 +50,6 @@ mod payload;
 mod publishing;
 mod pulling;
 mod replication;
-mod ring;
 mod subscriptions;
 mod upkeep;
 
@@ -68,7 +71,7 @@ use crate::swarm::{
     AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Readiness, TaskId, Timer,
 };
 
-/// Outcome routing in a run.
+/// The runtime state of outcome routing.
 #[derive(Clone, Debug)]
 pub struct OutcomeRouting {
     parameters: OutcomeRoutingParameters,
@@ -78,7 +81,7 @@ pub struct OutcomeRouting {
     payloads: SharedPayloads<Payload>,
     answers: Answers,
     upkeep: Upkeep,
-    /// The receivers of the packet that is being pushed.
+    /// Reusable buffer for the receivers of the packet being pushed.
     receivers: Receivers,
 }
 
@@ -93,7 +96,7 @@ const INDEX_UPDATE: Kind = Kind(Kind::LEARNING + 7);
 
 impl LearningParameters for OutcomeRoutingParameters {
     type Plane = OutcomeRouting;
-    const SUMMARY: &'static str = "packets find their way to agents with similar problems, without a hub";
+    const SUMMARY: &'static str = "outcomes are routed to agents with similar problems, without a hub";
     const EXAMPLE: &'static str = r#"[topology.learning.outcome_routing]
 route = "dht"
 mode = "both"
@@ -104,16 +107,16 @@ bands = "8x8"
         if self.index_interval.is_zero() && (self.split || self.churn.is_some()) {
             return Some(Contradiction {
                 key: "index_interval",
-                message: "batches would follow each other without end at one instant",
-                help: "write a duration above zero, such as \"10 s\"",
+                message: "the index interval is zero, so simulated time would never advance",
+                help: "use a duration greater than zero, such as \"10 s\"",
             });
         }
         let splits_over_dht = self.split && self.route == Route::Dht;
         splits_over_dht.then_some(Contradiction {
             key: "split",
-            message: "over a DHT nobody is told that a bucket is split",
-            help: "write `route = \"index\"`, whose batches tell every agent, or `holders = 3`, which divides \
-                   the pulls of a hot bucket",
+            message: "`split` does not work with `route = \"dht\"`, which cannot notify agents of a split",
+            help: "set `route = \"index\"`, or remove `split` and set `holders = 3` to spread the pulls of \
+                 a hot bucket",
         })
     }
 
@@ -140,23 +143,23 @@ impl OutcomeRouting {
         self.parameters.mode != Mode::Pull
     }
 
-    /// A message from agent to agent that belongs to no task.
+    /// Builds an agent-to-agent message that belongs to no task.
     fn message(&self, from: AgentId, to: AgentId, bytes: u32, kind: Kind) -> Message {
         Message::new(Party::Station(from.inbox()), to.inbox(), TaskId::NONE, bytes, kind)
     }
 
-    /// Sends a message that nobody waits for, as part of the job that has just ended.
+    /// Sends a one-way message, subject to `delivery`. The job that just ended included the CPU time for sending.
     fn reply_expendable<P: Ports>(&self, message: Message, fabric: &mut Fabric<P>) {
         fabric.reply(Message { is_expendable: self.is_at_most_once(), ..message });
     }
 
-    /// Whether lost messages that nobody waits for are not sent again.
+    /// Whether lost one-way messages are dropped instead of resent.
     fn is_at_most_once(&self) -> bool {
         self.parameters.delivery.is_at_most_once()
     }
 
-    /// The bucket that a routed message is for, and the next hop to it; `None` if the message has arrived: at the
-    /// bucket's owner or, for a pull, at any of its holders.
+    /// Returns a routed message's bucket and next hop. The hop is `None` if the message has reached the bucket's owner
+    /// or, for a pull, any holder.
     fn route_of<P: Ports>(&mut self, message: &Message, fabric: &Fabric<P>) -> (usize, Option<AgentId>) {
         let (at, (signature, band)) = (agent_at(message), self.destination(message, fabric));
         let index = self.directory.bucket(signature, band);
@@ -191,7 +194,7 @@ impl OutcomeRouting {
             Route::Dht => Some(self.directory.overlay.next_hop(from, key)),
             Route::Index => {
                 let known = self.directory.owner_known_to(from, signature, band);
-                // Its index may be outdated and name itself; but it knows that it is the owner no longer.
+                // A stale index may name the sender itself, which knows that it is no longer the owner.
                 Some(if known == from { owner } else { known })
             }
         }
@@ -207,7 +210,7 @@ impl OutcomeRouting {
         (self.payloads.get(payload).signature, band)
     }
 
-    /// CPU of an agent to send `count` messages of `bytes`.
+    /// CPU time for an agent to send `count` messages of size `bytes`.
     fn sending<P: Ports>(bytes: u32, count: usize, fabric: &Fabric<P>) -> SimDuration {
         super::sending(bytes, count, fabric)
     }
@@ -321,7 +324,7 @@ impl Learning for OutcomeRouting {
         self.on_upkeep_due(timer, fabric);
     }
 
-    /// Every agent can come to use what any other found out: rendezvous agents pass it on.
+    /// Every agent can receive the outcomes of every other agent through the rendezvous agents.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }

@@ -1,4 +1,4 @@
-//! Registry: the one list of learning planes.
+//! The list of all learning planes, and the trait that their parameters implement.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
@@ -15,74 +15,74 @@ use crate::swarm::{
     AgentId, Fabric, Learning, Message, Packet, Ports, Problem, Readiness, StationShape, TaskId, Timer,
 };
 
-/// What a plane's file holds beside its handlers.
+/// The description and validation of a learning plane, implemented by its parameters.
 pub trait LearningParameters {
-    /// The plane in a run.
+    /// The plane's runtime state.
     type Plane: Learning;
-    /// What it is, in one line.
+    /// A one-line description.
     const SUMMARY: &'static str;
-    /// A fragment of a scenario that chooses it.
+    /// A scenario fragment that selects the plane.
     const EXAMPLE: &'static str;
 
-    /// Whether it learns anything, and so needs tasks that have problems.
+    /// Whether the plane shares outcomes, which requires tasks to have problems.
     const NEEDS_PROBLEMS: bool = true;
-    /// Whether it sits in a coordinator, and so needs a coordination plane that can remember.
+    /// Whether the plane runs inside a coordinator, which must then see every result and every instruction.
     const SITS_IN_COORDINATOR: bool = false;
 
-    /// Parameters that contradict each other, or make no sense though their types allow them, if there are any.
+    /// Validates the parameters, and returns the first error.
     fn contradiction(&self) -> Option<Contradiction> {
         None
     }
 
-    /// Makes the plane ready to run.
+    /// Creates the plane's runtime state.
     fn prepare(&self, samplers: &mut Samplers<'_>) -> Self::Plane;
 }
 
-/// Parameters of a plane that contradict each other.
+/// An invalid value, or combination of values, in a plane's parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Contradiction {
-    /// The key that is reported.
+    /// The key at which the error is reported.
     pub key: &'static str,
-    /// What is wrong.
+    /// The error message.
     pub message: &'static str,
-    /// What would fit.
+    /// How to fix the error.
     pub help: &'static str,
 }
 
-/// A plane as the registry knows it.
+/// The registry's description of a learning plane.
 #[derive(Clone, Copy, Debug)]
 pub struct LearningEntry {
-    /// Its name: that of its file, its table and its label.
+    /// The name of the plane's module and scenario table, and its label in results.
     pub name: &'static str,
-    /// What it is, in one line.
+    /// A one-line description.
     pub summary: &'static str,
-    /// A fragment of a scenario that chooses it.
+    /// A scenario fragment that selects the plane.
     pub example: &'static str,
-    /// Whether it needs a coordination plane that can remember.
+    /// Whether the plane needs a coordinator that sees every result and every instruction.
     pub sits_in_coordinator: bool,
-    /// The names of its messages.
+    /// The names of the plane's message kinds.
     pub kinds: &'static [&'static str],
-    /// The schema of its parameters.
+    /// Returns the JSON Schema of the plane's parameters.
     pub schema: fn() -> schemars::Schema,
 }
 
-/// Something that is done with a plane, whichever it is.
+/// An operation that is generic over the plane's concrete type.
 pub trait LearningVisitor {
-    /// Its result.
+    /// The operation's result.
     type Outcome;
-    /// Does it.
+    /// Runs the operation on `plane`.
     fn visit<L: Learning + Clone>(self, plane: &L) -> Self::Outcome;
 }
 
-/// Declares every plane once: its name, its type in a run, its parameters.
+/// Generates the registry from one line per plane: name, variant, runtime type and parameter type.
 macro_rules! learning_planes {
     ($($name:ident $variant:ident $plane:ty, $parameters:ident;)*) => {
-        /// The learning plane of a topology, as a scenario writes it: a table named after it.
+        /// The learning strategy of a topology. Select one with a table of its name.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
         pub enum LearningChoice {
             $(
-                #[doc = concat!("Chooses `", stringify!($name), "`.")]
+                #[doc = concat!("Selects `", stringify!($name), "`.")]
                 $variant($parameters),
             )*
         }
@@ -112,26 +112,26 @@ macro_rules! learning_planes {
                 match self { $(LearningChoice::$variant(_) => stringify!($name),)* }
             }
 
-            /// Whether it needs tasks that have problems.
+            /// Whether the plane requires tasks to have problems.
             pub fn needs_problems(&self) -> bool {
                 match self { $(
                     LearningChoice::$variant(_) => <$parameters as LearningParameters>::NEEDS_PROBLEMS,
                 )* }
             }
 
-            /// Whether it needs a coordination plane that can remember.
+            /// Whether the plane needs a coordinator that sees every result and every instruction.
             pub fn sits_in_coordinator(&self) -> bool {
                 match self { $(
                     LearningChoice::$variant(_) => <$parameters as LearningParameters>::SITS_IN_COORDINATOR,
                 )* }
             }
 
-            /// Parameters of the chosen plane that contradict each other or make no sense, if there are any.
+            /// Validates the parameters, and returns the first error.
             pub fn contradiction(&self) -> Option<Contradiction> {
                 match self { $(LearningChoice::$variant(parameters) => parameters.contradiction(),)* }
             }
 
-            /// Makes the chosen plane ready to run.
+            /// Creates the plane's runtime state.
             pub fn prepare(&self, samplers: &mut Samplers<'_>) -> LearningPlane {
                 match self { $(
                     LearningChoice::$variant(parameters) => LearningPlane::$variant(parameters.prepare(samplers)),
@@ -140,13 +140,13 @@ macro_rules! learning_planes {
         }
 
         impl LearningPlane {
-            /// Hands the plane to `visitor`, as the type that it is.
+            /// Calls `visitor` with the plane's concrete type.
             pub fn accept<V: LearningVisitor>(&self, visitor: V) -> V::Outcome {
                 match self { $(LearningPlane::$variant(plane) => visitor.visit(plane),)* }
             }
         }
 
-        /// Whichever plane it is, chosen at each call: a loop for each pair of planes would take minutes to build.
+        /// Dispatches at run time, because compiling an event loop for each pair of planes would take minutes.
         impl Learning for LearningPlane {
             const KINDS: &'static [&'static str] = &[];
 

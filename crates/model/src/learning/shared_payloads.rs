@@ -1,14 +1,14 @@
-//! Shared payloads: what messages carry, stored once for all messages with the same content.
+//! Reference-counted message payloads, stored once for all messages with the same content.
 //!
-//! A message refers to its payload by an index in its tag. A slot is used again once no message refers to it, with the
-//! memory that it has allocated.
+//! A message's tag holds the index of its payload. Once no message refers to a slot, the slot and its allocation are
+//! reused.
 
 use ceiling_core::internal::Pool;
 use ceiling_outcome::Ranking;
 
 use crate::swarm::Packet;
 
-/// The payloads of all messages under way.
+/// The payloads of all messages in flight.
 #[derive(Clone, Debug)]
 pub(super) struct SharedPayloads<T> {
     table: Pool<Payload<T>>,
@@ -17,11 +17,11 @@ pub(super) struct SharedPayloads<T> {
 #[derive(Clone, Debug)]
 struct Payload<T> {
     content: T,
-    /// Messages and jobs that refer to it.
+    /// The number of messages and jobs that refer to the payload.
     reference_count: u32,
 }
 
-/// The answers under way.
+/// The answers in flight.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers {
     table: Pool<Ranking<Packet>>,
@@ -34,7 +34,8 @@ impl<T> Default for SharedPayloads<T> {
 }
 
 impl<T> SharedPayloads<T> {
-    /// A slot with one reference, to be filled in. A used one still has its old content, a new one what `make` returns.
+    /// Allocates a slot with one reference, for the caller to fill. A reused slot still has its old content, and a new
+    /// one has the result of `make`.
     pub(super) fn allocate(&mut self, make: impl FnOnce() -> T) -> (u32, &mut T) {
         let index = self.table.reuse_or(|| Payload { content: make(), reference_count: 0 });
         let payload = &mut self.table[index as usize];
@@ -46,12 +47,11 @@ impl<T> SharedPayloads<T> {
         &self.table[payload as usize].content
     }
 
-    /// `count` more messages refer to it.
     pub(super) fn add_references(&mut self, payload: u32, count: u32) {
         self.table[payload as usize].reference_count += count;
     }
 
-    /// A message that referred to it has been handled or lost. The slot is free after the last one.
+    /// Drops the reference of a message that was handled or lost, and frees the slot if it was the last.
     pub(super) fn release(&mut self, payload: u32) {
         let reference_count = &mut self.table[payload as usize].reference_count;
         assert!(*reference_count > 0, "a payload is released once by each message that refers to it");
@@ -72,7 +72,7 @@ impl<T: Copy> SharedPayloads<T> {
 }
 
 impl Answers {
-    /// An empty answer to be filled in.
+    /// Allocates an empty answer for the caller to fill.
     pub(super) fn insert(&mut self, top_k: usize) -> (u32, &mut Ranking<Packet>) {
         let index = self.table.reuse_or(|| Ranking::with_room(top_k));
         (index, &mut self.table[index as usize])
@@ -82,7 +82,7 @@ impl Answers {
         &self.table[answer as usize]
     }
 
-    /// Length of all packets in it.
+    /// The total size of an answer's packets, in bytes.
     pub(super) fn bytes(&self, answer: u32) -> u32 {
         self.get(answer).iter().map(|(_, packet)| packet.bytes()).sum()
     }

@@ -1,28 +1,29 @@
-//! Shared store: one store that all agents insert into and query, independent of the coordinators.
+//! A single store, separate from the coordinators, that all agents insert into and query.
 //!
 //! ```text
-//! emit       agent ──insert──▶ store                    nobody waits
+//! emit       agent ──insert──▶ store                    one-way
 //! consult    agent ──query───▶ store
-//!            agent ◀──answer── store                    the mind waits
+//!            agent ◀──answer── store                    the agent waits
 //! ```
 //!
-//! The store is a station of its own, of `cores` cores. An insert takes handle + insert there, a query
-//! handle + query + send: the answer is part of the query's job. A `cache` keeps one outcome for each problem,
-//! the latest, and knows identical problems only; a `vector_index` finds similar ones by their signatures. A
-//! query is answered with what has been inserted as its service begins. An agent that remembers the identical
-//! problem itself does not ask.
+//! The store is a station with `cores` cores. An insert takes handle + insert, and a query takes handle + query + send.
+//! A `cache` keeps the latest outcome of each problem and matches only identical problems. A `vector_index` also finds
+//! similar problems by their signatures. A query sees the outcomes that were inserted before its service started. An
+//! agent that has the identical problem in local memory does not query.
 //!
-//! `insert` and `query` are what an operation takes at 262,144 outcomes; at n of them it takes
+//! `insert` and `query` are the demands at a size of 262,144 outcomes. With n outcomes, an operation takes
 //!
-//!   demand × max(0, 1 + growth × log₂((1 + n) ÷ 262,144)),
+//! demand × max(0, 1 + growth × log₂((1 + n) ÷ 262,144)),
 //!
-//! so that each doubling of the store adds `growth` of the demand, and none if `growth` is zero.
+//! so each doubling of the store adds the fraction `growth` of the demand.
 //!
-//! *Charged for*: handling, inserting, querying and answering on the store's cores, as one would measure them
-//! at a server of its own; sending and handling at the agents' inboxes; the wire, with the length of each packet;
-//! the state that is held. *Not charged for*: making a signature or a key of a context; replication, sharding
-//! and persistence of the store, of which there is none. It is full at N (insert + query) ÷ Z = cores, if each
-//! cycle Z of an agent brings one of both, with what belongs to their jobs.
+//! *Modeled costs*: handling, inserting, querying and answering on the store's cores, as measured on a dedicated
+//! server; sending and handling at the agents' inboxes; the network, including the size of each packet; the store's
+//! memory.
+//! *Not modeled*: computing a signature or key from a context; replication, sharding and persistence.
+//!
+//! If each of N agents makes one insert and one query per cycle of length Z, the store saturates when N (insert +
+//! query) ÷ Z = cores, where both demands include their handling and sending.
 
 mod parameters;
 
@@ -39,7 +40,7 @@ use crate::swarm::{
     ServiceProfile, StationId, StationShape, Tag, TaskId, View,
 };
 
-/// The shared store in a run.
+/// The runtime state of the shared store.
 #[derive(Clone, Debug)]
 pub struct SharedStore {
     parameters: SharedStoreParameters,
@@ -50,19 +51,19 @@ pub struct SharedStore {
     station: StationId,
     handle: SimDuration,
     send: SimDuration,
-    /// Whether an insert and a query cost the store nothing, ever.
+    /// Whether inserts, and whether queries, never take CPU time at the store.
     is_free: [bool; 2],
     contents: Contents,
     payloads: SharedPayloads<Packet>,
     answers: Answers,
 }
 
-/// What the store holds.
+/// The stored outcomes.
 #[derive(Clone, Debug)]
 enum Contents {
-    /// By problem.
+    /// Keyed by problem.
     Cache(LruCache<Packet>),
-    /// By signature.
+    /// Searched by signature.
     VectorIndex(OutcomeIndex<Packet>),
 }
 
@@ -70,12 +71,14 @@ const INSERT: Kind = Kind(Kind::LEARNING);
 const QUERY: Kind = Kind(Kind::LEARNING + 1);
 const ANSWER: Kind = Kind(Kind::LEARNING + 2);
 
-/// log₂ of the size at which demands are as they are written: 262,144, where vector indexes were measured.
+/// log₂ of the store size at which the configured demands apply: 262,144, the size at which vector indexes were
+/// measured.
 const MEASURED_SIZE_LOG2: f64 = 18.0;
 
 impl LearningParameters for SharedStoreParameters {
     type Plane = SharedStore;
-    const SUMMARY: &'static str = "all agents insert into one store and query it before they decide";
+    const SUMMARY: &'static str =
+        "all agents write their outcomes to one store, and query it before each step";
     const EXAMPLE: &'static str = r#"[topology.learning.shared_store]
 kind = "vector_index"
 cores = 8
@@ -85,8 +88,8 @@ eviction = "lru"
     fn contradiction(&self) -> Option<Contradiction> {
         (self.profile == Some(ServiceProfile::Kafka)).then_some(Contradiction {
             key: "profile",
-            message: "a log is read from one place on: it cannot look up what is known of a problem",
-            help: "write `redis`, `postgres` or `pgvector`",
+            message: "the `kafka` profile is a sequential log, which cannot look up outcomes by problem",
+            help: "use `redis`, `postgres` or `pgvector`",
         })
     }
 
@@ -119,8 +122,8 @@ eviction = "lru"
 }
 
 impl SharedStore {
-    /// A demand, scaled for the present size of the store.
-    fn grown(&self, demand: SimDuration) -> SimDuration {
+    /// Scales `demand` to the current size of the store.
+    fn scaled_to_size(&self, demand: SimDuration) -> SimDuration {
         if self.growth_ratio == 0.0 {
             return demand;
         }
@@ -128,7 +131,7 @@ impl SharedStore {
         demand.scaled((1.0 + self.growth_ratio * doublings).max(0.0))
     }
 
-    /// CPU to insert the outcome that `message` brings.
+    /// CPU time to insert the outcome in `message`.
     fn insert_demand<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
         let draw = if self.insert.is_constant() {
             0
@@ -137,41 +140,41 @@ impl SharedStore {
             let (entity, index) = (packet.originator().0.into(), packet.emitted_at().as_ns());
             Address { seed: fabric.seed(), purpose: Purpose::Insert, entity, index }.block().draw(0)
         };
-        self.grown(self.insert.duration(draw))
+        self.scaled_to_size(self.insert.duration(draw))
     }
 
-    /// CPU to answer a query. The answer is looked up now, and its index goes into the message's tag.
+    /// CPU time to answer a query. Also performs the lookup, and stores the answer's index in the message's tag.
     fn query_demand<P: Ports>(&mut self, message: &mut Message, fabric: &Fabric<P>) -> SimDuration {
         let measured = self.parameters.profile.filter(|_| self.parameters.query.is_none());
         let own = match measured.and_then(|profile| profile.look_up(self.contents.len() as u64)) {
             Some(demand) => demand,
-            None => self.grown(fabric.sample(&self.query, message.task, QUERY)),
+            None => self.scaled_to_size(fabric.sample(&self.query, message.task, QUERY)),
         };
         message.tag = self.look_up(message.task, fabric).map_or(Tag::NONE, Tag);
         own + fabric.costs().sending(self.send, self.answer_bytes(message.tag))
     }
 
-    /// What the store knows about the problem of `task`, if anything.
+    /// Looks up outcomes for the problem of `task`. Returns the index of the answer, or `None` if nothing matches.
     fn look_up<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) -> Option<u32> {
         let policy = &fabric.knowledge_law()?.policy;
         let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
         let key = key_of(problem, fabric.task(task).view());
-        let keeps_used = self.parameters.eviction == Eviction::Lru;
+        let is_lru = self.parameters.eviction == Eviction::Lru;
         let (answer, ranking) = self.answers.insert(policy.top_k);
         match &mut self.contents {
             Contents::Cache(cache) => {
                 let known = cache.get(key);
                 if let Some(score) = known.and_then(|packet| policy.score(packet, problem.signature, now_ns))
                 {
-                    ranking.offer(score, known.expect("it has a score"), policy.top_k);
-                    if keeps_used {
+                    ranking.offer(score, known.expect("a score implies a cached packet"), policy.top_k);
+                    if is_lru {
                         cache.touch(key);
                     }
                 }
             }
             Contents::VectorIndex(index) => {
                 index.rank(problem.signature, now_ns, policy, ranking);
-                if keeps_used {
+                if is_lru {
                     ranking.iter().for_each(|(_, packet)| index.touch(packet.number()));
                 }
             }
@@ -194,8 +197,8 @@ impl SharedStore {
         let filed = match &mut self.contents {
             Contents::Cache(cache) => keep_latest(cache, packet, capacity),
             Contents::VectorIndex(index) => {
-                let Some(law) = fabric.knowledge_law() else { return };
-                Filed::into_index(index, packet, &Policy { capacity, ..law.policy })
+                let Some(knowledge) = fabric.knowledge_law() else { return };
+                Filed::into_index(index, packet, &Policy { capacity, ..knowledge.policy })
             }
         };
         fabric.discard(filed.discarded);
@@ -203,7 +206,7 @@ impl SharedStore {
     }
 
     fn on_query_handled<P: Ports>(&mut self, query: Message, fabric: &mut Fabric<P>) {
-        let agent = fabric.task(query.task).agent().expect("a task is asked about by its agent");
+        let agent = fabric.task(query.task).agent().expect("a task that queries has an agent");
         fabric.reply(Message {
             from: Party::Station(self.station),
             to: agent.inbox(),
@@ -224,7 +227,8 @@ impl SharedStore {
     }
 }
 
-/// Keeps the latest outcome of a problem. What became of reuses of an earlier one comes too late.
+/// Caches the latest outcome of a problem. A packet with a reuse record only updates its cached original, and is
+/// ignored if the cache no longer has that outcome.
 fn keep_latest(cache: &mut LruCache<Packet>, packet: Packet, capacity: usize) -> Filed {
     let key = key_of(packet.problem(), packet.view());
     let known = cache.get_mut(key).filter(|_| !packet.record().is_empty());
@@ -235,12 +239,12 @@ fn keep_latest(cache: &mut LruCache<Packet>, packet: Packet, capacity: usize) ->
         return Filed::default();
     }
     let replaced = cache.put(key, packet);
-    let is_over = cache.len() > capacity;
-    let left = replaced.or_else(|| if is_over { cache.remove_oldest() } else { None });
-    Filed::of(&packet, left.as_ref())
+    let is_over_capacity = cache.len() > capacity;
+    let evicted = replaced.or_else(|| if is_over_capacity { cache.remove_oldest() } else { None });
+    Filed::of(&packet, evicted.as_ref())
 }
 
-/// The key of a problem for those who see it in this way.
+/// The cache key of `problem` for agents with the given `view`.
 fn key_of(problem: Problem, view: View) -> u64 {
     match view == View::default() {
         true => problem.id,
@@ -249,7 +253,6 @@ fn key_of(problem: Problem, view: View) -> u64 {
 }
 
 impl Contents {
-    /// How many outcomes there are.
     fn len(&self) -> usize {
         match self {
             Contents::Cache(cache) => cache.len(),
@@ -331,7 +334,7 @@ impl Learning for SharedStore {
         self.payloads.release(message.tag.0);
     }
 
-    /// Every agent can come to use what any other found out: the store passes it on.
+    /// Every agent can receive the outcomes of every other agent through the store.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }

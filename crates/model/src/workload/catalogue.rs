@@ -1,9 +1,8 @@
-//! Catalogue: the problems of tasks, their popularity, and how they are replaced over time.
+//! The catalog of problems that tasks solve: their popularity, similarity and turnover.
 //!
-//! K entries have Zipf popularity by rank. Entry j belongs to family j mod F; its signature is the centre
-//! of the family with each bit flipped with probability `spread`. With turnover each entry is replaced by
-//! a new problem after 1 ÷ turnover steps, at a phase of its own. Nothing is stored: the problem of an
-//! entry at a step is computed from its random draws.
+//! The K entries have Zipf popularity by rank. Entry j belongs to family j mod F. Its signature is the family's center,
+//! with each bit flipped with probability `spread`. With turnover, each entry gets a new problem every 1 ÷ turnover
+//! steps, at a random phase. No problems are stored: an entry's problem at a given step is computed from random draws.
 
 use std::sync::Arc;
 
@@ -15,43 +14,43 @@ use ceiling_outcome::Signature;
 use super::Interests;
 use crate::swarm::Problem;
 
-/// The catalogue of a scenario. The problems of a run depend on its seed, too.
+/// A scenario's catalog of problems. The problems themselves also depend on the run's seed.
 #[derive(Clone, Debug)]
 pub struct Catalogue {
     /// Popularity of the entries by rank.
     pub popularity: ZipfTable,
-    /// Number of families F, at most as many as entries.
+    /// Number of families, F. At most the number of entries.
     pub family_count: u32,
-    /// Probability p that a bit of a member differs from its family's centre, at most one half.
+    /// Probability p that a bit of a problem's signature differs from its family's center. At most 0.5.
     pub spread: f64,
-    /// Share of the entries that are replaced at each step.
+    /// Fraction of the entries that are replaced per turnover step.
     pub turnover: f64,
-    /// The step of the turnover: how often problems are replaced.
+    /// The unit of a turnover step.
     pub pace: Pace,
-    /// Whether the centres of families are replaced at the same rate.
+    /// Whether family centers are also replaced, at the same rate.
     pub renews_families: bool,
     /// Which families each client prefers.
     pub interests: Interests,
-    /// Share of tasks with a problem that occurs only once and is similar to no other.
+    /// Fraction of tasks whose problem occurs only once and is not similar to any other.
     pub new_ratio: f64,
-    /// Share of tasks with a problem that occurs only once, but is similar to those of a family.
+    /// Fraction of tasks whose problem occurs only once but is similar to the problems of a family.
     pub similar_ratio: f64,
 }
 
-/// The step of the turnover: how often problems are replaced.
+/// The unit of a turnover step, which determines how fast problems are replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pace {
-    /// A task of each client; of an open process, as many arrivals as there are agents.
+    /// One step is one task per client or, with open arrivals, one arrival per agent.
     PerClient,
-    /// A task of the swarm.
+    /// One step is one task in the whole swarm.
     PerSwarm,
 }
 
-/// Largest number of entries: the ID of a problem has 24 bits for them.
+/// The maximum number of entries. A problem ID has 24 bits for the entry.
 pub const ENTRIES_MAX: u32 = 1 << 24;
 const ENTRY_BITS: u32 = 24;
 
-/// Bit of a problem's ID: it occurs only once and has no family.
+/// The bit of a problem ID that marks a one-off problem without a family.
 const NO_FAMILY: u64 = 1 << 62;
 
 /// The random draws of a task that determine its problem.
@@ -59,12 +58,12 @@ const NO_FAMILY: u64 = 1 << 62;
 pub(super) struct ProblemDraws {
     pub(super) entry: u64,
     pub(super) interest: u64,
-    /// The key under which further draws of the task are made.
+    /// The key for the task's further draws.
     pub(super) key: u64,
 }
 
 impl Catalogue {
-    /// The problem of a task of `client` at `step` of the turnover, in the run with `seed`.
+    /// Draws the problem for a task of `client` at turnover step `step`, in the run with `seed`.
     pub(super) fn problem(&self, seed: u64, client: u64, step: u64, draws: ProblemDraws) -> Problem {
         let u = uniform(draws.entry);
         let entry = match self.interests.field(seed, client, draws.interest) {
@@ -84,7 +83,7 @@ impl Catalogue {
             true => (own, Problem::ONCE | NO_FAMILY),
             false => {
                 let family = entry % self.family_count;
-                (self.centre(seed, family, step as f64).bits() ^ self.flips(own), Problem::ONCE)
+                (self.center(seed, family, step as f64).bits() ^ self.flips(own), Problem::ONCE)
             }
         };
         let number = Stream::UNIQUE_PROBLEM.draw(own) >> (ENTRY_BITS + 2) << ENTRY_BITS;
@@ -101,16 +100,16 @@ impl Catalogue {
         (!has_no_family).then(|| (problem.id as u32 & (ENTRIES_MAX - 1)) % self.family_count)
     }
 
-    /// The centre of a family at `step` of the turnover.
-    pub(super) fn centre(&self, seed: u64, family: u32, step: f64) -> Signature {
+    /// The center of `family` at turnover step `step`.
+    pub(super) fn center(&self, seed: u64, family: u32, step: f64) -> Signature {
         let version = match self.renews_families {
             true => (step * self.turnover + phase(seed, Purpose::Family, family)) as u64,
             false => 0,
         };
-        centre(seed, family, version)
+        center(seed, family, version)
     }
 
-    /// How often an entry has been replaced at `step`.
+    /// The number of times that `entry` has been replaced by `step`.
     fn version(&self, seed: u64, entry: u32, step: u64) -> u64 {
         if self.turnover == 0.0 {
             return 0;
@@ -121,38 +120,38 @@ impl Catalogue {
     fn entry(&self, seed: u64, entry: u32, version: u64) -> Problem {
         let family = entry % self.family_count;
         let address = Address { seed, purpose: Purpose::Catalogue, entity: entry.into(), index: version };
-        let centre = centre(seed, family, self.family_version(seed, entry, version));
+        let center = center(seed, family, self.family_version(seed, entry, version));
         let flips = self.flips(address.block().draw(0));
         Problem {
             id: (version << ENTRY_BITS) | u64::from(entry),
-            signature: Signature::from_bits(centre.bits() ^ flips),
+            signature: Signature::from_bits(center.bits() ^ flips),
         }
     }
 
-    /// The version that the family of `entry` had when the entry got its problem `version`.
+    /// The version of the entry's family at the time when `entry` reached `version`.
     fn family_version(&self, seed: u64, entry: u32, version: u64) -> u64 {
         if !self.renews_families || version == 0 {
             return 0;
         }
         let entry_phase = phase(seed, Purpose::Catalogue, entry);
         let family_phase = phase(seed, Purpose::Family, entry % self.family_count);
-        // A float becomes zero where it would be negative.
+        // The cast saturates a negative value to zero.
         (version as f64 - entry_phase + family_phase) as u64
     }
 }
 
-/// The share of its first lifetime that is over for an entry or a family when a run begins.
+/// The fraction of an entry's or a family's first lifetime that has elapsed at the start of a run.
 fn phase(seed: u64, purpose: Purpose, entity: u32) -> f64 {
     let address = Address { seed, purpose, entity: entity.into(), index: u64::MAX };
     uniform(address.block().draw(0))
 }
 
-fn centre(seed: u64, family: u32, version: u64) -> Signature {
+fn center(seed: u64, family: u32, version: u64) -> Signature {
     let address = Address { seed, purpose: Purpose::Family, entity: family.into(), index: version };
     Signature::from_bits(address.block().draw(0))
 }
 
-/// Sums of the popularity of each family's members, and of the families: for [`Interests`].
+/// The cumulative popularity of the families, and of the members within each family, for [`Interests`].
 pub(super) fn family_sums(popularity: &ZipfTable, family_count: u32) -> (Arc<[f64]>, Vec<Arc<[f64]>>) {
     let mut total = 0.0;
     let mut families: Vec<f64> = Vec::with_capacity(family_count as usize);
@@ -196,14 +195,14 @@ mod tests {
     }
 
     #[test]
-    fn without_spread_a_family_has_one_signature() {
+    fn without_spread_all_problems_of_a_family_have_the_same_signature() {
         let catalogue = catalogue(0.0, 0.0);
         let signatures = [3, 13, 993].map(|entry| catalogue.entry(1, entry, 0).signature);
-        assert_eq!(signatures, [centre(1, 3, 0); 3]);
+        assert_eq!(signatures, [center(1, 3, 0); 3]);
     }
 
     #[test]
-    fn an_entry_is_replaced_once_in_every_lifetime() {
+    fn an_entry_is_replaced_once_per_lifetime() {
         let catalogue = catalogue(0.05, 0.01);
         for entry in [0, 7, 500] {
             let versions: Vec<u64> = (0..1_000).map(|step| catalogue.version(1, entry, step)).collect();

@@ -1,8 +1,8 @@
-//! Correlation: makes the decision times of tasks that begin together similar.
+//! Correlates the durations of tasks that start together.
 //!
-//! `round` is part of the work: the k-th tasks of all clients are correlated by a Gaussian copula, which leaves the
-//! distribution of each task as it is. `epoch` is part of the environment: all decisions that begin in the same
-//! interval of time are slowed down by the same factor.
+//! `round` is a property of the work: a Gaussian copula correlates the k-th tasks of all clients, without changing the
+//! distribution of each task. `epoch` is a property of the environment: all steps that start in the same time interval
+//! are scaled by the same factor.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Address, Purpose, normal_cdf, normal_quantile, uniform};
@@ -10,9 +10,9 @@ use ceiling_core::random::{Address, Purpose, normal_cdf, normal_quantile, unifor
 /// The correlation within rounds and within epochs.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Correlation {
-    /// Among the tasks of a round, or the steps of a workflow.
+    /// Correlation among the tasks of a round, or the steps of a workflow.
     pub round: Option<Round>,
-    /// Among decisions that begin in the same epoch.
+    /// Correlation among steps that start in the same epoch.
     pub epoch: Option<Epoch>,
 }
 
@@ -23,7 +23,7 @@ pub struct Round {
     pub correlation: f64,
 }
 
-/// A lognormal factor of mean 1 for the duration of all decisions that begin in the same epoch.
+/// A lognormal factor with mean 1 that scales the durations of all steps that start in the same epoch.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Epoch {
     /// The length of an epoch.
@@ -38,28 +38,28 @@ impl Round {
         self.correlate_in(Self::of_tasks(seed, round), draw)
     }
 
-    /// Where the shared draw of the `round`-th tasks is.
+    /// The address of the draw that the `round`-th tasks of all clients share.
     pub(super) fn of_tasks(seed: u64, round: u32) -> Address {
         Address { seed, purpose: Purpose::Round, entity: 0, index: round.into() }
     }
 
-    /// Where the shared draw of the steps of a client's `number`-th workflow is.
+    /// The address of the draw that the steps of a client's `number`-th workflow share.
     pub(super) fn of_workflow(seed: u64, client: u32, number: u32) -> Address {
         Address { seed, purpose: Purpose::Round, entity: u64::from(client) + 1, index: number.into() }
     }
 
-    /// The same, among all that share the draw at an address.
+    /// Correlates `draw` with all other draws that use the address `shared`.
     pub(super) fn correlate_in(&self, shared: Address, draw: u64) -> u64 {
         let shared = normal_quantile(uniform(shared.block().draw(0)));
         let own = normal_quantile(uniform(draw));
         let mixed = self.correlation.sqrt() * shared + (1.0 - self.correlation).sqrt() * own;
-        // Back to a draw of 64 bits, of which `uniform` reads only the upper ones.
+        // Convert back to a 64-bit draw. `uniform` reads only the upper bits.
         ((normal_cdf(mixed) * (1_u64 << 53) as f64) as u64).min((1 << 53) - 1) << 11
     }
 }
 
 impl Epoch {
-    /// The factor for the duration of decisions that begin at `now`.
+    /// The factor for the durations of steps that start at `now`.
     pub fn slowdown(&self, seed: u64, now: SimTime) -> f64 {
         let index = now.as_ns() / self.length.as_ns();
         let address = Address { seed, purpose: Purpose::Epoch, entity: 0, index };
@@ -75,22 +75,22 @@ mod tests {
 
     #[test]
     fn full_correlation_makes_the_draws_of_a_round_equal() {
-        let law = Round { correlation: 1.0 };
-        assert_eq!(law.correlate(1, 7, 123 << 40), law.correlate(1, 7, 999 << 50));
-        assert_ne!(law.correlate(1, 7, 123 << 40), law.correlate(1, 8, 123 << 40));
+        let round = Round { correlation: 1.0 };
+        assert_eq!(round.correlate(1, 7, 123 << 40), round.correlate(1, 7, 999 << 50));
+        assert_ne!(round.correlate(1, 7, 123 << 40), round.correlate(1, 8, 123 << 40));
     }
 
     #[test]
-    fn no_correlation_leaves_a_draw_as_it_was() {
-        let law = Round { correlation: 0.0 };
+    fn zero_correlation_leaves_a_draw_unchanged() {
+        let round = Round { correlation: 0.0 };
         for draw in [1_u64 << 60, 3 << 61, 0xABCD << 40] {
-            let difference = uniform(law.correlate(1, 7, draw)) - uniform(draw);
+            let difference = uniform(round.correlate(1, 7, draw)) - uniform(draw);
             assert!(difference.abs() < 1e-12, "{difference}");
         }
     }
 
     #[test]
-    fn the_factor_of_the_epochs_has_mean_one() {
+    fn the_epoch_factor_has_mean_one() {
         let epoch = Epoch { length: SimDuration::from_ns(10), cv: 0.5 };
         let count = 20_000;
         let sum: f64 = (0..count).map(|index| epoch.slowdown(1, SimTime::from_ns(index * 10))).sum();

@@ -1,7 +1,7 @@
-//! Generator: generates the tasks of one run on demand.
+//! Generates the tasks of one run on demand.
 //!
-//! The k-th task of a client and the w-th arrival of an open process depend only on the seed and these numbers, so
-//! every topology gets the same work (common random numbers).
+//! A client's k-th task, and the w-th open-loop arrival, depend only on the seed and these numbers. Every topology
+//! therefore gets the same work (common random numbers).
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::Propagation;
@@ -9,7 +9,7 @@ use ceiling_core::random::{Address, Block, Purpose, below, mixed};
 use ceiling_outcome::Signature;
 
 use super::catalogue::ProblemDraws;
-use super::task_law::draw;
+use super::task_distributions::draw;
 use super::trace::{Spread, TraceRow};
 use super::{ArrivalPlan, Pace, Reading, Round, TaskLaw, TracePlan, WorkloadPlan};
 use crate::swarm::{AgentId, Arrival, ClosedTask, Problem, Source, Task, Work, Workload, WorkloadError};
@@ -19,22 +19,22 @@ pub struct Generator<'a> {
     plan: &'a WorkloadPlan,
     seed: u64,
     agent_count: u32,
-    /// Number of arrivals of the open process so far.
+    /// The number of open-loop arrivals so far.
     arrival_count: u64,
     /// Time of the last arrival.
     arrived_at: SimTime,
     trace: Option<Spread>,
-    /// Offset of the current repetition of the trace: added to its recorded arrivals.
+    /// The time offset that is added to recorded arrivals in the current repetition of the trace.
     repetition_offset: SimDuration,
     /// Number of observed agents interested in each family. Empty if all agents have the same interests.
     interested_counts: Vec<u32>,
 }
 
 impl<'a> Generator<'a> {
-    /// The work of `plan` for a swarm of `agent_count` in the run with `seed`.
+    /// Creates the generator of `plan` for a run with `seed` and `agent_count` agents.
     ///
     /// # Errors
-    /// If a trace cannot be opened.
+    /// Returns an error if the trace cannot be opened.
     pub fn new(plan: &'a WorkloadPlan, seed: u64, agent_count: u32) -> Result<Self, WorkloadError> {
         let trace = match &plan.arrivals {
             ArrivalPlan::Trace(trace) => Some(open_trace(trace, seed, 0)?),
@@ -61,12 +61,12 @@ impl<'a> Generator<'a> {
         (address.block(), index)
     }
 
-    /// The round of an arrival: each has one task per agent.
+    /// The round that an arrival belongs to. A round has one task per agent.
     fn round(&self, arrival: u64) -> u32 {
         (arrival / u64::from(self.agent_count)) as u32
     }
 
-    /// The problem of the `number`-th task of `client`, which is the `swarm_number`-th of all.
+    /// The problem of the `number`-th task of `client`, which is the `swarm_number`-th task overall.
     #[inline(always)]
     fn problem(&self, block: &Block, client: u64, number: u64, swarm_number: u64) -> Problem {
         let Some(catalogue) = &self.plan.catalogue else { return Problem::NONE };
@@ -99,7 +99,8 @@ impl<'a> Generator<'a> {
         Ok(Some(Arrival { at, work: self.traced_work(&row, kind) }))
     }
 
-    /// The work of a row of a trace. Its duration is as recorded, or else computed from its tokens, or drawn.
+    /// Builds the work for a trace row. Its duration is the recorded one if present, otherwise computed from its
+    /// tokens, otherwise drawn.
     fn traced_work(&mut self, row: &TraceRow, named: Option<u8>) -> Work {
         let (block, number) = self.next_arrival_block();
         let kind = named.unwrap_or_else(|| self.plan.kinds.of(&block));
@@ -112,7 +113,7 @@ impl<'a> Generator<'a> {
         let solve = row.work.unwrap_or_else(by_tokens);
         let (key, round) = (block.draw(draw::KEY), self.round(number));
         let problem = match row.problem {
-            // Without a signature in the trace, the problem is similar to no other.
+            // If the trace has no signature, the problem is not similar to any other.
             Some(id) => {
                 let id = id & !Problem::ONCE;
                 let signature = row.signature.unwrap_or(Signature::from_bits(mixed(id, 0)));
@@ -121,11 +122,11 @@ impl<'a> Generator<'a> {
             None => self.arrival_problem(&block, number),
         };
         let work = Work { solve, key, input_tokens, output_tokens, round, problem, ..Work::default() };
-        self.plan.kinds.marked(work, kind)
+        self.plan.kinds.with_kind(work, kind)
     }
 
-    /// The problem of an arrival of an open process. The arrival is assigned to one of as many clients as there are
-    /// agents, the client of the agent at which the task starts.
+    /// The problem of an open-loop arrival. Each agent has one notional client, and the arrival belongs to the client
+    /// of the agent at which it starts.
     fn arrival_problem(&self, block: &Block, number: u64) -> Problem {
         let client = below(block.draw(draw::KEY), self.agent_count.into());
         self.problem(block, client, self.round(number).into(), number)
@@ -147,48 +148,53 @@ impl<'a> Generator<'a> {
         }
     }
 
-    /// A task, or a workflow before its first step, with these draws, of a prompt that is so many tokens longer.
+    /// Builds a task, or a workflow before its first step, from the draws in `block`. `read_tokens` are added to its
+    /// prompt.
     #[inline(always)]
     fn work(&self, block: &Block, round: u32, read_tokens: u32) -> Work {
         self.work_of(self.plan.kinds.of(block), block, round, read_tokens)
     }
 
-    /// The same, of a certain kind.
+    /// Builds a task of the given `kind` from the draws in `block`. `read_tokens` are added to its prompt.
     #[inline(always)]
     fn work_of(&self, kind: u8, block: &Block, round: u32, read_tokens: u32) -> Work {
         let shared = Round::of_tasks(self.seed, round);
-        self.plan.kinds.marked(self.law(kind).work_beside(shared, block, round, read_tokens), kind)
+        self.plan
+            .kinds
+            .with_kind(self.distributions(kind).correlated_work(shared, block, round, read_tokens), kind)
     }
 
-    /// The law of the tasks of a kind.
-    fn law(&self, kind: u8) -> &TaskLaw {
+    /// The distributions for tasks of `kind`.
+    fn distributions(&self, kind: u8) -> &TaskLaw {
         self.plan.kinds.get(kind).map_or(&self.plan.task, |kind| &kind.law)
     }
 
-    /// Tokens that a step of the workflow at `address`, of a kind, reads of what others have written, and no cache holds.
+    /// The number of uncached input tokens that `step` reads from the output of earlier steps, in the workflow at
+    /// `address`.
     fn read_tokens(&self, address: Address, kind: u8, shared: Address, step: u16) -> u32 {
         let Some(Reading { of, uncached_ratio }) = self.plan.reads.get(usize::from(step)) else { return 0 };
         if of.is_empty() {
             return 0;
         }
         let taken = self.plan.blueprint.taken_by(address.block().draw(draw::KEY), kind);
-        let written = of.and(taken).iter().map(|other| {
-            let law = self.plan.law_of_step(kind, other);
-            u64::from(law.written_tokens(shared, &address.extended(u32::from(other) + 1)))
+        let output_tokens = of.and(taken).iter().map(|other| {
+            let distributions = self.plan.step_distributions(kind, other);
+            u64::from(distributions.draw_output_tokens(shared, &address.extended(u32::from(other) + 1)))
         });
-        (written.sum::<u64>() as f64 * uncached_ratio + 0.5) as u32
+        (output_tokens.sum::<u64>() as f64 * uncached_ratio + 0.5) as u32
     }
 
     /// The `index`-th family that the clients of `agent` are interested in.
     fn field(&self, agent: AgentId, index: u32) -> Option<u32> {
         let interests = &self.plan.catalogue.as_ref()?.interests;
         let per_client = interests.field_count();
-        let place = index.checked_div(per_client)?;
-        let client = u64::from(agent.0) + u64::from(place) * u64::from(self.agent_count);
-        (place < self.clients_per_agent()).then(|| interests.family(self.seed, client, index % per_client))
+        let client_index = index.checked_div(per_client)?;
+        let client = u64::from(agent.0) + u64::from(client_index) * u64::from(self.agent_count);
+        (client_index < self.clients_per_agent())
+            .then(|| interests.family(self.seed, client, index % per_client))
     }
 
-    /// Number of observed agents: the spread of solutions is measured only among these.
+    /// The number of agents that are sampled to measure how solutions spread.
     fn observed_count(&self) -> u32 {
         self.agent_count.min(Propagation::OBSERVED_COUNT)
     }
@@ -203,7 +209,7 @@ impl<'a> Generator<'a> {
 
     /// Counts the observed agents interested in each family. Empty if all agents have the same interests.
     fn count_interested(&self) -> Vec<u32> {
-        let Some(catalogue) = self.plan.catalogue.as_ref().filter(|it| it.interests.are_specialised()) else {
+        let Some(catalogue) = self.plan.catalogue.as_ref().filter(|it| it.interests.are_specialized()) else {
             return Vec::new();
         };
         let mut counts = vec![0; catalogue.family_count as usize];
@@ -219,7 +225,7 @@ impl<'a> Generator<'a> {
     }
 }
 
-/// Opens a trace at its beginning and spreads its arrivals over the quantum, differently in each repetition.
+/// Opens a trace from its start, and spreads its arrivals randomly over each quantum, differently in each repetition.
 fn open_trace(plan: &TracePlan, seed: u64, repetition: u64) -> Result<Spread, WorkloadError> {
     let reader = (plan.open)().map_err(|error| WorkloadError(error.to_string()))?;
     let key = Address { seed, purpose: Purpose::Quantum, entity: 0, index: repetition }.block().draw(0);
@@ -256,27 +262,27 @@ impl Workload for Generator<'_> {
         };
         let address = Address { seed: self.seed, purpose, entity, index: number.into() };
         let block = address.extended(u32::from(step) + 1);
-        let law = self.plan.law_of_step(kind, step);
+        let distributions = self.plan.step_distributions(kind, step);
         if self.plan.blueprint.steps[usize::from(step)].is_human {
-            // Work of people has no problem: no solutions are shared with them.
-            return self.plan.kinds.marked(law.work(self.seed, &block, 0), kind);
+            // Human steps have no problem, so no solutions are shared with them.
+            return self.plan.kinds.with_kind(distributions.work(self.seed, &block, 0), kind);
         }
-        // With workflows all clients have the same interests, so it does not matter which client this is.
+        // With workflows, all clients have the same interests, so the choice of client does not matter.
         let (problem, round) = match client {
             Task::NO_CLIENT => (self.arrival_problem(&block, number.into()), self.round(number.into())),
             client => (self.client_problem(&block, client, number), number),
         };
         let shared = Round::of_workflow(self.seed, client, number);
         let read_tokens = self.read_tokens(address, kind, shared, step);
-        let work = Work { problem, ..law.work_beside(shared, &block, round, read_tokens) };
-        self.plan.kinds.marked(work, kind)
+        let work = Work { problem, ..distributions.correlated_work(shared, &block, round, read_tokens) };
+        self.plan.kinds.with_kind(work, kind)
     }
 
-    fn solve_anew(&self, work: &Work, step: Option<u16>, word: u64) -> SimDuration {
+    fn solve_anew(&self, work: &Work, step: Option<u16>, draw: u64) -> SimDuration {
         match step {
-            Some(step) => self.plan.law_of_step(work.kind, step).solve_anew(work, word),
+            Some(step) => self.plan.step_distributions(work.kind, step).solve_anew(work, draw),
             None if matches!(self.plan.arrivals, ArrivalPlan::Trace(_)) => work.solve,
-            None => self.law(work.kind).solve_anew(work, word),
+            None => self.distributions(work.kind).solve_anew(work, draw),
         }
     }
 
@@ -301,7 +307,9 @@ impl Workload for Generator<'_> {
                 let burst = (number - waiting_count) / u64::from(*count);
                 self.arrived_at = SimTime::ZERO + SimDuration::from_ns(burst * every.as_ns());
             }
-            ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => unreachable!("they have no rate"),
+            ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => {
+                unreachable!("closed-loop and trace arrivals were handled above")
+            }
         }
         let problem = self.arrival_problem(&block, number);
         let work = Work { problem, ..self.work(&block, self.round(number), 0) };
@@ -314,7 +322,7 @@ impl Workload for Generator<'_> {
             Pace::PerClient => progress / u64::from(self.clients_per_agent()),
             Pace::PerSwarm => progress * u64::from(self.agent_count),
         };
-        Some(catalogue.centre(self.seed, self.field(agent, index)?, step as f64))
+        Some(catalogue.center(self.seed, self.field(agent, index)?, step as f64))
     }
 
     fn is_interested(&self, agent: AgentId, problem: Problem) -> bool {

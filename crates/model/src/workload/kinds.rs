@@ -1,39 +1,39 @@
-//! Kinds: the kinds of work that a scenario tells apart, each with its share, its priority and its own law.
+//! The kinds of work in a scenario, each with its own weight, priority and distributions.
 
 use ceiling_core::random::{Block, uniform};
 
 use super::TaskLaw;
-use super::task_law::draw;
+use super::task_distributions::draw;
 use crate::swarm::Work;
 
 /// A kind of work.
 #[derive(Clone, Debug)]
 pub struct WorkKind {
-    /// What it is called.
+    /// The kind's name.
     pub name: String,
-    /// Its part of the work, in proportion to those of all kinds.
+    /// The kind's weight, relative to the other kinds.
     pub share: f64,
-    /// What is higher comes first where work waits.
+    /// Queued work with a higher priority is served first.
     pub priority: u8,
-    /// Whether agents leave work of a lower priority for it.
+    /// Whether this kind preempts work of a lower priority.
     pub preempts: bool,
     /// The distributions of a task of this kind.
     pub law: TaskLaw,
-    /// The same of each step of its workflows; empty if they are those of all work.
+    /// The distributions of each workflow step for this kind. If empty, the workload's own steps apply.
     pub steps: Vec<TaskLaw>,
 }
 
-/// All kinds; none where work is all of one.
+/// The kinds of work. Empty if the scenario defines none.
 #[derive(Clone, Debug, Default)]
 pub struct WorkKinds(pub Vec<WorkKind>);
 
 impl WorkKinds {
-    /// Whether work is all of one kind.
+    /// Whether the scenario defines no kinds.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The kind of the task, or of the workflow, with these draws.
+    /// Draws the kind of a task or workflow from `block`.
     #[inline]
     pub(super) fn of(&self, block: &Block) -> u8 {
         if self.is_empty() {
@@ -44,7 +44,7 @@ impl WorkKinds {
             rest -= kind.share;
             rest < 0.0
         });
-        // Shares add up to their sum but for its rounding.
+        // Rounding can leave a remainder after the last weight.
         drawn.unwrap_or(self.0.len().saturating_sub(1)) as u8
     }
 
@@ -52,9 +52,9 @@ impl WorkKinds {
         self.0.get(usize::from(kind))
     }
 
-    /// The same work, as it is of a kind.
+    /// Returns `work` with its kind and that kind's priority set.
     #[inline]
-    pub(super) fn marked(&self, work: Work, kind: u8) -> Work {
+    pub(super) fn with_kind(&self, work: Work, kind: u8) -> Work {
         Work { kind, priority: self.get(kind).map_or(0, |kind| kind.priority), ..work }
     }
 }

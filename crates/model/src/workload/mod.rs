@@ -1,4 +1,4 @@
-//! Workload: generates tasks, released by clients, by an arrival process or by a trace.
+//! Generates the tasks of a run, from closed-loop clients, an arrival process or a trace.
 
 mod catalogue;
 mod correlation;
@@ -7,8 +7,8 @@ mod interests;
 mod kinds;
 pub(crate) mod phases;
 mod plan;
-mod reading;
-mod task_law;
+mod prompt_context;
+mod task_distributions;
 pub mod trace;
 
 pub use catalogue::{Catalogue, ENTRIES_MAX, Pace};
@@ -20,5 +20,5 @@ pub use interests::Interests;
 pub use kinds::{WorkKind, WorkKinds};
 pub use phases::{Phase, Phases};
 pub use plan::{ArrivalPlan, Backlog, OpenRate, TracePlan, WorkloadPlan};
-pub use reading::{History, Reading};
-pub use task_law::{Prices, Solve, TaskLaw, TokenLaw};
+pub use prompt_context::{History, Reading};
+pub use task_distributions::{Prices, Solve, TaskLaw, TokenLaw};

@@ -1,4 +1,4 @@
-//! Plan: a validated workload with its tables loaded, from which tasks are generated.
+//! A validated workload with its tables loaded, from which tasks are generated.
 
 use std::sync::Arc;
 
@@ -9,62 +9,62 @@ use super::trace::{TraceError, TraceReader};
 use super::{Catalogue, Epoch, History, Phases, Prices, Reading, TaskLaw, WorkKinds};
 use crate::swarm::{Blueprint, Gate, HeldResources, RecordLaw, Source};
 
-/// The work of a scenario.
+/// A scenario's validated workload.
 #[derive(Clone, Debug)]
 pub struct WorkloadPlan {
-    /// When tasks are released.
+    /// How tasks arrive.
     pub arrivals: ArrivalPlan,
-    /// Work that waits as a run begins.
+    /// Work that is already queued at the start of a run.
     pub backlog: Option<Backlog>,
-    /// How the rate of arrivals changes.
+    /// How the arrival rate changes over time.
     pub phases: Phases,
-    /// The kinds of work that are told apart.
+    /// The kinds of work.
     pub kinds: WorkKinds,
-    /// In what time agents should begin with work.
+    /// The target for the time from a task's arrival until an agent starts it.
     pub start_within: Option<SimDuration>,
     /// The distributions of a task that is not part of a workflow.
     pub task: TaskLaw,
     /// The dependencies between the steps of a workflow.
     pub blueprint: Blueprint,
-    /// The gates of the workflow, at which people decide.
+    /// The workflow's human gates.
     pub gates: Vec<Gate>,
-    /// The distributions of each step of a workflow with several steps.
+    /// The distributions of each step of a multi-step workflow.
     pub steps: Vec<TaskLaw>,
-    /// What each step reads of what others have written; empty where none reads anything.
+    /// For each step, the outputs of other steps that it reads. Empty if no step reads any.
     pub reads: Vec<Reading>,
-    /// What a client's next prompt has of the turns before it.
+    /// The conversation history that a client's prompts include.
     pub history: Option<History>,
-    /// What work holds beside its agent: locks, connections, slots.
+    /// The resources that work holds in addition to its agent, such as locks, connections and slots.
     pub held: HeldResources,
-    /// What work reads and writes, in common with other work.
+    /// The shared records that work reads and writes.
     pub records: Vec<RecordLaw>,
-    /// The problems of tasks, if the scenario has a catalogue. A trace may name problems instead.
+    /// The catalog of problems, if the scenario has one. A trace can name problems instead.
     pub catalogue: Option<Catalogue>,
-    /// The correlation of decisions that begin in the same epoch.
+    /// The correlation among steps that start in the same epoch.
     pub epoch: Option<Epoch>,
     /// The prices of tokens, if the scenario has any.
     pub prices: Option<Prices>,
 }
 
-/// Work that waits as a run begins.
+/// Work that is already queued at the start of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Backlog {
-    /// How many jobs there are.
+    /// The number of queued jobs.
     pub job_count: u32,
-    /// How long after the beginning nothing of it may be left.
+    /// The time from the start of the run by which the backlog must be cleared.
     pub deadline: Option<SimDuration>,
 }
 
-/// When tasks are released.
+/// How tasks arrive.
 #[derive(Clone, Debug)]
 pub enum ArrivalPlan {
-    /// Clients that wait for their answers.
+    /// Closed-loop clients, which wait for each response.
     Closed {
-        /// Between an answer and the next release.
+        /// The time between a response and the client's next task.
         think: Sampler,
         /// Number of clients of each agent.
         clients_per_agent: u32,
-        /// Number of agents that each client takes, if these are several.
+        /// Number of agents per client, if there are fewer clients than agents. Otherwise 1.
         agents_per_client: u32,
     },
     /// A renewal process.
@@ -74,52 +74,52 @@ pub enum ArrivalPlan {
         /// Rate of arrivals.
         rate: OpenRate,
     },
-    /// Many at the same instant, again and again.
+    /// Periodic bursts of simultaneous arrivals.
     Bursts {
-        /// How many come together.
+        /// Number of arrivals per burst.
         count: u32,
-        /// From one burst to the next; the first comes at once.
+        /// The time between bursts. The first burst is at time zero.
         every: SimDuration,
     },
     /// Replay of a trace.
     Trace(TracePlan),
 }
 
-/// A rate of arrivals, in 1/s.
+/// An arrival rate, in arrivals per second.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum OpenRate {
-    /// Of the whole swarm, whatever its size.
+    /// The total rate, independent of the number of agents.
     Total(f64),
-    /// For each agent.
+    /// The rate per agent.
     PerAgent(f64),
 }
 
 /// How a trace is replayed.
 #[derive(Clone)]
 pub struct TracePlan {
-    /// Opens the trace from its beginning: each run reads it for itself.
+    /// Opens the trace from its start. Each run has its own reader.
     pub open: Arc<dyn Fn() -> Result<TraceReader, TraceError> + Send + Sync>,
-    /// Number of agents for the recorded rate: with N agents, the replay is N ÷ this times as fast. `None`: as
-    /// recorded, whatever N.
+    /// The number of agents that the recorded rate corresponds to. With N agents, the replay is N ÷ `recorded_for`
+    /// times as fast. With `None`, the rate does not depend on N.
     pub recorded_for: Option<f64>,
-    /// Further factor on the rate of the replay.
+    /// An additional factor on the replay rate.
     pub speed: f64,
     /// Whether the trace is repeated after its end.
     pub is_repeated: bool,
     /// Arrivals per second as recorded.
     pub rate_hz: f64,
-    /// Mean time to decide at speed 1, in seconds.
+    /// The mean task duration at speed 1, in seconds.
     pub solve_s_mean: f64,
-    /// Whether its rows say how long their work takes.
+    /// Whether the rows determine the durations of their tasks.
     pub has_work: bool,
-    /// Whether its rows have tokens.
+    /// Whether the rows have token counts.
     pub has_tokens: bool,
-    /// Whether its rows name their problems.
+    /// Whether the rows have problem IDs.
     pub has_problems: bool,
-    /// Resolution of the recorded times, to which they are rounded down: arrivals are spread over it. Zero if they are
-    /// exact.
+    /// The resolution to which recorded times were rounded down. Arrivals are spread randomly over this interval. Zero
+    /// if the times are exact.
     pub quantum: SimDuration,
-    /// Time between the beginnings of two repetitions, as recorded.
+    /// The time between the starts of two repetitions, at the recorded speed.
     pub period: SimDuration,
 }
 
@@ -138,7 +138,7 @@ impl std::fmt::Debug for TracePlan {
 }
 
 impl WorkloadPlan {
-    /// What latencies are told apart by: the kinds of work, and then the phases of arrivals.
+    /// The names of the groups for which latency is reported separately: the kinds of work, then the phases.
     pub fn groups(&self) -> Vec<String> {
         let kinds = self.kinds.0.iter().map(|kind| kind.name.clone());
         kinds.chain(self.phases.names()).collect()
@@ -149,7 +149,8 @@ impl WorkloadPlan {
         self.catalogue.is_some() || matches!(&self.arrivals, ArrivalPlan::Trace(trace) if trace.has_problems)
     }
 
-    /// The trace that says what work there is. One whose rows begin workflows only says when.
+    /// The trace, if it determines the work of each task. A trace that starts multi-step workflows provides only
+    /// arrival times.
     fn recorded(&self) -> Option<&TracePlan> {
         match &self.arrivals {
             ArrivalPlan::Trace(trace) if trace.has_work && self.blueprint.is_a_task_alone() => Some(trace),
@@ -157,83 +158,85 @@ impl WorkloadPlan {
         }
     }
 
-    /// Mean time to decide from scratch at speed 1, in seconds.
+    /// The mean duration of a task solved from scratch at speed 1, in seconds.
     pub fn solve_s_mean(&self) -> f64 {
         self.recorded().map_or_else(|| self.mean_of_tasks(TaskLaw::solve_s_mean), |trace| trace.solve_s_mean)
     }
 
-    /// The mean time of the shortest step of agents, or of a task, in seconds.
+    /// The mean duration of the shortest agent step or kind of task, in seconds.
     pub fn step_s_min(&self) -> f64 {
         self.decided().map(TaskLaw::solve_s_mean).reduce(f64::min).unwrap_or(0.0)
     }
 
-    /// The mean time of the longest step, or of a task, in seconds.
+    /// The mean duration of the longest step or, without workflows, of a task, in seconds.
     pub fn step_s_max(&self) -> f64 {
-        let of_steps = self.steps.iter().map(TaskLaw::solve_s_mean).reduce(f64::max);
-        of_steps.filter(|_| !self.blueprint.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
+        let longest_step_s = self.steps.iter().map(TaskLaw::solve_s_mean).reduce(f64::max);
+        longest_step_s.filter(|_| !self.blueprint.is_a_task_alone()).unwrap_or_else(|| self.solve_s_mean())
     }
 
-    /// An upper bound on the mean time that a workflow of any kind takes without waiting, in seconds.
+    /// An upper bound on the mean duration of a workflow of any kind, excluding waits, in seconds.
     pub fn workflow_s_max(&self) -> f64 {
         let step_s = self.decided().map(TaskLaw::solve_s_mean).fold(self.step_s_max(), f64::max);
         step_s * self.steps.len().max(1) as f64
     }
 
-    /// The mean of a figure over all tasks, each kind by its share.
-    fn mean_of_tasks(&self, of_law: impl Fn(&TaskLaw) -> f64) -> f64 {
-        let shares: f64 = self.kinds.0.iter().map(|kind| kind.share).sum();
-        let weighted = self.kinds.0.iter().map(|kind| kind.share * of_law(&kind.law)).sum::<f64>();
-        if self.kinds.is_empty() { of_law(&self.task) } else { weighted / shares }
+    /// The mean of `value` over all kinds of task, weighted by `share`.
+    fn mean_of_tasks(&self, value: impl Fn(&TaskLaw) -> f64) -> f64 {
+        let total_weight: f64 = self.kinds.0.iter().map(|kind| kind.share).sum();
+        let weighted = self.kinds.0.iter().map(|kind| kind.share * value(&kind.law)).sum::<f64>();
+        if self.kinds.is_empty() { value(&self.task) } else { weighted / total_weight }
     }
 
-    /// The law of a step in workflows of a kind.
-    pub(super) fn law_of_step(&self, kind: u8, step: u16) -> &TaskLaw {
+    /// The distributions of `step` in workflows of `kind`.
+    pub(super) fn step_distributions(&self, kind: u8, step: u16) -> &TaskLaw {
         let step = usize::from(step);
         self.kinds.get(kind).and_then(|kind| kind.steps.get(step)).unwrap_or(&self.steps[step])
     }
 
-    /// The laws of tasks outside of workflows: of each kind, if kinds are told apart.
-    fn of_tasks(&self) -> impl Iterator<Item = &TaskLaw> {
-        let of_all = self.kinds.is_empty().then_some(&self.task);
-        of_all.into_iter().chain(self.kinds.0.iter().map(|kind| &kind.law))
+    /// The distributions of single tasks: one per kind, or the default if there are no kinds.
+    fn task_distributions(&self) -> impl Iterator<Item = &TaskLaw> {
+        let default = self.kinds.is_empty().then_some(&self.task);
+        default.into_iter().chain(self.kinds.0.iter().map(|kind| &kind.law))
     }
 
-    /// Whether every task, or every step of every workflow, has tokens.
+    /// Whether every task, or every agent step of a workflow, has token counts.
     pub fn knows_tokens_of_all(&self) -> bool {
         self.recorded().map_or_else(|| self.decided().all(TaskLaw::has_tokens), |trace| trace.has_tokens)
     }
 
-    /// Tokens read and written of the largest task or step whose tokens are always the same.
+    /// The largest total of input and output tokens among the tasks or steps whose token counts are constant.
     pub fn tokens_constant_max(&self) -> Option<f64> {
         let tokens = || self.decided().filter_map(TaskLaw::tokens_constant).reduce(f64::max);
         if self.recorded().is_some() { None } else { tokens() }
     }
 
-    /// Mean number of tokens that a task outside of workflows reads and writes, if it has a distribution of tokens.
+    /// The mean total of input and output tokens of a single task, if they are drawn from distributions.
     pub fn tokens_mean(&self) -> Option<f64> {
-        let is_drawn = self.recorded().is_none() && self.of_tasks().any(TaskLaw::has_tokens);
+        let is_drawn = self.recorded().is_none() && self.task_distributions().any(TaskLaw::has_tokens);
         is_drawn.then(|| self.mean_of_tasks(TaskLaw::tokens_mean))
     }
 
-    /// The distributions of what agents decide: tasks, or the steps of workflows that are not done by people.
+    /// The distributions of all work that agents run: single tasks, or the non-human steps of workflows.
     pub fn decided(&self) -> impl Iterator<Item = &TaskLaw> {
-        let alone = self.of_tasks().filter(|_| self.blueprint.is_a_task_alone());
-        let of_kinds = self.kinds.0.iter().map(|kind| &kind.steps);
-        // Without kinds, or for one that has nothing of its own, the steps are those of all work.
-        let of_all = (self.kinds.is_empty() || self.kinds.0.iter().any(|kind| kind.steps.is_empty()))
+        let single_tasks = self.task_distributions().filter(|_| self.blueprint.is_a_task_alone());
+        let kind_steps = self.kinds.0.iter().map(|kind| &kind.steps);
+        // The default steps apply if there are no kinds, or if a kind has no steps of its own.
+        let default = (self.kinds.is_empty() || self.kinds.0.iter().any(|kind| kind.steps.is_empty()))
             .then_some(&self.steps);
-        let steps = of_all.into_iter().chain(of_kinds).flat_map(|laws| self.blueprint.steps.iter().zip(laws));
-        alone.chain(steps.filter(|(step, _)| !step.is_human).map(|(_, law)| law))
+        let steps =
+            default.into_iter().chain(kind_steps).flat_map(|list| self.blueprint.steps.iter().zip(list));
+        single_tasks.chain(steps.filter(|(step, _)| !step.is_human).map(|(_, distributions)| distributions))
     }
 
-    /// Whether tasks have tokens.
+    /// Whether tasks have token counts.
     pub fn knows_tokens(&self) -> bool {
-        self.of_tasks().any(TaskLaw::has_tokens) || self.recorded().is_some_and(|trace| trace.has_tokens)
+        self.task_distributions().any(TaskLaw::has_tokens)
+            || self.recorded().is_some_and(|trace| trace.has_tokens)
     }
 }
 
 impl ArrivalPlan {
-    /// Whether clients wait for their answers, in a swarm of `agent_count`.
+    /// Whether arrivals are open or closed and, if closed, the number of clients for `agent_count` agents.
     pub fn source(&self, agent_count: u32) -> Source {
         match self {
             ArrivalPlan::Closed { .. } => {
@@ -246,7 +249,7 @@ impl ArrivalPlan {
 }
 
 impl ArrivalPlan {
-    /// Arrivals per second in a swarm of `agent_count`, in the mean; none where clients ask for their work.
+    /// The mean number of arrivals per second with `agent_count` agents, or `None` for closed-loop clients.
     pub fn rate_hz(&self, agent_count: u32) -> Option<f64> {
         match self {
             ArrivalPlan::Closed { .. } => None,
@@ -256,7 +259,7 @@ impl ArrivalPlan {
         }
     }
 
-    /// How many clients a swarm of `agent_count` has; of an open process one for each agent.
+    /// The number of clients with `agent_count` agents. Open arrivals count as one client per agent.
     pub fn client_count(&self, agent_count: u32) -> u64 {
         let agent_count = u64::from(agent_count);
         match self {
@@ -269,7 +272,7 @@ impl ArrivalPlan {
 }
 
 impl OpenRate {
-    /// Arrivals per second in a swarm of `agent_count`.
+    /// Arrivals per second with `agent_count` agents.
     pub fn hz(self, agent_count: u32) -> f64 {
         match self {
             OpenRate::Total(hz) => hz,

@@ -1,35 +1,35 @@
-//! Loads: how many unfinished steps each agent has, and which agent has the fewest.
+//! Counts the unfinished steps of each agent, and finds the agent with the fewest.
 
 use std::cmp::Ordering;
 use std::ops::Range;
 
 use ceiling_core::random::below;
 
-/// The number of unfinished steps of each agent, in a tree: each node has the smallest load below it, and the number of
-/// agents with that load.
+/// A segment tree over the agents' loads (unfinished steps). Each node stores the minimum load of its subtree, and the
+/// number of agents with that load.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LoadTree {
-    /// The leaves are the second half; a node's children are at 2i and 2i + 1.
-    nodes: Vec<Least>,
+    /// The children of node i are at 2i and 2i + 1. The second half holds the leaves.
+    nodes: Vec<MinLoad>,
 }
 
-/// The smallest load of some agents.
+/// The minimum load of a set of agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Least {
+struct MinLoad {
     load: u32,
     /// How many agents have this load.
     agent_count: u32,
 }
 
-impl Least {
-    /// Stands for no agents at all.
-    const OF_NOBODY: Least = Least { load: u32::MAX, agent_count: 0 };
+impl MinLoad {
+    /// The minimum of the empty set.
+    const EMPTY: MinLoad = MinLoad { load: u32::MAX, agent_count: 0 };
 
-    fn with(self, other: Least) -> Least {
+    fn with(self, other: MinLoad) -> MinLoad {
         match self.load.cmp(&other.load) {
             Ordering::Less => self,
             Ordering::Greater => other,
-            Ordering::Equal => Least { agent_count: self.agent_count + other.agent_count, ..self },
+            Ordering::Equal => MinLoad { agent_count: self.agent_count + other.agent_count, ..self },
         }
     }
 }
@@ -37,8 +37,8 @@ impl Least {
 impl LoadTree {
     pub(super) fn of(agent_count: usize) -> Self {
         let leaf_count = agent_count.next_power_of_two();
-        let mut nodes = vec![Least::OF_NOBODY; 2 * leaf_count];
-        nodes[leaf_count..leaf_count + agent_count].fill(Least { load: 0, agent_count: 1 });
+        let mut nodes = vec![MinLoad::EMPTY; 2 * leaf_count];
+        nodes[leaf_count..leaf_count + agent_count].fill(MinLoad { load: 0, agent_count: 1 });
         let mut tree = LoadTree { nodes };
         (1..leaf_count).rev().for_each(|node| tree.refresh(node));
         tree
@@ -48,12 +48,12 @@ impl LoadTree {
         self.nodes.is_empty()
     }
 
-    /// The least loaded of some agents; `tie` chooses among equals.
+    /// Returns the least loaded agent in `agents`. The random draw `tie` breaks ties.
     pub(super) fn least(&self, agents: Range<u32>, tie: u64) -> u32 {
-        let mut least = Least::OF_NOBODY;
+        let mut least = MinLoad::EMPTY;
         self.visit(agents.clone(), |node| least = least.with(self.nodes[node]));
         let mut rank = below(tie, least.agent_count.into()) as u32;
-        // The number of agents with the smallest load below a node.
+        // The number of agents with the minimum load in a node's subtree.
         let count =
             |node: usize| if self.nodes[node].load == least.load { self.nodes[node].agent_count } else { 0 };
         let mut chosen = None;
@@ -64,7 +64,7 @@ impl LoadTree {
                 rank -= count(node);
             }
         });
-        let mut node = chosen.expect("a group that is given a step has an agent");
+        let mut node = chosen.expect("a group that is assigned a step has at least one agent");
         let leaf_count = self.nodes.len() / 2;
         while node < leaf_count {
             node *= 2;
@@ -76,7 +76,7 @@ impl LoadTree {
         (node - leaf_count) as u32
     }
 
-    /// Visits the fewest nodes that cover exactly these agents.
+    /// Visits the smallest set of nodes that covers exactly `agents`.
     fn visit(&self, agents: Range<u32>, mut visit: impl FnMut(usize)) {
         let leaf_count = self.nodes.len() / 2;
         let (mut left, mut right) = (agents.start as usize + leaf_count, agents.end as usize + leaf_count);
@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_least_loaded_of_a_team_is_found() {
+    fn finds_the_least_loaded_agent_in_a_range() {
         let mut loads = LoadTree::of(6);
         [0, 2, 2, 3].into_iter().for_each(|agent| loads.change(agent, |load| load + 1));
         // The loads are 1, 0, 2, 1, 0 and 0.
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn agents_that_are_loaded_alike_are_chosen_alike() {
+    fn ties_are_broken_uniformly() {
         let mut loads = LoadTree::of(6);
         loads.change(3, |load| load + 1);
         let mut counts = [0; 6];

@@ -1,18 +1,18 @@
-//! Delivering: how events get from the log to agents and clients.
+//! Delivers events from the log to agents and clients.
 
+use super::delivery_order::Delivery;
 use super::log::Binding;
-use super::order::Delivery;
 use super::{DELIVER, EventSpine, FINAL};
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, TaskId};
 
 impl EventSpine {
-    /// The replicas have the next event of a partition.
+    /// Handles the end of replication for the oldest pending event of `partition`.
     pub(super) fn on_replicated<P: Ports>(&mut self, partition: usize, fabric: &mut Fabric<P>) {
         let task = self.partitions[partition].take_replicated();
         self.on_visible(task, fabric);
     }
 
-    /// The event about `task` is visible.
+    /// Delivers the event for `task`, which has become visible, unless it must wait for a shared record.
     pub(super) fn on_visible<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         fabric.note_replicated(task);
         let binding = self.events.get(task).binding;
@@ -24,7 +24,7 @@ impl EventSpine {
         }
     }
 
-    /// An event goes to whoever gets it.
+    /// Sends an event to its recipient, or queues it until a member is ready.
     pub(super) fn hand_out<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         match self.events.get(task).binding {
             Binding::Client => {
@@ -33,7 +33,7 @@ impl EventSpine {
                 fabric.reply(Message::new(from, StationId::CLIENT, task, bytes, FINAL));
             }
             Binding::To(member) => self.deliver(member, task, fabric),
-            Binding::Incomplete => unreachable!("only events that let a step begin become visible"),
+            Binding::Incomplete => unreachable!("only events that start a step become visible"),
             Binding::Unbound => {
                 let group = self.dispatcher.group(0, fabric.role(task));
                 match self.dispatcher.reserve(group, None) {
@@ -41,14 +41,14 @@ impl EventSpine {
                         fabric.assign(task, member);
                         self.queue_delivery(task, fabric);
                     }
-                    // A log is read in its order, whatever is urgent.
+                    // A log is consumed in order, so priorities are ignored.
                     None => self.dispatcher.wait(task, 0, group, None),
                 }
             }
         }
     }
 
-    /// Sends an event to `member`; the sending was part of the job that has just ended.
+    /// Sends an event to `member`. The job that just ended included the CPU time for sending.
     pub(super) fn deliver<P: Ports>(&mut self, member: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         if fabric.task(task).agent().is_none() {
             fabric.assign(task, member);
@@ -59,15 +59,15 @@ impl EventSpine {
         let delivery = self.subscriptions.send(member, task, event.number);
         event.previous = delivery.previous;
         let is_in_order = delivery.previous < delivery.number || self.parameters.orders_records;
-        assert!(is_in_order, "unless it waits for its record, no event is overtaken in the log");
+        assert!(is_in_order, "events are delivered in log order, unless `orders_records` is set");
         fabric.reply(Message::new(from, member.inbox(), task, bytes, DELIVER));
     }
 
-    /// Queues the job that sends an event whose member was found after the append.
+    /// Queues a job to send an event whose member was chosen after the append.
     fn queue_delivery<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let bytes = self.delivery_bytes(task, fabric);
         let demand = self.send(fabric.costs(), bytes);
-        let agent = fabric.task(task).agent().expect("an event has its member before it is sent");
+        let agent = fabric.task(task).agent().expect("an event is assigned to a member before it is sent");
         if demand.is_zero() {
             return self.deliver(agent, task, fabric);
         }
@@ -75,21 +75,21 @@ impl EventSpine {
         fabric.serve(Message::new(Party::Station(station), station, task, bytes, DELIVER), demand);
     }
 
-    /// Assigns the event that has waited longest to a member that is ready, if there is one.
+    /// Assigns the oldest waiting event, if any, to the sender of `ready`.
     pub(super) fn take_waiting<P: Ports>(
         &mut self,
         ready: &Message,
         fabric: &mut Fabric<P>,
     ) -> Option<TaskId> {
-        let agent = fabric.task(ready.task).agent().expect("an agent says that it is ready");
+        let agent = fabric.task(ready.task).agent().expect("a ready message comes from an agent");
         let task = self.dispatcher.take_waiting(agent)?;
         fabric.assign_waiting(task, agent);
         Some(task)
     }
 
-    /// A *ready* has been handled.
+    /// Handles a *ready* message: delivers a waiting event to its sender, or marks the sender as idle.
     pub(super) fn on_ready<P: Ports>(&mut self, ready: Message, fabric: &mut Fabric<P>) {
-        let agent = fabric.task(ready.task).agent().expect("an agent says that it is ready");
+        let agent = fabric.task(ready.task).agent().expect("a ready message comes from an agent");
         if let Some(task) = ready.tag.get().map(TaskId) {
             fabric.end_visit(task);
             self.deliver(agent, task, fabric);
@@ -101,7 +101,7 @@ impl EventSpine {
         fabric.retire(ready.task);
     }
 
-    /// A delivery has been handled: it begins if it is next in order, with those that were held behind it.
+    /// If a delivery is next in order, starts its step and the steps of any later deliveries that waited for it.
     pub(super) fn on_delivered<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let member = fabric.task(task).agent().expect("an event is delivered to a member");
         let event = self.events.get(task);

@@ -1,4 +1,4 @@
-//! Log: the partitions, the numbers of their events, and when events are replicated.
+//! The partitions of the log, with their sequence numbers and replication state.
 
 use std::collections::VecDeque;
 
@@ -10,37 +10,37 @@ use crate::swarm::{AgentId, StationId, TaskId};
 #[derive(Clone, Debug)]
 pub(super) struct Partition {
     pub(super) station: StationId,
-    /// The number of the last event.
+    /// The sequence number of the latest event.
     last_number: u64,
-    /// When all events so far are visible.
+    /// The time at which all events appended so far are visible.
     visible_from: SimTime,
-    /// The events that are not replicated yet, in order.
+    /// Events that are still being replicated, in log order.
     replicating: VecDeque<TaskId>,
 }
 
 /// An event between its publication and its delivery.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Event {
-    /// The task of another step that the same event is about.
+    /// The task of the next step that the same event triggers.
     pub(super) next: Option<TaskId>,
     pub(super) number: u64,
-    /// The number of the delivery before it to the same member.
+    /// The sequence number of the previous delivery to the same member.
     pub(super) previous: u64,
     pub(super) binding: Binding,
-    /// The record whose update it announces as done, if those are ordered.
+    /// With `orders_records`, the shared record whose update this event reports as finished.
     pub(super) frees: Option<usize>,
 }
 
-/// Who gets an event.
+/// The recipient of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Binding {
-    /// Nobody yet: other events that the step needs are missing.
+    /// No recipient yet, because the step still needs other events.
     Incomplete,
-    /// The next member that is ready: none was as the event was appended.
+    /// The next member to become ready. No member was ready during the append.
     Unbound,
-    /// This member: sending the delivery is part of the append.
+    /// This member. The append includes the CPU time to send the delivery.
     To(AgentId),
-    /// The client: the event is an end of its workflow.
+    /// The client, because the event comes from a final step of the workflow.
     Client,
 }
 
@@ -49,41 +49,40 @@ impl Partition {
         Partition { station, last_number: 0, visible_from: SimTime::ZERO, replicating: VecDeque::new() }
     }
 
-    /// Its sequencer begins to append the next event. Returns the event's number.
+    /// Allocates the sequence number of the next event.
     pub(super) fn number(&mut self) -> u64 {
         self.last_number += 1;
         self.last_number
     }
 
-    /// The event that was appended last is replicated at `replicated_at`. Returns when it is visible: not before the
-    /// events before it.
+    /// Returns when the latest event becomes visible: at `replicated_at`, but not before any earlier event.
     pub(super) fn visible_from(&mut self, replicated_at: SimTime) -> SimTime {
         self.visible_from = self.visible_from.max(replicated_at);
         self.visible_from
     }
 
-    /// Queues the event about `task` until it is replicated.
+    /// Queues the event for `task` until it is replicated.
     pub(super) fn replicate(&mut self, task: TaskId) {
         self.replicating.push_back(task);
     }
 
-    /// Whether an event is not replicated yet.
+    /// Whether any event is still being replicated.
     pub(super) fn is_replicating(&self) -> bool {
         !self.replicating.is_empty()
     }
 
-    /// Removes and returns the next event, which is replicated now.
+    /// Dequeues the oldest event, whose replication has finished.
     pub(super) fn take_replicated(&mut self) -> TaskId {
-        self.replicating.pop_front().expect("what is replicated was appended before")
+        self.replicating.pop_front().expect("a replication timer fires only for an appended event")
     }
 }
 
-/// All events that are not delivered yet, by task.
+/// Undelivered events, indexed by task.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Events(Vec<Event>);
 
 impl Events {
-    /// An event about `task` and, after it, about the task `next`.
+    /// Adds an event for `task`. `next` links to another task that the same event triggers.
     pub(super) fn insert(&mut self, task: TaskId, next: Option<TaskId>) {
         let event = Event { next, number: 0, previous: 0, binding: Binding::Incomplete, frees: None };
         if self.0.len() <= task.index() {
@@ -106,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_event_is_seen_before_those_before_it() {
+    fn events_become_visible_in_log_order() {
         let mut partition = Partition::new(StationId(0));
         assert_eq!([(); 3].map(|()| partition.number()), [1, 2, 3]);
         let seen = [5, 9, 7, 12].map(|ns| partition.visible_from(SimTime::from_ns(ns)).as_ns());

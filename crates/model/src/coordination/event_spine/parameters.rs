@@ -1,4 +1,4 @@
-//! Parameters: the event spine as a scenario writes it.
+//! The scenario keys of the event spine.
 
 use std::num::NonZeroU32;
 
@@ -10,36 +10,36 @@ use serde::{Deserialize, Serialize};
 
 use crate::swarm::ServiceProfile;
 
-/// The event spine as a scenario writes it.
+/// Configuration of the event spine, an ordered log through which all work passes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct EventSpineParameters {
-    /// Partitions of the log. Each has a sequencer of one core.
+    /// Number of log partitions. Each has a single-core sequencer. Default: 1.
     pub partitions: NonZeroU32,
-    /// A real server, whose measured costs take the place of `append`, `handle`, `send` and `replication` where those are
-    /// as they are by default.
+    /// Uses the measured costs of a real server for those of `append`, `handle`, `send` and `replication` that have
+    /// their default values. Default: no profile.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<ServiceProfile>,
-    /// CPU of a sequencer to append an event and to number it, in the place of handling it. Left out: that of
-    /// the agents' inboxes to handle a message.
+    /// CPU time for a sequencer to append and number an event. It replaces `handle` for events. Default: an agent
+    /// inbox's time to handle a message.
     pub append: Option<SimDuration>,
-    /// CPU of a sequencer to handle the message of a member that is ready. Left out: that of the agents' inboxes.
+    /// CPU time for a sequencer to handle an agent's `ready` message. Default: the same as for agent inboxes.
     pub handle: Option<SimDuration>,
-    /// CPU of a sequencer to send any message. Left out: that of the agents' inboxes.
+    /// CPU time for a sequencer to send a message. Default: the same as for agent inboxes.
     pub send: Option<SimDuration>,
-    /// Until the replicas of the log have an event: before, nobody sees it. 934 µs: from the one who publishes an
-    /// event to the one who reads it are 5 ms at the 99th percentile, in a vendor's published benchmark of its
-    /// broker, at 200 MB/s and replicated three times. 0.7 ms of them are sending, the wire and handling at their
-    /// defaults. That the rest is exponential is assumed.
+    /// Time to replicate an event, during which consumers cannot see it. Default: exponential (assumed) with a mean of
+    /// 934 µs. This matches a vendor's published broker benchmark (200 MB/s, three replicas), in which the p99 latency
+    /// from producer to consumer is 5 ms. The default send, network and handling times account for 0.7 ms of that.
     pub replication: Distribution<SimDuration>,
-    /// Whether an event about a record waits in the log until the one before it about the same record is done.
+    /// Serializes updates of each shared record: an event waits in the log until the previous update of its record is
+    /// done. Default: false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub orders_records: bool,
-    /// Length of an event, without the context that it carries. 512 B: an outcome packet.
+    /// Size of an event, excluding any carried context. Default: 512 B, the size of an outcome packet.
     pub event_bytes: Bytes,
-    /// Length of the message of a member that is ready. Assumed.
+    /// Size of the `ready` message with which an agent asks for its next event. Default: 64 B (assumed).
     pub ready_bytes: Bytes,
-    /// Length of the message that tells the client. Assumed.
+    /// Size of the final response to the client. Default: 512 B (assumed).
     pub final_bytes: Bytes,
 }
 
@@ -61,13 +61,13 @@ impl Default for EventSpineParameters {
 }
 
 impl EventSpineParameters {
-    /// These, with the costs of the profile where they have none of their own.
+    /// Returns a copy in which the profile's costs replace the defaults.
     pub(super) fn with_profile(&self) -> Self {
         let Some(profile) = self.profile else { return self.clone() };
         let is_replication_default = self.replication == Self::default().replication;
         EventSpineParameters {
             append: self.append.or(Some(profile.publish())),
-            // That a reader asks for the next event is part of a delivery.
+            // The profile's delivery cost already includes the consumer's request for the next event.
             handle: self.handle.or(Some(SimDuration::ZERO)),
             send: self.send.or(Some(profile.deliver())),
             replication: if is_replication_default {

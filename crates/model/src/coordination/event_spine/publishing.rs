@@ -1,21 +1,21 @@
-//! Publishing: how events get from clients and agents to the log.
+//! Publishes events from clients and agents to the log.
 
 use super::log::Binding;
 use super::{EventSpine, PUBLISH, READY};
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, TaskId};
 
 impl EventSpine {
-    /// The length of the event that announces that the step of `task` is done: its envelope grows with its history.
+    /// The size of the event that reports the step of `task` as done, including the context of the steps so far.
     pub(super) fn event_bytes<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> u32 {
         Message::length(self.parameters.event_bytes).saturating_add(fabric.context_behind(task))
     }
 
-    /// The length of the delivery for the step of `task`: at a join, it has the envelopes of all events.
+    /// The size of the delivery for the step of `task`. At a join, it includes the envelopes of all joined events.
     pub(super) fn delivery_bytes<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> u32 {
         Message::length(self.parameters.event_bytes).saturating_add(fabric.context_before(task))
     }
 
-    /// Publishes an event of `bytes` about `tasks` to each of their partitions.
+    /// Publishes an event of size `bytes` once to each partition that one of `tasks` belongs to.
     pub(super) fn publish<P: Ports>(
         &mut self,
         from: Party,
@@ -27,10 +27,10 @@ impl EventSpine {
             let partition = self.partition(*task, fabric);
             let mut first = *task;
             let mut next = None;
-            // From the last to the first, so that each event links to the next one.
-            for place in (0..tasks.len()).rev() {
-                if self.partition(tasks[place], fabric) == partition {
-                    first = tasks.remove(place);
+            // Iterate backwards, so that each event can link to the next one.
+            for index in (0..tasks.len()).rev() {
+                if self.partition(tasks[index], fabric) == partition {
+                    first = tasks.remove(index);
                     self.events.insert(first, next);
                     next = Some(first);
                 }
@@ -48,7 +48,7 @@ impl EventSpine {
         }
     }
 
-    /// Publishes that a step is done. The sending was part of the job that has just ended.
+    /// Publishes the completion of a step. The job that just ended included the CPU time for sending.
     pub(super) fn publish_done<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         let from = Party::Station(agent.inbox());
         let bytes = self.event_bytes(task, fabric);
@@ -82,14 +82,14 @@ impl EventSpine {
         }
     }
 
-    /// Sends the *ready* of `agent`. The message is accounted to `task`, which the agent has done.
+    /// Sends the *ready* message of `agent`, and charges it to `task`, which the agent has just finished.
     fn send_ready<P: Ports>(&self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         let to = self.partitions[self.partition(task, fabric)].station;
         let bytes = Message::length(self.parameters.ready_bytes);
         fabric.reply(Message::new(Party::Station(agent.inbox()), to, task, bytes, READY));
     }
 
-    /// To how many partitions the end of the step of `task` is published.
+    /// The number of partitions to which the completion of `task` is published.
     pub(super) fn publication_count<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> u64 {
         if Self::is_end(task, fabric) {
             return 1;

@@ -1,13 +1,13 @@
-//! Granting: leaves request tasks, or permits to instruct agents, and the root grants them.
+//! Requests from leaves for tasks or permits, and the root's grants.
 //!
-//! A request and its grant are one entry in a table, with a trace of where they spent their time: tasks that wait for
-//! the grant are charged by it.
+//! A request and its grant share one table entry, which traces where they spent their time. The latency of tasks that
+//! wait for the grant is attributed according to that trace.
 
 use ceiling_core::internal::timer_entity;
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::Hierarchy;
-use super::running::{GRANT, REQUEST};
+use super::handlers::{GRANT, REQUEST};
 use crate::coordination::hubs::{INSTRUCTION, Layout, RESULT, SUBMIT};
 use crate::swarm::{Fabric, Kind, Message, Part, Party, Ports, Tag, TaskId};
 
@@ -15,23 +15,23 @@ use crate::swarm::{Fabric, Kind, Message, Part, Party, Ports, Tag, TaskId};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Request {
     leaf: usize,
-    /// Which of its leaf's requests it is.
+    /// The request's sequence number at its leaf.
     number: u64,
-    /// Where it spent its time: each part, and when that ended.
+    /// The latency components of the round trip, each with its end time.
     trace: Vec<(Part, SimTime)>,
-    /// The tasks that the grant brings, or for which it is the permit.
+    /// The tasks that the grant contains or provides permits for.
     tasks: Vec<TaskId>,
-    /// How many of them, from the first, are instructed in the visit that handles the grant.
+    /// The number of leading `tasks` whose instructions are sent by the job that handles the grant.
     instructed_count: usize,
 }
 
 impl Hierarchy {
-    /// Whether a leaf should send a request: what it has and has requested, less what its waiting agents or tasks need,
-    /// is not above `low_water`.
+    /// Whether `leaf` should send a request: its supply (granted or requested) minus the need of its waiting agents or
+    /// tasks is at most `low_water`.
     pub(super) fn needs_request(&self, leaf: usize) -> bool {
         let (tree, queue) = (&self.hubs.layout, &self.hubs.queues[leaf]);
         let has_no_agents = queue.agent_count + queue.gate_count == 0;
-        if tree.is_root_alone() || !tree.is_leaf(leaf) || has_no_agents {
+        if tree.is_single_hub() || !tree.is_leaf(leaf) || has_no_agents {
             return false;
         }
         let state = &tree.leaf_states[leaf];
@@ -43,7 +43,8 @@ impl Hierarchy {
         has + u64::from(state.incoming_count) + asked <= u64::from(self.parameters.low_water) + needed
     }
 
-    /// Opens a request of a leaf, which is sent at the end of the visit `with`, or in a job of its own.
+    /// Creates a request for `leaf`. It is sent at the end of the visit `with` or, if that is `None`, in a separate
+    /// job.
     pub(super) fn open_request(&mut self, leaf: usize, with: Option<(TaskId, Kind)>, now: SimTime) -> u32 {
         let number = self.requests.reuse_or(Request::default);
         let state = &mut self.hubs.layout.leaf_states[leaf];
@@ -58,7 +59,7 @@ impl Hierarchy {
         number
     }
 
-    /// A visit to a leaf begins: if a request is needed, it is sent with that job. Returns the CPU for it.
+    /// Attaches a request, if one is needed, to a visit that is starting at `leaf`. Returns the CPU time to send it.
     pub(super) fn piggyback_request<P: Ports>(
         &mut self,
         leaf: usize,
@@ -72,11 +73,11 @@ impl Hierarchy {
         self.hubs.send_bytes(fabric.costs(), self.request_bytes)
     }
 
-    /// A visit to a leaf has ended: sends the request that was opened with it, if there is one.
+    /// Sends the request, if any, that was attached to a visit that has just ended.
     pub(super) fn send_piggybacked<P: Ports>(&mut self, visit: &Message, fabric: &mut Fabric<P>) {
-        let is_meant = |(with, _): &((TaskId, Kind), u32)| *with == (visit.task, visit.kind);
-        if let Some(place) = self.piggybacked.iter().position(is_meant) {
-            let (_, request) = self.piggybacked.swap_remove(place);
+        let is_attached = |(with, _): &((TaskId, Kind), u32)| *with == (visit.task, visit.kind);
+        if let Some(index) = self.piggybacked.iter().position(is_attached) {
+            let (_, request) = self.piggybacked.swap_remove(index);
             let trace = &mut self.requests[request as usize].trace;
             trace.clear();
             trace.push((Part::WaitForAgent, fabric.now()));
@@ -84,8 +85,8 @@ impl Hierarchy {
         }
     }
 
-    /// Instructs the agents of held tasks as far as the leaf's permits go. If it needs more, it sends a request in a
-    /// job of its own.
+    /// Sends held instructions until the leaf runs out of permits. If the leaf needs more, sends a request in a
+    /// separate job.
     pub(super) fn use_permits<P: Ports>(&mut self, leaf: usize, fabric: &mut Fabric<P>) {
         loop {
             let state = &mut self.hubs.layout.leaf_states[leaf];
@@ -96,7 +97,7 @@ impl Hierarchy {
             state.permits -= 1;
             state.blocked_count -= 1;
             fabric.discard(self.hubs.length(INSTRUCTION));
-            // The rest of its wait was spent in the list of held tasks.
+            // The task spent the rest of its wait in the queue of held tasks.
             fabric.charge_stops(task, &[(Part::StationWait, fabric.now())]);
             self.hubs.dispatch(task, fabric);
         }
@@ -111,27 +112,27 @@ impl Hierarchy {
         }
     }
 
-    /// A request or a grant, from hub to hub.
+    /// Builds the message for one hop of a request or a grant.
     fn request_message(&self, from: usize, to: usize, request: u32, kind: Kind) -> Message {
         let bytes = if kind == REQUEST { self.request_bytes } else { self.grant_length(request) };
         let (from, to) = (Party::Station(self.hubs.station(from)), self.hubs.station(to));
         Message { tag: Tag(request), ..Message::new(from, to, TaskId::NONE, bytes, kind) }
     }
 
-    /// Length of a grant with the tasks that it brings.
+    /// The size of a grant, including its tasks.
     fn grant_length(&self, request: u32) -> u32 {
         let task_count = self.requests[request as usize].tasks.len() as u32;
         self.grant_bytes.saturating_add(task_count.saturating_mul(self.hubs.length(SUBMIT)))
     }
 
-    /// A request leaves its leaf.
+    /// Sends a request from its leaf to the parent.
     pub(super) fn send_request<P: Ports>(&self, request: u32, fabric: &mut Fabric<P>) {
         let leaf = self.requests[request as usize].leaf;
         let parent = self.hubs.layout.parent(leaf);
         fabric.reply(self.request_message(leaf, parent, request, REQUEST));
     }
 
-    /// A grant leaves the root.
+    /// Sends a grant from the root toward its leaf.
     pub(super) fn send_grant<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) {
         let Request { leaf, trace, .. } = &mut self.requests[request as usize];
         trace.push((Part::WaitForAgent, fabric.now()));
@@ -139,7 +140,7 @@ impl Hierarchy {
         fabric.reply(self.request_message(0, next, request, GRANT));
     }
 
-    /// A hub between root and leaf forwards a request up, or a grant down.
+    /// Forwards a request up, or a grant down, from an intermediate hub.
     pub(super) fn forward<P: Ports>(&self, hub: usize, message: Message, fabric: &mut Fabric<P>) {
         let leaf = self.requests[message.tag.0 as usize].leaf;
         let tree = &self.hubs.layout;
@@ -149,7 +150,7 @@ impl Hierarchy {
         fabric.reply(Message { from, to, ..message });
     }
 
-    /// A request or a grant has been handled at a hub: adds the hop to its trace.
+    /// Adds the hop that has just been handled to the trace of a request or a grant.
     pub(super) fn note_hop<P: Ports>(&mut self, message: &Message, fabric: &Fabric<P>) {
         let now = fabric.now();
         let is_free = self.is_handling_free(message, fabric);
@@ -160,7 +161,7 @@ impl Hierarchy {
         trace.push((Part::StationService, now));
     }
 
-    /// Moves waiting tasks of the root to a grant, up to a quota of them.
+    /// Moves up to `quota` tasks from the root's queue into a grant.
     pub(super) fn add_waiting_tasks<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) {
         let waiting = &mut self.hubs.queues[0].waiting;
         let task_count = waiting.len().min(self.parameters.quota.get() as usize);
@@ -169,7 +170,7 @@ impl Hierarchy {
         (0..task_count).for_each(|_| fabric.discard(bytes));
     }
 
-    /// The root begins to handle a request. Returns the CPU beyond handling the message.
+    /// Starts processing a request at the root. Returns the CPU time in addition to `handle`.
     pub(super) fn begin_request<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) -> SimDuration {
         let Request { leaf, number, .. } = self.requests[request as usize];
         let own = fabric.sample_beat(&self.request, timer_entity::REQUEST + leaf as u32, number);
@@ -182,7 +183,7 @@ impl Hierarchy {
         own + self.hubs.send_bytes(fabric.costs(), self.grant_length(request))
     }
 
-    /// The root has handled a request: it is granted, or queued until there is a task.
+    /// Finishes a request at the root: grants it, or queues it until a task arrives.
     pub(super) fn end_request<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) {
         if self.is_pooled && self.requests[request as usize].tasks.is_empty() {
             self.unanswered.push_back(request);
@@ -191,8 +192,8 @@ impl Hierarchy {
         self.send_grant(request, fabric);
     }
 
-    /// Grants queued requests as long as tasks wait, each in a job of its own. Both can be there when two visits
-    /// overlap.
+    /// Grants queued requests while tasks are queued, each in a separate job. Both queues can be non-empty after two
+    /// visits overlap.
     pub(super) fn match_unanswered<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         while !self.hubs.queues[0].waiting.is_empty()
             && let Some(request) = self.unanswered.pop_front()
@@ -209,7 +210,7 @@ impl Hierarchy {
         }
     }
 
-    /// The job that sends a request or a grant has ended.
+    /// Sends a request or a grant when its separate send job ends.
     pub(super) fn on_request_sent<P: Ports>(&mut self, job: &Message, fabric: &mut Fabric<P>) {
         let request = job.tag.0;
         let (_, began_at) = fabric.last_service();
@@ -223,7 +224,7 @@ impl Hierarchy {
         }
     }
 
-    /// The root begins to handle a submitted task: if a request is queued, it is granted in the same job.
+    /// Starts processing a submitted task at the root. If a request is queued, the same job grants it.
     pub(super) fn begin_submit<P: Ports>(
         &mut self,
         message: &mut Message,
@@ -236,7 +237,7 @@ impl Hierarchy {
         own + self.hubs.send_bytes(fabric.costs(), self.grant_length(request))
     }
 
-    /// The root has handled a submitted task.
+    /// Finishes a submitted task at the root: sends its grant, or queues the task.
     pub(super) fn end_submit<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         if let Some(request) = message.tag.get() {
             return self.send_grant(request, fabric);
@@ -247,7 +248,7 @@ impl Hierarchy {
         self.match_unanswered(fabric);
     }
 
-    /// A leaf begins to handle a grant. Returns the CPU for the instructions that are sent in the same job.
+    /// Starts processing a grant at a leaf. Returns the CPU time for the instructions that the same job sends.
     pub(super) fn begin_grant<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) -> SimDuration {
         let leaf = self.requests[request as usize].leaf;
         let quota = self.parameters.quota.get();
@@ -257,45 +258,45 @@ impl Hierarchy {
         let Request { tasks, instructed_count, .. } = &mut self.requests[request as usize];
         state.open_request_count -= 1;
         if self.is_pooled {
-            let along = if is_combined { tasks.len().min(queue.idle.len()) } else { 0 };
-            *instructed_count = along;
-            state.incoming_count += (tasks.len() - along) as u32;
-            for (task, agent) in tasks.iter().zip(queue.idle.drain(..along)) {
+            let batch_count = if is_combined { tasks.len().min(queue.idle.len()) } else { 0 };
+            *instructed_count = batch_count;
+            state.incoming_count += (tasks.len() - batch_count) as u32;
+            for (task, agent) in tasks.iter().zip(queue.idle.drain(..batch_count)) {
                 fabric.assign(*task, agent);
             }
         } else {
-            let along = if is_combined { state.held.len().min(quota as usize) } else { 0 };
-            *instructed_count = along;
-            state.incoming_count += quota - along as u32;
-            state.blocked_count -= along as u32;
-            tasks.extend(state.held.drain(..along));
+            let batch_count = if is_combined { state.held.len().min(quota as usize) } else { 0 };
+            *instructed_count = batch_count;
+            state.incoming_count += quota - batch_count as u32;
+            state.blocked_count -= batch_count as u32;
+            tasks.extend(state.held.drain(..batch_count));
         }
         let Request { tasks, instructed_count, .. } = &self.requests[request as usize];
         let demand = |task: &TaskId| self.hubs.instruction_demand(*task, fabric);
         tasks[..*instructed_count].iter().map(demand).fold(SimDuration::ZERO, |sum, one| sum + one)
     }
 
-    /// A leaf has handled a grant.
+    /// Finishes a grant at a leaf: sends the instructions chosen earlier, and stores the remaining tasks or permits.
     pub(super) fn end_grant<P: Ports>(&mut self, request: u32, fabric: &mut Fabric<P>) {
         let number = request as usize;
         let mut request = std::mem::take(&mut self.requests[number]);
         let leaf = request.leaf;
-        let left_count = match self.is_pooled {
+        let remaining_count = match self.is_pooled {
             true => request.tasks.len() as u32,
             false => self.parameters.quota.get(),
         } - request.instructed_count as u32;
         let state = &mut self.hubs.layout.leaf_states[leaf];
-        state.incoming_count -= left_count;
+        state.incoming_count -= remaining_count;
         if !self.is_pooled {
-            state.permits += left_count;
-            // The tasks that get a permit next have waited for this grant as well.
-            for task in state.held.iter().take(left_count as usize) {
+            state.permits += remaining_count;
+            // The tasks that get the remaining permits have also waited for this grant.
+            for task in state.held.iter().take(remaining_count as usize) {
                 fabric.charge_stops(*task, &request.trace);
             }
         }
-        for (place, task) in request.tasks.drain(..).enumerate() {
+        for (index, task) in request.tasks.drain(..).enumerate() {
             fabric.charge_stops(task, &request.trace);
-            if place < request.instructed_count {
+            if index < request.instructed_count {
                 if !self.is_pooled {
                     fabric.discard(self.hubs.length(INSTRUCTION));
                 }
@@ -313,7 +314,7 @@ impl Hierarchy {
         }
     }
 
-    /// Whether the agent is idle once this result has been handled.
+    /// Whether `message` is a result whose agent becomes idle once it is handled.
     pub(super) fn will_be_idle(&self, message: &Message) -> bool {
         self.is_pooled && message.kind == RESULT && message.tag == Tag::NONE
     }

@@ -1,6 +1,6 @@
-//! Tree: the tree of hubs with agents below its leaves, and the permits and requests of each leaf.
+//! The shape of the hub tree, and the permits and requests of each leaf.
 //!
-//! Hubs are numbered level by level, the root first, so that a hub's number is above its parent's.
+//! Hubs are numbered breadth-first from the root, so a hub's number is greater than its parent's.
 
 use std::collections::VecDeque;
 
@@ -13,11 +13,11 @@ pub(super) struct Tree {
     fan_out: usize,
     hub_count: usize,
     first_leaf: usize,
-    /// Permits in a grant.
+    /// The number of permits per grant.
     quota: u32,
-    /// Whether leaves need permits: they do if tasks reach them without the root.
+    /// Whether leaves need permits. They do unless the root grants the tasks themselves or is the only hub.
     has_permits: bool,
-    /// By hub; used for leaves only.
+    /// Indexed by hub. Only the entries of leaves are used.
     pub(super) leaf_states: Vec<LeafState>,
 }
 
@@ -35,24 +35,24 @@ impl TreeSize {
 /// The permits, held tasks and requests of a leaf.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeafState {
-    /// Instructions that it may still send.
+    /// The number of instructions that the leaf may still send.
     pub(super) permits: u32,
-    /// Tasks with an agent but without a permit, those of visits that have not ended included.
+    /// Tasks that have an agent but no permit, including those of visits in progress.
     pub(super) blocked_count: u32,
     /// Tasks that wait for a permit, first come first served.
     pub(super) held: VecDeque<TaskId>,
-    /// Tasks or permits that will be added when visits end that have begun.
+    /// Tasks or permits that visits in progress will add when they end.
     pub(super) incoming_count: u32,
-    /// Agents that will be idle when visits end that have begun.
+    /// Agents that will be idle when the visits in progress end.
     pub(super) idle_soon_count: u32,
-    /// Requests without a grant so far.
+    /// Requests that have not been granted yet.
     pub(super) open_request_count: u32,
-    /// Requests so far.
+    /// The total number of requests made.
     pub(super) request_count: u64,
 }
 
 impl Tree {
-    /// How many hubs a tree has, and how many of them are leaves; `None` if they cannot be counted.
+    /// Counts the hubs and leaves of a tree. Returns `None` on overflow.
     pub(super) fn counts(fan_out: u32, level_count: u32) -> Option<TreeSize> {
         (1..level_count).try_fold(TreeSize::ROOT_ONLY, |size, _| {
             let leaf_count = size.leaf_count.checked_mul(fan_out)?;
@@ -74,11 +74,10 @@ impl Tree {
     }
 
     /// Whether the root is the only hub.
-    pub(super) fn is_root_alone(&self) -> bool {
+    pub(super) fn is_single_hub(&self) -> bool {
         self.hub_count == 1
     }
 
-    /// Whether agents are below `hub`.
     pub(super) fn is_leaf(&self, hub: usize) -> bool {
         hub >= self.first_leaf
     }
@@ -87,17 +86,17 @@ impl Tree {
         self.first_leaf..self.hub_count
     }
 
-    /// Hubs directly below a leaf, or below any other hub.
-    pub(super) fn child_count(&self, is_above: bool) -> u32 {
-        if is_above { self.fan_out as u32 } else { 0 }
+    /// The number of child hubs: the fan-out for an inner hub, and 0 for a leaf.
+    pub(super) fn child_count(&self, is_inner: bool) -> u32 {
+        if is_inner { self.fan_out as u32 } else { 0 }
     }
 
-    /// The hub above `hub`, which is not the root.
+    /// The parent of `hub`, which must not be the root.
     pub(super) fn parent(&self, hub: usize) -> usize {
         (hub - 1) / self.fan_out
     }
 
-    /// Agents that each of the hubs has below itself, level by level from the leaves up to the root.
+    /// The number of agents in each hub's subtree, level by level from the leaves to the root.
     pub(super) fn agents_by_level(&self, agent_count: u32) -> Vec<Vec<u32>> {
         let leaf_count = self.leaves().len() as u32;
         let of_leaf = |leaf| agent_count / leaf_count + u32::from(leaf < agent_count % leaf_count);
@@ -123,7 +122,7 @@ impl Layout for Tree {
 
     fn place<P: Ports>(&mut self, fabric: &Fabric<P>) {
         let is_pooled = fabric.source() == Source::Open && !fabric.has_steps();
-        self.has_permits = !self.is_root_alone() && !is_pooled;
+        self.has_permits = !self.is_single_hub() && !is_pooled;
         for leaf in self.leaves() {
             self.leaf_states[leaf].permits = self.quota;
         }
@@ -189,28 +188,28 @@ mod tests {
     use super::*;
 
     fn tree(fan_out: u32, level_count: u32) -> Tree {
-        Tree::new(fan_out, Tree::counts(fan_out, level_count).expect("it is small"), 8)
+        Tree::new(fan_out, Tree::counts(fan_out, level_count).expect("the tree is small"), 8)
     }
 
     #[test]
-    fn a_way_leads_over_the_lowest_common_hub() {
+    fn routes_pass_through_the_lowest_common_ancestor() {
         let tree = tree(3, 3);
-        // The root is 0, below it are 1 to 3, and below these 4 to 6, 7 to 9 and 10 to 12.
-        let way = |from: usize, to: usize| {
-            let mut way = vec![from];
-            while way[way.len() - 1] != to {
-                way.push(tree.towards(way[way.len() - 1], to));
+        // The root is 0, its children are 1 to 3, and their children are 4 to 6, 7 to 9 and 10 to 12.
+        let route = |from: usize, to: usize| {
+            let mut route = vec![from];
+            while route[route.len() - 1] != to {
+                route.push(tree.towards(route[route.len() - 1], to));
             }
-            way
+            route
         };
-        assert_eq!(way(4, 6), [4, 1, 6]);
-        assert_eq!(way(4, 12), [4, 1, 0, 3, 12]);
-        assert_eq!(way(0, 8), [0, 2, 8]);
-        assert_eq!(way(9, 0), [9, 2, 0]);
+        assert_eq!(route(4, 6), [4, 1, 6]);
+        assert_eq!(route(4, 12), [4, 1, 0, 3, 12]);
+        assert_eq!(route(0, 8), [0, 2, 8]);
+        assert_eq!(route(9, 0), [9, 2, 0]);
     }
 
     #[test]
-    fn agents_are_dealt_to_the_leaves() {
+    fn agents_are_distributed_over_the_leaves_round_robin() {
         let tree = tree(2, 3);
         assert_eq!(tree.agents_by_level(10), [vec![3, 3, 2, 2], vec![6, 4], vec![10]]);
         let leaves: Vec<usize> = (0..5).map(|agent| tree.hub_of(AgentId(agent))).collect();

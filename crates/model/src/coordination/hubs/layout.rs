@@ -1,21 +1,21 @@
-//! Layout: how many hubs there are, and which agents each of them has.
+//! How many hubs there are, and how agents are divided among them.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
 
 use crate::swarm::{AgentId, Fabric, Ports, TaskId};
 
-/// How hubs divide the agents.
+/// Divides agents among hubs, and routes messages between the hubs.
 pub trait Layout: Clone {
-    /// The names of the messages, by their kind: those of a hub, then further ones.
+    /// The message names, indexed by kind: first those of a single hub, then those that the layout adds.
     const KINDS: &'static [&'static str];
-    /// What a hub is called in tables.
+    /// The station name of a hub in result tables.
     const HUB: &'static str;
 
-    /// How many hubs there are.
+    /// Returns the number of hubs.
     fn hub_count(&self) -> usize;
 
-    /// Divides the agents of a run.
+    /// Assigns the agents of a run to hubs.
     fn place<P: Ports>(&mut self, fabric: &Fabric<P>);
 
     /// The hub of `agent`.
@@ -31,35 +31,36 @@ pub trait Layout: Clone {
         target
     }
 
-    /// The hub to which clients submit the tasks of the hub `home`.
+    /// Returns the hub to which clients submit tasks whose home hub is `home`.
     fn entry(&self, home: usize) -> usize {
         home
     }
 
-    /// Takes the permit to instruct an agent, if hubs need permits. Returns `false` if there is none left: then
-    /// [`Layout::hold`] follows.
+    /// Takes a permit to send one instruction, if the layout uses permits. Returns `false` if none is left, in which
+    /// case the caller calls [`Layout::hold`].
     fn take_permit(&mut self, _hub: usize) -> bool {
         true
     }
 
-    /// Undoes [`Layout::take_permit`], which returned `was_taken`: another hand-off has begun the step.
+    /// Undoes a call of [`Layout::take_permit`] that returned `was_taken`, because another hand-off has already started
+    /// the step.
     fn return_permit(&mut self, _hub: usize, _was_taken: bool) {}
 
-    /// Holds `task`, whose agent is instructed once the hub has a permit.
+    /// Holds the instruction for `task` until the hub has a permit.
     fn hold(&mut self, _hub: usize, _task: TaskId) {}
 }
 
-/// What a hand-off from hub to hub costs beside `send` and `handle`.
+/// The cost of a hand-off between hubs, in addition to `send` and `handle`.
 #[derive(Clone, Debug)]
 pub(crate) struct Transfer {
-    /// CPU to process it.
+    /// CPU time to process the hand-off.
     pub demand: Distribution<SimDuration>,
-    /// Its length.
+    /// Size of the hand-off, in bytes.
     pub bytes: u32,
 }
 
 impl Transfer {
-    /// For a single hub, which has no transfers.
+    /// A placeholder for a single hub, which has no transfers.
     pub(crate) fn never() -> Self {
         Transfer { demand: Distribution::Constant(SimDuration::ZERO), bytes: 0 }
     }

@@ -1,4 +1,4 @@
-//! Parameters: the hub as a scenario writes it.
+//! The scenario keys of a hub.
 
 use std::num::NonZeroU32;
 
@@ -11,107 +11,114 @@ use serde::{Deserialize, Serialize};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::Discipline;
 
-/// The hub as a scenario writes it.
+/// Configuration of a hub, a central orchestrator that handles every result and sends every instruction.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct HubParameters {
-    /// Cores of the hub. "A standard 8-core instance" (The Coordination Ceiling in Agentic AI).
+    /// Number of cores. Default: 8, "a standard 8-core instance" (The Coordination Ceiling in Agentic AI).
     pub cores: NonZeroU32,
-    /// In which order jobs are served: `fifo`, or `processor_sharing` for an event loop.
+    /// Queueing discipline: `fifo`, or `processor_sharing` to model an event loop. Default: `fifo`.
     pub discipline: Discipline,
-    /// Whether an instruction leaves in the pass that handles a result, or is a job of its own.
+    /// Whether the job that handles a result also sends the next instruction (`with_result`), or each instruction is a
+    /// separate job (`separate`). Default: `with_result`.
     pub dispatch: Dispatch,
-    /// CPU to take up a task that arrives from outside, beyond `handle`. Assumed.
+    /// CPU time to process a submitted task, in addition to `handle`. Default: 0 s (assumed).
     pub submit: Distribution<SimDuration>,
-    /// CPU to take up a result, beyond `handle`. 40 ms: between published overheads of frameworks
-    /// (19 to 50 ms per request); an in-process runtime was measured at 0.38 ms. Sweep it.
+    /// CPU time to process a result, in addition to `handle`. Default: 40 ms, within the published overheads of agent
+    /// frameworks (19 to 50 ms per request). An in-process runtime measured 0.38 ms, so consider sweeping this key.
     pub result: Distribution<SimDuration>,
-    /// CPU for a result that only one core can do at a time, behind `result`: a lock, a single writer. The core stays
-    /// taken while it waits for its turn. Left out: all is done in parallel.
+    /// CPU time per result in a critical section, such as a lock or a single writer, that runs after `result` on one
+    /// core at a time. A job keeps its core while it waits to enter. Default: no critical section.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub serial: Option<Distribution<SimDuration>>,
-    /// CPU to make up an instruction, beyond `send`. Assumed to be part of `result`.
+    /// CPU time to prepare an instruction, in addition to `send`. Default: 0 s (assumed to be included in `result`).
     pub instruction: Distribution<SimDuration>,
-    /// CPU per result and connected agent: state that is scanned, a prompt that is reread. Assumed.
+    /// Additional CPU time per result for each connected agent, for example to scan its state or reread a prompt.
+    /// Default: 0 s (assumed).
     pub per_agent: SimDuration,
-    /// CPU per instruction and task that waits, the one that is chosen included: a scheduler that looks at all that
-    /// could run. Left out: none.
-    #[serde(skip_serializing_if = "is_none_at_all")]
+    /// Additional CPU time per instruction for each queued task, including the chosen one. Models a scheduler that
+    /// scans all runnable tasks. Default: 0 s.
+    #[serde(skip_serializing_if = "is_zero_duration")]
     pub per_waiting: SimDuration,
-    /// A language model that decides on every result: in place of `result` and `per_agent`, a demand by its
-    /// tokens, and `cores` are its parallel calls. Left out: the hub is a program.
+    /// Makes the hub a language model that is called for every result. The call's duration depends on its tokens and
+    /// replaces `result` and `per_agent`, and `cores` is the number of concurrent calls. Default: no supervisor.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<SupervisorParameters>,
-    /// Interval of each agent's heartbeats; left out, there are none.
+    /// Interval at which each agent sends a heartbeat. Default: no heartbeats.
     pub heartbeat_interval: Option<SimDuration>,
-    /// CPU to take up a heartbeat, beyond `handle`. Assumed.
+    /// CPU time to process a heartbeat, in addition to `handle`. Default: 0 s (assumed).
     pub heartbeat: Distribution<SimDuration>,
-    /// CPU of the hub to handle any message; left out, that of the agents' inboxes.
+    /// CPU time for the hub to handle any message. Default: the same as for agent inboxes.
     pub handle: Option<SimDuration>,
-    /// CPU of the hub to send any message; left out, that of the agents' inboxes.
+    /// CPU time for the hub to send any message. Default: the same as for agent inboxes.
     pub send: Option<SimDuration>,
-    /// Messages that may wait at the hub; further ones are refused and sent again. Left out: any.
+    /// Maximum number of messages queued at the hub. Further messages are rejected and resent. Default: unlimited.
     pub queue_places: Option<u32>,
-    /// Length of a submit. Assumed.
+    /// Size of a submitted task. Default: 512 B (assumed).
     pub submit_bytes: Bytes,
-    /// Length of a result. 512 B: an outcome packet.
+    /// Size of a result. Default: 512 B, the size of an outcome packet.
     pub result_bytes: Bytes,
-    /// Length of an instruction. Assumed.
+    /// Size of an instruction. Default: 512 B (assumed).
     pub instruction_bytes: Bytes,
-    /// Length of a heartbeat. Assumed.
+    /// Size of a heartbeat. Default: 64 B (assumed).
     pub heartbeat_bytes: Bytes,
-    /// Length of the answer that a client gets when its workflow of several steps is done. Assumed.
+    /// Size of the final response to the client of a multi-step workflow. Default: 512 B (assumed).
     pub final_bytes: Bytes,
 }
 
-/// What is not written out where it is the default.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]
-fn is_none_at_all(duration: &SimDuration) -> bool {
+fn is_zero_duration(duration: &SimDuration) -> bool {
     duration.is_zero()
 }
 
-/// How an instruction leaves the hub.
+/// How the hub sends instructions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Dispatch {
-    /// In the pass that handles a result.
+    /// The job that handles a result also sends the next instruction.
     WithResult,
-    /// As a job of its own.
+    /// Each instruction is a separate job.
     Separate,
 }
 
 impl HubParameters {
-    /// What makes no sense though its type allows it: the key, what is wrong, and what would fit.
-    pub(in crate::coordination) fn contradiction(&self) -> Option<ParameterError> {
+    /// Returns the first invalid value or combination of values, if any.
+    pub(in crate::coordination) fn validation_error(&self) -> Option<ParameterError> {
         if self.heartbeat_interval.is_some_and(SimDuration::is_zero) {
-            let message = "heartbeats would follow each other without end at one instant";
-            return Some(("heartbeat_interval", message, "write a duration above zero, or leave it out"));
+            let message = "the heartbeat interval is zero, so simulated time would never advance";
+            return Some((
+                "heartbeat_interval",
+                message,
+                "use a duration greater than zero, or remove the key to disable heartbeats",
+            ));
         }
         if self.serial.is_some() && self.discipline == Discipline::ProcessorSharing {
-            let message = "an event loop does nothing in turn: all present share its cores";
-            return Some(("serial", message, "leave it out, or write `discipline = \"fifo\"`"));
+            let message = "`serial` cannot be combined with `discipline = \"processor_sharing\"`";
+            return Some(("serial", message, "remove `serial`, or set `discipline = \"fifo\"`"));
         }
         let supervisor = self.supervisor.as_ref()?;
         if supervisor.tokens_per_turn > 0 && supervisor.longest <= supervisor.compacted {
-            let message = "the supervisor's prompt would grow without end";
-            let help = "write `longest`, with more tokens than `compacted`: then it is compacted";
+            let message = "the supervisor's history would grow without limit";
+            let help = "set `max_tokens` to more than `compacted`";
             return Some(("supervisor.longest", message, help));
         }
-        // One that is left out takes as long as the default.
+        // An unset `result` cannot be distinguished from one that is set to the default.
         if self.result != HubParameters::default().result {
-            let message = "what a result takes is said twice: the supervisor decides by its tokens";
-            return Some(("result", message, "leave it out, or `supervisor`"));
+            let message =
+                "`result` cannot be combined with `supervisor`, whose tokens determine the time per result";
+            return Some(("result", message, "remove either `result` or `supervisor`"));
         }
         if !self.per_agent.is_zero() {
-            let message = "every agent counts twice: the supervisor rereads `tokens_per_agent`";
-            return Some(("per_agent", message, "leave it out, or `supervisor`"));
+            let message = "`per_agent` cannot be combined with `supervisor`, whose cost per agent is \
+                 `tokens_per_agent`";
+            return Some(("per_agent", message, "remove either `per_agent` or `supervisor`"));
         }
         None
     }
 
-    /// The same, of a table `hub` that is part of another.
-    pub(in crate::coordination) fn contradiction_below_hub(&self) -> Option<ParameterError> {
-        let (key, message, help) = self.contradiction()?;
+    /// Validates a `hub` table that is nested in another plane's table. The key of the error starts with `hub.`.
+    pub(in crate::coordination) fn nested_validation_error(&self) -> Option<ParameterError> {
+        let (key, message, help) = self.validation_error()?;
         let key = match key {
             "heartbeat_interval" => "hub.heartbeat_interval",
             "result" => "hub.result",
@@ -150,33 +157,34 @@ impl Default for HubParameters {
     }
 }
 
-/// A hub's supervisor as a scenario writes it. The law's defaults are a least-squares fit to 45,022 calls of
-/// coding agents, R² 0.86.
+/// A language model that acts as the hub. The default times are a least-squares fit to 45,022 model calls of coding
+/// agents (R² = 0.86).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct SupervisorParameters {
-    /// Tokens of a prompt that are read whatever the size of the swarm: the rules, the result. Assumed;
-    /// sweep it.
+    /// Prompt tokens that do not depend on the number of agents, such as the system prompt and the result. Default:
+    /// 2,000 (assumed; consider sweeping it).
     pub prompt_tokens: u32,
-    /// Tokens that are reread for every connected agent: its state changes, so no cache holds them. Assumed;
-    /// sweep it.
+    /// Prompt tokens per connected agent. Agent state keeps changing, so these tokens are never cached. Default: 50
+    /// (assumed; consider sweeping it).
     pub tokens_per_agent: u32,
-    /// Tokens by which each decision lengthens the next prompt: it rereads what it has decided. Left out: none.
-    #[serde(skip_serializing_if = "is_nothing")]
+    /// Tokens that each call adds to the history, which later prompts include. Default: 0.
+    #[serde(skip_serializing_if = "is_zero")]
     pub tokens_per_turn: u32,
-    /// The longest history: with more tokens it is compacted.
-    #[serde(skip_serializing_if = "is_nothing")]
+    /// Maximum length of the history, in tokens. A longer history is compacted. Required if `tokens_per_turn` is
+    /// greater than 0.
+    #[serde(skip_serializing_if = "is_zero")]
     pub longest: u32,
-    /// Tokens of it that are left then.
-    #[serde(skip_serializing_if = "is_nothing")]
+    /// Length of the history after compaction, in tokens. Default: 0.
+    #[serde(skip_serializing_if = "is_zero")]
     pub compacted: u32,
-    /// Tokens written in a decision. Assumed: those of a short instruction.
+    /// Output tokens per call. Default: 100 (assumed, for a short instruction).
     pub output_tokens: Distribution<Number>,
-    /// Time of a call without any token.
+    /// Fixed latency of a call, independent of its tokens. Default: 2.87 s.
     pub base: SimDuration,
-    /// Time for each token written.
+    /// Time per output token. Default: 15.17 ms.
     pub per_output: SimDuration,
-    /// Time for each token read.
+    /// Time per input token. Default: 22.4 µs.
     pub per_input: SimDuration,
 }
 
@@ -188,7 +196,7 @@ impl Default for SupervisorParameters {
             tokens_per_turn: 0,
             longest: 0,
             compacted: 0,
-            output_tokens: Distribution::Constant(Number::new(100.0).expect("one hundred is a number")),
+            output_tokens: Distribution::Constant(Number::new(100.0).expect("100 is a valid number")),
             base: SimDuration::from_ms(2_870),
             per_output: SimDuration::from_us(15_170),
             per_input: SimDuration::from_ns(22_400),
@@ -196,6 +204,6 @@ impl Default for SupervisorParameters {
     }
 }
 
-fn is_nothing(tokens: &u32) -> bool {
+fn is_zero(tokens: &u32) -> bool {
     *tokens == 0
 }

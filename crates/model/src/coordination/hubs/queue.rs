@@ -1,4 +1,4 @@
-//! Queue: what waits at a hub, and for whom.
+//! The queued tasks and idle agents of a hub.
 
 use std::collections::VecDeque;
 
@@ -7,19 +7,17 @@ use ceiling_core::kernel::SimDuration;
 use crate::coordination::waiting_list::WaitingList;
 use crate::swarm::AgentId;
 
-/// The waiting tasks and the idle agents of one hub.
+/// The state of one hub.
 #[derive(Clone, Debug, Default)]
 pub(in crate::coordination) struct HubQueue {
-    /// Released tasks without an agent.
+    /// Tasks that have arrived and have no agent yet.
     pub(in crate::coordination) waiting: WaitingList,
     /// Agents without a task, the longest idle first.
     pub(in crate::coordination) idle: VecDeque<AgentId>,
-    /// Its number of agents.
     pub(in crate::coordination) agent_count: u32,
-    /// Its number of gates.
     pub(in crate::coordination) gate_count: u32,
-    /// The part of the CPU per result that grows with the number of agents.
+    /// CPU time per result that depends on the number of agents: `per_agent` × `agent_count`.
     pub(super) agents_cpu: SimDuration,
-    /// What its supervisor rereads of its own decisions.
+    /// The current length of the supervisor's history.
     pub(super) history_tokens: u32,
 }

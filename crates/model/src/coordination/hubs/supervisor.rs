@@ -1,12 +1,12 @@
-//! Supervisor: a hub that is a language model. Each result is a decision of it.
+//! A hub that is a language model, and makes one model call per result.
 //!
 //! ```text
-//! result ──▶ prompt (fixed part, what it rereads of every connected agent, its history) ──▶ tokens written
+//! result ──▶ prompt (fixed tokens + tokens per connected agent + history) ──▶ output tokens
 //! ```
 //!
-//! A decision takes base + per_output × tokens written + per_input × tokens read, the law of measured calls
-//! of coding agents, and its tokens are counted with those of the tasks. The hub's cores are its
-//! parallel calls: they are its own, and call no provider.
+//! A call takes base + per_output × output tokens + per_input × input tokens, a formula fitted to measured calls of
+//! coding agents. Its tokens are added to those of the tasks. The hub's cores are its concurrent calls, which do not go
+//! through the scenario's model provider.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
@@ -14,7 +14,7 @@ use ceiling_core::random::{Sampler, Samplers};
 use super::{Hubs, Layout, RESULT, SupervisorParameters};
 use crate::swarm::{Fabric, Ports, TaskId};
 
-/// A hub's supervisor in a run.
+/// The runtime state of a hub's supervisor.
 #[derive(Clone, Debug)]
 pub(super) struct Supervisor {
     parameters: SupervisorParameters,
@@ -32,23 +32,22 @@ impl Supervisor {
         Supervisor { parameters: parameters.clone(), output_tokens }
     }
 
-    /// Mean time of a decision among `agent_count` agents, in seconds.
-    fn decision_s_mean(&self, agent_count: u32) -> f64 {
+    /// The mean duration of a call with `agent_count` connected agents, in seconds.
+    fn call_s_mean(&self, agent_count: u32) -> f64 {
         let SupervisorParameters { base, per_output, per_input, .. } = &self.parameters;
         let read_s = per_input.as_s() * f64::from(self.input_tokens(agent_count));
         base.as_s() + per_output.as_s() * self.output_tokens.mean() + read_s
     }
 
-    /// Standard deviation of that time ÷ its mean: only what is written differs.
-    fn decision_cv(&self, agent_count: u32) -> f64 {
+    /// The coefficient of variation of a call's duration. Only the number of output tokens varies.
+    fn call_cv(&self, agent_count: u32) -> f64 {
         let written_s = self.parameters.per_output.as_s() * self.output_tokens.mean();
         let deviation_s = if written_s > 0.0 { written_s * self.output_tokens.cv() } else { 0.0 };
-        deviation_s / self.decision_s_mean(agent_count).max(f64::MIN_POSITIVE)
+        deviation_s / self.call_s_mean(agent_count).max(f64::MIN_POSITIVE)
     }
 
-    /// Decides on the result of `task` among `agent_count` agents, with a history of `history_tokens`: counts the tokens, and
-    /// returns the time.
-    fn decide<P: Ports>(
+    /// Simulates the call for the result of `task`: counts its tokens, and returns its duration.
+    fn call<P: Ports>(
         &self,
         agent_count: u32,
         history_tokens: u32,
@@ -62,19 +61,19 @@ impl Supervisor {
         *base + per_output.scaled(output_tokens.into()) + per_input.scaled(input_tokens.into())
     }
 
-    /// The history behind a decision that had one of so many tokens.
+    /// The length of the history after one more call, given its current length `tokens`.
     fn next_history(&self, tokens: u32) -> u32 {
         let SupervisorParameters { tokens_per_turn, longest, compacted, .. } = self.parameters;
         let grown = tokens.saturating_add(tokens_per_turn);
         if grown > longest { compacted } else { grown }
     }
 
-    /// Whether every prompt of a swarm is as long.
+    /// Whether all prompts have the same length, because no history accumulates.
     pub(super) fn has_no_history(&self) -> bool {
         self.parameters.tokens_per_turn == 0
     }
 
-    /// Tokens of a prompt among `agent_count` agents.
+    /// The length of a prompt with `agent_count` connected agents, excluding the history.
     fn input_tokens(&self, agent_count: u32) -> u32 {
         let SupervisorParameters { prompt_tokens, tokens_per_agent, .. } = self.parameters;
         prompt_tokens.saturating_add(tokens_per_agent.saturating_mul(agent_count))
@@ -82,25 +81,25 @@ impl Supervisor {
 }
 
 impl<L: Layout> Hubs<L> {
-    /// Mean time to process a result among `agent_count` agents, beyond handling the message, in seconds.
+    /// The mean time to process a result with `agent_count` connected agents, in addition to `handle`, in seconds.
     pub(super) fn result_s_mean(&self, agent_count: u32) -> f64 {
         match &self.supervisor {
-            Some(supervisor) => supervisor.decision_s_mean(agent_count),
+            Some(supervisor) => supervisor.call_s_mean(agent_count),
             None => self.result.mean() + self.parameters.per_agent.as_s() * f64::from(agent_count),
         }
     }
 
-    /// Standard deviation of that time ÷ its mean.
+    /// The coefficient of variation of the time to process a result.
     pub(super) fn result_cv(&self, agent_count: u32) -> f64 {
         match &self.supervisor {
-            Some(supervisor) => supervisor.decision_cv(agent_count),
+            Some(supervisor) => supervisor.call_cv(agent_count),
             None if self.result.mean() <= 0.0 => 0.0,
             None => self.result.cv() * self.result.mean() / self.result_s_mean(agent_count),
         }
     }
 
-    /// CPU of a hub to decide on the result of `task`, beyond handling the message.
-    pub(super) fn decide_result<P: Ports>(
+    /// Draws the time for `hub` to process the result of `task`, in addition to `handle`.
+    pub(super) fn process_result<P: Ports>(
         &mut self,
         hub: usize,
         task: TaskId,
@@ -111,7 +110,7 @@ impl<L: Layout> Hubs<L> {
             Some(supervisor) => {
                 let history_tokens = queue.history_tokens;
                 queue.history_tokens = supervisor.next_history(history_tokens);
-                supervisor.decide(queue.agent_count, history_tokens, task, fabric)
+                supervisor.call(queue.agent_count, history_tokens, task, fabric)
             }
             None => fabric.sample(&self.result, task, RESULT) + queue.agents_cpu,
         }

@@ -1,4 +1,4 @@
-//! Parameters: point to point as a scenario writes it.
+//! The scenario keys of point-to-point polling.
 
 use std::num::NonZeroU32;
 
@@ -7,40 +7,41 @@ use ceiling_core::quantities::Bytes;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Point to point as a scenario writes it.
+/// Configuration of point-to-point polling.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct PointToPointParameters {
-    /// Whom a step that waits asks: `predecessor`, `ancestors`, `role` or `role_standing`.
+    /// Which agents a waiting step polls: `predecessor`, `ancestors`, `role` or `role_standing`. Default:
+    /// `predecessor`.
     pub watch: Watch,
-    /// Time between two polls. 200 ms: "five times a second" (Why Do Multi-Agent AI Systems Need a Coordination
-    /// Layer?).
+    /// Time between two rounds of polls. Default: 200 ms, "five times a second" (Why Do Multi-Agent AI Systems Need a
+    /// Coordination Layer?).
     pub poll_interval: SimDuration,
-    /// Polls of one waiting step (standing: of one agent) that may be unanswered when its timer goes off: with so
-    /// many, nobody is asked that time. Left out: any number.
+    /// Skips a round of polls if this many are still unanswered. Counted per waiting step or, with `role_standing`, per
+    /// agent. Default: unlimited.
     pub max_outstanding: Option<NonZeroU32>,
-    /// Length of the message with which a client starts a workflow. Assumed: that of a hand-off between peers.
+    /// Size of the message with which a client starts a workflow. Default: 512 B (assumed equal to a `peer` hand-off).
     pub start_bytes: Bytes,
-    /// Length of a poll. Assumed.
+    /// Size of a poll. Default: 64 B (assumed).
     pub poll_bytes: Bytes,
-    /// Length of a reply, whether or not it says done. Assumed: that of a hand-off between peers.
+    /// Size of a reply, whether or not the step is done. Default: 512 B (assumed equal to a `peer` hand-off).
     pub reply_bytes: Bytes,
-    /// Length of the message that tells the client. Assumed.
+    /// Size of the final response to the client. Default: 512 B (assumed).
     pub final_bytes: Bytes,
 }
 
-/// Whom a step that waits asks.
+/// Which agents a waiting step polls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Watch {
-    /// The agents of the steps that come directly before it.
+    /// The agents of the step's direct predecessors.
     Predecessor,
-    /// The agents of all steps that come before it.
+    /// The agents of all earlier steps that the step depends on.
     Ancestors,
-    /// Every agent of the roles of the steps that come directly before it.
+    /// All agents that have the role of one of the step's direct predecessors.
     Role,
-    /// Not the step asks, but every agent: always, and all agents of the roles whose steps come directly before
-    /// those of its own.
+    /// Every agent polls continuously, even if no step is waiting. It polls all agents of the roles that directly
+    /// precede its own role.
     RoleStanding,
 }
 

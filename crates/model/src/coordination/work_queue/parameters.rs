@@ -1,4 +1,4 @@
-//! Parameters: the work queue as a scenario writes it.
+//! The scenario keys of the work queue.
 
 use std::num::NonZeroU32;
 
@@ -11,68 +11,72 @@ use serde::{Deserialize, Serialize};
 use super::scaling::ScalingParameters;
 use crate::coordination::registry::ParameterError;
 
-/// The work queue as a scenario writes it.
+/// Configuration of a work queue from which agents fetch jobs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkQueueParameters {
-    /// Cores of the queue's server. One: a server that handles commands on one thread, as Redis does. Assumed.
+    /// Number of cores of the queue server. Default: 1 (assumed; a single-threaded server such as Redis).
     pub cores: NonZeroU32,
-    /// How agents come to their work: `poll`, `long_poll` or `notified`.
+    /// How agents fetch jobs: `poll`, `long_poll` or `notified`. Default: `long_poll`.
     pub fetch: Fetch,
-    /// Jobs that an agent takes at a time, if there are as many. It does one after the other.
+    /// Maximum number of jobs per fetch. The agent runs them sequentially. Default: 1.
     pub batch: NonZeroU32,
-    /// CPU to store a job, beyond `handle`. Assumed to be part of that.
+    /// CPU time to enqueue a job, in addition to `handle`. Default: 0 s (assumed to be included in `handle`).
     pub put: Distribution<SimDuration>,
-    /// CPU to look for work, whether or not there is any, beyond `handle`. Assumed to be part of that.
+    /// CPU time to look up jobs for a fetch, even if there are none, in addition to `handle`. Default: 0 s (assumed to
+    /// be included in `handle`).
     pub take: Distribution<SimDuration>,
-    /// CPU to note that a job is done, beyond `handle`. Assumed to be part of that.
+    /// CPU time to mark a job as done, in addition to `handle`. Default: 0 s (assumed to be included in `handle`).
     pub done: Distribution<SimDuration>,
-    /// From reading which jobs wait until the claim to one of them is written: meanwhile others read the same, and do it
-    /// too. None: a claim is atomic.
+    /// Time between reading a job and writing the claim to it. Other agents that fetch during this gap run the same
+    /// job. Default: 0 s (claims are atomic).
     pub claim_gap: SimDuration,
-    /// How long a job is its agent's: one that is not done by then waits again for anybody. Left out: for ever.
+    /// Time for which a claim is valid (the visibility timeout). A job that is not done by then is requeued for any
+    /// agent. Default: claims never expire.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lease: Option<SimDuration>,
-    /// How agents come and go with what waits; the swarm's size is then the most there are. Left out: all are there.
+    /// Starts and stops agents according to the backlog. The scenario's number of agents is then the maximum. Default:
+    /// all agents always run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scaling: Option<ScalingParameters>,
-    /// CPU of the queue to handle any message; left out, that of the agents' inboxes.
+    /// CPU time for the queue to handle any message. Default: the same as for agent inboxes.
     pub handle: Option<SimDuration>,
-    /// CPU of the queue to send any message; left out, that of the agents' inboxes.
+    /// CPU time for the queue to send any message. Default: the same as for agent inboxes.
     pub send: Option<SimDuration>,
-    /// Length of a job. 512 B: an outcome packet.
+    /// Size of a job. Default: 512 B, the size of an outcome packet.
     pub job_bytes: Bytes,
-    /// Length of a question for work, and of the answer that there is none. Assumed.
+    /// Size of a fetch request, and of an empty reply. Default: 64 B (assumed).
     pub fetch_bytes: Bytes,
-    /// Length of what an agent tells of a job that is done. 512 B: an outcome packet.
+    /// Size of the message that reports a finished job. Default: 512 B, the size of an outcome packet.
     pub done_bytes: Bytes,
-    /// Length of the answer that a client gets when its workflow of several steps is done. Assumed.
+    /// Size of the final response to the client of a multi-step workflow. Default: 512 B (assumed).
     pub final_bytes: Bytes,
 }
 
-/// How agents come to their work.
+/// How agents fetch jobs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Fetch {
-    /// They ask again and again, and are answered at once.
+    /// Agents poll repeatedly, and the queue replies immediately.
     Poll(PollParameters),
-    /// They ask, and the answer waits until there is work, or for a while.
+    /// The queue holds a request until a job arrives or the request times out.
     LongPoll(LongPollParameters),
-    /// They ask once, and are told when there is work.
+    /// The queue holds a request until a job arrives, without a timeout.
     Notified,
 }
 
-/// When an agent asks again that was told that there is nothing.
+/// The delay before an agent polls again after an empty reply.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct PollParameters {
-    /// After the first empty answer. Who has done its work asks at once. Assumed.
+    /// Delay after the first empty reply. An agent that finishes a job polls immediately. Default: 1 s
+    /// (assumed), or `max_delay` if that is shorter.
     pub interval: SimDuration,
-    /// By how much the wait grows after each further one.
+    /// Backoff factor by which the delay grows after each further empty reply. Default: 1.
     pub factor: Positive,
-    /// The longest wait. Left out: 1 min, or `interval` if that is longer.
+    /// Maximum delay between polls. Must be at least `interval`. Default: 1 min, or `interval` if that is longer.
     pub longest: SimDuration,
-    /// Random part of a wait.
+    /// Shortens each delay by a random fraction of up to this value, which must be less than 1. Default: 0.
     pub jitter: Share,
 }
 
@@ -80,18 +84,19 @@ impl Default for PollParameters {
     fn default() -> Self {
         PollParameters {
             interval: SimDuration::from_ms(1_000),
-            factor: Positive::new(1.0).expect("one is above zero"),
+            factor: Positive::new(1.0).expect("1 is positive"),
             longest: SimDuration::from_ms(60_000),
             jitter: Share::ZERO,
         }
     }
 }
 
-/// How long the answer to a question waits for work.
+/// Configuration of long polling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct LongPollParameters {
-    /// Then it says that there is none, and the agent asks again at once. 20 s: the longest that Amazon SQS waits.
+    /// How long the queue holds a request. It then sends an empty reply, and the agent polls again immediately.
+    /// Default: 20 s, the maximum of Amazon SQS.
     pub wait: SimDuration,
 }
 
@@ -103,14 +108,14 @@ impl Default for LongPollParameters {
 
 impl Default for WorkQueueParameters {
     fn default() -> Self {
-        let nothing = Distribution::Constant(SimDuration::ZERO);
+        let zero = Distribution::Constant(SimDuration::ZERO);
         WorkQueueParameters {
             cores: NonZeroU32::MIN,
             fetch: Fetch::LongPoll(LongPollParameters::default()),
             batch: NonZeroU32::MIN,
-            put: nothing.clone(),
-            take: nothing.clone(),
-            done: nothing,
+            put: zero.clone(),
+            take: zero.clone(),
+            done: zero,
             claim_gap: SimDuration::ZERO,
             lease: None,
             scaling: None,
@@ -125,34 +130,42 @@ impl Default for WorkQueueParameters {
 }
 
 impl WorkQueueParameters {
-    /// What makes no sense though its type allows it: the key, what is wrong, and what would fit.
-    pub(super) fn contradiction(&self) -> Option<ParameterError> {
-        let endless = "agents would ask without end at one instant";
-        let above_zero = "write a duration above zero, such as \"1 s\"";
-        if let Some(refusal) = self.scaling.and_then(|scaling| scaling.contradiction()) {
-            return Some(refusal);
+    /// Returns the first invalid value or combination of values, if any.
+    pub(super) fn validation_error(&self) -> Option<ParameterError> {
+        let zero_delay = "the time between polls is zero, so simulated time might never advance";
+        let above_zero = "use a duration greater than zero, such as \"1 s\"";
+        if let Some(error) = self.scaling.and_then(|scaling| scaling.validation_error()) {
+            return Some(error);
         }
         match self.fetch {
             Fetch::Poll(poll) if poll.interval.is_zero() => {
-                Some(("fetch.poll.interval", endless, above_zero))
+                Some(("fetch.poll.interval", zero_delay, above_zero))
             }
             Fetch::Poll(poll) if poll.longest < poll.interval => {
-                let message = "the longest wait is shorter than the first";
-                Some(("fetch.poll.longest", message, "write `interval` or more"))
+                let message = "`max_delay` is shorter than `interval`";
+                Some(("fetch.poll.longest", message, "set `max_delay` to at least `interval`"))
             }
-            Fetch::Poll(poll) if poll.factor.get() < 1.0 => {
-                Some(("fetch.poll.factor", "waits would become shorter and shorter", "write 1 or more"))
-            }
+            Fetch::Poll(poll) if poll.factor.get() < 1.0 => Some((
+                "fetch.poll.factor",
+                "a backoff factor below 1 would shrink the delay toward zero",
+                "use a factor of at least 1",
+            )),
             Fetch::Poll(poll) if poll.jitter.get() >= 1.0 => {
-                let message = "a wait that is random altogether may be none";
-                Some(("fetch.poll.jitter", message, "write a share below 1"))
+                let message = "a jitter of 1 can reduce the delay to zero";
+                Some(("fetch.poll.jitter", message, "use a fraction less than 1"))
             }
-            Fetch::LongPoll(poll) if poll.wait.is_zero() => {
-                Some(("fetch.long_poll.wait", endless, "write a duration above zero, such as \"20 s\""))
-            }
+            Fetch::LongPoll(poll) if poll.wait.is_zero() => Some((
+                "fetch.long_poll.wait",
+                zero_delay,
+                "use a duration greater than zero, such as \"20 s\"",
+            )),
             _ if self.lease.is_some_and(SimDuration::is_zero) => {
-                let message = "no job would ever be anybody's";
-                Some(("lease", message, "write a duration above zero, or leave it out"))
+                let message = "the lease is zero, so every claim would expire immediately";
+                Some((
+                    "lease",
+                    message,
+                    "use a duration greater than zero, or remove the key so that claims never expire",
+                ))
             }
             _ => None,
         }

@@ -1,7 +1,7 @@
-//! Serving: what the queue does with a message, and what it sends in answer.
+//! How the queue handles `put` and `done` messages.
 //!
-//! A *visit* is the job that handles a new job, or one that is done. What it leads to is chosen as it begins, and is part
-//! of its demand.
+//! A *visit* is the queue's handling of one such message. The messages that a visit sends are chosen when it starts,
+//! and its demand includes their CPU time.
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::SimDuration;
@@ -10,7 +10,7 @@ use super::claims::Finish;
 use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
-/// All visits that have begun and not ended.
+/// The visits in progress.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Visits {
     table: Pool<Visit>,
@@ -18,12 +18,12 @@ pub(super) struct Visits {
 
 #[derive(Clone, Debug, Default)]
 struct Visit {
-    /// The jobs that follow, each with the agent that gets it at once.
+    /// The jobs to enqueue, each with the waiting agent, if any, that receives it immediately.
     offers: Vec<(TaskId, Option<AgentId>)>,
-    /// Whether the answer to the client is sent.
+    /// Whether the visit sends the final response to the client.
     notifies_client: bool,
-    /// Whether somebody else had done the same job before.
-    is_again: bool,
+    /// Whether another agent has already finished the same job.
+    is_duplicate: bool,
 }
 
 impl Visits {
@@ -33,7 +33,7 @@ impl Visits {
 }
 
 impl WorkQueue {
-    /// A visit begins. Returns its tag, and the CPU for what is sent at its end.
+    /// Starts a visit. Returns its tag, and the CPU time for the messages that it will send.
     pub(super) fn begin_visit<P: Ports>(
         &mut self,
         message: &Message,
@@ -41,11 +41,11 @@ impl WorkQueue {
     ) -> (Tag, SimDuration) {
         let number = self.visits.begin();
         let mut visit = std::mem::take(&mut self.visits.table[number as usize]);
-        (visit.notifies_client, visit.is_again) =
-            (false, message.kind == DONE && self.is_done(message.task, fabric));
+        (visit.notifies_client, visit.is_duplicate) =
+            (false, message.kind == DONE && self.finish_copy(message.task, fabric));
         let mut followers = std::mem::take(&mut self.followers);
         let has_steps = fabric.has_steps();
-        if !visit.is_again && has_steps {
+        if !visit.is_duplicate && has_steps {
             fabric.follow(message.task, &mut followers);
         } else if message.kind == PUT {
             followers.push(message.task);
@@ -64,7 +64,7 @@ impl WorkQueue {
             visit.offers.push((task, agent));
         }
         self.followers = followers;
-        if !visit.is_again && message.kind == DONE && has_steps {
+        if !visit.is_duplicate && message.kind == DONE && has_steps {
             visit.notifies_client = fabric.is_end(message.task) && fabric.is_last_end(message.task);
             if visit.notifies_client {
                 demand += self.sending(Message::length(self.parameters.final_bytes), fabric);
@@ -74,8 +74,9 @@ impl WorkQueue {
         (Tag(number), demand)
     }
 
-    /// Whether somebody else has done the job of `task`; else all others do it for nothing from here on.
-    fn is_done<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+    /// Marks `task` as finished, and returns whether another copy of its job finished earlier. If not, all other copies
+    /// become redundant.
+    fn finish_copy<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
         let finish = self.claims.finish(task);
         let others = if let Finish::First(others) = &finish { others.as_slice() } else { &[] };
         for queue in &mut self.queues {
@@ -100,9 +101,9 @@ impl WorkQueue {
         false
     }
 
-    /// A visit ends: what follows is delivered, or waits.
+    /// Ends a visit, and delivers or enqueues the jobs that result from it.
     pub(super) fn end_visit<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        let number = message.tag.get().expect("a visit has its number");
+        let number = message.tag.get().expect("a visit's message is tagged with its index");
         let mut visit = std::mem::take(&mut self.visits.table[number as usize]);
         let has_steps = fabric.has_steps();
         if message.kind == DONE {
@@ -111,7 +112,7 @@ impl WorkQueue {
         }
         for (task, agent) in visit.offers.drain(..) {
             if has_steps && !fabric.gather(task) {
-                // Another visit has begun the step meanwhile.
+                // Another visit has started the step in the meantime.
                 agent.into_iter().for_each(|agent| self.wait_for_work(agent, fabric));
                 continue;
             }
@@ -123,7 +124,7 @@ impl WorkQueue {
                 None => self.offer(task, fabric),
             }
         }
-        if visit.is_again {
+        if visit.is_duplicate {
             fabric.retire(message.task);
         } else if has_steps {
             self.finish(message.task, visit.notifies_client, fabric);
@@ -134,7 +135,7 @@ impl WorkQueue {
         self.visits.table.release(number);
     }
 
-    /// The workflow of `task` goes on with others, or its client is told.
+    /// Retires `task` if other tasks continue its workflow. Otherwise notifies the client.
     fn finish<P: Ports>(&self, task: TaskId, notifies_client: bool, fabric: &mut Fabric<P>) {
         if !fabric.is_end(task) || !fabric.close_end(task) {
             return fabric.retire(task);
@@ -146,7 +147,7 @@ impl WorkQueue {
         fabric.serve(self.own_job(task, FINAL), demand);
     }
 
-    /// A job goes to an agent that waits for one, or waits itself.
+    /// Sends a job to a waiting agent, or enqueues it if no agent is waiting.
     pub(super) fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let role = fabric.role(task);
         let Some(agent) = self.workers.take_waiting(role) else {
@@ -163,10 +164,10 @@ impl WorkQueue {
         fabric.serve(self.own_job(task, DELIVER), demand);
     }
 
-    /// One job is sent to an agent that has waited for it.
+    /// Sends one job to an agent whose request the queue was holding.
     pub(super) fn hand_over<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         if fabric.is_gate(agent) {
-            // People take any number of jobs.
+            // A human gate accepts any number of jobs.
             let bytes = self.job_length(task, fabric);
             return fabric.reply(Message::new(self.party(), agent.inbox(), task, bytes, DELIVER));
         }
@@ -176,14 +177,14 @@ impl WorkQueue {
         self.deliver(agent, fabric);
     }
 
-    /// Sends an agent all that it has taken. The sending was part of the job that has just ended.
+    /// Sends `agent` its batch. The job that just ended included the CPU time for sending.
     pub(super) fn deliver<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         let (first, bytes) = (self.workers.get(agent).batch[0], self.batch_length(agent, fabric));
         fabric.reply(Message::new(self.party(), agent.inbox(), first, bytes, DELIVER));
     }
 
-    /// Tells an agent that there is no work.
-    pub(super) fn tell_nothing<P: Ports>(&self, agent: AgentId, fabric: &mut Fabric<P>) {
+    /// Replies to `agent` that the queue is empty.
+    pub(super) fn reply_empty<P: Ports>(&self, agent: AgentId, fabric: &mut Fabric<P>) {
         fabric.note_empty_fetch();
         let bytes = Message::length(self.parameters.fetch_bytes);
         fabric.reply(Message::new(self.party(), agent.inbox(), TaskId::NONE, bytes, EMPTY));
@@ -194,7 +195,7 @@ impl WorkQueue {
         fabric.reply(Message::new(self.party(), StationId::CLIENT, task, bytes, FINAL));
     }
 
-    /// A job of the queue that no message brings.
+    /// Builds a job that the queue server runs without an incoming message.
     pub(super) fn own_job(&self, task: TaskId, kind: crate::swarm::Kind) -> Message {
         Message::new(self.party(), self.station, task, 0, kind)
     }

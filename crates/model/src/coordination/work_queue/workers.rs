@@ -1,4 +1,4 @@
-//! Workers: what each agent is doing, and who waits for work.
+//! The state of each agent, and the fetch requests that the queue is holding.
 
 use std::collections::VecDeque;
 
@@ -7,32 +7,32 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use super::parameters::{Fetch, PollParameters};
 use crate::swarm::{AgentId, Fabric, Ports, TaskId, Team};
 
-/// An agent as the queue and the agent itself see it.
+/// An agent's state, on both the agent's and the queue's side.
 #[derive(Clone, Debug)]
 pub(super) struct Worker {
     pub(super) role: u16,
-    /// Jobs that are on their way to it.
+    /// Jobs in transit to the agent.
     pub(super) batch: Vec<TaskId>,
-    /// Jobs that it has and has not decided.
-    pub(super) left_count: u32,
-    /// How often it has asked.
+    /// The number of jobs that the agent has received and not finished.
+    pub(super) unfinished_count: u32,
+    /// The number of fetch requests sent.
     pub(super) fetch_count: u32,
-    /// How long it waits after the next empty answer.
+    /// The delay after the next empty reply.
     wait: SimDuration,
-    /// While an answer waits for work: until when. Numbers tell its waits apart.
+    /// The deadline of the request that the queue is holding, if any. `wait_number` identifies that request.
     waits_until: Option<SimTime>,
     wait_number: u32,
-    /// Whether a timer says when it asks next.
-    pub(super) asks_later: bool,
+    /// Whether a poll timer is pending.
+    pub(super) has_poll_timer: bool,
 }
 
-/// All agents, and by role those whose answers wait for work.
+/// All agents, and the held fetch requests of each role.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Workers {
     all: Vec<Worker>,
-    /// Each with the number of its wait: others are over.
+    /// For each role, the waiting agents with their `wait_number`. An entry with an older number is stale.
     waiting: Vec<VecDeque<(AgentId, u32)>>,
-    /// Of a role that is that of people at a gate: the gate, which takes any number of jobs.
+    /// For each role, its human gate, if it is one. A gate accepts any number of jobs.
     gates: Vec<Option<AgentId>>,
 }
 
@@ -42,12 +42,12 @@ impl Workers {
         let worker = Worker {
             role: 0,
             batch: Vec::new(),
-            left_count: 0,
+            unfinished_count: 0,
             fetch_count: 0,
             wait,
             waits_until: None,
             wait_number: 0,
-            asks_later: false,
+            has_poll_timer: false,
         };
         let teams = fabric.teams();
         let gate = |team: &Team| Some(AgentId(team.first)).filter(|first| fabric.is_gate(*first));
@@ -85,7 +85,7 @@ impl Workers {
         None
     }
 
-    /// The answer to an agent waits for work until an instant.
+    /// Holds the agent's fetch request, with the deadline `until`.
     pub(super) fn wait(&mut self, agent: AgentId, until: SimTime) {
         let worker = &mut self.all[agent.index()];
         worker.wait_number = worker.wait_number.wrapping_add(1);
@@ -93,11 +93,11 @@ impl Workers {
         self.waiting[usize::from(worker.role)].push_back((agent, worker.wait_number));
     }
 
-    /// Whether the wait of an agent's answer is over at `now`: then it is told that there is no work.
-    pub(super) fn gives_up(&mut self, agent: AgentId, now: SimTime) -> bool {
+    /// Ends the agent's long poll if its deadline has passed, and returns whether it did.
+    pub(super) fn expire_long_poll(&mut self, agent: AgentId, now: SimTime) -> bool {
         let worker = &mut self.all[agent.index()];
-        let is_over = worker.waits_until.take_if(|until| *until <= now).is_some();
-        // Nobody may come who takes them out.
+        let has_expired = worker.waits_until.take_if(|until| *until <= now).is_some();
+        // Drop stale entries here, because no job may arrive to dequeue them.
         let waiting = &mut self.waiting[usize::from(worker.role)];
         while waiting.front().is_some_and(|(agent, number)| {
             let worker = &self.all[agent.index()];
@@ -105,22 +105,25 @@ impl Workers {
         }) {
             waiting.pop_front();
         }
-        is_over
+        has_expired
     }
 }
 
 impl Worker {
-    /// Whether it has no work and none is on its way to it.
+    /// Whether the agent is waiting for work, with no jobs received or in transit.
     pub(super) fn is_idle(&self) -> bool {
-        self.left_count == 0 && self.batch.is_empty() && (self.waits_until.is_some() || self.asks_later)
+        self.unfinished_count == 0
+            && self.batch.is_empty()
+            && (self.waits_until.is_some() || self.has_poll_timer)
     }
 
-    /// Nobody waits for work in its name any more.
+    /// Cancels the agent's held request.
     pub(super) fn stop(&mut self) {
         self.waits_until = None;
     }
 
-    /// How long it waits after an empty answer; `random` is a random part of a duration.
+    /// Returns the delay after an empty reply, and increases the backoff. `random` draws a duration of at most its
+    /// argument.
     pub(super) fn next_wait(
         &mut self,
         poll: &PollParameters,
@@ -131,8 +134,8 @@ impl Worker {
         wait.saturating_sub(random(wait.scaled(poll.jitter.get())))
     }
 
-    /// There was work: the next wait is a short one again.
-    pub(super) fn note_work(&mut self, fetch: Fetch) {
+    /// Resets the backoff after a successful fetch.
+    pub(super) fn reset_backoff(&mut self, fetch: Fetch) {
         self.wait = first_wait(fetch);
     }
 }

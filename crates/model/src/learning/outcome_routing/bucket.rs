@@ -1,6 +1,6 @@
-//! Bucket: the outcomes and the subscriptions for one value of one band.
+//! A bucket holds the outcomes and subscriptions for one value of one band.
 //!
-//! Only the owner has the subscriptions; every holder has outcomes, in a router of its own.
+//! Only the owner has the subscriptions. Each holder has its own copy of the outcomes.
 
 use ceiling_core::kernel::{SimTime, prefetch_read};
 use ceiling_outcome::{OutcomeRouter, Policy, Ranking, Signature};
@@ -12,21 +12,21 @@ use crate::swarm::{AgentId, Packet};
 /// The outcomes and the subscribers of one bucket.
 #[derive(Clone, Debug)]
 pub(super) struct Bucket {
-    /// Its key in the overlay.
+    /// The bucket's key in the overlay.
     pub(super) key: u64,
     /// The rendezvous agent and the replicas.
     pub(super) holders: Holders,
-    /// The owner before the last change, and the batch of the index that announces the change.
+    /// The previous owner. The next field is the index batch that announces the change of owner.
     pub(super) owner_before: AgentId,
     pub(super) owner_changed_in_batch: u32,
-    /// The batch that announces the last change of any holder.
+    /// The index batch that announces the latest change to any holder.
     pub(super) holders_changed_in_batch: u32,
-    /// The batch that announces its split, if it was split.
+    /// The index batch that announces the bucket's split, if it was split.
     pub(super) split_in_batch: Option<u32>,
-    /// The band, and how often the bucket was split: each time it is chosen by one more bit of the signature.
+    /// The band. `depth` counts the splits that led to this bucket, each of which adds one signature bit to its key.
     pub(super) band: u32,
     pub(super) depth: u32,
-    /// Packets and pulls since the load was last checked.
+    /// The number of packets and pulls since the last check for a split.
     pub(super) load: u32,
     /// The outcomes at the owner.
     packets: OutcomeRouter<Packet>,
@@ -59,46 +59,45 @@ impl Bucket {
         if holder == self.holders.owner {
             return Some(&self.packets);
         }
-        let place = self.holders.others.iter().position(|other| *other == holder)?;
-        Some(&self.copies[place])
+        let index = self.holders.others.iter().position(|other| *other == holder)?;
+        Some(&self.copies[index])
     }
 
-    /// The outcomes at a holder, to be changed.
     pub(super) fn packets_of_mut(&mut self, holder: AgentId) -> Option<&mut OutcomeRouter<Packet>> {
         if holder == self.holders.owner {
             return Some(&mut self.packets);
         }
-        let place = self.holders.others.iter().position(|other| *other == holder)?;
-        Some(&mut self.copies[place])
+        let index = self.holders.others.iter().position(|other| *other == holder)?;
+        Some(&mut self.copies[index])
     }
 
-    /// Moves it to new holders, the owner first. Former holders drop their outcomes, and new ones begin without any; a
-    /// new owner begins without subscriptions. Returns how many bytes were dropped.
+    /// Moves the bucket to the holders `agents`, of which the first is the owner. Former holders drop their outcomes,
+    /// new holders start empty, and a new owner starts without subscriptions. Returns the number of bytes dropped.
     pub(super) fn move_to(&mut self, agents: &[AgentId]) -> u32 {
-        let mut left: Vec<(AgentId, OutcomeRouter<Packet>)> =
+        let mut previous: Vec<(AgentId, OutcomeRouter<Packet>)> =
             self.holders.others.drain(..).zip(self.copies.drain(..)).collect();
-        left.push((self.holders.owner, std::mem::take(&mut self.packets)));
-        let mut kept = |agent: AgentId| {
-            let place = left.iter().position(|(holder, _)| *holder == agent);
-            place.map_or_else(OutcomeRouter::default, |place| left.swap_remove(place).1)
+        previous.push((self.holders.owner, std::mem::take(&mut self.packets)));
+        let mut take_packets = |agent: AgentId| {
+            let index = previous.iter().position(|(holder, _)| *holder == agent);
+            index.map_or_else(OutcomeRouter::default, |index| previous.swap_remove(index).1)
         };
-        self.packets = kept(agents[0]);
-        self.copies.extend(agents[1..].iter().map(|agent| kept(*agent)));
+        self.packets = take_packets(agents[0]);
+        self.copies.extend(agents[1..].iter().map(|agent| take_packets(*agent)));
         if agents[0] != self.holders.owner {
             self.subscriptions.clear();
         }
         self.holders.owner = agents[0];
         self.holders.others.extend(&agents[1..]);
-        left.iter().map(|(_, packets)| bytes_of(packets)).sum()
+        previous.iter().map(|(_, packets)| bytes_of(packets)).sum()
     }
 
-    /// Hints that the outcomes at a holder and the subscriptions will be searched soon.
+    /// Prefetches the holder's outcomes and the subscriptions into the CPU cache.
     pub(super) fn prefetch(&self, holder: AgentId) {
         self.packets_of(holder).into_iter().flat_map(OutcomeRouter::packets).for_each(prefetch_read);
         self.subscriptions.prefetch();
     }
 
-    /// Ranks the packets of a holder that apply to a problem.
+    /// Ranks the packets at `holder` that are relevant to `signature`.
     pub(super) fn rank(
         &self,
         holder: AgentId,
@@ -111,7 +110,7 @@ impl Bucket {
         packets.rank(signature, now.as_ns(), policy, ranking);
     }
 
-    /// Removes all outcomes and subscriptions. Returns how many bytes that were.
+    /// Removes all outcomes and subscriptions. Returns the number of bytes dropped.
     pub(super) fn forget(&mut self) -> u32 {
         let mut bytes = 0;
         for packets in std::iter::once(&mut self.packets).chain(&mut self.copies) {

@@ -1,8 +1,8 @@
-//! Directory: which bucket a signature belongs to in each band, and who holds it.
+//! Maps each band of a signature to its bucket and the bucket's holders.
 //!
-//! Both routes lead to the same holders. Over the overlay a message is forwarded from agent to agent. With the index
-//! every agent knows all holders as of the last batch of changes that it has handled: an agent with an outdated index
-//! sends to the former owner of the bucket, which forwards the message.
+//! Both routes reach the same holders. With the DHT, a message is forwarded from agent to agent. With the index, each
+//! agent knows all holders as of the last batch of changes that it handled. An agent with a stale index sends to the
+//! bucket's former owner, which forwards the message.
 
 use ceiling_core::kernel::NumberTable;
 use ceiling_core::random::mixed;
@@ -17,23 +17,23 @@ use crate::swarm::AgentId;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Directory {
     pub(super) overlay: Overlay,
-    /// How many agents hold a bucket.
+    /// The number of agents that hold each bucket.
     holder_count: usize,
     pub(super) buckets: Vec<Bucket>,
     table: NumberTable,
     pub(super) band_count: u32,
     band_bits: u32,
-    /// By agent: the last batch that it has handled, which is the version of its index. Empty while all are up to date.
+    /// Each agent's index version: the last batch that it handled. Empty if the index never changes or is not used.
     versions: Vec<u32>,
-    /// Batches of changes that have been sent out.
+    /// The number of batches of changes sent.
     pub(super) batch: u32,
-    /// Changes that have not been sent yet.
+    /// The number of changes not yet sent.
     pub(super) change_count: u32,
-    /// Buffer for the holders that are being compared.
+    /// Reusable buffer for a bucket's holders.
     agents: Vec<AgentId>,
 }
 
-/// The contents of a bucket that an old holder sends to a new one.
+/// A transfer of a bucket's contents from an existing holder to a new one.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HandOver {
     pub(super) bucket: usize,
@@ -56,15 +56,15 @@ impl Directory {
         bucket
     }
 
-    /// The owner of the bucket of a signature in a band, by the index of `sender`.
+    /// The owner of a signature's bucket in `band`, according to the index of `sender`.
     pub(super) fn owner_known_to(&mut self, sender: AgentId, signature: Signature, band: u32) -> AgentId {
         let version = self.version(sender);
         let bucket = self.bucket_known_in(version, signature, band);
         if bucket.owner_changed_in_batch <= version { bucket.holders.owner } else { bucket.owner_before }
     }
 
-    /// A holder of the bucket of a signature in a band, by the index of `sender`: any of them, chosen by `draw`; the
-    /// owner if they have changed since.
+    /// A holder of a signature's bucket in `band`, according to the index of `sender`. `draw` chooses among the
+    /// holders. If they have changed since the sender's version, returns the owner that the sender knows.
     pub(super) fn holder_known_to(
         &mut self,
         sender: AgentId,
@@ -80,7 +80,7 @@ impl Directory {
         self.owner_known_to(sender, signature, band)
     }
 
-    /// The bucket of a signature in a band, in a version of the index.
+    /// A signature's bucket in `band`, according to the given version of the index.
     fn bucket_known_in(&mut self, version: u32, signature: Signature, band: u32) -> &Bucket {
         let mut bucket = self.bucket_at(signature, band, 0);
         while self.buckets[bucket].split_in_batch.is_some_and(|batch| batch <= version) {
@@ -89,24 +89,25 @@ impl Directory {
         &self.buckets[bucket]
     }
 
-    /// The batch that `agent` has handled last.
+    /// The last batch that `agent` has handled.
     fn version(&self, agent: AgentId) -> u32 {
         self.versions.get(agent.index()).copied().unwrap_or(self.batch)
     }
 
-    /// `agent` has handled a batch.
+    /// Records that `agent` has handled `batch`.
     pub(super) fn update(&mut self, agent: AgentId, batch: u32) {
         let version = &mut self.versions[agent.index()];
         *version = (*version).max(batch);
     }
 
-    /// Starts to track which batch each agent has handled.
+    /// Starts tracking each agent's index version.
     pub(super) fn track_versions(&mut self, agent_count: u32) {
         self.versions = vec![0; agent_count as usize];
     }
 
-    /// Moves every bucket to its new holders after a change of the overlay. New holders get the contents from the first
-    /// holder that stays; if none stays, they are lost. Returns how many bytes the former holders drop.
+    /// Moves every bucket to its new holders after the overlay changes. New holders get the contents from the first
+    /// remaining holder. If no holder remains, the contents are lost. Returns the number of bytes that former holders
+    /// drop.
     pub(super) fn move_buckets(&mut self, hand_overs: &mut Vec<HandOver>) -> u32 {
         let Directory { overlay, agents, holder_count, batch, change_count, .. } = self;
         let mut lost_bytes = 0;
@@ -123,7 +124,7 @@ impl Directory {
             bucket.holders_changed_in_batch = next_batch;
             let source = agents.iter().find(|agent| bucket.holders.has(**agent));
             let newcomers = agents.iter().filter(|agent| !bucket.holders.has(**agent));
-            // If there is no new holder, the order has changed.
+            // Without a new holder, the changed order counts as one change.
             *change_count += newcomers.clone().count().max(1) as u32;
             if let Some(from) = source {
                 hand_overs.extend(newcomers.map(|to| HandOver { bucket: index, from: *from, to: *to }));
@@ -133,8 +134,8 @@ impl Directory {
         lost_bytes
     }
 
-    /// Splits each bucket with a load above `load_max` in two, by one bit more, and resets all loads. The contents of a
-    /// split bucket are lost. Returns how many bytes that were.
+    /// Splits each bucket whose load exceeds `load_max` in two, using one more signature bit, and resets all loads. A
+    /// split bucket loses its contents. Returns the number of bytes dropped.
     pub(super) fn split_buckets(&mut self, load_max: u32) -> u32 {
         let mut lost_bytes = 0;
         for bucket in &mut self.buckets {
@@ -149,7 +150,7 @@ impl Directory {
         lost_bytes
     }
 
-    /// The bucket that is chosen by `depth` bits more than the band has. It is created at its first use.
+    /// Returns the bucket that the band's bits and `depth` further bits select, creating it on first use.
     fn bucket_at(&mut self, signature: Signature, band: u32, depth: u32) -> usize {
         let key = self.key(signature, band, depth);
         let Directory { overlay, buckets, table, holder_count, agents, .. } = self;
@@ -164,8 +165,8 @@ impl Directory {
 
     /// The key of a bucket in the overlay: a hash of its bits, its band and its depth.
     fn key(&self, signature: Signature, band: u32, depth: u32) -> u64 {
-        let turned = signature.bits().rotate_right(band * self.band_bits);
-        let bits = turned & (u64::MAX >> (Signature::BITS - self.band_bits - depth));
+        let rotated = signature.bits().rotate_right(band * self.band_bits);
+        let bits = rotated & (u64::MAX >> (Signature::BITS - self.band_bits - depth));
         mixed(bits, u64::from(band * Signature::BITS + depth)).min(u64::MAX - 1)
     }
 }

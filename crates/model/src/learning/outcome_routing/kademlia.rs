@@ -1,11 +1,12 @@
-//! Kademlia: its rules for who owns a key, and for the next hop to it.
+//! Key ownership and routing in Kademlia (Maymounkov and Mazières 2002), with recursive instead of iterative lookups.
 //!
-//! The distance of two node IDs is their XOR, read as a number; a key belongs to the agent closest to it. For
-//! each prefix of its own ID an agent knows some of those who share it up to the next bit and differ
-//! there: its contacts, a limited number drawn at random among them. It forwards a message to the contact
-//! closest to the key, of those who share more of the key than it does itself (Maymounkov and Mazières 2002, with
-//! recursive instead of iterative routing). Contacts are not stored: they are drawn again from the agent's ID and the
-//! length of the prefix whenever they are needed, and are the same each time as long as nobody joins or leaves there.
+//! The distance between two IDs is their XOR, and a key belongs to the closest agent. For each prefix of its own ID, an
+//! agent knows a limited random sample of the agents that share the prefix and differ in the next bit. These *contacts*
+//! are its k-bucket. An agent forwards a message to the contact closest to the key, among those that share a longer
+//! prefix with the key than it does.
+//!
+//! Contacts are not stored. They are redrawn on demand from the agent's ID and the prefix length, so they stay the same
+//! until an agent with that prefix joins or leaves.
 
 use std::ops::Range;
 
@@ -13,13 +14,14 @@ use ceiling_core::random::{choose, mixed};
 
 use super::node_ids::NodeIds;
 
-/// The `count` ranks closest to a key, the closest first.
+/// Fills `found` with the ranks of the `count` IDs closest to `key`, closest first.
 pub(super) fn closest(ids: &NodeIds, key: u64, count: usize, found: &mut Vec<u32>) {
     found.clear();
     gather(ids, key, 0..ids.count(), u64::BITS, count, found);
 }
 
-/// Of `ranks`, whose node IDs agree in all but the last `bit_count` bits.
+/// Appends `ranks` to `found`, closest to `key` first, until it has `count` entries. The IDs in `ranks` must agree in
+/// all but the last `bit_count` bits.
 fn gather(ids: &NodeIds, key: u64, ranks: Range<usize>, bit_count: u32, count: usize, found: &mut Vec<u32>) {
     if ranks.is_empty() || found.len() >= count {
         return;
@@ -36,8 +38,8 @@ fn gather(ids: &NodeIds, key: u64, ranks: Range<usize>, bit_count: u32, count: u
     gather(ids, key, far, bit_count - 1, count, found);
 }
 
-/// The contacts of `rank`, which does not own `key`, among whom it chooses where a message for it goes: those
-/// of the shortest prefix that differ from it where the key does.
+/// Fills `contacts` with the candidates for the next hop from `rank`, which must not own `key`. They come from the
+/// first non-empty k-bucket at a bit where the ID differs from the key, starting at the highest bit.
 pub(super) fn contacts_towards(
     ids: &NodeIds,
     rank: usize,
@@ -55,13 +57,12 @@ pub(super) fn contacts_towards(
         }
         difference ^= 1 << exponent;
     }
-    panic!("nobody is closer to the key: it is passed on by its owner");
+    panic!("the owner of a key must not forward a message for it");
 }
 
-/// At most `count_max` of those whose node IDs differ from `id` first in the bit of 2^`exponent`, all of
-/// them alike.
+/// Draws a uniform sample of at most `count_max` agents whose IDs first differ from `id` at bit `exponent`.
 fn draw_contacts(ids: &NodeIds, id: u64, exponent: u32, count_max: usize, contacts: &mut Vec<u32>) {
-    let all = sharing(ids, id, exponent);
+    let all = k_bucket_ranks(ids, id, exponent);
     if all.len() <= count_max {
         contacts.clear();
         contacts.extend(all.map(|rank| rank as u32));
@@ -71,12 +72,12 @@ fn draw_contacts(ids: &NodeIds, id: u64, exponent: u32, count_max: usize, contac
     contacts.iter_mut().for_each(|rank| *rank += all.start as u32);
 }
 
-/// The ranks whose node IDs differ from `id` first in the bit of 2^`exponent`.
-fn sharing(ids: &NodeIds, id: u64, exponent: u32) -> Range<usize> {
+/// The ranks of the IDs that first differ from `id` at bit `exponent`.
+fn k_bucket_ranks(ids: &NodeIds, id: u64, exponent: u32) -> Range<usize> {
     let bit = 1 << exponent;
     let least = (id ^ bit) & !(bit - 1);
     let greatest = least | (bit - 1);
-    let end = greatest.checked_add(1).map_or(ids.count(), |behind| ids.first_at(behind));
+    let end = greatest.checked_add(1).map_or(ids.count(), |next_id| ids.first_at(next_id));
     ids.first_at(least)..end
 }
 
@@ -97,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_belongs_to_those_closest_by_xor() {
+    fn a_key_belongs_to_the_closest_ids_by_xor() {
         let mut found = Vec::new();
         for agent_count in [1, 2, 3, 100] {
             let ids = NodeIds::new(7, agent_count);
@@ -113,36 +114,36 @@ mod tests {
     }
 
     #[test]
-    fn contacts_are_so_many_others_of_the_prefix() {
+    fn contacts_are_distinct_share_the_prefix_and_respect_the_limit() {
         let ids = NodeIds::new(5, 300);
         let mut contacts = Vec::new();
         for (rank, exponent) in (0..300).flat_map(|rank| (50..64).map(move |exponent| (rank, exponent))) {
             let id = ids.at(rank);
-            let is_meant = |other: &usize| (ids.at(*other) ^ id).checked_ilog2() == Some(exponent);
-            let meant_count = (0..300).filter(is_meant).count();
+            let is_candidate = |other: &usize| (ids.at(*other) ^ id).checked_ilog2() == Some(exponent);
+            let candidate_count = (0..300).filter(is_candidate).count();
             draw_contacts(&ids, id, exponent, 20, &mut contacts);
-            assert_eq!(contacts.len(), meant_count.min(20));
-            assert!(contacts.iter().all(|contact| is_meant(&(*contact as usize))));
+            assert_eq!(contacts.len(), candidate_count.min(20));
+            assert!(contacts.iter().all(|contact| is_candidate(&(*contact as usize))));
             contacts.sort_unstable();
-            assert!(contacts.windows(2).all(|pair| pair[0] < pair[1]), "each of them once");
+            assert!(contacts.windows(2).all(|pair| pair[0] < pair[1]), "contacts are distinct");
         }
     }
 
     #[test]
-    fn everybody_is_as_likely_a_contact() {
-        // 1,024 node IDs, of which 512 differ from another in the first bit.
+    fn every_agent_is_equally_likely_to_be_a_contact() {
+        // Of 1,024 IDs, about 512 differ from a given ID in the highest bit.
         let ids = NodeIds::new(9, 1_024);
         let (mut contacts, mut counts) = (Vec::new(), vec![0_u32; 1_024]);
         for rank in 0..1_024 {
             draw_contacts(&ids, ids.at(rank), 63, 20, &mut contacts);
             contacts.iter().for_each(|contact| counts[*contact as usize] += 1);
         }
-        // 20 on average; a binomial count beyond 45 would be five and a half deviations off.
+        // The mean is 20, and 45 is 5.5 standard deviations of the binomial distribution above it.
         assert!(counts.iter().all(|count| (3..45).contains(count)), "{counts:?}");
     }
 
     #[test]
-    fn every_message_arrives_and_comes_nearer_with_each_hop() {
+    fn every_hop_reduces_the_distance_until_the_message_arrives() {
         let ids = NodeIds::new(3, 200);
         let (mut contacts, mut owner) = (Vec::new(), Vec::new());
         for count_max in [1, 3, 20] {

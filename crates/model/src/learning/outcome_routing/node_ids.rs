@@ -1,8 +1,8 @@
-//! Node IDs: the 64-bit identifiers of the agents in the overlay, sorted.
+//! The sorted 64-bit IDs of the agents in the overlay.
 //!
-//! Every agent draws its ID from the run's seed and its own number, and a new one each time that it rejoins. Chord and
-//! Kademlia give the same agents the same IDs. Routing tables are not stored: an agent's contacts are looked up in this
-//! list when they are needed, so that a million agents need no tables of their own.
+//! An agent's ID is drawn from the run's seed and the agent's number, and redrawn whenever it rejoins. Chord and
+//! Kademlia use the same IDs. Contacts are looked up in this list on demand, which avoids storing a routing table for
+//! each of up to a million agents.
 
 use ceiling_core::random::{Address, Purpose, below};
 
@@ -15,9 +15,10 @@ pub(super) struct NodeIds {
     ids: Vec<u64>,
     /// The agent of each ID.
     agents: Vec<AgentId>,
-    /// By agent: the index of its ID.
+    /// For each agent, the index (*rank*) of its ID.
     ranks: Vec<u32>,
-    /// Keys are cut into as many equal ranges as there are IDs. By range: how many IDs lie before it.
+    /// Speeds up searches. The key space is divided into as many equal ranges as there are IDs, and each entry counts
+    /// the IDs before its range.
     starts: Vec<u32>,
 }
 
@@ -46,7 +47,6 @@ impl NodeIds {
         self.starts.resize(count, count as u32);
     }
 
-    /// How many there are.
     pub(super) fn count(&self) -> usize {
         self.ids.len()
     }
@@ -66,7 +66,7 @@ impl NodeIds {
         self.agents[rank]
     }
 
-    /// The rank of an agent: how many IDs are below its own.
+    /// The rank of an agent, which is the number of IDs below its own.
     pub(super) fn rank(&self, agent: AgentId) -> usize {
         self.ranks[agent.index()] as usize
     }
@@ -76,7 +76,7 @@ impl NodeIds {
         self.ids[self.rank(agent)]
     }
 
-    /// `agent` leaves and rejoins with another ID, for the `incarnation`-th time.
+    /// Gives `agent` a new ID, which is drawn at the index `incarnation`.
     pub(super) fn rejoin(&mut self, seed: u64, agent: AgentId, incarnation: u64) {
         let from = self.rank(agent);
         let old = self.ids.remove(from);
@@ -95,7 +95,7 @@ impl NodeIds {
         }
     }
 
-    /// The rank of the first ID that is not below a key; the number of IDs if all are below it.
+    /// The rank of the first ID at or above `key`, or the number of IDs if there is none.
     pub(super) fn first_at(&self, key: u64) -> usize {
         let start = self.starts[below(key, self.ids.len() as u64) as usize] as usize;
         start + self.ids[start..].iter().take_while(|id| **id < key).count()
@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_rejoins_has_another_id_and_all_others_keep_theirs() {
+    fn rejoining_changes_only_the_id_of_that_agent() {
         let mut ids = NodeIds::new(3, 50);
         let before: Vec<u64> = (0..50).map(|agent| ids.of(AgentId(agent))).collect();
         ids.rejoin(3, AgentId(17), 1);

@@ -1,21 +1,21 @@
-//! Overlay: who holds a key, and the next hop to it, over Chord or Kademlia.
+//! Finds the holders of a key and the next hop toward it, using Chord or Kademlia.
 
 use ceiling_core::random::below;
 
 use super::holders::Holders;
 use super::node_ids::NodeIds;
 use super::parameters::Dht;
-use super::{kademlia, ring};
+use super::{chord, kademlia};
 use crate::swarm::AgentId;
 
-/// The agents as a distributed hash table.
+/// The distributed hash table (DHT) that the agents form.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Overlay {
     pub(super) ids: NodeIds,
     dht: Dht,
-    /// Contacts for each prefix (Kademlia).
+    /// The number of contacts per prefix. Used only by Kademlia.
     contact_count_max: usize,
-    /// The candidates of the present choice, as ranks.
+    /// Reusable buffer for the ranks of candidate agents.
     ranks: Vec<u32>,
 }
 
@@ -24,10 +24,10 @@ impl Overlay {
         Overlay { ids, dht, contact_count_max, ranks: Vec::new() }
     }
 
-    /// The agent that a key belongs to.
+    /// The agent that owns `key`.
     pub(super) fn owner(&mut self, key: u64) -> AgentId {
         let rank = match self.dht {
-            Dht::Chord => ring::owner(&self.ids, key),
+            Dht::Chord => chord::owner(&self.ids, key),
             Dht::Kademlia => {
                 kademlia::closest(&self.ids, key, 1, &mut self.ranks);
                 self.ranks[0] as usize
@@ -36,14 +36,14 @@ impl Overlay {
         self.ids.agent(rank)
     }
 
-    /// The owner of a key and those who come after it, `count` in all if there are so many: its successors
-    /// on a ring, the next closest by XOR.
+    /// Fills `holders` with up to `count` agents: the owner of `key`, then its successors (Chord) or the next closest
+    /// agents (Kademlia).
     pub(super) fn holders(&mut self, key: u64, count: usize, holders: &mut Vec<AgentId>) {
         holders.clear();
         let Overlay { ids, ranks, .. } = self;
         match self.dht {
             Dht::Chord => {
-                let owner = ring::owner(ids, key);
+                let owner = chord::owner(ids, key);
                 let following = (owner..ids.count()).chain(0..owner).take(count);
                 holders.extend(following.map(|rank| ids.agent(rank)));
             }
@@ -54,12 +54,12 @@ impl Overlay {
         }
     }
 
-    /// The next hop of a message for the owner of `key` from `at`, which does not own it.
+    /// The next hop from `at` toward the owner of `key`. `at` must not be the owner.
     pub(super) fn next_hop(&mut self, at: AgentId, key: u64) -> AgentId {
         let Overlay { ids, ranks, .. } = self;
         let from = ids.rank(at);
         let rank = match self.dht {
-            Dht::Chord => ring::next_hop(ids, from, key),
+            Dht::Chord => chord::next_hop(ids, from, key),
             Dht::Kademlia => {
                 kademlia::contacts_towards(ids, from, key, self.contact_count_max, ranks);
                 kademlia::closest_of(ids, key, ranks) as usize
@@ -68,9 +68,9 @@ impl Overlay {
         ids.agent(rank)
     }
 
-    /// The next hop of a message that any of the `holders` of `key` can answer, from `at`, which is none of them. With
-    /// Chord the owner's predecessor knows them all, since they are its own successors; with Kademlia an agent knows
-    /// those of them who are among its contacts there. `draw` chooses among the known ones.
+    /// The next hop from `at`, which is not a holder, toward any of the `holders` of `key`. With Chord, the owner's
+    /// predecessor knows all holders, because they are its successors. With Kademlia, an agent knows the holders that
+    /// are among its contacts. `draw` chooses among the known holders.
     pub(super) fn hop_to_any(&mut self, at: AgentId, key: u64, holders: &Holders, draw: u64) -> AgentId {
         let next = self.next_hop(at, key);
         match self.dht {
@@ -87,8 +87,9 @@ impl Overlay {
         }
     }
 
-    /// The key whose owner `agent` looks up as it joins, for each `exponent`: half of the way around the ring, a quarter…
-    /// (its fingers), or a key that shares no bit with its ID, one bit… (its contacts).
+    /// The key that a joining `agent` looks up for `exponent` 0, 1, and so on. With Chord, the keys are a half, a
+    /// quarter, and so on of the way around the ring. With Kademlia, they share a prefix of `exponent` bits with the
+    /// agent's ID.
     pub(super) fn contact_key(&self, agent: AgentId, exponent: u32) -> u64 {
         let (id, offset) = (self.ids.of(agent), 1 << (63 - exponent));
         match self.dht {
@@ -97,7 +98,7 @@ impl Overlay {
         }
     }
 
-    /// How many contacts the answer to such a look-up brings beside the owner.
+    /// The number of contacts, in addition to the owner, in the reply to a joining agent's lookup.
     pub(super) fn contacts_per_answer(&self) -> usize {
         match self.dht {
             Dht::Chord => 0,

@@ -1,4 +1,4 @@
-//! Parameters: outcome routing as a scenario writes it.
+//! The scenario keys of outcome routing.
 
 use std::num::NonZeroU32;
 
@@ -10,105 +10,109 @@ use serde::{Deserialize, Serialize};
 
 use crate::learning::Delivery;
 
-/// Outcome routing as a scenario writes it.
+/// Configuration of outcome routing. Problem signatures map to buckets, and each bucket is owned by an agent (its
+/// rendezvous agent) that stores outcomes and subscriptions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct OutcomeRoutingParameters {
-    /// How a message finds its rendezvous agent: from agent to agent (`dht`) or at once (`index`).
+    /// How a message reaches a bucket's owner: hop by hop through a distributed hash table (`dht`), or directly
+    /// (`index`). Default: `dht`.
     pub route: Route,
-    /// Who owns which bucket, and over whom a message gets there: a ring (`chord`) or distances by XOR
-    /// (`kademlia`). With `route = "index"` only the owners depend on it.
+    /// The protocol that assigns buckets to agents and routes messages: `chord` or `kademlia`. With `route = "index"`,
+    /// it affects only the assignment. Default: `chord`.
     pub dht: Dht,
-    /// Others that an agent knows for each prefix of its place, drawn among all who share it: k of Kademlia,
-    /// and of no other. 20: Maymounkov and Mazières 2002.
+    /// Kademlia's k: the number of random contacts that an agent knows for each prefix of its ID. Ignored with `chord`.
+    /// Default: 20 (Maymounkov and Mazières 2002).
     pub prefix_contacts: NonZeroU32,
-    /// Agents that hold each bucket: its owner and those who come after it, which get a copy of every packet
-    /// and answer pulls. 1: nobody but the owner. Assumed.
+    /// Number of agents that store each bucket, including its owner. Each gets a copy of every packet and answers
+    /// pulls. Default: 1 (assumed).
     pub holders: NonZeroU32,
-    /// Whether outcomes are told to subscribers (`push`), asked for (`pull`), or `both`.
+    /// Whether outcomes are sent to subscribers (`push`), requested on demand (`pull`), or `both`. Default: `both`.
     pub mode: Mode,
-    /// How a signature is cut: bands × bits of each. Assumed; sweep it.
+    /// How the 64-bit signature is split, as bands × bits per band. Two problems share a bucket if they agree in one
+    /// band. Default: `8x8` (assumed; consider sweeping it).
     pub bands: Bands,
-    /// Subscribers that a new packet is pushed to, in each bucket. Assumed.
+    /// Maximum number of subscribers per bucket to which a new packet is pushed. Default: 8 (assumed).
     pub fanout: u32,
-    /// Packets that a bucket holds, first in, first out. Assumed.
+    /// Maximum number of packets per bucket. The oldest is evicted first. Default: 64 (assumed).
     pub bucket_packets: u32,
-    /// Subscriptions that a bucket holds. Assumed.
+    /// Maximum number of subscriptions per bucket. Default: 256 (assumed).
     pub bucket_subscribers: u32,
-    /// How long a subscription lasts unless it is renewed. Interests are renewed in time. Assumed.
+    /// Time after which a subscription expires. Agents renew the subscriptions for their clients' interests before they
+    /// expire. Default: 10 min (assumed).
     pub lease: SimDuration,
-    /// What becomes of a packet or a subscription that the wire loses.
+    /// Whether lost packets and subscriptions are resent: `at_most_once` or `repeated`. Default: `at_most_once`.
     pub delivery: Delivery,
-    /// CPU of a rendezvous agent to search its bucket for a pull. Assumed: none; a bucket is small.
+    /// CPU time for a holder to search its bucket for a pull. Default: 0 s (assumed, because buckets are small).
     pub look_up: Distribution<SimDuration>,
-    /// Length of a pull, of a subscription, and of what an answer has beside its packets. Assumed.
+    /// Size of a pull, of a subscription, and of an answer without its packets. Default: 64 B (assumed).
     pub request_bytes: Bytes,
-    /// Rate at which each agent leaves and comes back at another place of the overlay. Left out: never.
+    /// Rate at which each agent leaves the overlay and rejoins with a new ID. Default: no churn.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub churn: Option<Rate>,
-    /// How long changes of the index are collected before they are sent to all agents. Assumed.
+    /// Interval at which changes to the index are sent to all agents as one batch. Default: 10 s (assumed).
     pub index_interval: SimDuration,
-    /// Agents that each agent passes a batch of changes on to. Assumed.
+    /// Number of agents to which each agent forwards a batch of index changes. Default: 8 (assumed).
     pub index_fanout: NonZeroU32,
-    /// Length of one change. Assumed: a key and an agent.
+    /// Size of one index entry. Default: 16 B (assumed to hold a key and an agent ID).
     pub index_entry_bytes: Bytes,
-    /// Whether hot buckets are split by one bit more, into two that may have other owners: then problems that
-    /// differ there no longer meet. Needs `route = "index"`, by which every agent is told. Off: a hot bucket
-    /// stays with one rendezvous agent, and that shows.
+    /// Splits a hot bucket in two by one more signature bit. The halves can have different owners, and problems that
+    /// differ in that bit no longer share the bucket. Requires `route = "index"`, which announces splits. Default:
+    /// false, so a hot bucket can overload its owner.
     pub split: bool,
-    /// Packets and pulls within an `index_interval` above which a bucket is split, if `split` is on. Assumed.
+    /// Threshold for `split`, in packets and pulls per bucket and `index_interval`. Default: 500 (assumed).
     pub split_above: NonZeroU32,
 }
 
-/// How a message finds its rendezvous agent.
+/// How a message reaches a bucket's owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Route {
-    /// From agent to agent, by what each of them knows of others.
+    /// Hop by hop, through a distributed hash table.
     Dht,
-    /// At once, by an index that every agent has.
+    /// Directly, using an index that every agent has a copy of.
     Index,
 }
 
-/// Who owns which key, and whom an agent knows of others.
+/// The distributed hash table (DHT) protocol, which assigns keys to agents and routes messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Dht {
-    /// The first agent behind the key on a ring; from finger to finger.
+    /// A key belongs to the next agent on a ring. Messages are routed by finger tables.
     #[default]
     Chord,
-    /// The agent closest to the key by XOR; from contact to contact.
+    /// A key belongs to the closest agent by XOR distance. Messages are routed by k-buckets.
     Kademlia,
 }
 
-/// Who sets out with what.
+/// How outcomes reach the agents that need them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Mode {
     /// New packets are sent to subscribers.
     Push,
-    /// Agents ask before they decide, unless they know the identical problem.
+    /// An agent requests outcomes before it runs a step, unless it already knows the identical problem.
     Pull,
-    /// Both.
+    /// Both push and pull.
     Both,
 }
 
-/// How a signature is cut.
+/// How the 64-bit signature is split into bands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Bands {
-    /// One of 64 bits: identical signatures only.
+    /// 1 band of 64 bits, which matches only identical signatures.
     #[serde(rename = "1x64")]
     One,
-    /// 2 of 32 bits.
+    /// 2 bands of 32 bits.
     #[serde(rename = "2x32")]
     Two,
-    /// 4 of 16 bits.
+    /// 4 bands of 16 bits.
     #[serde(rename = "4x16")]
     Four,
-    /// 8 of 8 bits.
+    /// 8 bands of 8 bits.
     #[serde(rename = "8x8")]
     Eight,
-    /// 16 of 4 bits.
+    /// 16 bands of 4 bits.
     #[serde(rename = "16x4")]
     Sixteen,
 }
@@ -140,7 +144,7 @@ impl Default for OutcomeRoutingParameters {
 }
 
 impl Bands {
-    /// How many bands there are.
+    /// Returns the number of bands.
     pub fn count(self) -> u32 {
         match self {
             Bands::One => 1,

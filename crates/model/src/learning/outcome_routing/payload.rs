@@ -1,31 +1,31 @@
-//! Payload: what a routed message carries, and the tag by which it refers to it.
+//! The payloads of routed messages, and the message tags that refer to them.
 
 use ceiling_outcome::Signature;
 
 use crate::swarm::{AgentId, Packet, Tag};
 
-/// An outcome that is published, or an interest that is subscribed.
+/// A published outcome or a subscription.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Payload {
-    /// The problem that it is about.
+    /// The signature of the problem.
     pub(super) signature: Signature,
-    /// Who publishes or subscribes.
+    /// The publisher or subscriber.
     pub(super) agent: AgentId,
-    /// The outcome; `None` for an interest.
+    /// The outcome, or `None` for a subscription.
     pub(super) packet: Option<Packet>,
 }
 
 const BAND_BITS: u32 = 6;
-/// Set in messages from one holder of a bucket to another. Bands take the bits below it.
+/// The tag bit that marks a message between holders of a bucket. The lower bits hold the band.
 const AMONG_HOLDERS: u32 = 1 << (BAND_BITS - 1);
 
-/// A tag with the index of a payload and a band.
+/// Packs a payload index and a band into a tag.
 pub(super) fn tag(payload: u32, band: u32) -> Tag {
-    assert!(payload < 1 << (32 - BAND_BITS), "67 million payloads are on their way at the same time");
+    assert!(payload < 1 << (32 - BAND_BITS), "more than 67 million payloads are in flight");
     Tag((payload << BAND_BITS) | band)
 }
 
-/// The same tag, marked for a message from one holder of the bucket to another.
+/// Marks `tag` as belonging to a message between holders of a bucket.
 pub(super) fn among_holders(tag: Tag) -> Tag {
     Tag(tag.0 | AMONG_HOLDERS)
 }
@@ -35,7 +35,7 @@ pub(super) fn is_among_holders(tag: Tag) -> bool {
     tag.0 & AMONG_HOLDERS != 0
 }
 
-/// The index of the payload, and the band.
+/// Unpacks a tag into its payload index and band.
 pub(super) fn payload_and_band(tag: Tag) -> (u32, u32) {
     (tag.0 >> BAND_BITS, tag.0 & (AMONG_HOLDERS - 1))
 }

@@ -1,4 +1,4 @@
-//! Publishing: how outcomes and subscriptions reach rendezvous agents, and outcomes their subscribers.
+//! Routes outcomes and subscriptions to bucket owners, and pushes outcomes to subscribers.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_outcome::{Absorbed, Outcome, Policy, Signature};
@@ -9,12 +9,12 @@ use super::{OutcomeRouting, PUBLISH, PUSH, SUBSCRIBE, agent_at};
 use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
 
 impl OutcomeRouting {
-    /// `agent` publishes an outcome to the owners of its buckets.
+    /// Publishes an outcome of `agent` to the owners of its buckets.
     pub(super) fn publish<P: Ports>(&mut self, agent: AgentId, packet: Packet, fabric: &mut Fabric<P>) {
         self.send_to_owners(agent, packet.problem().signature, Some(packet), fabric);
     }
 
-    /// `agent` subscribes to problems like `signature`.
+    /// Subscribes `agent` to problems similar to `signature`.
     pub(super) fn subscribe<P: Ports>(
         &mut self,
         agent: AgentId,
@@ -24,8 +24,8 @@ impl OutcomeRouting {
         self.send_to_owners(agent, signature, None, fabric);
     }
 
-    /// Queues the job that sends an outcome or a subscription to the owners of all bands' buckets. `agent` sends no
-    /// message where it is the owner itself.
+    /// Queues the job that sends an outcome or a subscription to the bucket owner of each band. No message is needed
+    /// for buckets that `agent` owns.
     fn send_to_owners<P: Ports>(
         &mut self,
         agent: AgentId,
@@ -47,7 +47,7 @@ impl OutcomeRouting {
         }
     }
 
-    /// That job has ended: the messages to all bands leave.
+    /// Sends one message per band when the job from [`Self::send_to_owners`] ends.
     pub(super) fn send_to_all_bands<P: Ports>(
         &mut self,
         agent: AgentId,
@@ -69,7 +69,7 @@ impl OutcomeRouting {
         self.payloads.release(payload);
     }
 
-    /// The owner publishes or subscribes itself: only copies and pushes are sent.
+    /// Handles a publish or subscription by the bucket's own owner, which only needs to send replicas and pushes.
     fn deliver_locally<P: Ports>(&mut self, agent: AgentId, message: Message, fabric: &mut Fabric<P>) {
         let (payload, band) = payload_and_band(message.tag);
         let bucket = self.directory.bucket(self.payloads.get(payload).signature, band);
@@ -90,8 +90,8 @@ impl OutcomeRouting {
         self.payloads.release(payload);
     }
 
-    /// CPU to send what follows from a publish: copies and pushes at the owner, else the message to its next hop.
-    /// Nothing follows from a copy.
+    /// CPU time for the messages that a publish causes: replicas and pushes at the owner, or one forward at any other
+    /// hop. A replica causes none.
     pub(super) fn publish_demand<P: Ports>(
         &mut self,
         message: &Message,
@@ -106,14 +106,14 @@ impl OutcomeRouting {
         }
         let packet = self.payloads.get(payload_and_band(message.tag).0).packet;
         self.directory.buckets[bucket].prefetch(agent_at(message));
-        let push_count = self.push_count(bucket, &packet.expect("an outcome is published"), fabric);
+        let push_count = self.push_count(bucket, &packet.expect("a publish message has a packet"), fabric);
         Self::sending(message.bytes, push_count + self.copy_count(bucket), fabric)
     }
 
-    /// How many messages the owner of a bucket sends to push a packet.
+    /// The number of push messages that a bucket's owner sends for `packet`.
     fn push_count<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> usize {
         let Bucket { subscriptions, holders, .. } = &self.directory.buckets[bucket];
-        // It matters who is chosen only if the owner may be.
+        // Counting is enough unless the owner, which needs no message, could be among the receivers.
         if !subscriptions.has(holders.owner) {
             return subscriptions.count(
                 packet,
@@ -155,7 +155,7 @@ impl OutcomeRouting {
         if let Some(next) = next {
             return self.forward(message, next, fabric);
         }
-        // Only what came over the overlay counts as routed, not what another holder has forwarded.
+        // A subscription that another holder forwarded does not count as a routed message.
         if !is_among_holders(message.tag) {
             fabric.note_routed(message.hop_count + 1);
         }
@@ -164,12 +164,12 @@ impl OutcomeRouting {
 
     pub(super) fn on_push_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let (payload, _) = payload_and_band(message.tag);
-        let packet = self.payloads.get(payload).packet.expect("an outcome is pushed");
+        let packet = self.payloads.get(payload).packet.expect("a push message has a packet");
         fabric.learn(agent_at(&message), &packet);
         self.payloads.release(payload);
     }
 
-    /// Stores an outcome at a holder of a bucket. Returns it unless it was there already.
+    /// Stores an outcome at a holder of a bucket. Returns the packet, or `None` if it is a duplicate.
     pub(super) fn store_at<P: Ports>(
         &mut self,
         bucket: usize,
@@ -178,8 +178,8 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) -> Option<Packet> {
         let packet = self.payloads.get(payload_and_band(message.tag).0).packet?;
-        let law = fabric.knowledge_law()?;
-        let policy = Policy { capacity: self.parameters.bucket_packets as usize, ..law.policy };
+        let knowledge = fabric.knowledge_law()?;
+        let policy = Policy { capacity: self.parameters.bucket_packets as usize, ..knowledge.policy };
         let bucket = &mut self.directory.buckets[bucket];
         if !is_among_holders(message.tag) {
             bucket.load += 1;
@@ -202,12 +202,12 @@ impl OutcomeRouting {
 
     fn subscribe_at<P: Ports>(&mut self, bucket: usize, message: Message, fabric: &mut Fabric<P>) {
         let (payload, _) = payload_and_band(message.tag);
-        let known = *self.payloads.get(payload);
-        self.add_subscription(bucket, known.agent, known.signature, fabric);
+        let subscription = *self.payloads.get(payload);
+        self.add_subscription(bucket, subscription.agent, subscription.signature, fabric);
         self.payloads.release(payload);
     }
 
-    /// Adds a subscription to a bucket, if outcomes are pushed at all.
+    /// Adds a subscription to a bucket, unless `mode` is `pull`.
     pub(super) fn add_subscription<P: Ports>(
         &mut self,
         bucket: usize,
@@ -222,8 +222,8 @@ impl OutcomeRouting {
         }
     }
 
-    /// Chooses the subscribers to which a bucket's owner pushes a packet. Returns whether the owner is one of them: it
-    /// needs no message.
+    /// Chooses the subscribers to which a bucket's owner pushes `packet`. Returns whether the owner itself was chosen,
+    /// in which case it is omitted from `receivers`.
     fn choose_receivers<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> bool {
         self.receivers.agents.clear();
         if !self.pushes() {

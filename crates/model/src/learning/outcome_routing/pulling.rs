@@ -1,4 +1,4 @@
-//! Pulling: before it decides, an agent asks a holder of each band's bucket.
+//! Pulls: before running a step, an agent queries one holder of each band's bucket.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
@@ -29,15 +29,15 @@ impl OutcomeRouting {
         Readiness::Asking
     }
 
-    /// That job has ended: the pulls leave.
+    /// Sends the pulls when the job from [`Self::begin_pull`] ends.
     pub(super) fn on_pulls_sent<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         if !self.send_pulls(agent, task, fabric) {
             fabric.queue_decision(task);
         }
     }
 
-    /// Sends the pulls, and searches the buckets that the agent holds itself. Returns whether there is an answer to wait
-    /// for.
+    /// Sends the pulls, and searches the buckets that the agent holds itself. Returns whether the agent must wait for
+    /// an answer.
     fn send_pulls<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) -> bool {
         let Problem { signature, .. } = fabric.task(task).work.problem;
         let key = fabric.task(task).work.key;
@@ -67,7 +67,7 @@ impl OutcomeRouting {
         self.take_answer(answer, task, fabric);
     }
 
-    /// CPU to search the bucket and send what is found, or to forward the pull.
+    /// CPU time to search the bucket and send the answer, or to forward the pull.
     pub(super) fn pull_demand<P: Ports>(&mut self, message: &Message, fabric: &mut Fabric<P>) -> SimDuration {
         let (bucket, next) = self.route_of(message, fabric);
         if next.is_some() {
@@ -78,8 +78,8 @@ impl OutcomeRouting {
             Stream::BUCKET_LOOK_UP.draw_at(fabric.task(fabric.asker(message.task)).work.key, message.tag.0);
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {
             true => 0,
-            // By the contents as the search begins. They may change before the answer is sent, when agents join and
-            // leave or buckets split; that is not charged.
+            // The size is based on the bucket's contents when the search starts. Changes before the answer is sent
+            // (from churn or splits) do not affect the cost.
             false => self.answer_bytes(bucket, agent_at(message), fabric.asker(message.task), fabric),
         };
         let forwarded_count = usize::from(self.forwards_subscription(bucket, agent_at(message)));
@@ -111,7 +111,7 @@ impl OutcomeRouting {
         }
         fabric.note_routed(message.hop_count + 1);
         let task = fabric.asker(message.task);
-        let agent = fabric.task(task).agent().expect("a task is asked about by its agent");
+        let agent = fabric.task(task).agent().expect("a task that pulls has an agent");
         let holder = agent_at(&message);
         let answer = self.answer(bucket, holder, task, fabric);
         let Problem { signature, .. } = fabric.task(task).work.problem;
@@ -132,14 +132,18 @@ impl OutcomeRouting {
 
     pub(super) fn on_answer_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let task = fabric.asker(message.task);
-        debug_assert_eq!(fabric.task(task).agent(), Some(agent_at(&message)), "an answer reaches its asker");
+        debug_assert_eq!(
+            fabric.task(task).agent(),
+            Some(agent_at(&message)),
+            "an answer is sent to the agent that pulled"
+        );
         self.take_answer(message.tag.get(), task, fabric);
         if fabric.join(message.task) {
             fabric.queue_decision(task);
         }
     }
 
-    /// The answer of a holder of a bucket to a pull, which counts as load.
+    /// Answers a pull at `holder`, and adds it to the bucket's load.
     fn answer<P: Ports>(
         &mut self,
         bucket: usize,
@@ -151,7 +155,7 @@ impl OutcomeRouting {
         self.rank(bucket, holder, task, fabric)
     }
 
-    /// The best outcomes for `task` at a holder of a bucket; `None` if there are none.
+    /// Ranks the outcomes at `holder` for `task`. Returns the index of the answer, or `None` if nothing matches.
     fn rank<P: Ports>(
         &mut self,
         bucket: usize,

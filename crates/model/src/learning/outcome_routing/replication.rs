@@ -1,10 +1,12 @@
-//! Replication: several agents hold each bucket, so that they share its load, and it survives a change of its owner.
+//! Replicates each bucket on several agents, to spread its load and to survive a change of owner.
 //!
-//! A packet reaches the owner of its bucket, which copies it to the other holders; a pull is answered by the first
-//! holder that it reaches. An agent that forwards a pull draws one of the holders that it knows. Only the owner has the
-//! subscriptions: another holder that answers a pull forwards the subscription that comes with it, if outcomes are
-//! pushed at all. A new holder of a bucket gets its packets, one by one, from the first holder that stays; a
-//! subscription that is lost with the owner is renewed with its lease.
+//! A packet goes to the bucket's owner, which copies it to the other holders. A pull is answered by the first holder
+//! that it reaches, and an agent that forwards a pull picks a random holder among those it knows. Only the owner stores
+//! subscriptions, so a replica that answers a pull forwards the implied subscription to the owner (unless `mode` is
+//! `pull`).
+//!
+//! A new holder receives the bucket's packets, one message each, from the first remaining holder. Subscriptions that
+//! are lost with the owner are restored at their next renewal.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
@@ -16,7 +18,7 @@ use super::{OutcomeRouting, PUBLISH, Route, SUBSCRIBE, agent_at};
 use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
 
 impl OutcomeRouting {
-    /// How many copies of each packet the owner of a bucket sends.
+    /// The number of copies of each packet that a bucket's owner sends.
     pub(super) fn copy_count(&self, bucket: usize) -> usize {
         match self.parameters.bucket_packets {
             0 => 0,
@@ -24,7 +26,7 @@ impl OutcomeRouting {
         }
     }
 
-    /// The owner of a bucket has handled a packet: the copies are sent as part of that job.
+    /// Sends the copies of a packet that the owner has just handled. That job included the CPU time for sending.
     pub(super) fn send_copies_with_job<P: Ports>(
         &mut self,
         bucket: usize,
@@ -32,13 +34,13 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) {
         let owner = agent_at(&message);
-        for place in 0..self.copy_count(bucket) {
-            let copy = self.copy_to(bucket, place, owner, message);
+        for index in 0..self.copy_count(bucket) {
+            let copy = self.copy_to(bucket, index, owner, message);
             fabric.reply(copy);
         }
     }
 
-    /// The owner of a bucket publishes an outcome itself: sending each copy is a job of its own.
+    /// Sends the copies of a packet that the owner published itself, each in a separate job.
     pub(super) fn send_copies<P: Ports>(
         &mut self,
         bucket: usize,
@@ -46,14 +48,14 @@ impl OutcomeRouting {
         message: Message,
         fabric: &mut Fabric<P>,
     ) {
-        for place in 0..self.copy_count(bucket) {
-            let copy = self.copy_to(bucket, place, owner, message);
+        for index in 0..self.copy_count(bucket) {
+            let copy = self.copy_to(bucket, index, owner, message);
             fabric.send(copy, SimDuration::ZERO);
         }
     }
 
-    fn copy_to(&mut self, bucket: usize, place: usize, owner: AgentId, message: Message) -> Message {
-        let other = self.directory.buckets[bucket].holders.others[place];
+    fn copy_to(&mut self, bucket: usize, index: usize, owner: AgentId, message: Message) -> Message {
+        let other = self.directory.buckets[bucket].holders.others[index];
         self.payloads.add_references(payload_and_band(message.tag).0, 1);
         let copy = self.message(owner, other, message.bytes, PUBLISH);
         Message { tag: among_holders(message.tag), is_expendable: self.is_at_most_once(), ..copy }
@@ -67,7 +69,8 @@ impl OutcomeRouting {
         self.payloads.release(payload);
     }
 
-    /// The first hop of a pull for a signature's bucket, by the task with `key`; `None` if `from` holds the bucket.
+    /// The first hop of a pull for a signature's bucket, or `None` if `from` holds the bucket. `key` is the task's
+    /// random key.
     pub(super) fn first_pull_hop(
         &mut self,
         from: AgentId,
@@ -88,13 +91,13 @@ impl OutcomeRouting {
             Route::Index => {
                 let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
                 let known = self.directory.holder_known_to(from, signature, band, draw);
-                // Its index may be outdated and name itself; but it knows that it holds the bucket no longer.
+                // A stale index may name the sender itself, which knows that it is no longer a holder.
                 Some(if known == from { self.directory.buckets[bucket].holders.owner } else { known })
             }
         }
     }
 
-    /// The next hop of a pull by the task with `key` from `at`, which does not hold the bucket.
+    /// The next hop of a pull from `at`, which does not hold the bucket. `key` is the task's random key.
     pub(super) fn pull_hop(&mut self, at: AgentId, bucket: usize, band: u32, key: u64) -> AgentId {
         let bucket = &self.directory.buckets[bucket];
         if bucket.holders.others.is_empty() || self.parameters.route == Route::Index {
@@ -104,12 +107,12 @@ impl OutcomeRouting {
         self.directory.overlay.hop_to_any(at, bucket.key, &bucket.holders, draw)
     }
 
-    /// Whether a holder that answers a pull has to forward the asker's subscription to the owner.
+    /// Whether `holder` must forward a pulling agent's subscription to the owner.
     pub(super) fn forwards_subscription(&self, bucket: usize, holder: AgentId) -> bool {
         self.pushes() && self.directory.buckets[bucket].holders.owner != holder
     }
 
-    /// Subscribes an agent that pulls from `holder`. Returns the message to the owner that this takes, if any.
+    /// Subscribes an agent that pulls from `holder`. Returns the message to send to the owner, if one is needed.
     pub(super) fn subscribe_asker<P: Ports>(
         &mut self,
         bucket: usize,

@@ -1,4 +1,4 @@
-//! Subscriptions: who is interested in the problems of a bucket, and to whom of them a packet is pushed.
+//! The subscriptions of a bucket, and the choice of subscribers to push a packet to.
 
 use ceiling_core::kernel::{SimTime, prefetch_whole};
 use ceiling_core::random::mixed;
@@ -7,8 +7,8 @@ use multiversion::multiversion;
 
 use crate::swarm::{AgentId, Packet};
 
-/// One entry for each interest of each subscriber, in no particular order. Each field is a vector, since most searches read
-/// only one of them.
+/// One entry per subscriber and signature, in no particular order. The fields are separate vectors, because most
+/// searches read only one of them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Subscriptions {
     agents: Vec<AgentId>,
@@ -16,19 +16,19 @@ pub(super) struct Subscriptions {
     expire_at: Vec<SimTime>,
 }
 
-/// The agents to which a packet is pushed, with the buffers for choosing them.
+/// The agents to which a packet is pushed, and reusable buffers for choosing them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Receivers {
-    /// The most similar first.
+    /// The chosen agents, most similar first.
     pub(super) agents: Vec<AgentId>,
     distances: Vec<u8>,
-    /// The subscribers at one distance, each with a draw that orders them.
+    /// The subscribers at one distance, each with a random draw that breaks the tie.
     tied: Vec<(u64, AgentId)>,
 }
 
 impl Subscriptions {
-    /// Subscribes `agent` to problems like `signature` until `expires_at`. If there are too many subscriptions, the one
-    /// renewed longest ago is dropped.
+    /// Subscribes `agent` to problems similar to `signature` until `expires_at`. If there are already `count_max`
+    /// subscriptions, replaces the one that expires first.
     pub(super) fn add(
         &mut self,
         agent: AgentId,
@@ -38,27 +38,27 @@ impl Subscriptions {
     ) {
         let mut all = self.agents.iter().zip(&self.signatures);
         if self.has(agent)
-            && let Some(place) = all.position(|known| known == (&agent, &signature))
+            && let Some(index) = all.position(|known| known == (&agent, &signature))
         {
-            self.expire_at[place] = expires_at;
+            self.expire_at[index] = expires_at;
         } else if self.agents.len() < count_max {
             self.agents.push(agent);
             self.signatures.push(signature);
             self.expire_at.push(expires_at);
-        } else if let Some(place) = earliest(&self.expire_at) {
-            (self.agents[place], self.signatures[place], self.expire_at[place]) =
+        } else if let Some(index) = earliest(&self.expire_at) {
+            (self.agents[index], self.signatures[index], self.expire_at[index]) =
                 (agent, signature, expires_at);
         }
     }
 
-    /// Whether `agent` has a subscription, though perhaps an expired one.
+    /// Whether `agent` has a subscription, even an expired one.
     pub(super) fn has(&self, agent: AgentId) -> bool {
-        // Without a branch, so that the compiler compares several at once.
-        self.agents.iter().fold(false, |is_there, known| is_there | (*known == agent))
+        // Branch-free, so that the compiler can vectorize the loop.
+        self.agents.iter().fold(false, |is_found, known| is_found | (*known == agent))
     }
 
-    /// Chooses the at most `fanout` subscribers most similar to a packet, its originator left out. Ties are broken by a draw
-    /// from the bucket's `key`, so that buckets do not all choose the same few.
+    /// Chooses up to `fanout` subscribers that are most similar to `packet`, excluding its originator. Ties are broken
+    /// by a draw from the bucket's `key`, so that different buckets choose different subscribers.
     pub(super) fn choose(
         &self,
         packet: &Packet,
@@ -74,7 +74,7 @@ impl Subscriptions {
         let nearest = distances.iter().copied().min().unwrap_or(u8::MAX);
         for distance in nearest..=distances.iter().copied().max().unwrap_or(0) {
             let agents = memchr::memchr_iter(distance, distances)
-                .filter_map(|place| self.eligible(place, packet, now));
+                .filter_map(|index| self.eligible(index, packet, now));
             tied.clear();
             tied.extend(agents.map(|agent| (mixed(packet.number() ^ key, agent.0.into()), agent)));
             tied.sort_unstable_by_key(|(draw, _)| *draw);
@@ -84,7 +84,7 @@ impl Subscriptions {
         }
     }
 
-    /// How many subscribers would be chosen. It is much quicker than choosing them; `buffer` is overwritten.
+    /// Counts the subscribers that [`Self::choose`] would return, much faster. Overwrites `buffer`.
     pub(super) fn count(
         &self,
         packet: &Packet,
@@ -93,11 +93,11 @@ impl Subscriptions {
         buffer: &mut Vec<AgentId>,
     ) -> usize {
         buffer.clear();
-        fill(buffer, (0..self.agents.len()).filter_map(|place| self.eligible(place, packet, now)), fanout);
+        fill(buffer, (0..self.agents.len()).filter_map(|index| self.eligible(index, packet, now)), fanout);
         buffer.len()
     }
 
-    /// Hints that they will be searched soon.
+    /// Prefetches the subscriptions into the CPU cache.
     pub(super) fn prefetch(&self) {
         prefetch_whole(self.agents.as_slice());
         prefetch_whole(self.expire_at.as_slice());
@@ -109,13 +109,13 @@ impl Subscriptions {
         self.expire_at.clear();
     }
 
-    /// The subscriber at `place`, if the packet may be pushed to it.
-    fn eligible(&self, place: usize, packet: &Packet, now: SimTime) -> Option<AgentId> {
-        Some(self.agents[place]).filter(|agent| *agent != packet.originator() && self.expire_at[place] > now)
+    /// The subscriber at `index`, unless it is the packet's originator or its subscription has expired.
+    fn eligible(&self, index: usize, packet: &Packet, now: SimTime) -> Option<AgentId> {
+        Some(self.agents[index]).filter(|agent| *agent != packet.originator() && self.expire_at[index] > now)
     }
 }
 
-/// Adds candidates, each agent once, until there are `count_max`. Returns whether there are.
+/// Adds distinct candidates to `chosen` until it has `count_max`. Returns whether it reached that count.
 fn fill(chosen: &mut Vec<AgentId>, mut candidates: impl Iterator<Item = AgentId>, count_max: usize) -> bool {
     while chosen.len() < count_max {
         let Some(agent) = candidates.find(|agent| !chosen.contains(agent)) else { return false };
@@ -124,7 +124,7 @@ fn fill(chosen: &mut Vec<AgentId>, mut candidates: impl Iterator<Item = AgentId>
     true
 }
 
-/// The distance of each of `signatures` from `signature`.
+/// Computes the distance from `signature` to each of `signatures`.
 #[multiversion(targets("x86_64+avx2+popcnt"))]
 fn measure(signatures: &[Signature], signature: Signature, distances: &mut [u8]) {
     for (distance, other) in distances.iter_mut().zip(signatures) {
@@ -132,7 +132,7 @@ fn measure(signatures: &[Signature], signature: Signature, distances: &mut [u8])
     }
 }
 
-/// The first place with the earliest time.
+/// The index of the earliest time. The first one wins a tie.
 #[multiversion(targets("x86_64+avx2+popcnt"))]
 fn earliest(times: &[SimTime]) -> Option<usize> {
     let earliest_ns = times.iter().fold(u64::MAX, |earliest_ns, time| earliest_ns.min(time.as_ns()));
@@ -145,10 +145,10 @@ mod tests {
     use crate::swarm::Problem;
 
     #[test]
-    fn the_nearest_subscribers_are_chosen_once_each_and_as_many_are_counted() {
+    fn choose_returns_the_nearest_distinct_subscribers_and_count_agrees() {
         let (now, later) = (SimTime::from_ns(5), SimTime::from_ns(9));
         let mut subscriptions = Subscriptions::default();
-        // The originator, an expired subscription, and an agent with two interests among them.
+        // The subscribers include the originator, an expired subscription, and an agent with two interests.
         for (agent, bits, expires_at) in
             [(0, 0, later), (1, 0, now), (2, 7, later), (3, 3, later), (3, 1, later)]
         {

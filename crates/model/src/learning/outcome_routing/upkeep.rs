@@ -1,9 +1,9 @@
-//! Upkeep: the messages that keep the overlay and the index up to date.
+//! Maintenance traffic that keeps subscriptions, the overlay and the index up to date.
 //!
-//! An agent that leaves the overlay and rejoins fills its routing table by look-ups over the overlay itself: of each of
-//! its fingers, or of an agent in each of its prefixes, whose answer brings the contacts there. Changes of the index
-//! are collected and sent to all agents in batches, from agent 0 down a tree: N − 1 messages for each batch. Without
-//! churn and splits there is no upkeep.
+//! An agent that rejoins the overlay fills its routing table through routed lookups: one per Chord finger, or one per
+//! Kademlia prefix, whose reply lists the contacts for that prefix. Index changes are batched and sent down a tree
+//! rooted at agent 0, which takes N − 1 messages per batch. Without churn and splits, the overlay and the index need no
+//! maintenance.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Rate;
@@ -12,39 +12,38 @@ use ceiling_core::random::{Address, Purpose, below, uniform};
 use super::{FINGER, INDEX_UPDATE, JOIN, OutcomeRouting, Route, agent_at};
 use crate::swarm::{AgentId, Fabric, Message, Owner, Party, Ports, Tag, Timer};
 
-/// The state of the upkeep.
+/// The state of the churn process.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Upkeep {
-    /// Departures so far, from which the draws of the next one are addressed.
+    /// The number of departures so far, which addresses the random draws of the next one.
     departure_count: u64,
 }
 
-/// What a timer is for.
+/// Timer purposes: renew subscriptions, remove and re-add an agent, and send index changes.
 const LEASE: u8 = 0;
 const CHURN: u8 = 1;
 const INDEX: u8 = 2;
 
-/// How often interests are renewed within a lease.
+/// The number of times that a subscription is renewed per lease period.
 const RENEWALS_PER_LEASE: f64 = 2.0;
 
 impl OutcomeRouting {
-    /// Sets the timers of churn and of the index.
+    /// Starts the timers for churn and index updates.
     pub(super) fn start_upkeep<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         if self.parameters.churn.is_some() {
             self.schedule_departure(fabric);
         }
-        if self.parameters.route == Route::Index && self.changes() {
+        if self.parameters.route == Route::Index && self.can_index_change() {
             self.directory.track_versions(fabric.agent_count());
             fabric.set_timer(self.parameters.index_interval, timer(INDEX, 0));
         }
     }
 
-    /// Whether the index changes at all.
-    fn changes(&self) -> bool {
+    fn can_index_change(&self) -> bool {
         self.parameters.churn.is_some() || self.parameters.split
     }
 
-    /// Every agent subscribes to its clients' interests, and renews its subscriptions before they expire.
+    /// Subscribes every agent to its clients' interests, and starts the timers that renew those subscriptions.
     pub(super) fn start_leases<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         for agent in (0..fabric.agent_count()).map(AgentId) {
             if fabric.interest(agent, 0).is_some() {
@@ -55,8 +54,8 @@ impl OutcomeRouting {
 
     fn renew<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         for index in 0.. {
-            let Some(centre) = fabric.interest(agent, index) else { break };
-            self.subscribe(agent, centre, fabric);
+            let Some(center) = fabric.interest(agent, index) else { break };
+            self.subscribe(agent, center, fabric);
         }
         let after = self.parameters.lease.scaled(1.0 / RENEWALS_PER_LEASE);
         if !after.is_zero() {
@@ -78,7 +77,7 @@ impl OutcomeRouting {
         }
     }
 
-    /// Departures of all agents are a Poisson process.
+    /// Schedules the next departure. The departures of all agents together form a Poisson process.
     fn schedule_departure<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         let rate_hz = self.parameters.churn.map_or(0.0, Rate::as_hz) * f64::from(fabric.agent_count());
         if rate_hz > 0.0 {
@@ -92,7 +91,7 @@ impl OutcomeRouting {
         Address { seed, purpose: Purpose::Churn, entity: 0, index }
     }
 
-    /// An agent leaves the overlay and rejoins with another ID.
+    /// Makes a random agent leave the overlay and rejoin with a new ID.
     fn depart<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         let draw = self.departure(fabric).block().draw(1);
         self.upkeep.departure_count += 1;
@@ -101,7 +100,7 @@ impl OutcomeRouting {
         self.move_buckets(fabric);
         match self.parameters.route {
             Route::Dht => self.begin_join(agent, fabric),
-            // It gets the index as it is from agent 0.
+            // The agent gets the whole current index from agent 0.
             Route::Index => {
                 let entry_count = self.directory.buckets.len();
                 self.send_whole_index(agent, entry_count, fabric);
@@ -109,7 +108,7 @@ impl OutcomeRouting {
         }
     }
 
-    /// How many fingers or prefixes an agent looks up: log₂ of the number of agents.
+    /// The number of fingers or prefixes that a joining agent looks up: log₂ of the number of agents.
     fn finger_count<P: Ports>(fabric: &Fabric<P>) -> u32 {
         fabric.agent_count().ilog2()
     }
@@ -125,7 +124,7 @@ impl OutcomeRouting {
         }
     }
 
-    /// Sends the look-ups of a joining agent for its fingers or contacts. The tag names the agent and the exponent.
+    /// Sends a joining agent's lookups for its fingers or contacts. Each tag holds the agent and the exponent.
     pub(super) fn look_up_contacts<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         for exponent in 0..Self::finger_count(fabric) {
             let key = self.directory.overlay.contact_key(agent, exponent);
@@ -138,20 +137,20 @@ impl OutcomeRouting {
         }
     }
 
-    /// The next hop of such a look-up; `None` if it has reached the owner of the key.
+    /// The next hop of a joining agent's lookup, or `None` if it has reached the key's owner.
     fn join_hop(&mut self, message: &Message) -> Option<AgentId> {
-        let (agent, exponent) = looked_up(message.tag);
+        let (agent, exponent) = unpack_look_up_tag(message.tag);
         let (at, key) = (agent_at(message), self.directory.overlay.contact_key(agent, exponent));
-        let is_there = self.directory.overlay.owner(key) == at;
-        (!is_there).then(|| self.directory.overlay.next_hop(at, key))
+        let has_arrived = self.directory.overlay.owner(key) == at;
+        (!has_arrived).then(|| self.directory.overlay.next_hop(at, key))
     }
 
-    /// Length of the answer to such a look-up: a contact is as long as a change of the index.
+    /// The size of the reply to a joining agent's lookup. A contact has the size of an index entry.
     fn finger_bytes(&self) -> u32 {
         self.index_bytes(self.directory.overlay.contacts_per_answer())
     }
 
-    /// CPU to forward such a look-up, or to answer it.
+    /// CPU time to forward or answer a joining agent's lookup.
     pub(super) fn join_demand<P: Ports>(&mut self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
         let bytes = if self.join_hop(message).is_some() { message.bytes } else { self.finger_bytes() };
         Self::sending(bytes, 1, fabric)
@@ -161,7 +160,7 @@ impl OutcomeRouting {
         if let Some(next) = self.join_hop(&message) {
             return self.forward(message, next, fabric);
         }
-        let (agent, _) = looked_up(message.tag);
+        let (agent, _) = unpack_look_up_tag(message.tag);
         let answer = self.message(agent_at(&message), agent, self.finger_bytes(), FINGER);
         fabric.reply(answer);
     }
@@ -214,7 +213,7 @@ impl OutcomeRouting {
     pub(super) fn on_index_update_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let agent = agent_at(&message);
         match message.tag.get() {
-            // The whole index, which a rejoining agent gets: it is not forwarded.
+            // A rejoining agent gets the whole index, and does not forward it.
             None => self.directory.update(agent, self.directory.batch),
             Some(batch) => {
                 self.directory.update(agent, batch);
@@ -244,11 +243,11 @@ fn timer(purpose: u8, entity: u32) -> Timer {
 
 const EXPONENT_BITS: u32 = 6;
 
-/// The tag of a look-up: the agent that joins, and the exponent of its finger or prefix.
+/// Packs the joining agent and the exponent of its finger or prefix into a lookup's tag.
 fn look_up_tag(agent: AgentId, exponent: u32) -> Tag {
     Tag((agent.0 << EXPONENT_BITS) | exponent)
 }
 
-fn looked_up(tag: Tag) -> (AgentId, u32) {
+fn unpack_look_up_tag(tag: Tag) -> (AgentId, u32) {
     (AgentId(tag.0 >> EXPONENT_BITS), tag.0 & ((1 << EXPONENT_BITS) - 1))
 }

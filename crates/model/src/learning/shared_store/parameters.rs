@@ -1,4 +1,4 @@
-//! Parameters: a shared store as a scenario writes it.
+//! The scenario keys of the shared store.
 
 use std::num::NonZeroU32;
 
@@ -11,64 +11,66 @@ use serde::{Deserialize, Serialize};
 use super::super::delivery::Delivery;
 use crate::swarm::ServiceProfile;
 
-/// The shared store as a scenario writes it.
+/// Configuration of a store of outcomes that all agents share.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct SharedStoreParameters {
-    /// Whether it knows identical problems only (`cache`) or finds similar ones (`vector_index`).
+    /// Whether the store matches only identical problems (`cache`) or also similar ones (`vector_index`). Default:
+    /// `vector_index`.
     pub kind: StoreKind,
-    /// Cores of the store. Assumed: as many as a hub has; published figures are of 2 to 8.
+    /// Number of cores. Default: 8 (assumed equal to a hub; published benchmarks use 2 to 8).
     pub cores: NonZeroU32,
-    /// CPU of the store to insert an outcome, beyond `handle`, at 262,144 outcomes. Left out: that of a query.
-    /// Assumed for a vector index; a cache was measured at 0.56 us pipelined and 10 us unpipelined.
+    /// CPU time to insert an outcome into a store of 262,144 outcomes, in addition to `handle`. Default: the same as
+    /// `query`. This is an assumption for a vector index. A cache measured 0.56 µs with pipelining and 10 µs without.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub insert: Option<Distribution<SimDuration>>,
-    /// CPU of the store for a query, beyond `handle` and `send`, at 262,144 outcomes. Left out: 10 us for a
-    /// cache (76 to 110 thousand unpipelined requests a second; 0.45 us pipelined), 0.8 ms for a vector index
-    /// (pgvector HNSW, 250 k to 1 M vectors).
+    /// CPU time to query a store of 262,144 outcomes, in addition to `handle` and `send`. Default: 10 µs for a cache
+    /// (76,000 to 110,000 requests per second without pipelining; 0.45 µs with it), and 0.8 ms for a vector index
+    /// (pgvector HNSW, 250,000 to 1 million vectors).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub query: Option<Distribution<SimDuration>>,
-    /// Share of the demand that each doubling of the store adds. Left out: none for a cache, which is a hash
-    /// table, 5 % for a vector index. Assumed: a tenth of a query is left in an empty index.
+    /// Fraction of `insert` and `query` that is added each time the store doubles in size. Default: 0 for a cache,
+    /// which is a hash table, and 5 % for a vector index (assumed, so that querying an empty index takes a tenth of the
+    /// time).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub growth: Option<Share>,
-    /// CPU of the store to handle any message; left out, that of the agents' inboxes.
+    /// CPU time for the store to handle any message. Default: the same as for agent inboxes.
     pub handle: Option<SimDuration>,
-    /// CPU of the store to send an answer; left out, that of the agents' inboxes.
+    /// CPU time for the store to send an answer. Default: the same as for agent inboxes.
     pub send: Option<SimDuration>,
-    /// Outcomes that the store holds. Assumed.
+    /// Maximum number of outcomes stored. Default: 100,000 (assumed).
     pub capacity: NonZeroU32,
-    /// What makes room when it is full: what was longest not used, or the oldest.
+    /// Which outcome a full store evicts: the least recently used (`lru`) or the oldest (`age`). Default: `lru`.
     pub eviction: Eviction,
-    /// Messages that may wait at the store; further ones are refused. Left out: any.
+    /// Maximum number of messages queued at the store. Further messages are rejected. Default: unlimited.
     pub queue_places: Option<u32>,
-    /// Length of a query, and of what an answer has beside its packets. Assumed.
+    /// Size of a query, and of an answer without its packets. Default: 64 B (assumed).
     pub request_bytes: Bytes,
-    /// What becomes of an insert that is lost or refused.
+    /// Whether lost or rejected inserts are resent: `at_most_once` or `repeated`. Default: `at_most_once`.
     pub delivery: Delivery,
-    /// A real server, whose measured costs take the place of `insert`, `query`, `handle` and `send` where those are left
-    /// out. `redis` is a cache, whatever `kind` says.
+    /// Uses the measured costs of a real server for those of `insert`, `query`, `handle` and `send` that are unset.
+    /// `redis` is always a cache, regardless of `kind`. Default: no profile.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<ServiceProfile>,
 }
 
-/// What a store knows.
+/// How a store matches problems.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum StoreKind {
-    /// The latest outcome of each problem.
+    /// Stores the latest outcome of each problem, and matches only identical problems.
     Cache,
-    /// All outcomes, by their signatures.
+    /// Stores all outcomes, and finds similar problems by their signatures.
     VectorIndex,
 }
 
-/// What makes room in a full store.
+/// Which outcome a full store evicts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Eviction {
-    /// What was longest not inserted, nor part of an answer.
+    /// The outcome that was least recently inserted or returned.
     Lru,
-    /// What was inserted first.
+    /// The outcome that was inserted first.
     Age,
 }
 
@@ -93,18 +95,18 @@ impl Default for SharedStoreParameters {
 }
 
 impl SharedStoreParameters {
-    /// Whether it knows identical problems only, and one outcome of each.
+    /// Whether the store is a cache, which holds one outcome per problem and matches only identical problems.
     pub fn is_cache(&self) -> bool {
         self.kind == StoreKind::Cache || self.profile == Some(ServiceProfile::Redis)
     }
 
-    /// These, with the costs of the profile where they have none of their own.
+    /// Returns a copy in which the profile's costs replace unset values.
     pub(super) fn with_profile(&self) -> Self {
         let Some(profile) = self.profile else { return self.clone() };
         SharedStoreParameters {
             kind: if self.is_cache() { StoreKind::Cache } else { StoreKind::VectorIndex },
             insert: self.insert.clone().or(Some(Distribution::Constant(profile.publish()))),
-            // Reading a request and writing its answer are part of what was measured.
+            // The measurements already include reading the request and writing the answer.
             handle: self.handle.or(Some(SimDuration::ZERO)),
             send: self.send.or(Some(SimDuration::ZERO)),
             growth: self.growth.or(Some(Share::ZERO)),

@@ -1,4 +1,4 @@
-//! Running: the handlers of a tree of hubs. What concerns one hub and its agents is left to `Hubs`.
+//! The event handlers of a tree of hubs. Interactions between one hub and its agents are delegated to `Hubs`.
 
 use std::num::NonZeroU32;
 
@@ -17,11 +17,11 @@ pub(super) const REQUEST: Kind = Kind(6);
 pub(super) const GRANT: Kind = Kind(7);
 const SUMMARY: Kind = Kind(8);
 
-/// The purpose of the timers of summaries; heartbeats have 0.
-const SUMMARISE: u8 = 1;
+/// The timer purpose for summaries. Heartbeats use 0.
+const SUMMARY_TIMER: u8 = 1;
 
 impl Hierarchy {
-    /// Whether handling a request, a grant or a summary at a hub costs nothing, ever.
+    /// Whether a hub never needs CPU time to handle this request, grant or summary.
     pub(super) fn is_handling_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
         let costs = fabric.costs();
         let costs_nothing = self.hubs.handle_bytes(costs, message.bytes).is_zero();
@@ -33,7 +33,7 @@ impl Hierarchy {
                 GRANT => {
                     let hub = self.hubs.hub_at(message.to);
                     let is_leaf = hub.is_some_and(|hub| tree.is_leaf(hub));
-                    !is_leaf || !self.hubs.is_combined() || self.hubs.instructs_free(costs)
+                    !is_leaf || !self.hubs.is_combined() || self.hubs.is_instruction_free(costs)
                 }
                 _ => self.summary.is_zero(),
             }
@@ -47,14 +47,14 @@ impl Hierarchy {
         fabric.reply(Message { tag, ..Message::new(from, to, TaskId::NONE, self.summary_bytes, SUMMARY) });
     }
 
-    /// CPU to process a summary.
+    /// CPU time to process a summary.
     fn summary_demand<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> SimDuration {
         let Party::Station(sender) = message.from else { return SimDuration::ZERO };
         let hub = self.hubs.hub_at(sender).expect("a summary comes from a hub");
         fabric.sample_beat(&self.summary, timer_entity::SUMMARY + hub as u32, message.tag.0.into())
     }
 
-    /// At the beginning all agents are idle, so the root's queue has requests of all leaves, in turn.
+    /// Queues each leaf's initial requests at the root, round robin, because all agents start idle.
     fn queue_first_requests<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         loop {
             let before = self.unanswered.len();
@@ -86,19 +86,19 @@ impl Coordination for Hierarchy {
 
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         self.hubs.start(fabric);
-        let is_root_alone = self.hubs.layout.is_root_alone();
-        self.is_pooled = fabric.source() == Source::Open && !fabric.has_steps() && !is_root_alone;
+        let is_single_hub = self.hubs.layout.is_single_hub();
+        self.is_pooled = fabric.source() == Source::Open && !fabric.has_steps() && !is_single_hub;
         let costs = fabric.costs();
         let sends = |bytes| self.hubs.send_bytes(costs, bytes).is_zero();
-        // If one byte costs nothing, longer messages cost nothing either.
-        self.is_sending_free = is_root_alone || sends(1);
+        // If sending one byte is free, so is sending any message.
+        self.is_sending_free = is_single_hub || sends(1);
         self.summary_counts = vec![0; self.hubs.queues.len()];
         if self.is_pooled {
             self.queue_first_requests(fabric);
         }
         for hub in 1..self.hubs.queues.len() {
             let phase = fabric.phase(self.parameters.summary_interval, timer_entity::SUMMARY + hub as u32);
-            let timer = Timer { owner: Owner::Coordination, purpose: SUMMARISE, entity: hub as u32 };
+            let timer = Timer { owner: Owner::Coordination, purpose: SUMMARY_TIMER, entity: hub as u32 };
             fabric.set_timer(phase, timer);
         }
     }
@@ -115,8 +115,8 @@ impl Coordination for Hierarchy {
         match message.kind {
             REQUEST | GRANT | SUMMARY => self.is_handling_free(message, fabric),
             _ => {
-                let goes_alone = message.kind == HEARTBEAT || self.hubs.hub_at(message.to).is_none();
-                self.hubs.is_free(message, fabric) && (goes_alone || self.is_sending_free)
+                let has_no_piggyback = message.kind == HEARTBEAT || self.hubs.hub_at(message.to).is_none();
+                self.hubs.is_free(message, fabric) && (has_no_piggyback || self.is_sending_free)
             }
         }
     }
@@ -174,7 +174,7 @@ impl Coordination for Hierarchy {
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
-        let hub = self.hubs.hub_at(job.to).expect("hubs have work of their own, agents send");
+        let hub = self.hubs.hub_at(job.to).expect("only hubs run jobs without an incoming message");
         match job.kind {
             REQUEST | GRANT => self.on_request_sent(&job, fabric),
             SUMMARY => self.send_summary(hub, fabric),
@@ -187,7 +187,7 @@ impl Coordination for Hierarchy {
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
-        if timer.purpose != SUMMARISE {
+        if timer.purpose != SUMMARY_TIMER {
             return self.hubs.on_timer_fired(timer, fabric);
         }
         let hub = timer.entity as usize;
@@ -204,7 +204,8 @@ impl Coordination for Hierarchy {
     }
 }
 
-/// The message of a grant, identified by its request instead of a task: another request may be sent at its end.
+/// Identifies the visit for a grant by its request number instead of a task, so that a new request can be attached to
+/// it.
 fn grant_visit(request: u32, message: &Message) -> Message {
     Message { task: TaskId(request), ..*message }
 }

@@ -1,4 +1,4 @@
-//! Waiting: the jobs that nobody has claimed.
+//! The queue of unclaimed jobs.
 
 use std::collections::VecDeque;
 
@@ -7,15 +7,15 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use crate::coordination::waiting_list::WaitingList;
 use crate::swarm::TaskId;
 
-/// The jobs of one role that nobody has claimed.
+/// The unclaimed jobs of one role.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waiting {
     pub(super) waiting: WaitingList,
-    /// By place of a task: since when it waits.
+    /// The time at which each job was enqueued, indexed by task.
     pub(super) since: Vec<SimTime>,
-    /// By place of a task: its length when it was put. Its context may grow while it waits.
+    /// The size of each job when it was enqueued, indexed by task. Its context may grow while it waits.
     pub(super) bytes: Vec<u32>,
-    /// Jobs that somebody has read, and until when the claim is not written.
+    /// Jobs that an agent has read, each with the time at which its claim is written.
     pub(super) read: VecDeque<(TaskId, SimTime)>,
 }
 

@@ -1,19 +1,19 @@
-//! Standing polls: which agents poll which during the whole run, and how busy that alone keeps an inbox.
+//! Continuous polling (`role_standing`): which roles poll each other, and the inbox utilization that results.
 
 use super::PointToPoint;
 use crate::swarm::{Blueprint, Costs, Team};
 
 impl PointToPoint {
-    /// The busy share of the busiest inbox that standing polls cause: rate × (agents that it polls + agents that poll
-    /// it) × (handle + send).
+    /// The highest inbox utilization caused by continuous polling: poll rate × (agents polled + agents polling) ×
+    /// (handle + send).
     pub(super) fn standing_load(&self, costs: &Costs, blueprint: &Blueprint, teams: &[Team]) -> f64 {
         let send_s = |bytes| costs.sending(costs.send, bytes).as_s();
         let handle_s = |bytes| costs.handling(costs.handle, bytes).as_s();
         let asking_s = send_s(self.poll_bytes) + handle_s(self.reply_bytes);
         let answering_s = handle_s(self.poll_bytes) + send_s(self.reply_bytes);
         // Gates send and handle messages at no cost.
-        let is_agents = |role: &u16| usize::from(*role) < teams.len();
-        let preceding = |role| preceding(blueprint, role).into_iter().filter(is_agents).collect();
+        let is_agent_role = |role: &u16| usize::from(*role) < teams.len();
+        let preceding = |role| preceding(blueprint, role).into_iter().filter(is_agent_role).collect();
         let preceding: Vec<Vec<u16>> = (0..teams.len()).map(preceding).collect();
         let busy_s = (0..teams.len()).map(|role| {
             // No agent polls itself.
@@ -27,7 +27,7 @@ impl PointToPoint {
     }
 }
 
-/// The roles of the steps that come directly before those of `role`, each once.
+/// The distinct roles of the steps that directly precede the steps of `role`.
 pub(super) fn preceding(blueprint: &Blueprint, role: usize) -> Vec<u16> {
     let own = blueprint.steps.iter().filter(|step| usize::from(step.role) == role);
     let before = own.flat_map(|step| step.before.iter());

@@ -1,16 +1,18 @@
-//! Stepping: hubs where work comes as workflows of several steps.
+//! How hubs run multi-step workflows.
 //!
-//! A client submits a workflow to the hub of its home agent; each result is handled in one visit. A step can begin once
-//! all results that it waits for *have been* handled: of two that are handled at the same time, at the end of the visit
-//! that ends last. Its instruction is sent in that visit if an agent is idle as the visit begins, or if the agent whose
-//! result it is has the role; else in a job of its own. (That agent is not idle for other steps before the visit ends.)
-//! If no agent is idle, the step waits from the end of the visit, first come first served.
+//! A client submits a workflow to the hub of its home agent. The hub handles each result in one visit. A step can start
+//! once the hub has *finished* handling all results that the step needs. If two such visits overlap, the step starts
+//! when the later one ends. That visit also sends the instruction if an agent is idle when the visit starts, or if the
+//! sender of the result has the right role. Otherwise the instruction is a separate job. The sender is not available
+//! for other steps until the visit ends. If no agent is idle, the step joins a FIFO queue when the visit ends.
 //!
-//! A step belongs to one hub. With early binding that is its partner's hub; else the workflow's home hub or, if that
-//! has no agent of the role, the hub of an agent that is drawn from all who have it. There its hand-offs are gathered.
-//! A hand-off at another hub is transferred: a send in the visit that handles the result, and a visit to each hub on
-//! the way. The step's hub follows from the workflow's number, so hubs need not ask each other. Where ends may be
-//! handled at different hubs, no hub knows that all are done: each end notifies the client.
+//! Each step is owned by one hub, which collects its hand-offs. With fixed assignment, the owner is the hub of the
+//! step's partner. Otherwise it is the workflow's home hub or, if that hub has no agent of the role, the hub of a
+//! random agent of the role. Ownership depends only on the workflow's number, so hubs never need to query each other.
+//!
+//! A hand-off to another hub is a transfer. It costs a send in the visit that handles the result, and one visit at each
+//! hub on the route. If different hubs can handle a workflow's final steps, no hub knows when all are done, so each
+//! final step notifies the client.
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::SimDuration;
@@ -19,47 +21,48 @@ use super::{FINAL, Hubs, Layout, RESULT, TRANSFER};
 use crate::coordination::dispatcher::partner;
 use crate::swarm::{AgentId, Assignment, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
-/// All visits that have begun and not ended.
+/// The visits in progress.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Visits {
     table: Pool<Visit>,
-    /// Buffer for the tasks of the steps that follow the one whose result is handled.
+    /// Reusable buffer for the successors of the step whose result is being handled.
     followers: Vec<TaskId>,
 }
 
-/// What is sent at the end of a visit: it was chosen as the visit began, and its CPU is part of the job.
+/// The messages to send when a visit ends. They are chosen when the visit starts, and its demand includes their CPU
+/// time.
 #[derive(Clone, Debug, Default)]
 struct Visit {
-    /// A waiting step that the agent whose result it is does next.
-    waited: Option<TaskId>,
-    /// The same without a permit to instruct the agent.
+    /// A queued step that the sender of the result runs next.
+    next_step: Option<TaskId>,
+    /// A queued step that the sender of the result runs once the hub has a permit.
     held: Option<TaskId>,
-    /// The agent whose result it is, as long as it has no next step.
+    /// The sender of the result, until it is assigned another step.
     idle_agent: Option<AgentId>,
     hand_offs: Vec<HandOff>,
-    /// Whether the answer to the client is sent.
+    /// Whether the visit sends the final response to the client.
     notifies_client: bool,
 }
 
-/// The hand-off to a following step.
+/// The hand-off to a successor step.
 #[derive(Clone, Copy, Debug)]
 struct HandOff {
     task: TaskId,
     binding: Binding,
 }
 
-/// Whether a following step has an agent.
+/// The outcome of trying to assign a successor step to an agent.
 #[derive(Clone, Copy, Debug)]
 enum Binding {
-    /// It belongs to this other hub, to which the hand-off is sent.
+    /// Another hub owns the step, and the hand-off is transferred to it.
     OtherHub(usize),
-    /// Other hand-offs were missing as the visit began, or instructions are no part of visits.
+    /// Other hand-offs were still missing when the visit started, or `dispatch` is `separate`.
     Incomplete,
-    /// No agent was idle. With early binding, the one that it is bound to was not.
+    /// No agent was idle. With early binding, holds the busy agent that the step is bound to.
     NoneIdle(Option<AgentId>),
-    /// This agent is reserved, and its instruction is part of the visit.
+    /// This agent is reserved, and the visit sends its instruction.
     Reserved(AgentId),
-    /// This agent is reserved, and its hub has no permit to instruct it.
+    /// This agent is reserved, but the hub has no permit to instruct it.
     NoPermit(AgentId),
 }
 
@@ -70,7 +73,8 @@ impl Visits {
 }
 
 impl<L: Layout> Hubs<L> {
-    /// A visit for a submit, a result or a transfer begins. Returns its tag, and the CPU for what is sent at its end.
+    /// Starts a visit for a submission, a result or a transfer. Returns the visit's tag, and the CPU time for the
+    /// messages that it will send.
     pub(super) fn begin_visit<P: Ports>(
         &mut self,
         message: &Message,
@@ -84,10 +88,10 @@ impl<L: Layout> Hubs<L> {
         visit.idle_agent = (message.kind == RESULT)
             .then(|| fabric.task(message.task).agent().expect("a result comes from an agent"));
         if self.is_combined() {
-            visit.waited = visit.idle_agent.and_then(|agent| self.take_waiting(agent, fabric));
-            visit.idle_agent = visit.idle_agent.filter(|_| visit.waited.is_none());
-            visit.held = visit.waited.take_if(|_| !self.layout.take_permit(hub));
-            demand += visit.waited.map_or(SimDuration::ZERO, |task| self.instruction_demand(task, fabric));
+            visit.next_step = visit.idle_agent.and_then(|agent| self.take_waiting(agent, fabric));
+            visit.idle_agent = visit.idle_agent.filter(|_| visit.next_step.is_none());
+            visit.held = visit.next_step.take_if(|_| !self.layout.take_permit(hub));
+            demand += visit.next_step.map_or(SimDuration::ZERO, |task| self.instruction_demand(task, fabric));
         }
         if message.kind == TRANSFER {
             followers.push(message.task);
@@ -114,7 +118,7 @@ impl<L: Layout> Hubs<L> {
         (Tag(number), demand)
     }
 
-    /// Reserves an agent for a step that can begin with this visit: an idle one, or the one whose result it is.
+    /// Reserves an agent for a step that this visit enables: an idle agent, or else the sender of the result.
     fn bind<P: Ports>(
         &mut self,
         hub: usize,
@@ -144,9 +148,9 @@ impl<L: Layout> Hubs<L> {
         if self.layout.take_permit(hub) { Binding::Reserved(agent) } else { Binding::NoPermit(agent) }
     }
 
-    /// A visit ends: what it includes is sent, and steps without an agent wait.
+    /// Ends a visit: sends its messages, and queues the steps that have no agent.
     pub(super) fn end_visit<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        let number = message.tag.get().expect("a visit has its number");
+        let number = message.tag.get().expect("a visit's message is tagged with its index");
         let hub = self.hub_of(&message);
         let mut visit = std::mem::take(&mut self.visits.table[number as usize]);
         if message.kind == RESULT {
@@ -154,7 +158,7 @@ impl<L: Layout> Hubs<L> {
             fabric.keep_for_workflow(message.task, fabric.context_of(message.task));
             fabric.let_go(message.task);
         }
-        if let Some(task) = visit.waited.take() {
+        if let Some(task) = visit.next_step.take() {
             fabric.end_visit(task);
             self.instruct(task, fabric);
         }
@@ -175,7 +179,7 @@ impl<L: Layout> Hubs<L> {
         self.visits.table.release(number);
     }
 
-    /// `task` has been handled: it is retired if others carry on its workflow, else the client is notified.
+    /// Retires the handled `task` if other tasks continue its workflow. Otherwise notifies the client.
     fn finish<P: Ports>(&self, hub: usize, task: TaskId, notifies_client: bool, fabric: &mut Fabric<P>) {
         if !fabric.is_end(task) {
             fabric.retire(task);
@@ -190,12 +194,12 @@ impl<L: Layout> Hubs<L> {
         }
     }
 
-    /// The length of a hand-off from hub to hub, with the context that it carries.
+    /// The size of a hand-off between hubs, including any carried context.
     fn transfer_bytes<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> u32 {
         self.length(TRANSFER).saturating_add(fabric.context_before(task))
     }
 
-    /// The hub to which the step of `task` belongs.
+    /// The hub that owns the step of `task`.
     fn owner<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
         if self.queues.len() == 1 {
             return 0;
@@ -207,7 +211,7 @@ impl<L: Layout> Hubs<L> {
         self.hub_of_member(partner(task, fabric))
     }
 
-    /// At the end of the visit: the step of a hand-off begins, or waits for other hand-offs or for an agent.
+    /// Completes a hand-off when its visit ends. The step starts, or waits for other hand-offs or for an agent.
     fn hand_off<P: Ports>(&mut self, hub: usize, HandOff { task, binding }: HandOff, fabric: &mut Fabric<P>) {
         if let Binding::OtherHub(owner) = binding {
             fabric.end_visit(task);
@@ -217,7 +221,7 @@ impl<L: Layout> Hubs<L> {
             return fabric.reply(Message { bytes, ..transfer });
         }
         if !fabric.gather(task) {
-            // A visit that began later has ended before, and its hand-off completed the quorum: the step has begun.
+            // The step has already started, because an overlapping visit ended first and completed the quorum.
             match binding {
                 Binding::OtherHub(_) | Binding::Incomplete => (),
                 Binding::NoneIdle(partner) => self.dispatcher.unbind(partner),
@@ -245,7 +249,7 @@ impl<L: Layout> Hubs<L> {
         }
     }
 
-    /// An agent is free: it gets the next waiting step, in a job of its own, or is idle.
+    /// Sends `agent` its next queued step in a separate job, or marks it as idle.
     fn free_agent<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         if let Some(task) = self.take_waiting(agent, fabric) {
             self.instruct_if_permitted(task, fabric);
@@ -254,7 +258,7 @@ impl<L: Layout> Hubs<L> {
         }
     }
 
-    /// Assigns the next waiting step to an agent that has done its own, if there is one.
+    /// Assigns the next queued step, if any, to an agent that has just finished one.
     fn take_waiting<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> Option<TaskId> {
         let task = self.dispatcher.take_waiting(agent)?;
         fabric.discard(self.length(RESULT));
@@ -262,7 +266,8 @@ impl<L: Layout> Hubs<L> {
         Some(task)
     }
 
-    /// Sends the answer to the client in a job of its own: as the visit began, another end was not done.
+    /// Sends the final response in a separate job. This is needed if another final step was unfinished when the visit
+    /// started.
     fn queue_notification<P: Ports>(&self, hub: usize, task: TaskId, fabric: &mut Fabric<P>) {
         let demand = self.send_bytes(fabric.costs(), self.length(FINAL));
         if demand.is_zero() {
@@ -271,7 +276,7 @@ impl<L: Layout> Hubs<L> {
         fabric.serve(self.job(hub, task, FINAL), demand);
     }
 
-    /// Sends the answer to the client.
+    /// Sends the final response to the client.
     pub(super) fn notify_client<P: Ports>(&self, hub: usize, task: TaskId, fabric: &mut Fabric<P>) {
         let from = Party::Station(self.station(hub));
         fabric.reply(Message::new(from, StationId::CLIENT, task, self.length(FINAL), FINAL));

@@ -1,9 +1,9 @@
-//! Ring: Chord's rules for who owns a key, and for the next hop to it.
+//! Key ownership and routing in Chord (Stoica et al. 2001).
 //!
-//! Node IDs lie on a circle of 2⁶⁴ keys; a key belongs to its successor, the first agent at or behind it. Agent n knows
-//! its successors and, for each i, the owner of n + 2ⁱ (its fingers); it forwards a message to the farthest finger
-//! before the key (Stoica et al. 2001). Fingers are not stored: each is looked up in the sorted list of node IDs, of
-//! which a real agent would know its own 64 entries.
+//! Node IDs lie on a ring of 2⁶⁴ keys, and a key belongs to its successor: the first agent at or after it. Agent n
+//! knows its successors and its *fingers*, the owners of n + 2ⁱ for each i. It forwards a message to the farthest
+//! finger before the key. A real agent would store 64 fingers. Here they are looked up on demand in the sorted list of
+//! node IDs.
 
 use super::node_ids::NodeIds;
 
@@ -13,7 +13,7 @@ pub(super) fn owner(ids: &NodeIds, key: u64) -> usize {
     if rank == ids.count() { 0 } else { rank }
 }
 
-/// The next hop of a message for `key` from `rank`, which does not own it.
+/// The next hop toward `key` from `rank`, which must not own it.
 pub(super) fn next_hop(ids: &NodeIds, rank: usize, key: u64) -> usize {
     let successor = if rank + 1 == ids.count() { 0 } else { rank + 1 };
     let from = ids.at(rank);
@@ -25,7 +25,7 @@ pub(super) fn next_hop(ids: &NodeIds, rank: usize, key: u64) -> usize {
     let fingers = (0..=distance.ilog2()).rev();
     let mut owners = fingers.map(|exponent| owner(ids, from.wrapping_add(1 << exponent)));
     let farthest = owners.find(|rank| is_before_key(*rank));
-    farthest.expect("the successor is before the key, and the finger of 1")
+    farthest.expect("the first finger is the successor, which precedes the key")
 }
 
 #[cfg(test)]
@@ -34,13 +34,13 @@ mod tests {
 
     use super::*;
 
-    /// The owner by definition.
+    /// A reference implementation of `owner` that uses linear search.
     fn owner_by_search(ids: &NodeIds, key: u64) -> usize {
         ids.sorted().iter().position(|id| *id >= key).unwrap_or(0)
     }
 
     #[test]
-    fn a_key_belongs_to_the_first_agent_behind_it() {
+    fn a_key_belongs_to_the_first_agent_at_or_after_it() {
         for agent_count in [1, 2, 3, 100] {
             let ids = NodeIds::new(7, agent_count);
             let own = ids.sorted().iter().copied();
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn every_message_arrives_and_comes_nearer_with_each_hop() {
+    fn every_hop_reduces_the_distance_until_the_message_arrives() {
         let ids = NodeIds::new(3, 200);
         for draw in 0..500 {
             let key = mixed(2, draw);
@@ -60,8 +60,8 @@ mod tests {
             let mut hop_count = 0;
             while at != owner {
                 let next = next_hop(&ids, at, key);
-                let left = |rank: usize| key.wrapping_sub(ids.at(rank));
-                assert!(next == owner || left(next) < left(at));
+                let distance = |rank: usize| key.wrapping_sub(ids.at(rank));
+                assert!(next == owner || distance(next) < distance(at));
                 at = next;
                 hop_count += 1;
             }

@@ -1,4 +1,4 @@
-//! Charges: the CPU demands of hubs, and their closed form.
+//! The CPU demands of hubs, per job and as means for the closed-form model.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
@@ -8,11 +8,11 @@ use crate::coordination::Bottleneck;
 use crate::coordination::bottleneck::JobDemand;
 use crate::swarm::{Costs, Discipline, Fabric, Kind, Message, Ports, Source, TaskId};
 
-/// No message: the draws of what a hub does serially.
+/// Not a message kind. It only addresses the random draws for `serial`.
 const SERIAL: Kind = Kind(6);
 
 impl<L: Layout> Hubs<L> {
-    /// The closed form of hubs with these numbers of agents.
+    /// Computes the mean demands of hubs that serve `agent_counts` agents.
     pub(in crate::coordination) fn bottleneck_of(
         &self,
         costs: &Costs,
@@ -23,17 +23,17 @@ impl<L: Layout> Hubs<L> {
         let largest = agent_counts.iter().copied().max().unwrap_or(0);
         let result_s = handle_s(RESULT) + self.result_s_mean(largest);
         let submit_s = if source == Source::Open { handle_s(SUBMIT) + self.submit.mean() } else { 0.0 };
-        let beat_s = handle_s(HEARTBEAT) + self.heartbeat.mean();
-        let heartbeat_counts = self.parameters.heartbeat_interval.map(|interval| beat_s / interval.as_s());
+        let heartbeat_s = handle_s(HEARTBEAT) + self.heartbeat.mean();
+        let heartbeat_load = self.parameters.heartbeat_interval.map(|interval| heartbeat_s / interval.as_s());
         let serial_s = self.serial.as_ref().map_or(0.0, Sampler::mean);
         let demand_s = submit_s + result_s + serial_s + self.instruction.mean() + self.send(costs).as_s();
-        let of_cores = Bottleneck {
+        let parallel = Bottleneck {
             cores: self.parameters.cores.get(),
             agent_counts,
             demand_s,
             demand_s_alone: demand_s,
             wait_factor: self.wait_factor(costs, source, largest),
-            background_cores_per_agent: heartbeat_counts.unwrap_or(0.0),
+            background_cores_per_agent: heartbeat_load.unwrap_or(0.0),
             is_on_path: true,
             further_bytes: Vec::new(),
             further_s: 0.0,
@@ -42,34 +42,34 @@ impl<L: Layout> Hubs<L> {
             is_instructed_ahead: self.is_combined(),
         };
         match &self.serial {
-            Some(serial) if serial_s * f64::from(of_cores.cores) > demand_s => Bottleneck {
+            Some(serial) if serial_s * f64::from(parallel.cores) > demand_s => Bottleneck {
                 cores: 1,
                 demand_s: serial_s,
                 demand_s_alone: serial_s,
                 wait_factor: JobDemand::wait_factor(&[JobDemand::default().and_drawn(serial)]),
                 background_cores_per_agent: 0.0,
                 further_s: demand_s - serial_s,
-                ..of_cores
+                ..parallel
             },
-            _ => of_cores,
+            _ => parallel,
         }
     }
 
-    /// Wait of a step's jobs at a hub ÷ wait of one exponential job with the same total demand. With processor sharing
-    /// the distribution of demands makes no difference.
+    /// The total wait of a step's jobs at a hub, relative to one exponential job with the same total demand. Under
+    /// processor sharing, the wait does not depend on the distribution of the demands.
     fn wait_factor(&self, costs: &Costs, source: Source, agent_count: u32) -> f64 {
         if self.parameters.discipline == Discipline::ProcessorSharing {
             return 1.0;
         }
-        let of_result = JobDemand::of(self.handle(costs, RESULT));
-        let of_result = of_result.and(self.result_s_mean(agent_count), self.result_cv(agent_count));
-        let of_result = self.serial.iter().fold(of_result, JobDemand::and_drawn);
+        let result_job = JobDemand::of(self.handle(costs, RESULT));
+        let result_job = result_job.and(self.result_s_mean(agent_count), self.result_cv(agent_count));
+        let result_job = self.serial.iter().fold(result_job, JobDemand::and_drawn);
         let instruct = |job: JobDemand| {
             job.and(self.send(costs).as_s(), 0.0).and(self.instruction.mean(), self.instruction.cv())
         };
         let mut jobs = match self.is_combined() {
-            true => vec![instruct(of_result)],
-            false => vec![of_result, instruct(JobDemand::default())],
+            true => vec![instruct(result_job)],
+            false => vec![result_job, instruct(JobDemand::default())],
         };
         if source == Source::Open {
             jobs.push(JobDemand::of(self.handle(costs, SUBMIT)).and_drawn(&self.submit));
@@ -77,27 +77,27 @@ impl<L: Layout> Hubs<L> {
         JobDemand::wait_factor(&jobs)
     }
 
-    /// CPU to handle a message of `kind`.
+    /// CPU time to handle a message of `kind`.
     pub(in crate::coordination) fn handle(&self, costs: &Costs, kind: Kind) -> SimDuration {
         self.handle_bytes(costs, self.length(kind))
     }
 
-    /// CPU to handle a message of `bytes`.
+    /// CPU time to handle a message of size `bytes`.
     pub(in crate::coordination) fn handle_bytes(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.handling(self.parameters.handle.unwrap_or(costs.handle), bytes)
     }
 
-    /// CPU to send an instruction.
+    /// CPU time to send an instruction.
     pub(super) fn send(&self, costs: &Costs) -> SimDuration {
         self.send_bytes(costs, self.length(INSTRUCTION))
     }
 
-    /// CPU to send a message of `bytes`.
+    /// CPU time to send a message of size `bytes`.
     pub(in crate::coordination) fn send_bytes(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.sending(self.parameters.send.unwrap_or(costs.send), bytes)
     }
 
-    /// Bytes of a message of `kind`.
+    /// The size of a message of `kind`, in bytes.
     #[inline]
     pub(in crate::coordination) fn length(&self, kind: Kind) -> u32 {
         Message::length(match kind {
@@ -110,16 +110,16 @@ impl<L: Layout> Hubs<L> {
         })
     }
 
-    /// Whether instructions cost a hub without an archive nothing, ever.
-    pub(in crate::coordination) fn instructs_free(&self, costs: &Costs) -> bool {
-        let looks = !self.parameters.per_waiting.is_zero();
-        self.instruction.is_zero() && self.send(costs).is_zero() && !looks
+    /// Whether instructions never take CPU time, ignoring archive lookups.
+    pub(in crate::coordination) fn is_instruction_free(&self, costs: &Costs) -> bool {
+        let scans_queue = !self.parameters.per_waiting.is_zero();
+        self.instruction.is_zero() && self.send(costs).is_zero() && !scans_queue
     }
 
-    /// Which kinds of message cost a hub nothing, ever.
+    /// For each message kind, whether the hub never needs CPU time to handle it.
     pub(super) fn free_kinds(&self, costs: &Costs, is_archive_free: bool) -> [bool; 6] {
         let handles = |kind| self.handle(costs, kind).is_zero();
-        let instructs = self.instructs_free(costs) && is_archive_free;
+        let instructs = self.is_instruction_free(costs) && is_archive_free;
         let sends = |kind| self.send_bytes(costs, self.length(kind)).is_zero();
         let transfers = !self.has_steps || self.queues.len() == 1 || sends(TRANSFER);
         let is_sending_free = (!self.is_combined() || instructs) && transfers;
@@ -144,7 +144,7 @@ impl<L: Layout> Hubs<L> {
         self.parameters.dispatch == Dispatch::WithResult
     }
 
-    /// CPU to instruct an agent about `task`.
+    /// CPU time to prepare and send the instruction for `task`.
     #[inline]
     pub(in crate::coordination) fn instruction_demand<P: Ports>(
         &self,
@@ -157,7 +157,7 @@ impl<L: Layout> Hubs<L> {
         own + choice + self.send_bytes(fabric.costs(), bytes) + fabric.look_up_demand(task)
     }
 
-    /// CPU to choose `task` among all that wait.
+    /// CPU time for the scheduler to choose `task` from the queued tasks.
     #[inline]
     fn choice_demand<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> SimDuration {
         let per_waiting = self.parameters.per_waiting;
@@ -169,7 +169,7 @@ impl<L: Layout> Hubs<L> {
         per_waiting.scaled(waiting_count as f64 + 1.0)
     }
 
-    /// Whether its demands depend neither on what waits nor on what came before: else there is no closed form.
+    /// Whether a closed form exists, which requires demands that depend on neither queue length nor history.
     pub(in crate::coordination) fn has_closed_form(&self) -> bool {
         self.parameters.per_waiting.is_zero() && !self.has_history()
     }
@@ -179,7 +179,7 @@ impl<L: Layout> Hubs<L> {
         self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history())
     }
 
-    /// CPU to process the result of `task`, beyond handling the message.
+    /// CPU time to process the result of `task`, in addition to `handle`.
     #[inline]
     pub(super) fn result_demand<P: Ports>(
         &mut self,
@@ -187,7 +187,7 @@ impl<L: Layout> Hubs<L> {
         task: TaskId,
         fabric: &mut Fabric<P>,
     ) -> SimDuration {
-        let parallel = self.decide_result(hub, task, fabric) + fabric.filing_demand(task);
+        let parallel = self.process_result(hub, task, fabric) + fabric.filing_demand(task);
         let Some(serial) = &self.serial else { return parallel };
         let serial = fabric.sample(serial, task, SERIAL);
         fabric.end_serially(serial);
