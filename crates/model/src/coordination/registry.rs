@@ -139,7 +139,7 @@ macro_rules! coordination_planes {
                 context_flows: <$parameters as PlaneParameters>::CONTEXT_FLOWS,
                 kinds: {
                     let kinds = <$plane as Coordination>::KINDS;
-                    assert!(kinds.len() <= Kind::OF_CONTEXT[0].1.index(), "the higher message kinds are reserved for the simulation context");
+                    assert!(kinds.len() <= Kind::OF_CONTEXT[0].1.index(), "higher message kinds are reserved");
                     kinds
                 },
                 schema: || schemars::schema_for!($parameters),
