@@ -1,34 +1,34 @@
-//! What follows from a mistake is not another one.
+//! Tests of error recovery: follow-on errors are suppressed, and independent errors are all reported.
 
 use insta::assert_snapshot;
 
 use super::super::{Draft, Findings, Mistake, Sources, decode};
-use super::{GOOD, Whole, report};
+use super::{GOOD, Root, report};
 
-fn draft(text: &str) -> Draft<Whole> {
+fn draft(text: &str) -> Draft<Root> {
     decode(Sources::from_text("hub.toml", text))
 }
 
-/// The messages after a check between fields that reports at a path.
+/// The error messages after a cross-field check reports an error at `path`.
 fn messages(text: &str, path: &str) -> Vec<String> {
-    let check = |_: &Whole, findings: &mut Findings| {
+    let check = |_: &Root, findings: &mut Findings| {
         findings.report(Mistake::new("from the check").at(path));
         Some(())
     };
-    let told =
-        |mistakes: super::super::Mistakes| mistakes.iter().map(|one| one.message().to_owned()).collect();
-    draft(text).finish(check).map_or_else(told, |()| Vec::new())
+    let reported =
+        |errors: super::super::Mistakes| errors.iter().map(|one| one.message().to_owned()).collect();
+    draft(text).finish(check).map_or_else(reported, |()| Vec::new())
 }
 
 #[test]
-fn a_check_between_fields_gets_its_carets_by_path() {
-    let check = |_: &Whole, findings: &mut Findings| {
-        let mistake = Mistake::new("a spine without memory").at("topology[1].learning");
-        let mistake = mistake.label("learns nothing").also("topology[1].coordination.spine", "this spine");
-        findings.report(mistake.help("choose `memory`"));
+fn a_cross_field_error_is_located_by_its_path() {
+    let check = |_: &Root, findings: &mut Findings| {
+        let error = Mistake::new("a spine without memory").at("topology[1].learning");
+        let error = error.label("learns nothing").also("topology[1].coordination.spine", "this spine");
+        findings.report(error.help("choose `memory`"));
         None::<()>
     };
-    assert_snapshot!(draft(GOOD).finish(check).map_or_else(|mistakes| mistakes.to_string(), |()| String::new()), @r#"
+    assert_snapshot!(draft(GOOD).finish(check).map_or_else(|errors| errors.to_string(), |()| String::new()), @r#"
     error: a spine without memory
       --> hub.toml:16:12
        |
@@ -42,14 +42,14 @@ fn a_check_between_fields_gets_its_carets_by_path() {
 }
 
 #[test]
-fn a_check_of_an_overridden_value_points_into_the_override() {
-    let check = |_: &Whole, findings: &mut Findings| {
+fn a_cross_field_error_in_an_overridden_value_points_into_the_override() {
+    let check = |_: &Root, findings: &mut Findings| {
         findings.report(Mistake::new("too many cores").at("topology[0].coordination.hub.cores"));
         None::<()>
     };
     let sources = Sources::from_text("hub.toml", GOOD).with_override("topology.coordination.hub.cores=99");
-    let told = decode::<Whole>(sources).finish(check);
-    assert_snapshot!(told.map_or_else(|mistakes| mistakes.to_string(), |()| String::new()), @"
+    let reported = decode::<Root>(sources).finish(check);
+    assert_snapshot!(reported.map_or_else(|errors| errors.to_string(), |()| String::new()), @"
     error: too many cores
      |
      | --set topology.coordination.hub.cores=99
@@ -58,9 +58,9 @@ fn a_check_of_an_overridden_value_points_into_the_override() {
 }
 
 #[test]
-fn a_mistake_put_into_several_elements_is_told_once() {
-    let told = super::report_with(GOOD, &["topology.coordination={ hubb = 1, spinee = 2 }"]);
-    assert_snapshot!(told, @"
+fn an_override_applied_to_several_elements_reports_its_errors_once() {
+    let reported = super::report_with(GOOD, &["topology.coordination={ hubb = 1, spinee = 2 }"]);
+    assert_snapshot!(reported, @"
     error: unknown coordination `hubb`
      |
      | --set topology.coordination={ hubb = 1, spinee = 2 }
@@ -78,34 +78,34 @@ fn a_mistake_put_into_several_elements_is_told_once() {
 }
 
 #[test]
-fn a_check_of_sound_parts_joins_the_other_mistakes() {
+fn a_cross_field_error_on_a_valid_value_is_reported_with_decoding_errors() {
     let text = GOOD.replace("cores = 4", "cores = 0");
     assert_eq!(messages(&text, "duration"), ["from the check", "`cores` cannot be 0"]);
 }
 
 #[test]
-fn a_check_of_a_faulty_value_is_not_told() {
+fn a_cross_field_error_on_an_invalid_value_is_suppressed() {
     let text = GOOD.replace("cores = 4", "cores = 0");
     assert_eq!(messages(&text, "topology[0].coordination.hub.cores"), ["`cores` cannot be 0"]);
 }
 
 #[test]
-fn a_check_of_a_missing_value_is_not_told() {
+fn a_cross_field_error_on_a_missing_value_is_suppressed() {
     let text = GOOD.replace("cores = 4\n", "");
     assert_eq!(messages(&text, "topology[0].coordination.hub.cores"), ["`cores` is missing"]);
 }
 
 #[test]
-fn a_check_inside_an_unknown_kind_is_not_told() {
+fn a_cross_field_error_inside_an_unknown_variant_is_suppressed() {
     let text = GOOD.replace("coordination.hub", "coordination.hubb");
     assert_eq!(messages(&text, "topology[0].coordination.hub.cores"), ["unknown coordination `hubb`"]);
 }
 
 #[test]
-fn a_list_with_a_faulty_name_is_doubtful_as_a_whole() {
+fn an_invalid_element_makes_its_list_unreliable_but_not_other_elements() {
     let doubt = |text: &str| {
         let mut doubts = Vec::new();
-        let check = |_: &Whole, findings: &mut Findings| {
+        let check = |_: &Root, findings: &mut Findings| {
             doubts = ["topology", "topology[1]", "workload", "warm_up"]
                 .map(|path| findings.is_doubtful(path))
                 .into();
@@ -118,12 +118,12 @@ fn a_list_with_a_faulty_name_is_doubtful_as_a_whole() {
 }
 
 #[test]
-fn an_absent_value_is_shown_at_its_table() {
-    let check = |_: &Whole, findings: &mut Findings| {
+fn an_error_on_an_absent_value_points_at_its_table() {
+    let check = |_: &Root, findings: &mut Findings| {
         findings.report(Mistake::new("retries are needed here").at("workload.retries"));
         None::<()>
     };
-    assert_snapshot!(draft(GOOD).finish(check).map_or_else(|mistakes| mistakes.to_string(), |()| String::new()), @"
+    assert_snapshot!(draft(GOOD).finish(check).map_or_else(|errors| errors.to_string(), |()| String::new()), @"
     error: retries are needed here
      --> hub.toml:4:1
       |
@@ -132,7 +132,7 @@ fn an_absent_value_is_shown_at_its_table() {
     ");
 }
 
-/// A type that takes none of the fillers.
+/// A type that rejects every placeholder.
 #[derive(Debug)]
 struct Stubborn;
 
@@ -154,7 +154,7 @@ struct Stubborns {
 }
 
 #[test]
-fn a_list_that_lost_an_element_is_doubtful_as_its_indexes_moved() {
+fn a_dropped_element_suppresses_cross_field_errors_in_its_list() {
     let text = "one = \"stubborn\"\nmany = [\"mild\", \"stubborn\"]\nseed = 1";
     let mut lengths = Vec::new();
     let check = |value: &Stubborns, findings: &mut Findings| {
@@ -163,21 +163,21 @@ fn a_list_that_lost_an_element_is_doubtful_as_its_indexes_moved() {
         Some(())
     };
     let draft: Draft<Stubborns> = decode(Sources::from_text("hub.toml", text));
-    let told = draft.finish(check).map_err(|mistakes| mistakes.len());
-    assert_eq!((told, lengths), (Err(1), vec![1]));
+    let reported = draft.finish(check).map_err(|errors| errors.len());
+    assert_eq!((reported, lengths), (Err(1), vec![1]));
 }
 
 #[test]
-fn a_value_that_no_filler_can_replace_ends_the_reading_with_what_was_found() {
+fn earlier_errors_are_reported_when_no_placeholder_is_accepted() {
     let text = "one = \"mild\"\nmany = []\nseed = 300\nsede = 1";
     let draft: Draft<Stubborns> = decode(Sources::from_text("hub.toml", text));
     let messages =
-        |mistakes: super::super::Mistakes| mistakes.iter().map(|one| one.message().to_owned()).collect();
-    let told: Vec<String> = draft.into_value().map_or_else(messages, |_| Vec::new());
-    assert_eq!(told, ["not stubborn", "`seed` cannot be 300", "unknown key `sede`"]);
+        |errors: super::super::Mistakes| errors.iter().map(|one| one.message().to_owned()).collect();
+    let reported: Vec<String> = draft.into_value().map_or_else(messages, |_| Vec::new());
+    assert_eq!(reported, ["not stubborn", "`seed` cannot be 300", "unknown key `sede`"]);
 }
 
-/// A type that reads its table itself and refuses an empty one.
+/// A map type that rejects an empty table.
 #[derive(Debug)]
 struct Kinds;
 
@@ -189,17 +189,17 @@ impl<'de> serde::Deserialize<'de> for Kinds {
 }
 
 #[test]
-fn a_type_that_refuses_what_is_left_of_a_table_is_not_told() {
+fn a_table_emptied_by_skipping_an_entry_gets_no_second_error() {
     type Named = std::collections::BTreeMap<String, Kinds>;
     let draft: Draft<Named> = decode(Sources::from_text("hub.toml", "a = { x = \"one\" }\nb = {}"));
     let messages =
-        |mistakes: super::super::Mistakes| mistakes.iter().map(|one| one.message().to_owned()).collect();
-    let told: Vec<String> = draft.into_value().map_or_else(messages, |_| Vec::new());
-    assert_eq!(told, ["wrong type for `x`", "no kinds"]);
+        |errors: super::super::Mistakes| errors.iter().map(|one| one.message().to_owned()).collect();
+    let reported: Vec<String> = draft.into_value().map_or_else(messages, |_| Vec::new());
+    assert_eq!(reported, ["wrong type for `x`", "no kinds"]);
 }
 
 #[test]
-fn two_missing_keys_of_one_table_are_both_told() {
+fn two_missing_keys_in_one_table_are_both_reported() {
     let text = GOOD.replace("cores = 4\nservice = \"2 s\"\n", "");
     assert_snapshot!(report(&text), @r#"
     error: `cores` is missing
@@ -208,7 +208,7 @@ fn two_missing_keys_of_one_table_are_both_told() {
     10 | [topology.coordination.hub]
        | ^^^^^^^^^^^^^^^^^^^^^^^^^^^ in this table
        |
-       = help: add a line to it, such as `cores = 1`
+       = help: add a line to this table, such as `cores = 1`
 
     error: `service` is missing
       --> hub.toml:10:1
@@ -216,12 +216,12 @@ fn two_missing_keys_of_one_table_are_both_told() {
     10 | [topology.coordination.hub]
        | ^^^^^^^^^^^^^^^^^^^^^^^^^^^ in this table
        |
-       = help: add a line to it, such as `service = "…"`
+       = help: add a line to this table, such as `service = "…"`
     "#);
 }
 
 #[test]
-fn a_whole_missing_list_hides_nothing_else() {
+fn a_missing_list_does_not_hide_other_errors() {
     let text = "name = \"x\"\nduration = 5\n[workload]\nsed = 3\n";
     assert_snapshot!(report(text), @r#"
     error: `topology` is missing
@@ -242,7 +242,7 @@ fn a_whole_missing_list_hides_nothing_else() {
     3 | [workload]
       | ^^^^^^^^^^ in this table
       |
-      = help: add a line to it, such as `think = "…"`
+      = help: add a line to this table, such as `think = "…"`
 
     error: unknown key `sed`
      --> hub.toml:4:1
@@ -255,7 +255,7 @@ fn a_whole_missing_list_hides_nothing_else() {
 }
 
 #[test]
-fn a_faulty_element_hides_neither_its_neighbours_nor_itself() {
+fn an_invalid_element_does_not_hide_errors_in_later_elements() {
     let text =
         "name = \"x\"\nduration = \"1 s\"\ntopology = [3, { name = 4 }]\n[workload]\nseed = 3\nthink = 1\n";
     assert_snapshot!(report(text), @r#"
@@ -271,7 +271,7 @@ fn a_faulty_element_hides_neither_its_neighbours_nor_itself() {
     3 | topology = [3, { name = 4 }]
       |                ^^^^^^^^^^^^ in this table
       |
-      = help: add a line to it, such as `coordination = { hub = {} }`
+      = help: add a line to this table, such as `coordination = { hub = {} }`
 
     error: wrong type for `name`
      --> hub.toml:3:25

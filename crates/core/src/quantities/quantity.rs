@@ -1,7 +1,7 @@
-//! Written: how a quantity passes between text, a scenario file and its schema.
+//! The [`Quantity`] trait, and the serde and JSON Schema implementations that all quantities share.
 //!
-//! One visitor for all, so that each mistake is explained in the same words wherever it is made, and
-//! nothing is buffered on the way, so that the caret stays under the value.
+//! A single visitor gives all quantities the same error messages. It does not buffer values, so errors keep their
+//! source location.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -11,15 +11,15 @@ use serde::de::{Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use super::error::QuantityError;
 use super::kind::Kind;
 
-/// A value that a scenario can hold: read from text or from a bare number.
+/// A scenario value that is parsed from a string or a unitless number.
 pub trait Quantity: Sized + Copy + PartialEq + fmt::Debug + fmt::Display {
-    /// What sort of quantity it is.
+    /// The kind of quantity.
     const KIND: Kind;
 
-    /// Reads it as it is written, such as `"6.1 s"`.
+    /// Parses a string such as `"6.1 s"`.
     fn from_text(text: &str) -> Result<Self, QuantityError>;
 
-    /// Reads a bare number; an error that shows likely spellings where a unit belongs.
+    /// Converts a unitless number. The default implementation returns an error that suggests units.
     fn from_bare(number: f64) -> Result<Self, QuantityError> {
         Err(QuantityError::MissingUnit { number: number.to_string(), kind: Self::KIND })
     }
@@ -33,7 +33,7 @@ pub(super) fn deserialize<'de, Q: Quantity, D: Deserializer<'de>>(deserializer: 
 struct QuantityVisitor<Q>(PhantomData<Q>);
 
 impl<Q: Quantity> QuantityVisitor<Q> {
-    fn refuse<E: Error>(found: &'static str) -> Result<Q, E> {
+    fn reject<E: Error>(found: &'static str) -> Result<Q, E> {
         Err(E::custom(QuantityError::WrongType { found, kind: Q::KIND }))
     }
 }
@@ -70,27 +70,27 @@ impl<'de, Q: Quantity> Visitor<'de> for QuantityVisitor<Q> {
     }
 
     fn visit_bool<E: Error>(self, _: bool) -> Result<Q, E> {
-        Self::refuse("true or false")
+        Self::reject("a boolean")
     }
 
     fn visit_unit<E: Error>(self) -> Result<Q, E> {
-        Self::refuse("nothing")
+        Self::reject("no value")
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, _: A) -> Result<Q, A::Error> {
-        Self::refuse("a list")
+        Self::reject("a list")
     }
 
     fn visit_map<A: MapAccess<'de>>(self, _: A) -> Result<Q, A::Error> {
-        Self::refuse("a table")
+        Self::reject("a table")
     }
 }
 
-/// Writes the five traits that follow from [`Quantity`]: `FromStr`, `Deserialize`, `Serialize` (as
-/// `text` or as a bare `number`), `JsonSchema`.
+/// Implements `FromStr`, `Deserialize`, `Serialize` and `JsonSchema` for a [`Quantity`]. The first argument selects
+/// whether it serializes as `text` or as a `number`.
 macro_rules! written_as {
     (text, $type:ty, $name:literal, $about:literal, $pattern:expr) => {
-        $crate::quantities::written::written_as!(@common, $type, $name, schemars::json_schema!({
+        $crate::quantities::quantity::written_as!(@common, $type, $name, schemars::json_schema!({
             "type": "string", "description": $about, "pattern": $pattern
         }));
 
@@ -101,7 +101,7 @@ macro_rules! written_as {
         }
     };
     (number($write:ident), $type:ty, $name:literal, $schema:expr) => {
-        $crate::quantities::written::written_as!(@common, $type, $name, $schema);
+        $crate::quantities::quantity::written_as!(@common, $type, $name, $schema);
 
         impl serde::Serialize for $type {
             fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -119,7 +119,7 @@ macro_rules! written_as {
 
         impl<'de> serde::Deserialize<'de> for $type {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                $crate::quantities::written::deserialize(deserializer)
+                $crate::quantities::quantity::deserialize(deserializer)
             }
         }
 
@@ -136,7 +136,7 @@ macro_rules! written_as {
 
 pub(super) use written_as;
 
-/// A number with one of the `units` (a regular expression's alternatives) behind it, for the schema.
+/// The JSON Schema pattern for a number followed by a unit. `units` is a regular expression such as `ms|s`.
 macro_rules! number_with {
     ($units:literal) => {
         concat!(r"^\s*\+?[0-9_]*\.?[0-9_]+([eE][+-]?[0-9]+)?\s*(", $units, r")\s*$")
@@ -167,18 +167,18 @@ mod tests {
     const FILE: &str = "think = \"6.1 s\"\npacket = \"512 B\"\narrivals = \"0.1 /s\"\nwire = \"10 Gbit/s\"\n\
                         loss = 0.18\ntokens = 50\nshape = 2.5\n";
 
-    /// The text under the caret and the message, for the file with one line replaced.
-    fn complaint(line: usize, replacement: &str) -> (String, String) {
+    /// Replaces one line of `FILE`, and returns the source text and the message of the resulting error.
+    fn error_for(line: usize, replacement: &str) -> (String, String) {
         let file: Vec<&str> =
             FILE.lines().enumerate().map(|(at, text)| if at == line { replacement } else { text }).collect();
         let file = file.join("\n");
-        let error = toml::from_str::<Written>(&file).expect_err("must be refused");
-        let span = error.span().expect("an error has a place");
+        let error = toml::from_str::<Written>(&file).expect_err("must be rejected");
+        let span = error.span().expect("the error has a span");
         (file[span].to_string(), error.message().to_string())
     }
 
     #[test]
-    fn a_file_passes_through_unchanged() {
+    fn serialization_round_trips() {
         let written: Written = toml::from_str(FILE).expect("a good file");
         let again: Written =
             toml::from_str(&toml::to_string(&written).expect("it serializes")).expect("again");
@@ -186,49 +186,46 @@ mod tests {
     }
 
     #[test]
-    fn percent_stands_for_a_share() {
+    fn a_percentage_is_accepted_as_a_fraction() {
         let written: Written = toml::from_str(&FILE.replace("0.18", "\"18 %\"")).expect("a good file");
         assert_eq!(written.loss.get(), 0.18);
     }
 
     #[test]
     fn the_caret_stays_under_the_value() {
-        let (place, message) = complaint(0, "think = 6");
-        assert_eq!(place, "6");
+        let (source, message) = error_for(0, "think = 6");
+        assert_eq!(source, "6");
         assert_eq!(split_help(&message).1, Some("write \"6 s\", \"6 ms\" or \"6 us\""));
-        assert_eq!(complaint(1, "packet = \"1 MBs\"").0, "\"1 MBs\"");
-        assert_eq!(complaint(6, "shape = 0.0").0, "0.0");
+        assert_eq!(error_for(1, "packet = \"1 MBs\"").0, "\"1 MBs\"");
+        assert_eq!(error_for(6, "shape = 0.0").0, "0.0");
     }
 
     #[test]
-    fn another_type_of_value_is_named_in_our_words() {
-        let help = Some("write it as in \"250 ms\"");
-        for (value, found) in [
-            ("true", "true or false"),
-            ("[1]", "a list"),
-            ("{ a = 1 }", "a table"),
-            ("2020-01-01", "a table"),
-        ] {
-            let (_, message) = complaint(0, &format!("think = {value}"));
-            let expected = format!("{found} where a duration is needed");
+    fn a_wrong_type_is_described_without_rust_terms() {
+        let help = Some("write a value such as \"250 ms\"");
+        for (value, found) in
+            [("true", "a boolean"), ("[1]", "a list"), ("{ a = 1 }", "a table"), ("2020-01-01", "a table")]
+        {
+            let (_, message) = error_for(0, &format!("think = {value}"));
+            let expected = format!("expected a duration, found {found}");
             assert_eq!(split_help(&message), (expected.as_str(), help));
         }
     }
 
     #[test]
-    fn not_a_number_is_refused_wherever_a_number_is_read() {
+    fn nan_and_infinity_are_rejected() {
         assert_eq!(
-            complaint(5, "tokens = nan").1.split('\u{1f}').next(),
-            Some("`NaN` is not finite; a number must be")
+            error_for(5, "tokens = nan").1.split('\u{1f}').next(),
+            Some("`NaN` is out of range: a number must be finite")
         );
         assert_eq!(
-            complaint(4, "loss = inf").1.split('\u{1f}').next(),
-            Some("`inf` is not finite; a share must be")
+            error_for(4, "loss = inf").1.split('\u{1f}').next(),
+            Some("`inf` is out of range: a fraction must be finite")
         );
     }
 
     #[test]
-    fn the_schema_accepts_what_the_reader_accepts() {
+    fn the_duration_schema_is_a_string_with_a_unit_pattern() {
         let schema = schemars::schema_for!(SimDuration).to_value();
         assert_eq!(schema["type"], "string");
         assert!(schema["pattern"].as_str().expect("a pattern").contains("ns|us|"));

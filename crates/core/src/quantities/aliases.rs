@@ -1,11 +1,11 @@
-//! Usual: units as people write them, wherever a spelling can mean only one thing.
+//! Common aliases of units. An alias is accepted only if it is unambiguous.
 //!
-//! `sec` is a second, and `Mbps` are bits: their b is small. What may mean two things stays an error: `5 m` could
-//! be minutes or months, `10 mb/s` bits or bytes.
+//! `sec` means seconds, and `Mbps` means megabits per second because of its lowercase b. `5 m` (minutes or months) and
+//! `10 mb/s` (bits or bytes) are errors.
 
 use super::kind::Kind;
 
-/// Words for times, each also in the plural; `%` stands for the words of a share.
+/// Aliases of time units. Their plurals are accepted too.
 const DURATIONS: [(&str, &[&str]); 7] = [
     ("ns", &["nsec", "nano", "nanosec", "nanosecond"]),
     ("us", &["usec", "µsec", "μsec", "micro", "microsec", "microsecond"]),
@@ -35,11 +35,11 @@ const BITS: [(&str, &[&str]); 4] = [
     ("Gbit", &["gbit", "gigabit"]),
 ];
 
-/// Bits by their letter.
+/// Bit units abbreviated with a lowercase b.
 const SHORT_BITS: [(&str, &str); 5] =
     [("b", "bit"), ("kb", "kbit"), ("Kb", "kbit"), ("Mb", "Mbit"), ("Gb", "Gbit")];
 
-/// Rates that have names of their own.
+/// Named units of rate.
 const RATES: [(&str, &str); 7] = [
     ("hz", "/s"),
     ("khz", "/ms"),
@@ -50,10 +50,10 @@ const RATES: [(&str, &str); 7] = [
     ("qpm", "/min"),
 ];
 
-/// What is counted says nothing that a rate does not say.
+/// Nouns that may precede a rate's unit and are ignored, as in `requests/s`.
 const COUNTED: [&str; 8] = ["request", "req", "task", "call", "arrival", "job", "message", "event"];
 
-/// What a unit of the given kind is called in its table, for any usual spelling.
+/// The canonical symbol for a unit of the given kind, or for one of its aliases.
 pub(super) fn canonical(spelling: &str, kind: Kind) -> Option<String> {
     match kind {
         Kind::Duration => duration(spelling).map(str::to_owned),
@@ -68,7 +68,7 @@ pub(super) fn canonical(spelling: &str, kind: Kind) -> Option<String> {
 fn duration(spelling: &str) -> Option<&'static str> {
     match spelling {
         "µs" | "μs" => Some("us"),
-        _ => exact(spelling, Kind::Duration).or_else(|| word(spelling, &DURATIONS)),
+        _ => exact(spelling, Kind::Duration).or_else(|| alias(spelling, &DURATIONS)),
     }
 }
 
@@ -76,13 +76,13 @@ fn size(spelling: &str) -> Option<&'static str> {
     match spelling {
         "KB" => Some("kB"),
         "kiB" => Some("KiB"),
-        _ => exact(spelling, Kind::Size).or_else(|| word(spelling, &SIZES)),
+        _ => exact(spelling, Kind::Size).or_else(|| alias(spelling, &SIZES)),
     }
 }
 
 fn share(spelling: &str) -> Option<&'static str> {
-    let words = ["%", "％", "percent", "per cent", "pct"];
-    words.contains(&spelling.to_lowercase().as_str()).then_some("%")
+    let aliases = ["%", "％", "percent", "per cent", "pct"];
+    aliases.contains(&spelling.to_lowercase().as_str()).then_some("%")
 }
 
 /// `/s` for `per second`, `1/s` and `requests/s`.
@@ -101,7 +101,7 @@ fn rate(spelling: &str) -> Option<String> {
     Some(format!("/{unit}"))
 }
 
-/// `Mbit/s` for `Mbps`, `Mb/s` and `megabits per second`; `MB/s` for `MBps`. An m that is small leaves `mb/s` open.
+/// `Mbit/s` for `Mbps`, `Mb/s` and `megabits per second`; `MB/s` for `MBps`. Rejects the ambiguous `mb/s`.
 fn bandwidth(spelling: &str) -> Option<String> {
     let short = ["bps", "Bps"].into_iter().any(|end| spelling.ends_with(end));
     let amount = match per(spelling) {
@@ -109,18 +109,18 @@ fn bandwidth(spelling: &str) -> Option<String> {
         None if short => &spelling[..spelling.len() - "ps".len()],
         None => return None,
     };
-    let by_letter = SHORT_BITS.iter().find(|(name, _)| *name == amount).map(|(_, unit)| *unit);
-    // Nobody means a thousandth of a bit.
+    let abbreviated = SHORT_BITS.iter().find(|(name, _)| *name == amount).map(|(_, unit)| *unit);
+    // `mbps` means megabits in practice, never millibits.
     let lowered = match amount {
         "mb" if short => Some("Mbit"),
         "gb" if short => Some("Gbit"),
         _ => None,
     };
-    let unit = by_letter.or(lowered).or_else(|| size(amount)).or_else(|| word(amount, &BITS))?;
+    let unit = abbreviated.or(lowered).or_else(|| size(amount)).or_else(|| alias(amount, &BITS))?;
     Some(format!("{unit}/s"))
 }
 
-/// What is counted, and the time in which.
+/// Splits `a/b` or `a per b` into the counted noun and the time unit.
 fn per(spelling: &str) -> Option<(&str, &str)> {
     let (counted, time) = match spelling.split_once('/') {
         Some(parts) => parts,
@@ -135,15 +135,15 @@ fn exact(spelling: &str, kind: Kind) -> Option<&'static str> {
     kind.units().iter().map(|unit| unit.name).find(|name| *name == spelling)
 }
 
-/// The unit that has this word, in any case, in the plural, or with the full stop of an abbreviation.
-fn word(spelling: &str, words: &[(&'static str, &[&str])]) -> Option<&'static str> {
+/// Looks up an alias, ignoring case, a plural `s` and a trailing period.
+fn alias(spelling: &str, aliases: &[(&'static str, &[&str])]) -> Option<&'static str> {
     let lowered = spelling.to_lowercase();
     let lowered = singular(lowered.trim_end_matches('.'));
-    words.iter().find(|(_, words)| words.contains(&lowered)).map(|(unit, _)| *unit)
+    aliases.iter().find(|(_, aliases)| aliases.contains(&lowered)).map(|(unit, _)| *unit)
 }
 
-fn singular(word: &str) -> &str {
-    word.strip_suffix('s').unwrap_or(word)
+fn singular(noun: &str) -> &str {
+    noun.strip_suffix('s').unwrap_or(noun)
 }
 
 #[cfg(test)]
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_usual_spelling_is_the_unit_that_it_can_only_mean() {
+    fn unambiguous_aliases_map_to_canonical_units() {
         for (kind, spellings) in [
             (
                 Kind::Duration,
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_mean_two_things_is_left_open() {
+    fn ambiguous_units_are_rejected() {
         for (spelling, kind) in [
             ("m", Kind::Duration),
             ("MS", Kind::Duration),

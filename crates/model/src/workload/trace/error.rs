@@ -1,4 +1,4 @@
-//! TraceError: errors in traces, with their line and how to fix them.
+//! Errors in traces, with line numbers and hints.
 
 use ceiling_tables::NumberDoubt;
 use ceiling_tables::internal::LINE_BYTES_MAX;
@@ -10,7 +10,7 @@ use thiserror::Error;
 
 use super::TraceFormat;
 
-/// A trace that could not be read, and where.
+/// An error in a trace, with its location.
 #[derive(Debug, Error)]
 #[error("{name}{}: {defect}", if *.line == 0 { String::new() } else { format!(", line {}", .line) })]
 pub struct TraceError {
@@ -18,44 +18,44 @@ pub struct TraceError {
     pub name: String,
     /// The line, counted from 1; 0 if the error concerns the whole file.
     pub line: u64,
-    /// What is wrong there.
+    /// The kind of error.
     pub defect: TraceDefect,
 }
 
 impl TraceError {
-    /// How to fix it.
+    /// A hint on how to fix the error.
     pub fn help(&self) -> String {
         self.defect.help()
     }
 }
 
-/// What is wrong with a trace. Texts are excerpts, safe to print.
+/// The kind of a [`TraceError`]. Its strings are excerpts of the input that are safe to print.
 #[derive(Debug, Error)]
 pub enum TraceDefect {
     /// The file could not be read.
     #[error(transparent)]
     Source(#[from] SourceError),
-    /// There is no line, or there are only blank ones.
+    /// The file is empty or has only blank lines.
     #[error("the trace is empty")]
     EmptyFile,
-    /// There is a header and nothing else.
-    #[error("the trace has a header and no row")]
+    /// The file has only a header.
+    #[error("the trace has a header but no rows")]
     NoRows,
-    /// There are rows, but all are calls that failed.
-    #[error("no call of the trace has response tokens: all have failed")]
+    /// Every row is a failed call.
+    #[error("the trace has only failed calls: no row has response tokens")]
     OnlyFailures,
-    /// The first line is not that of the format.
-    #[error("expected a trace that begins `{}`, found `{found}`", .format.first_line())]
+    /// The first line does not match the format.
+    #[error("expected a trace that begins with `{}`, found `{found}`", .format.first_line())]
     WrongFirstLine {
         /// The expected format.
         format: TraceFormat,
         /// The first line.
         found: String,
-        /// The format that the first line fits.
+        /// The format that the first line matches, if any.
         looks_like: Option<TraceFormat>,
     },
     /// The header has an unknown column.
-    #[error("the column `{column}` is not known")]
+    #[error("unknown column `{column}`")]
     UnknownColumn {
         /// The name in the header.
         column: String,
@@ -65,25 +65,25 @@ pub enum TraceDefect {
     /// The header names a column twice, perhaps under two names.
     #[error("the column `{column}` appears twice")]
     RepeatedColumn {
-        /// The second one.
+        /// The name of the second occurrence.
         column: String,
     },
     /// The header lacks a column.
     #[error("the column `{column}` is missing")]
     MissingColumn {
-        /// Its name.
+        /// The name of the missing column.
         column: &'static str,
     },
     /// A row has too many fields or too few.
-    #[error("{} where {expected} belong", fields(*.found))]
+    #[error("expected {}, found {found}", fields(*.expected))]
     WrongFieldCount {
         /// Fields in this row.
         found: usize,
         /// Fields in the header.
         expected: usize,
     },
-    /// The last row has too few fields and no line end.
-    #[error("the trace ends in the middle of this line: {} where {expected} belong", fields(*.found))]
+    /// The last row has too few fields and no line ending, so the file is probably truncated.
+    #[error("the trace ends in the middle of this line: expected {}, found {found}", fields(*.expected))]
     LineCut {
         /// Fields in this row.
         found: usize,
@@ -94,20 +94,20 @@ pub enum TraceDefect {
     #[error("a double quote is opened and never closed")]
     OpenQuote,
     /// A line that is not a valid JSON object.
-    #[error("the line is no JSON object from byte {byte} on: `{text}`")]
+    #[error("invalid JSON object at byte {byte}: `{text}`")]
     BrokenJson {
         /// The position in the line, in bytes from 1.
         byte: usize,
-        /// The line from there on.
+        /// The rest of the line from that position.
         text: String,
     },
-    /// A JSON object that is still open where its line ends.
-    #[error("the JSON object does not end on its line: `{text}`")]
+    /// A JSON object that is not closed on its line.
+    #[error("the JSON object is not closed on this line: `{text}`")]
     OpenObject {
         /// The end of the line.
         text: String,
     },
-    /// The same on the last line, which has no line end.
+    /// An unclosed JSON object on a last line without a line ending, so the file is probably truncated.
     #[error("the trace ends in the middle of this JSON object: `{text}`")]
     ObjectCut {
         /// The end of the line.
@@ -126,7 +126,7 @@ pub enum TraceDefect {
         key: &'static str,
     },
     /// An empty list.
-    #[error("the list of column `{column}` is empty")]
+    #[error("the list in column `{column}` is empty")]
     EmptyList {
         /// The column's name.
         column: &'static str,
@@ -141,7 +141,7 @@ pub enum TraceDefect {
         /// The expected form, with an example.
         wanted: &'static str,
     },
-    /// A field that should be a date and time.
+    /// A field that is not a valid date and time.
     #[error("`{text}` in column `{column}` is not a date and time such as 2023-11-16 18:17:03.9799600")]
     BrokenStamp {
         /// The column's name.
@@ -156,11 +156,11 @@ pub enum TraceDefect {
         column: &'static str,
         /// The field as written.
         text: String,
-        /// Why it is ambiguous.
+        /// The reason why it is ambiguous.
         doubt: NumberDoubt,
     },
     /// An empty field.
-    #[error("the field of column `{column}` is empty")]
+    #[error("the field in column `{column}` is empty")]
     EmptyField {
         /// The column's name.
         column: &'static str,
@@ -173,7 +173,7 @@ pub enum TraceDefect {
         /// The field as written.
         text: String,
     },
-    /// A field that says infinity or NaN.
+    /// A field that is infinity or NaN.
     #[error("`{text}` in column `{column}` is not finite")]
     NotFinite {
         /// The column's name.
@@ -182,17 +182,17 @@ pub enum TraceDefect {
         text: String,
     },
     /// A whole number above the limit.
-    #[error("`{text}` in column `{column}` is above {limit}")]
+    #[error("`{text}` in column `{column}` exceeds the maximum of {limit}")]
     TooLarge {
         /// The column's name.
         column: &'static str,
         /// The field as written.
         text: String,
-        /// The largest that fits.
+        /// The maximum allowed value.
         limit: u64,
     },
     /// A time or duration beyond the end of simulated time.
-    #[error("`{text}` in column `{column}` is beyond the clock, which ends after 292 years")]
+    #[error("`{text}` in column `{column}` exceeds the simulated time limit of 292 years")]
     BeyondClock {
         /// The column's name.
         column: &'static str,
@@ -200,20 +200,20 @@ pub enum TraceDefect {
         text: String,
     },
     /// A row that has neither work nor tokens.
-    #[error("the row has neither work nor tokens")]
+    #[error("the row has neither a work duration nor token counts")]
     NothingToDo,
     /// A row that arrives before the row above it.
-    #[error("`{stamp}` is before `{stamp_before}` of line {line_before}")]
+    #[error("the arrival `{stamp}` is earlier than `{stamp_before}` on line {line_before}")]
     OutOfOrder {
         /// This row's arrival as written.
         stamp: String,
-        /// The line of the row before.
+        /// The line number of the previous row.
         line_before: u64,
-        /// The arrival of the row before, as written.
+        /// The previous row's arrival as written.
         stamp_before: String,
     },
     /// Bytes that are not UTF-8.
-    #[error("byte {byte} of the line is not UTF-8 text")]
+    #[error("byte {byte} of the line is not valid UTF-8")]
     NotUtf8 {
         /// The position in the line, in bytes from 1.
         byte: usize,
@@ -221,7 +221,7 @@ pub enum TraceDefect {
     /// A line longer than the limit.
     #[error("the line is longer than {bytes_max} bytes")]
     LineTooLong {
-        /// The longest line that is read.
+        /// The maximum line length in bytes.
         bytes_max: usize,
     },
 }
@@ -250,25 +250,25 @@ impl From<TableDefect> for TraceDefect {
 }
 
 impl TraceDefect {
-    /// How to fix it.
+    /// A hint on how to fix the error.
     pub fn help(&self) -> String {
         match self {
             TraceDefect::Source(error) => error.help(),
             TraceDefect::WrongFirstLine { looks_like: Some(format), .. } => {
-                format!("this is how the format `{0}` begins: did you mean format = \"{0}\"?", format.name())
+                format!("the file looks like the `{0}` format: did you mean format = \"{0}\"?", format.name())
             }
             TraceDefect::WrongFirstLine { format: TraceFormat::Mooncake, found, .. }
                 if found.starts_with('[') =>
             {
-                "a JSON array has to become one object a line: `jq -c '.[]' FILE > NEW_FILE`".to_owned()
+                "convert the JSON array to one object per line: `jq -c '.[]' FILE > NEW_FILE`".to_owned()
             }
             TraceDefect::DoubtfulNumber { doubt, .. } => doubt.help(),
             TraceDefect::UnknownColumn { nearest: Some(near), .. } => format!("did you mean `{near}`?"),
             TraceDefect::UnknownColumn { .. } => {
-                format!("remove it; a trace of our own begins {}", TraceFormat::Csv.first_line())
+                format!("remove the column; the header of a `csv` trace is {}", TraceFormat::Csv.first_line())
             }
             TraceDefect::MissingKey { .. } | TraceDefect::BrokenJson { .. } => {
-                format!("a row is {}", TraceFormat::Mooncake.first_line())
+                format!("a row looks like {}", TraceFormat::Mooncake.first_line())
             }
             other => other.fixed_help().to_string(),
         }
@@ -278,37 +278,39 @@ impl TraceDefect {
     fn fixed_help(&self) -> &'static str {
         match self {
             TraceDefect::EmptyFile | TraceDefect::NoRows => "a trace needs at least one row",
-            TraceDefect::OnlyFailures => "check the columns: calls without response tokens are left out",
-            TraceDefect::WrongFirstLine { .. } => "check the file, and the format that the scenario names",
+            TraceDefect::OnlyFailures => {
+                "check the response token column: calls without response tokens are skipped"
+            }
+            TraceDefect::WrongFirstLine { .. } => "check that the trace's `format` matches the file",
             TraceDefect::RepeatedColumn { .. } => {
-                "keep one of the two; `work` and `work_s` are the same column"
+                "remove one of them; `work` and `work_s` are the same column"
             }
             TraceDefect::MissingColumn { .. } => {
                 "a row needs `arrival_s`, and `work_s` or both `input_tokens` and `output_tokens`"
             }
             TraceDefect::WrongFieldCount { .. } => {
-                "a field that holds a separator, such as a number with a decimal comma, stands in double quotes"
+                "put double quotes around a field that contains the separator, such as a decimal comma"
             }
-            TraceDefect::OpenQuote => "close it, or remove it; the file may also have been cut",
+            TraceDefect::OpenQuote => "close or remove the quote, and check whether the file is truncated",
             TraceDefect::BrokenStamp { .. } => {
-                "write all of it, the year first; a spreadsheet saves what it shows: format the column as \
-                 yyyy-mm-dd hh:mm:ss.000 there, or use the file as it was"
+                "write the full date and time, year first; a spreadsheet saves dates as displayed, so \
+                     format the column as yyyy-mm-dd hh:mm:ss.000, or use the original file"
             }
-            TraceDefect::OpenObject { .. } => "each row stands on a line of its own, from `{` to `}`",
-            TraceDefect::RepeatedKey { .. } => "keep one of the two",
-            TraceDefect::EmptyList { .. } => "a row has at least one block",
+            TraceDefect::OpenObject { .. } => "put each JSON object on a single line",
+            TraceDefect::RepeatedKey { .. } => "remove one of them",
+            TraceDefect::EmptyList { .. } => "a row needs at least one block",
             TraceDefect::LineCut { .. } | TraceDefect::ObjectCut { .. } => {
-                "fetch the file again: a download that stopped early looks like this"
+                "the file looks truncated: download it again"
             }
-            TraceDefect::NegativeNumber { .. } => "times and counts begin at zero",
+            TraceDefect::NegativeNumber { .. } => "times and counts must be zero or more",
             TraceDefect::TooLarge { .. } => "check the number, and the order of the columns",
             TraceDefect::BeyondClock { .. } => {
-                "check the unit: our own traces count seconds, those of Mooncake milliseconds"
+                "check the unit: `csv` traces use seconds, and `mooncake` traces use milliseconds"
             }
-            TraceDefect::NothingToDo => "fill `work_s`, or `input_tokens` and `output_tokens`",
+            TraceDefect::NothingToDo => "fill in `work_s`, or `input_tokens` and `output_tokens`",
             TraceDefect::OutOfOrder { .. } => "sort the rows by arrival",
             TraceDefect::NotUtf8 { .. } => "save the file as UTF-8 text",
-            TraceDefect::LineTooLong { .. } => "is this a trace? each row stands on a line of its own",
+            TraceDefect::LineTooLong { .. } => "check that the file is a trace with one row per line",
             _ => "correct the field or remove the row",
         }
     }

@@ -1,12 +1,13 @@
-//! Folder: the files below folders, for records that lie in many of them.
+//! Lists the files in directory trees, for recordings that consist of many files.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-/// The files, and in place of a folder all that are below it in the order of their names, but hidden ones.
+/// Replaces each directory in `paths` by the files below it, recursively and sorted by name. Skips the hidden entries
+/// of directories.
 ///
 /// # Errors
-/// With the folder that cannot be read.
+/// Returns the path and the error if a directory cannot be read.
 pub fn files_below(paths: &[PathBuf]) -> Result<Vec<PathBuf>, (PathBuf, io::Error)> {
     let is_hidden =
         |path: &Path| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));

@@ -1,11 +1,11 @@
-//! Mistake: one thing wrong in a scenario, where it is, and what would put it right.
+//! Scenario errors, each with a message, a source location and a hint.
 
 use std::ops::Range;
 
 use super::sources::Sources;
 
-/// One mistake of the user, told like a compiler would: a message, the place with a label, more places
-/// that explain it, and a remedy.
+/// An error in the user's input, reported like a compiler diagnostic: a message, a labeled location, related locations
+/// and a hint.
 ///
 /// ```
 /// # use ceiling_scenario::document::Mistake;
@@ -13,76 +13,76 @@ use super::sources::Sources;
 ///     .at("warm_up")
 ///     .label("must be below `duration`")
 ///     .also("duration", "the run ends here")
-///     .help("leave the line out to detect warm-up");
+///     .help("remove this line to detect warm-up automatically");
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mistake {
-    pub(super) place: Place,
+    pub(super) location: Place,
     pub(super) message: String,
     pub(super) label: Option<Box<str>>,
     pub(super) also: Vec<(Place, String)>,
     pub(super) help: Option<Box<str>>,
 }
 
-/// Where a mistake is.
+/// The location of an error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Place {
-    /// The file as a whole: it is named, no line is shown.
+    /// The whole file. The report shows its name but no source line.
     WholeFile,
-    /// Bytes in the address space of the sources.
+    /// A byte range in the combined [`Sources`].
     Span(Range<usize>),
-    /// The value at a path such as `topology[1].coordination.hub.cores`; the header, if it is a table. What
-    /// is not there is shown at the nearest table that is.
+    /// The value at a path such as `topology[1].coordination.hub.cores`, or the header if the value is a table. An
+    /// absent value is shown at the nearest enclosing table.
     Value(String),
     /// The key at a path.
     Key(String),
 }
 
 impl Mistake {
-    /// A mistake of the whole file, until `at` gives it a place. The message is a lowercase fragment.
+    /// Creates an error about the whole file; use `at` to locate it. The message is a lowercase clause.
     pub fn new(message: impl Into<String>) -> Self {
         let message = message.into();
-        Self { place: Place::WholeFile, message, label: None, also: Vec::new(), help: None }
+        Self { location: Place::WholeFile, message, label: None, also: Vec::new(), help: None }
     }
 
-    /// The place it is at: a path to a value, or any other `Place`.
+    /// Sets the location: the path of a value, or any other [`Place`].
     #[must_use]
-    pub fn at(self, place: impl Into<Place>) -> Self {
-        Self { place: place.into(), ..self }
+    pub fn at(self, location: impl Into<Place>) -> Self {
+        Self { location: location.into(), ..self }
     }
 
-    /// A few words beside the carets: what was expected here.
+    /// Sets the short text next to the carets, which usually says what was expected.
     #[must_use]
     pub fn label(self, label: impl Into<String>) -> Self {
         Self { label: Some(label.into().into_boxed_str()), ..self }
     }
 
-    /// One more place that explains the mistake, with a few words.
+    /// Adds a related location with a short label.
     #[must_use]
-    pub fn also(mut self, place: impl Into<Place>, label: impl Into<String>) -> Self {
-        self.also.push((place.into(), label.into()));
+    pub fn also(mut self, location: impl Into<Place>, label: impl Into<String>) -> Self {
+        self.also.push((location.into(), label.into()));
         self
     }
 
-    /// The remedy.
+    /// Sets the hint that says how to fix the error.
     #[must_use]
     pub fn help(self, help: impl Into<String>) -> Self {
         Self { help: Some(help.into().into_boxed_str()), ..self }
     }
 
-    /// What is wrong, without place and remedy.
+    /// The message, without location or hint.
     pub fn message(&self) -> &str {
         &self.message
     }
 
-    /// All places that the mistake speaks of, the main one first.
-    pub(super) fn places(&self) -> impl Iterator<Item = &Place> {
-        std::iter::once(&self.place).chain(self.also.iter().map(|(place, _)| place))
+    /// All locations of the error, the primary one first.
+    pub(super) fn locations(&self) -> impl Iterator<Item = &Place> {
+        std::iter::once(&self.location).chain(self.also.iter().map(|(location, _)| location))
     }
 
-    /// Reading order: what concerns the whole file first, then by position.
+    /// The sort key: errors about the whole file first, then by position.
     fn order(&self) -> (usize, usize) {
-        match &self.place {
+        match &self.location {
             Place::Span(span) => (span.start + 1, span.end),
             _ => (0, 0),
         }
@@ -107,7 +107,7 @@ impl From<String> for Place {
     }
 }
 
-/// All mistakes of a scenario, at least one, in reading order, with the texts they point into.
+/// A non-empty list of errors in source order, with the sources that they refer to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mistakes {
     pub(super) sources: Sources,
@@ -115,30 +115,30 @@ pub struct Mistakes {
 }
 
 impl Mistakes {
-    /// A single mistake of a file that has no text to point into.
-    pub fn of_file(name: impl Into<String>, mistake: Mistake) -> Self {
-        Self { sources: Sources::from_text(name, ""), list: vec![mistake] }
+    /// Creates a single error for a file whose text is not available.
+    pub fn of_file(name: impl Into<String>, error: Mistake) -> Self {
+        Self { sources: Sources::from_text(name, ""), list: vec![error] }
     }
 
-    /// Sorts mistakes and drops repetitions; without any there is nothing to construct.
+    /// Sorts the errors and removes duplicates. Returns `None` if the list is empty.
     pub(super) fn sorted(sources: Sources, mut list: Vec<Mistake>) -> Option<Self> {
         list.sort_by_key(Mistake::order);
         let mut distinct: Vec<Mistake> = Vec::new();
-        for mistake in list {
-            if !distinct.contains(&mistake) {
-                distinct.push(mistake);
+        for error in list {
+            if !distinct.contains(&error) {
+                distinct.push(error);
             }
         }
         if distinct.is_empty() { None } else { Some(Self { sources, list: distinct }) }
     }
 
-    /// How many there are.
+    /// The number of errors.
     #[expect(clippy::len_without_is_empty, reason = "there is always at least one")]
     pub fn len(&self) -> usize {
         self.list.len()
     }
 
-    /// The mistakes in reading order.
+    /// The errors in source order.
     pub fn iter(&self) -> impl Iterator<Item = &Mistake> {
         self.list.iter()
     }

@@ -1,92 +1,94 @@
-//! Wording: how a refusal is told to the user.
+//! Turns deserialization errors into messages for the user.
 //!
-//! Of serde's own words only those for what a type expects are left, and `spelled` puts them plainly.
+//! Only the description of the expected type comes from serde. `describe_type` rewrites it without Rust terms.
 
 use ceiling_core::quantities::{HELP_SEPARATOR, listed};
 
 use super::bare;
-use super::mistake::Mistake;
-use super::refusal::{Found, Refusal};
+use super::error::Mistake;
+use super::rejection::{Found, Rejection};
 use super::suggest;
 use super::tree::{Content, Entry, NodeId, Tree};
 
-impl Refusal {
-    /// The mistake to tell of the value at `id`; none if it was told already.
-    pub(super) fn into_mistake(self, tree: &Tree, id: NodeId) -> Option<Mistake> {
+impl Rejection {
+    /// The error to report for the value at `id`, or `None` if it has been reported already.
+    pub(super) fn into_error(self, tree: &Tree, id: NodeId) -> Option<Mistake> {
         let name = tree.label(id);
-        let mistake = match self {
+        let error = match self {
             Self::Recorded | Self::Consequence => return None,
             Self::WrongType { found, expected } => wrong_type(tree, id, &found, &expected),
             Self::WrongValue { found, expected } => wrong_value(&name, &found, &expected),
             Self::WrongLength { length, expected } => Mistake::new(format!("`{name}` has {length} elements"))
-                .label(format!("expected {}", spelled(&expected))),
+                .label(format!("expected {}", describe_type(&expected))),
             Self::UnknownVariant { found, known } => unknown_variant(tree, id, &found, known),
-            Self::NoVariant { known } => Mistake::new(format!("`{name}` names nothing"))
-                .label("expected one table inside")
-                .help(format!("what fits here: {}", listed(known, "and"))),
-            Self::BareVariant { variant } => Mistake::new(format!("`{variant}` is a table, not a word"))
-                .help(format!(
+            Self::NoVariant { known } => Mistake::new(format!("`{name}` is empty"))
+                .label("expected exactly one nested table")
+                .help(format!("expected one of {}", listed(known, "or"))),
+            Self::BareVariant { variant } => {
+                Mistake::new(format!("`{variant}` must be a table, not a string")).help(format!(
                     "write `{name} = {{ {variant} = {{ }} }}`, with its settings between the inner braces"
-                )),
+                ))
+            }
             Self::MissingKey(key) => missing_key(key, id == Tree::ROOT),
-            Self::DuplicateKey(key) => Mistake::new(format!("`{key}` is given twice")),
-            Self::Bare { words, as_text } => bare_words(&words, as_text, tree, id)?,
-            Self::Told(text) => told(&text),
+            Self::DuplicateKey(key) => Mistake::new(format!("`{key}` is defined twice")),
+            Self::Bare { raw, as_text } => unquoted_value(&raw, as_text, tree, id)?,
+            Self::Custom(text) => custom(&text),
         };
-        Some(mistake.at(tree.place(id)))
+        Some(error.at(tree.location(id)))
     }
 }
 
-/// A key that its table does not know.
+/// The error for an unknown key.
 pub(super) fn unknown_key(found: &str, known: &[&str]) -> Mistake {
     Mistake::new(format!("unknown key `{found}`")).help(suggest::remedy(found, known))
 }
 
-/// A kind that stands where the key belongs that would choose it.
-pub(super) fn misplaced_kind(kind: &str, key: &str, header: &str) -> Mistake {
+/// The error for a variant that is written without its key, such as `[topology.hub]`.
+pub(super) fn misplaced_variant(kind: &str, key: &str, header: &str) -> Mistake {
     let above = if header.is_empty() { String::new() } else { format!("{header}.") };
-    Mistake::new(format!("`{kind}` is a kind of `{key}`, which is missing"))
+    Mistake::new(format!("`{kind}` must be nested under `{key}`"))
         .help(format!("write `[{above}{key}.{kind}]`"))
 }
 
-/// A key that is named from outside, perhaps without the tables that lead to it.
+/// The error for an unknown first key in an override or sweep path. Suggests `elsewhere`, the full path of a nested key
+/// with that name.
 pub(super) fn unknown_path(found: &str, elsewhere: Option<String>, known: &[&str]) -> Mistake {
-    let mistake = unknown_key(found, known);
+    let error = unknown_key(found, known);
     match elsewhere {
-        Some(path) => mistake.help(format!("did you mean `{path}`?")),
-        None => mistake,
+        Some(path) => error.help(format!("did you mean `{path}`?")),
+        None => error,
     }
 }
 
-/// A key of the whole file that stands behind the header of a table.
-pub(super) fn key_of_whole(found: &str, header: &str) -> Mistake {
-    Mistake::new(format!("`{found}` is no key of `[{header}]`"))
-        .help("write its line above the first table: what stands below a header belongs to that table")
+/// The error for a top-level key that is written below a table header.
+pub(super) fn misplaced_root_key(found: &str, header: &str) -> Mistake {
+    Mistake::new(format!("`{found}` is a top-level key, not a key of `[{header}]`"))
+        .help("move this line above the first table header: keys below a header belong to that table")
 }
 
-/// A table that names several kinds where one is allowed.
+/// The error for a table that contains more than one variant.
 pub(super) fn several_variants(tree: &Tree, id: NodeId, first: &Entry, second: &Entry) -> Mistake {
     let (name, one, other) = (tree.label(id), &first.key, &second.key);
     let help = if tree.is_in_file(&second.key_span) {
-        "keep one of the two".to_owned()
+        "remove one of them".to_owned()
     } else {
-        format!("to replace the file's choice, end the path there: `{name}={{ {other} = {{ … }} }}`")
+        format!("to replace the file's choice, override the whole table: `{name}={{ {other} = {{ … }} }}`")
     };
-    Mistake::new(format!("`{name}` can be only one thing, not both `{one}` and `{other}`"))
+    Mistake::new(format!("`{name}` cannot be both `{one}` and `{other}`"))
         .at(second.key_span.clone())
-        .also(first.key_span.clone(), "the other one")
+        .also(first.key_span.clone(), "conflicts with this")
         .help(help)
 }
 
-/// Words without quotes: what they lack is known only now.
-fn bare_words(words: &str, as_text: Option<Box<Refusal>>, tree: &Tree, id: NodeId) -> Option<Mistake> {
-    match (bare::nothing(words), as_text.map(|refusal| *refusal)) {
-        (Some(mistake), _) => Some(mistake),
-        (None, None) => Some(bare::number(words).unwrap_or_else(|| bare::unquoted(words))),
-        (None, Some(Refusal::WrongType { expected, .. } | Refusal::WrongValue { expected, .. })) => {
-            Some(bare::misplaced(words, &spelled(&expected), is_element(tree, id)))
+/// The error for an unquoted value, chosen by the type that was expected.
+fn unquoted_value(raw: &str, as_text: Option<Box<Rejection>>, tree: &Tree, id: NodeId) -> Option<Mistake> {
+    match (bare::null_literal(raw), as_text.map(|rejection| *rejection)) {
+        (Some(error), _) => Some(error),
+        (None, None) => Some(bare::number(raw).unwrap_or_else(|| bare::unquoted(raw))),
+        (None, Some(Rejection::WrongType { expected, .. } | Rejection::WrongValue { expected, .. })) => {
+            Some(bare::wrong_type(raw, &describe_type(&expected), is_element(tree, id)))
         }
-        (None, Some(refusal)) => refusal.into_mistake(tree, id),
+        (None, Some(rejection)) => rejection.into_error(tree, id),
     }
 }
 
@@ -94,19 +96,19 @@ fn wrong_type(tree: &Tree, id: NodeId, found: &Found, expected: &str) -> Mistake
     let name = tree.label(id);
     let (expected, own_help) = match expected.split_once(HELP_SEPARATOR) {
         Some((expected, help)) => (expected.to_owned(), Some(help.to_owned())),
-        None => (spelled(expected), None),
+        None => (describe_type(expected), None),
     };
-    // `1.5` where a whole number is due: both are numbers, so the value says more than its kind.
+    // For `1.5` instead of a whole number, "found a number" would be confusing, so show the value.
     let shown = if is_number(&expected) && found.kind == "a number" { &found.value } else { &found.kind };
-    let mistake =
+    let error =
         Mistake::new(format!("wrong type for `{name}`")).label(format!("expected {expected}, found {shown}"));
     match own_help.or_else(|| respelling(tree, id, found, &expected)) {
-        Some(help) => mistake.help(help),
-        None => mistake,
+        Some(help) => error.help(help),
+        None => error,
     }
 }
 
-/// The remedy where quotes, brackets or digits make the difference.
+/// A hint for a wrong type that different quotes, brackets or digits would fix.
 fn respelling(tree: &Tree, id: NodeId, found: &Found, expected: &str) -> Option<String> {
     let bare = found.value.trim_matches('"');
     match found.kind.as_str() {
@@ -114,69 +116,70 @@ fn respelling(tree: &Tree, id: NodeId, found: &Found, expected: &str) -> Option<
             Some(format!("write it without quotes: `{bare}`"))
         }
         "a string" if is_number(expected) => bare::number_help(bare, is_element(tree, id)),
-        // `10.0` and `1e3` are whole, though not written so.
+        // `10.0` and `1e3` are floats in TOML, but have whole values.
         "a number" if expected.starts_with("a whole number") => {
             bare::number_help(bare, false).filter(|help| !help.contains('.'))
         }
-        "a number" | "a truth value" if expected == "a string" => {
+        "a number" | "a boolean" if expected == "a string" => {
             Some(format!("write it in quotes: `\"{bare}\"`"))
         }
         "a table" if expected == "a list" => {
             let header = tree.header(id);
-            // Only the headers of tables in it are there, such as `[topology.hub]`.
+            // The table exists only through the header of a nested table, such as `[topology.hub]`.
             let is_implied = tree.entry_of(id).is_some_and(|entry| entry.key_span == tree.node(id).span);
-            let place = if is_implied { ": write it above this line" } else { "" };
-            Some(format!("each element begins with `[[{header}]]`{place}"))
+            let suffix = if is_implied { ": add that header above this line" } else { "" };
+            Some(format!("start each element with `[[{header}]]`{suffix}"))
         }
         "a list" if expected == "a table" => {
-            Some(format!("there is only one: it begins with `[{}]`", tree.header(id)))
+            Some(format!("this table cannot be repeated: write `[{}]`", tree.header(id)))
         }
         _ => None,
     }
 }
 
-/// Whether it stands in a list.
+/// Returns `true` if the node is an element of a list.
 fn is_element(tree: &Tree, id: NodeId) -> bool {
     tree.node(id).parent.is_some_and(|parent| matches!(tree.node(parent).content, Content::Array(_)))
 }
 
 pub(super) fn is_number(expected: &str) -> bool {
-    expected == "a number" || ["a whole number", "a size"].iter().any(|number| expected.starts_with(number))
+    expected == "a number"
+        || ["a whole number", "a size", "an agent count"].iter().any(|number| expected.starts_with(number))
 }
 
 fn wrong_value(name: &str, found: &Found, expected: &str) -> Mistake {
     let above =
         largest(expected).filter(|largest| found.value.parse().is_ok_and(|value: i128| value > *largest));
-    let expected = above.map_or_else(|| spelled(expected), |largest| format!("{largest} at most"));
+    let expected = above.map_or_else(|| describe_type(expected), |largest| format!("{largest} at most"));
     Mistake::new(format!("`{name}` cannot be {}", found.value)).label(format!("expected {expected}"))
 }
 
 fn unknown_variant(tree: &Tree, id: NodeId, found: &str, known: &[&str]) -> Mistake {
-    let thing = if is_element(tree, id) { "choice".to_owned() } else { tree.label(id).replace('_', " ") };
-    Mistake::new(format!("unknown {thing} `{found}`")).help(suggest::remedy(found, known))
+    let noun = if is_element(tree, id) { "choice".to_owned() } else { tree.label(id).replace('_', " ") };
+    Mistake::new(format!("unknown {noun} `{found}`")).help(suggest::remedy(found, known))
 }
 
 fn missing_key(key: &str, is_root: bool) -> Mistake {
-    let mistake = Mistake::new(format!("`{key}` is missing"));
+    let error = Mistake::new(format!("`{key}` is missing"));
     if is_root {
-        mistake.help(format!("add a line `{key} = …` above the first table, or a table `[{key}]`"))
+        error.help(format!("add a line `{key} = …` above the first table, or a table `[{key}]`"))
     } else {
-        mistake.label("in this table").help(format!("add `{key} = …` to it"))
+        error.label("in this table").help(format!("add `{key} = …` to this table"))
     }
 }
 
-/// How a key is added, with a value that can be typed.
+/// The hint for a missing key, with an example value.
 pub(super) fn missing_help(key: &str, example: &str, is_root: bool) -> String {
-    let place = if is_root { "above the first table" } else { "to it" };
-    format!("add a line {place}, such as `{key} = {example}`")
+    let position = if is_root { "above the first table" } else { "to this table" };
+    format!("add a line {position}, such as `{key} = {example}`")
 }
 
-/// A value that fits what serde or a type of ours says it expects.
+/// An example value for the type that a visitor's `expecting` text describes.
 pub(super) fn example(expected: &str) -> Option<String> {
     if let Some((_, examples)) = expected.split_once("as in ") {
         return examples.split(" or ").next().map(str::to_owned);
     }
-    let example = match spelled(expected).as_str() {
+    let example = match describe_type(expected).as_str() {
         expected if expected.starts_with("a whole number") => "1",
         "a number" => "1.5",
         "a string" => "\"…\"",
@@ -186,15 +189,15 @@ pub(super) fn example(expected: &str) -> Option<String> {
     Some(example.to_owned())
 }
 
-fn told(text: &str) -> Mistake {
+fn custom(text: &str) -> Mistake {
     match text.split_once(HELP_SEPARATOR) {
         Some((message, help)) => Mistake::new(message).help(help),
         None => Mistake::new(text),
     }
 }
 
-/// What serde says a type expects, in words for people who do not know Rust.
-fn spelled(expected: &str) -> String {
+/// Rewrites serde's description of an expected type without Rust terms.
+fn describe_type(expected: &str) -> String {
     let length =
         ["an array of length ", "a tuple of size "].iter().find_map(|kind| expected.strip_prefix(kind));
     match expected {
@@ -213,7 +216,7 @@ fn spelled(expected: &str) -> String {
     .to_owned()
 }
 
-/// The largest number that a type holds, if serde says that it expects a whole number.
+/// The maximum value of the integer type that `expected` names.
 fn largest(expected: &str) -> Option<i128> {
     Some(match expected.strip_prefix("a nonzero ").unwrap_or(expected) {
         "u8" => u8::MAX.into(),

@@ -1,7 +1,7 @@
-//! Refusal: why a type does not take a value.
+//! The error type of the deserializer: the reason why a type rejects a value.
 //!
-//! This is the error type of our deserializer, so serde's reasons arrive as data and no message has to be
-//! taken apart. How they are told to the user is in `wording`.
+//! It receives serde's errors as structured data, so no message has to be parsed. The `messages` module turns it into
+//! text for the user.
 
 use std::fmt;
 
@@ -10,12 +10,12 @@ use serde::de::{Expected, Unexpected};
 
 use super::suggest;
 
-/// Why a value was not taken.
+/// The reason why a value was rejected.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Refusal {
-    /// Already told, at a place further inside.
+pub(super) enum Rejection {
+    /// Already reported at a child node.
     Recorded,
-    /// Follows from something already told.
+    /// Follows from an error that was already reported.
     Consequence,
     WrongType {
         found: Found,
@@ -33,45 +33,45 @@ pub(super) enum Refusal {
         found: String,
         known: &'static [&'static str],
     },
-    /// A table that should name one of several kinds names none.
+    /// A table that must contain one enum variant is empty.
     NoVariant {
         known: &'static [&'static str],
     },
-    /// A kind with settings of its own was given by its name alone.
+    /// A variant that has settings was written as a string.
     BareVariant {
         variant: String,
     },
-    /// Words without quotes, and why they are no value either way; `None` if they lack nothing but their quotes.
+    /// An unquoted value. `as_text` is the reason, if any, why it would also be rejected in quotes.
     Bare {
-        words: String,
-        as_text: Option<Box<Refusal>>,
+        raw: String,
+        as_text: Option<Box<Rejection>>,
     },
     MissingKey(&'static str),
     DuplicateKey(&'static str),
-    /// A message of the type itself, with help after the separator.
-    Told(String),
+    /// A custom message from the type, optionally followed by `HELP_SEPARATOR` and a hint.
+    Custom(String),
 }
 
-/// What was found instead.
+/// The value that was found instead of the expected one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Found {
-    /// Its kind, such as "a string".
+    /// The type of the value, such as "a string".
     pub(super) kind: String,
-    /// The value itself, where that is short.
+    /// The value as text, or its type for a list or table.
     pub(super) value: String,
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for Rejection {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{self:?}")
     }
 }
 
-impl std::error::Error for Refusal {}
+impl std::error::Error for Rejection {}
 
-impl serde::de::Error for Refusal {
+impl serde::de::Error for Rejection {
     fn custom<T: fmt::Display>(text: T) -> Self {
-        Self::Told(text.to_string())
+        Self::Custom(text.to_string())
     }
 
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
@@ -91,7 +91,7 @@ impl serde::de::Error for Refusal {
     }
 
     fn unknown_field(found: &str, known: &'static [&'static str]) -> Self {
-        Self::Told(format!("unknown key `{found}`{HELP_SEPARATOR}{}", suggest::remedy(found, known)))
+        Self::Custom(format!("unknown key `{found}`{HELP_SEPARATOR}{}", suggest::remedy(found, known)))
     }
 
     fn missing_field(key: &'static str) -> Self {
@@ -107,11 +107,11 @@ impl From<Unexpected<'_>> for Found {
     fn from(found: Unexpected<'_>) -> Self {
         let number = "a number";
         let (kind, value) = match found {
-            Unexpected::Bool(truth) => ("a truth value", truth.to_string()),
-            Unexpected::Unsigned(whole) => (number, whole.to_string()),
-            Unexpected::Signed(whole) => (number, whole.to_string()),
+            Unexpected::Bool(boolean) => ("a boolean", boolean.to_string()),
+            Unexpected::Unsigned(integer) => (number, integer.to_string()),
+            Unexpected::Signed(integer) => (number, integer.to_string()),
             Unexpected::Float(float) => (number, format!("{float:?}")),
-            Unexpected::Char(letter) => ("a string", format!("{letter:?}")),
+            Unexpected::Char(character) => ("a string", format!("{character:?}")),
             Unexpected::Str(text) => ("a string", format!("{text:?}")),
             Unexpected::Seq => ("a list", "a list".to_owned()),
             Unexpected::Map | Unexpected::StructVariant => ("a table", "a table".to_owned()),

@@ -1,4 +1,4 @@
-//! Syntax, and texts that are awkward to show.
+//! Tests of syntax errors, and of rendering unusual source text.
 
 use insta::assert_snapshot;
 
@@ -6,7 +6,7 @@ use super::super::{Mistake, Sources};
 use super::{GOOD, decode, report, report_after};
 
 #[test]
-fn several_mistakes_of_syntax_inside_values_are_told_with_the_rest() {
+fn syntax_errors_in_values_are_reported_with_decoding_errors() {
     let text = GOOD.replace("\"60 s\"", "60 s").replace("\"1 s\"", "\"1 s").replace("cores = 4", "cores = 0");
     assert_snapshot!(report(&text), @r#"
     error: the quotes are missing
@@ -34,9 +34,9 @@ fn several_mistakes_of_syntax_inside_values_are_told_with_the_rest() {
 }
 
 #[test]
-fn a_broken_header_ends_the_reading() {
+fn a_malformed_header_stops_decoding() {
     assert_snapshot!(report_after("[workload]", "[workload"), @"
-    error: this is not how a table begins
+    error: invalid table header
      --> hub.toml:4:1
       |
     4 | [workload
@@ -47,20 +47,20 @@ fn a_broken_header_ends_the_reading() {
 }
 
 #[test]
-fn a_line_without_a_value_ends_the_reading() {
+fn a_key_without_an_equals_sign_stops_decoding() {
     assert_snapshot!(report_after("seed = 7", "seed"), @"
-    error: this is neither a key with its value nor a table
+    error: expected a key-value pair or a table header
      --> hub.toml:5:1
       |
     5 | seed
       | ^^^^
       |
-      = help: a line reads `key = value`, a table begins with `[name]`
+      = help: write `key = value`, or `[name]` to start a table
     ");
 }
 
 #[test]
-fn a_value_left_out_is_told_at_the_end_of_the_line() {
+fn a_missing_value_is_reported_at_the_end_of_the_line() {
     assert_snapshot!(report_after("seed = 7", "seed ="), @"
     error: a value is missing
      --> hub.toml:5:7
@@ -71,7 +71,7 @@ fn a_value_left_out_is_told_at_the_end_of_the_line() {
 }
 
 #[test]
-fn a_key_given_twice_shows_both_and_decoding_goes_on() {
+fn a_duplicate_key_shows_both_locations_and_decoding_continues() {
     assert_snapshot!(report_after("think = \"1 s\"", "think = \"soon\"\nseed = 8"), @r#"
     error: `soon` is not a duration
      --> hub.toml:6:9
@@ -81,43 +81,43 @@ fn a_key_given_twice_shows_both_and_decoding_goes_on() {
       |
       = help: write `"250 s"`
 
-    error: `seed` is given twice
+    error: `seed` is defined twice
      --> hub.toml:7:1
       |
     5 | seed = 7
-      | ---- first here
+      | ---- first defined here
     6 | think = "soon"
     7 | seed = 8
-      | ^^^^ again here
+      | ^^^^ defined again here
       |
-      = help: keep one of the two
+      = help: remove one of them
     "#);
 }
 
 #[test]
-fn a_table_given_twice_shows_both() {
+fn a_duplicate_table_shows_both_locations() {
     assert_snapshot!(report_after("[[topology]]", "[workload]\nretries = 3\n\n[[topology]]"), @"
-    error: `workload` is given twice
+    error: `workload` is defined twice
      --> hub.toml:8:2
       |
     4 | [workload]
-      |  -------- first here
+      |  -------- first defined here
     ...
     8 | [workload]
-      |  ^^^^^^^^ again here
+      |  ^^^^^^^^ defined again here
       |
-      = help: keep one of the two
+      = help: remove one of them
     ");
 }
 
 #[test]
-fn an_unclosed_block_of_text_ends_the_reading() {
+fn an_unclosed_multi_line_string_stops_decoding() {
     assert_snapshot!(report_after("\"60 s\"", "\"\"\"60 s"), @r#"
     error: invalid multi-line basic string
       --> hub.toml:18:11
        |
      2 | duration = """60 s
-       |            - it begins here
+       |            - the value starts here
     ...
     18 | lanes = 8
        |          ^ expected `"`
@@ -147,7 +147,7 @@ fn tabs_are_shown_as_spaces() {
 }
 
 #[test]
-fn wide_letters_before_the_caret_do_not_move_it() {
+fn wide_characters_do_not_move_the_caret() {
     let line = "coordination = { hub = { service = \"ü→漢字\", cores = 0 } }";
     assert_snapshot!(report_after("[topology.coordination.hub]\ncores = 4\nservice = \"2 s\"", line), @r#"
     error: `ü→漢字` is not a duration
@@ -183,7 +183,7 @@ fn a_long_line_is_cut_to_the_part_around_the_caret() {
 }
 
 #[test]
-fn a_value_over_many_lines_is_underlined_on_its_first() {
+fn a_multi_line_value_is_underlined_on_its_first_line() {
     assert_snapshot!(report_after("seed = 7", "seed = [\n  1,\n  2,\n]"), @"
     error: wrong type for `seed`
      --> hub.toml:5:8
@@ -202,7 +202,7 @@ fn control_characters_are_not_sent_to_the_terminal() {
     11 | "\u001b[31mred" = 4
        | ^^^^^^^^^^^^^^^
        |
-       = help: what fits here: `cores` and `service`
+       = help: expected one of `cores` or `service`
     "#);
 }
 
@@ -220,7 +220,7 @@ fn a_byte_order_mark_does_not_move_the_caret() {
 }
 
 #[test]
-fn an_empty_text_lacks_everything() {
+fn an_empty_document_reports_every_required_key() {
     assert_snapshot!(report(""), @r#"
     error: `name` is missing
     --> hub.toml
@@ -241,17 +241,17 @@ fn an_empty_text_lacks_everything() {
 }
 
 #[test]
-fn colour_is_on_demand() {
-    let mistakes = super::super::Mistakes::of_file("a.toml", Mistake::new("the file is empty"));
+fn color_is_used_only_when_requested() {
+    let errors = super::super::Mistakes::of_file("a.toml", Mistake::new("the file is empty"));
     assert_eq!(
-        [mistakes.render(true).contains('\u{1b}'), mistakes.render(false).contains('\u{1b}')],
+        [errors.render(true).contains('\u{1b}'), errors.render(false).contains('\u{1b}')],
         [true, false]
     );
 }
 
 #[test]
-fn a_hundred_mistakes_are_enough() {
+fn a_report_is_limited_to_a_hundred_errors() {
     let text: String = (0..500).map(|index| format!("key_{index} = 1\n")).collect();
-    let draft = decode::<super::Whole>(Sources::from_text("hub.toml", text));
-    assert_eq!(draft.into_value().map_err(|mistakes| mistakes.len()).err(), Some(101));
+    let draft = decode::<super::Root>(Sources::from_text("hub.toml", text));
+    assert_eq!(draft.into_value().map_err(|errors| errors.len()).err(), Some(101));
 }
