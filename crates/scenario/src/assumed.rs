@@ -1,4 +1,4 @@
-//! Assumed: the parameters of a bottleneck that the scenario leaves at their defaults, so that an answer can name them.
+//! Finds the parameters of a bottleneck that still have their default values, so that an answer can list them.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
@@ -8,29 +8,29 @@ use super::document::Document;
 use super::file::workload::SOLVE_MEAN;
 use super::{Loaded, Parameter};
 
-/// Keys of a coordinator or a store that set its capacity, or the number of its messages.
+/// The keys that set the capacity or the message count of a coordinator or store.
 const CAPACITY_KEYS: [&str; 7] = ["cores", "shards", "fan_out", "levels", "quota", "partitions", "interval"];
 
-/// Keys of a coordinator or a store that set its CPU per message.
+/// The keys that set the CPU time per message of a coordinator or store.
 const DEMAND_KEYS: [&str; 4] = ["result", "request", "look_up", "base"];
 
-/// A demand below this fraction of the CPU per task decides nothing.
+/// A service demand below this fraction of the CPU time per task is too small to report.
 const DEMAND_RATIO_MIN: f64 = 0.05;
 
-/// The key of the duration of a task.
+/// The key that sets the task duration.
 const SOLVE: &str = "workload.task.solve";
 
 /// A parameter that has its default value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DefaultValue {
-    /// The key, as `--set` takes it.
+    /// The key, in the form that `--set` accepts.
     pub key: String,
-    /// The value as a scenario file writes it.
+    /// The value, in scenario file syntax.
     pub value: String,
 }
 
-/// The defaults that decide the utilization of `bottleneck` under a topology. `document` is the scenario as written,
-/// and `cpu_s` the measured CPU per task.
+/// Returns the default values that determine the utilization of `bottleneck` in a topology. `document` is the scenario
+/// as written, and `cpu_s` is the measured CPU time per task.
 pub(super) fn defaults(
     document: &Document,
     loaded: &Loaded,
@@ -47,7 +47,7 @@ pub(super) fn defaults(
         let is_large = |demand: SimDuration| demand.as_s() >= DEMAND_RATIO_MIN * cpu_s;
         (is_own && CAPACITY_KEYS.contains(&key)) || (is_demand && parameter.text.parse().is_ok_and(is_large))
     };
-    let decides = |parameter: &&Parameter| match bottleneck.kind {
+    let is_relevant = |parameter: &&Parameter| match bottleneck.kind {
         ResourceKind::Coordinator => {
             is_in(parameter, "coordination.") || is_in(parameter, "learning.hub_memory.")
         }
@@ -56,7 +56,7 @@ pub(super) fn defaults(
         ResourceKind::Held => parameter.label == format!("resource.{}.units", bottleneck.name),
         _ => false,
     };
-    let unset = parameters.iter().filter(decides).filter(|parameter| !document.has(&parameter.path));
+    let unset = parameters.iter().filter(is_relevant).filter(|parameter| !document.has(&parameter.path));
     let default = |parameter: &Parameter| {
         let table = if parameter.path.starts_with("topology") { "topology." } else { "" };
         DefaultValue { key: format!("{table}{}", parameter.label), value: parameter.text.clone() }
@@ -64,18 +64,18 @@ pub(super) fn defaults(
     unset.map(default).chain(task_time(document, loaded, bottleneck.kind)).collect()
 }
 
-/// The default duration of a task, if it is in use and decides. It sets the pace of closed clients, and the demand on
-/// every resource that a task holds while it runs.
+/// Returns the default task duration if the scenario uses it and it affects the bottleneck. The duration sets the
+/// request rate of closed-loop clients, and the demand on every resource that a running task holds.
 fn task_time(document: &Document, loaded: &Loaded, kind: ResourceKind) -> Option<DefaultValue> {
     let workload = &loaded.scenario.workload;
-    let decides = matches!(workload.arrivals, ArrivalPlan::Closed { .. })
+    let is_relevant = matches!(workload.arrivals, ArrivalPlan::Closed { .. })
         || matches!(kind, ResourceKind::Agents | ResourceKind::ProviderCalls | ResourceKind::Held);
     let mean = SOLVE_MEAN;
     let is_default = |mean_s: f64| (mean_s / mean.as_s() - 1.0).abs() < 1e-6;
     let is_used = match workload.blueprint.is_a_task_alone() {
         true => is_default(workload.solve_s_mean()),
-        false => workload.steps.iter().any(|law| is_default(law.solve_s_mean())),
+        false => workload.steps.iter().any(|step| is_default(step.solve_s_mean())),
     };
-    (decides && is_used && !document.has(SOLVE))
+    (is_relevant && is_used && !document.has(SOLVE))
         .then(|| DefaultValue { key: SOLVE.to_owned(), value: mean.to_string() })
 }

@@ -1,6 +1,6 @@
-//! Defaults: adjusts a default that would contradict a value that the scenario sets.
+//! Adjusts default values that conflict with values that the scenario sets.
 //!
-//! A value that is written is never changed, so two written values that contradict each other are still a mistake.
+//! Explicit values are never changed, so a conflict between two of them is still an error.
 
 use ceiling_model::coordination::{CoordinationChoice, Fetch};
 

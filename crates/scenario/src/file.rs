@@ -1,21 +1,21 @@
-//! File: a scenario as it is written. It interprets nothing, not even paths; every default is here.
+//! The scenario file format and its defaults. These types only parse: they do not interpret values or resolve paths.
 
+pub(super) mod agent_counts;
 pub(super) mod axis;
 pub(super) mod backlog;
 pub(super) mod ceiling;
-pub(super) mod elections;
 pub(super) mod fault;
 pub(super) mod kind;
 pub(super) mod knowledge;
-pub(super) mod level;
 pub(super) mod provider;
 pub(super) mod range;
 pub(super) mod record;
 pub(super) mod resource;
-pub(super) mod stated_sizes;
 pub(super) mod statement;
 pub(super) mod sweep;
 pub(super) mod sweep_map;
+pub(super) mod threshold;
+pub(super) mod trust;
 pub(super) mod warm_up;
 pub(super) mod workflow;
 pub(super) mod workload;
@@ -43,84 +43,88 @@ use self::warm_up::WarmUp;
 use self::workflow::RoleFile;
 use self::workload::WorkloadFile;
 
-/// A question to be simulated.
+/// A scenario: the agents, the workload and the topologies to simulate.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Scenario")]
 pub struct ScenarioFile {
-    /// What its results are called. Left out: the name of the file.
+    /// The name of the scenario and of its result directory. Default: the file name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// The question that it answers, in one line.
+    /// A one-line description of the question that the scenario answers. Default: empty.
     #[serde(default)]
     pub question: String,
-    /// From which every random number follows.
+    /// The seed for all random draws. Default: 1.
     #[serde(default = "default_seed")]
     pub seed: u64,
-    /// Independent runs of each cell.
+    /// The number of independent runs of each cell. Default: 5.
     #[serde(default = "default_replicates")]
     pub replicates: NonZeroU32,
-    /// Sizes of the swarm.
+    /// The agent counts to simulate, such as `[10, 100, 1000]`.
     pub agents: Vec<NonZeroU32>,
-    /// From the start of a run to the end of its measuring. Left out: as long as the trace.
+    /// The simulated time from the start of a run to the end of measurement, including the warm-up. Required, unless
+    /// the workload is a trace (default: its length) or only a backlog (the run ends when the backlog is done).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub duration: Option<SimDuration>,
-    /// What is cut at the beginning of a run: a duration, or `auto` to find it (MSER-5).
+    /// The time at the start of a run that is excluded from measurement: a duration, or `auto` to detect it with
+    /// MSER-5. Default: `auto`.
     #[serde(default)]
     pub warm_up: WarmUp,
-    /// How long tasks released in the window are followed behind it. Left out: as long as the window.
+    /// How long the run continues after the measurement window, so that tasks that arrived in the window can finish.
+    /// Default: the length of the window.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub drain: Option<SimDuration>,
-    /// When a run is given up as unstable.
+    /// The limits at which a run is stopped and reported as unstable.
     #[serde(default)]
     pub budget: BudgetFile,
-    /// What all agents have in common.
+    /// CPU costs that apply to every agent.
     #[serde(default)]
     pub agent: AgentFile,
-    /// What agents do, where workflows have steps. None: all do the same.
+    /// Roles, which divide the agents among the steps of a workflow. Default: every agent can run every step.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub role: Vec<RoleFile>,
-    /// Classes of agents. None: all are alike.
+    /// Classes of agents with different speeds. Default: all agents have speed 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub agent_class: Vec<AgentClassFile>,
-    /// The work.
+    /// The workload: how tasks arrive and how long they take.
     #[serde(default)]
     pub workload: WorkloadFile,
-    /// How agents deal with what they know of problems, where tasks have any.
+    /// How agents store and reuse the outcomes of earlier tasks. Applies only if tasks have problems (see
+    /// `workload.problems`).
     #[serde(default)]
     pub knowledge: KnowledgeFile,
-    /// The model service that all minds call. Left out: every decision is served at once.
+    /// The model provider that all agents call. Default: every model call is served immediately.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<ProviderFile>,
-    /// What work holds beside its agent: locks, connections, slots. None: nothing.
+    /// Shared resources that tasks acquire, such as locks and connection pools. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub resource: Vec<ResourceFile>,
-    /// What work reads and writes in common with other work. None: nothing.
+    /// Shared records that tasks read and update concurrently. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub record: Vec<RecordFile>,
-    /// What fails. None: nothing does.
+    /// Faults to inject. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fault: Vec<FaultFile>,
-    /// What the largest swarm that is carried is held to. Left out: as `ceiling find` does of itself.
+    /// The limits that define the ceiling, and the settings of the search. Default: those of `ceiling find`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ceiling: Option<CeilingFile>,
-    /// A value that takes several in turn. Left out: none does.
+    /// A parameter sweep, which runs the scenario with several values of one or more keys. Default: no sweep.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sweep: Option<SweepFile>,
-    /// What is compared.
+    /// The topologies to compare. At least one is required.
     #[serde(default)]
     pub topology: Vec<TopologyFile>,
-    /// What must hold of the results.
+    /// Expectations: conditions that the results must meet. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub expect: Vec<StatementFile>,
-    /// What somebody says of them.
+    /// Claims from other sources to test against the results. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub claim: Vec<StatementFile>,
 }
 
-/// A default that is a positive number.
+/// Converts a default value to a [`Positive`].
 pub(super) fn positive(number: f64) -> Positive {
-    Positive::new(number).expect("defaults are written down positive")
+    Positive::new(number).expect("the default is positive")
 }
 
 fn default_seed() -> u64 {
@@ -131,14 +135,15 @@ fn default_replicates() -> NonZeroU32 {
     NonZeroU32::MIN.saturating_add(4)
 }
 
-/// When a run is given up as unstable: counts, never seconds.
+/// The limits at which a run is stopped and reported as unstable. They are counts, not wall-clock times, so the result
+/// is the same on every machine.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Budget")]
 pub struct BudgetFile {
-    /// Events that a run may handle.
+    /// The maximum number of events in one run. Default: 2,000,000,000.
     pub events: u64,
-    /// Messages and tasks that may be under way at the same time, each.
+    /// The maximum number of messages in flight, and also the maximum number of tasks in flight. Default: 8,000,000.
     pub in_flight: u32,
 }
 
@@ -148,20 +153,22 @@ impl Default for BudgetFile {
     }
 }
 
-/// What all agents have in common.
+/// CPU costs that apply to every agent.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Agent")]
 pub struct AgentFile {
-    /// CPU to send a message. 50 µs: assumed; sweep it up to 5 ms.
+    /// The CPU time to send a message. Default: 50 µs (assumed; sweep it up to 5 ms).
     pub send: SimDuration,
-    /// CPU to handle a message. 50 µs: assumed; sweep it up to 5 ms.
+    /// The CPU time to handle a received message. Default: 50 µs (assumed; sweep it up to 5 ms).
     pub handle: SimDuration,
-    /// CPU for each 1024 bytes sent, and again for each 1024 handled. Assumed: none.
+    /// The additional CPU time per KiB of a message, charged to both the sender and the receiver. Default: 0 s
+    /// (assumed).
     pub cpu_per_kib: SimDuration,
-    /// An agent's own CPU after each decision. Assumed: none.
+    /// The CPU time that an agent spends after each model call. Default: 0 s (assumed).
     pub step_cpu: SimDuration,
-    /// CPU of the cluster per second of a mind: 0 for a hosted model, 1 for a local one.
+    /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
+    /// Default: 0.
     pub mind_cpu_ratio: Share,
 }
 
@@ -177,56 +184,59 @@ impl Default for AgentFile {
     }
 }
 
-/// A class of agents.
+/// A class of agents with the same speed.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "AgentClass")]
 pub struct AgentClassFile {
-    /// Share of the swarm, in proportion to the shares of all classes.
+    /// The weight of this class. Agents are divided among the classes in proportion to their weights.
     pub share: Positive,
-    /// Seconds of nominal work done in one second.
+    /// The relative speed. An agent with speed 2 finishes a task in half the nominal time.
     pub speed: Positive,
 }
 
-/// One coordination plane, one learning plane, one transport, with a name.
+/// A named combination of a coordination strategy, a learning strategy and a network.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Topology")]
 pub struct TopologyFile {
-    /// What it is called in tables and charts.
+    /// The name shown in tables and charts.
     pub name: String,
-    /// Who tells an agent what to do next: a table named after the plane.
+    /// The coordination strategy, which assigns work to agents. Write a table named after the strategy.
     pub coordination: CoordinationChoice,
-    /// Which agent of its role a step is given to. Left out: as the plane does of itself.
+    /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<Assignment>,
-    /// How steps that look back come to know of those before them: `look_back`, or `carried`. Left out: as the
-    /// plane does of itself.
+    /// How a step with `look_back` gets the context of earlier steps: it requests the context (`look_back`), or
+    /// incoming messages include it (`carried`). The default depends on the coordination strategy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub context: Option<ContextFlow>,
-    /// How agents learn from each other: a table named after the plane.
+    /// The learning strategy, which shares outcomes between agents. Write a table named after the strategy. Default:
+    /// `none`.
     #[serde(default)]
     pub learning: LearningChoice,
-    /// What a message costs on the wire.
+    /// The network: latency, bandwidth, message loss and retries.
     #[serde(default)]
     pub transport: TransportFile,
 }
 
-/// What a message costs on the wire.
+/// The network: latency, bandwidth, message loss and retries.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Transport")]
 pub struct TransportFile {
-    /// Time on the wire of every message. 0.25 ms: one way in a data centre, assumed; 50 ms: wide area.
+    /// The one-way latency of every message. Default: 0.25 ms (assumed for a data center; use 50 ms for a wide-area
+    /// network).
     pub latency: SimDuration,
-    /// Added to it, drawn per message. Assumed: none.
+    /// The distribution of an additional delay, drawn for each message. Default: 0 s (assumed).
     pub jitter: Distribution<SimDuration>,
-    /// Speed at which bytes follow each other. Left out: they take no time.
+    /// The transfer rate of a message, such as `"200 MB/s"`. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bandwidth: Option<Bandwidth>,
-    /// Probability that a message is lost, below 1. Its sender notices and sends it again.
+    /// The probability that a message is lost, which must be below 1. The sender detects the loss and retransmits.
+    /// Default: 0.
     pub loss: Share,
-    /// When a lost or refused message is sent again.
+    /// The backoff for retransmitting a lost or rejected message.
     pub retry: RetryFile,
 }
 
@@ -247,13 +257,13 @@ impl Default for TransportFile {
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Retry")]
 pub struct RetryFile {
-    /// Until the first repetition. Assumed.
+    /// The delay before the first retransmission. Default: 1 s (assumed).
     pub timeout: SimDuration,
-    /// By which each further wait is longer, at least 1. Assumed.
+    /// The factor by which the delay grows with each retransmission, at least 1. Default: 2 (assumed).
     pub factor: Positive,
-    /// The longest wait, before jitter. Assumed.
+    /// The maximum delay, before jitter is added. Default: 1 min (assumed).
     pub longest: SimDuration,
-    /// The random part of a wait, in proportion to it. Assumed.
+    /// The maximum random addition to a delay, as a fraction of the delay. Default: 0.5 (assumed).
     pub jitter: Share,
 }
 
@@ -263,7 +273,7 @@ impl Default for RetryFile {
             timeout: SimDuration::from_ms(1_000),
             factor: positive(2.0),
             longest: SimDuration::from_ms(60_000),
-            jitter: Share::new(0.5).expect("one half is a share"),
+            jitter: Share::new(0.5).expect("0.5 is a valid fraction"),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Files: what a scenario reads beside itself: columns of numbers, and traces.
+//! Access to the files that a scenario refers to: tables of numbers, and traces.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,19 +7,19 @@ use ceiling_core::random::{ColumnReader, PreparedTables};
 use ceiling_model::workload::trace::{TraceError, TraceFormat, TraceReader, TraceSummary};
 use ceiling_tables::internal::reopen;
 
-/// Opens one trace from its beginning, as often as it is asked to.
+/// Opens a trace at its start. It can be called any number of times.
 pub type TraceOpener = Arc<dyn Fn() -> Result<TraceReader, TraceError> + Send + Sync>;
 
-/// Who finds the files that a scenario names.
+/// Provides the files that a scenario refers to.
 pub trait ScenarioFiles: ColumnReader {
-    /// A way to open the trace `file`, as the scenario writes it. Nothing is opened yet; `None` where
-    /// there are no files at all.
+    /// Returns an opener for the trace `file`, named as in the scenario, without opening it. Returns `None` if no file
+    /// access is available.
     fn trace(&self, file: &str, format: TraceFormat) -> Option<TraceOpener>;
 
-    /// Reads a trace, as the scenario writes it, to its end.
+    /// Reads a whole trace and summarizes it.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Fails if the trace cannot be read or is invalid.
     fn scan(
         &mut self,
         _file: &str,
@@ -30,39 +30,39 @@ pub trait ScenarioFiles: ColumnReader {
     }
 }
 
-/// What was read of files: a sweep meets the same ones at every combination.
+/// A cache of file contents, because every combination of a sweep reads the same files.
 #[derive(Debug, Default)]
-pub(super) struct FileMemory {
-    /// By file and column.
+pub(super) struct FileCache {
+    /// Keyed by file and column.
     columns: BTreeMap<(String, String), Vec<Option<f64>>>,
     prepared: PreparedTables,
-    /// By file and the name of the format.
+    /// Keyed by file and format name.
     traces: BTreeMap<(String, String), TraceSummary>,
 }
 
-/// Files of which each is read once.
-pub(super) struct FilesOnce<'f> {
+/// Wraps [`ScenarioFiles`] so that each file is read only once.
+pub(super) struct CachedFiles<'f> {
     pub(super) files: &'f mut dyn ScenarioFiles,
-    pub(super) memory: &'f mut FileMemory,
+    pub(super) cache: &'f mut FileCache,
 }
 
-impl ColumnReader for FilesOnce<'_> {
+impl ColumnReader for CachedFiles<'_> {
     fn cells(&mut self, file: &str, column: &str) -> Result<Vec<Option<f64>>, String> {
         let key = (file.to_owned(), column.to_owned());
-        if let Some(cells) = self.memory.columns.get(&key) {
+        if let Some(cells) = self.cache.columns.get(&key) {
             return Ok(cells.clone());
         }
         let cells = self.files.cells(file, column)?;
-        self.memory.columns.insert(key, cells.clone());
+        self.cache.columns.insert(key, cells.clone());
         Ok(cells)
     }
 
     fn prepared(&mut self) -> Option<&mut PreparedTables> {
-        Some(&mut self.memory.prepared)
+        Some(&mut self.cache.prepared)
     }
 }
 
-impl ScenarioFiles for FilesOnce<'_> {
+impl ScenarioFiles for CachedFiles<'_> {
     fn trace(&self, file: &str, format: TraceFormat) -> Option<TraceOpener> {
         self.files.trace(file, format)
     }
@@ -74,16 +74,16 @@ impl ScenarioFiles for FilesOnce<'_> {
         open: &TraceOpener,
     ) -> Result<TraceSummary, TraceError> {
         let key = (file.to_owned(), format!("{format:?}"));
-        if let Some(summary) = self.memory.traces.get(&key) {
+        if let Some(summary) = self.cache.traces.get(&key) {
             return Ok(*summary);
         }
         let summary = self.files.scan(file, format, open)?;
-        self.memory.traces.insert(key, summary);
+        self.cache.traces.insert(key, summary);
         Ok(summary)
     }
 }
 
-/// For scenarios that are resolved where there are no files.
+/// A [`ScenarioFiles`] without any files, for scenarios that are loaded without file access.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NoFiles;
 
@@ -99,45 +99,45 @@ impl ScenarioFiles for NoFiles {
     }
 }
 
-/// Files of the disk, seen from a folder: that of the scenario.
+/// Reads files from disk, relative to the scenario's directory.
 #[derive(Clone, Debug)]
 pub struct FilesIn {
     folder: std::path::PathBuf,
-    /// Where files lie that are named from the root of the file system, if not there.
+    /// If set, absolute paths are resolved under this directory.
     root: Option<std::path::PathBuf>,
     tables: TablesRead,
     failures: CallsFailed,
 }
 
-/// How many calls of each trace that was scanned so far had failed, by its name as the scenario writes it. They are
-/// no tasks.
+/// The number of failed calls in each scanned trace, keyed by the trace's name in the scenario. Failed calls are not
+/// replayed.
 #[derive(Clone, Debug, Default)]
 pub struct CallsFailed(Arc<std::sync::Mutex<BTreeMap<String, u64>>>);
 
 impl CallsFailed {
-    /// All traces with such calls.
+    /// Returns the count for each trace that has failed calls.
     pub fn counts(&self) -> BTreeMap<String, u64> {
         self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone()
     }
 
-    fn note(&self, file: &str, count: u64) {
+    fn record(&self, file: &str, count: u64) {
         let mut counts = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         counts.insert(file.to_owned(), count);
     }
 }
 
-/// The tables that were read so far, with the blake3 of their bytes, by their names as the scenario writes them.
+/// The BLAKE3 hash of each table that has been read, keyed by the table's name in the scenario.
 #[derive(Clone, Debug, Default)]
 pub struct TablesRead(Arc<std::sync::Mutex<BTreeMap<String, [u8; 32]>>>);
 
 impl TablesRead {
-    /// All of them.
+    /// Returns the hash of each table.
     pub fn hashes(&self) -> BTreeMap<String, [u8; 32]> {
         self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone()
     }
 
-    /// Notes what is in a table; one that cannot be read is told of by its reader.
-    fn note(&self, file: &str, path: &std::path::Path) {
+    /// Records the hash of a table. An unreadable table is skipped, because its reader reports the error.
+    fn record(&self, file: &str, path: &std::path::Path) {
         let mut hasher = blake3::Hasher::new();
         let read = reopen(path).map(|bytes| hasher.update_reader(bytes).is_ok());
         if let Ok(true) = read {
@@ -148,7 +148,7 @@ impl TablesRead {
 }
 
 impl FilesIn {
-    /// Files that are named from `folder`.
+    /// Resolves relative paths against `folder`.
     pub fn new(folder: impl Into<std::path::PathBuf>) -> Self {
         FilesIn {
             folder: folder.into(),
@@ -158,36 +158,36 @@ impl FilesIn {
         }
     }
 
-    /// The same, where copies of files that are named from the root of the file system lie below `root`.
+    /// Resolves absolute paths under `root`, which holds copies of those files.
     #[must_use]
     pub fn with_root(self, root: impl Into<std::path::PathBuf>) -> Self {
         FilesIn { root: Some(root.into()), ..self }
     }
 
-    /// The same places, of which nothing was read yet.
+    /// Returns a copy with the same directories and no recorded tables or failed calls.
     #[must_use]
     pub fn renewed(&self) -> Self {
         FilesIn { root: self.root.clone(), ..FilesIn::new(&self.folder) }
     }
 
-    /// Where the file with this name is.
+    /// Returns the path on disk of a file that the scenario names.
     pub fn place(&self, file: &str) -> std::path::PathBuf {
         use std::path::{Component, Path};
         match &self.root {
             Some(root) if Path::new(file).is_absolute() => {
-                let is_name = |part: &Component<'_>| matches!(part, Component::Normal(_));
+                let is_name = |component: &Component<'_>| matches!(component, Component::Normal(_));
                 root.join(Path::new(file).components().filter(is_name).collect::<std::path::PathBuf>())
             }
             _ => self.folder.join(file),
         }
     }
 
-    /// The tables that it reads, from now on as well.
+    /// Returns a shared handle to the hashes of the tables. It also reflects later reads.
     pub fn tables_read(&self) -> TablesRead {
         self.tables.clone()
     }
 
-    /// The calls that had failed in the traces that it scans, from now on as well.
+    /// Returns a shared handle to the counts of failed calls. It also reflects later scans.
     pub fn calls_failed(&self) -> CallsFailed {
         self.failures.clone()
     }
@@ -198,7 +198,7 @@ impl ColumnReader for FilesIn {
         use ceiling_core::quantities::with_help;
         use ceiling_tables::column::read_cells;
         let path = self.place(file);
-        self.tables.note(file, &path);
+        self.tables.record(file, &path);
         let reader = reopen(&path).map_err(|error| with_help(format!("{file}: {error}"), error.help()))?;
         read_cells(file, reader, column).map_err(|error| with_help(error.to_string(), error.help()))
     }
@@ -219,7 +219,7 @@ impl ScenarioFiles for FilesIn {
         let mut rows = open()?;
         let summary = TraceSummary::scan(rows.by_ref())?;
         if rows.failed_count() > 0 {
-            self.failures.note(file, rows.failed_count());
+            self.failures.record(file, rows.failed_count());
         }
         Ok(summary)
     }

@@ -1,4 +1,4 @@
-//! Scenario: from a file as written to a question that can be simulated.
+//! Parses scenario files and validates them into models that can be simulated.
 //!
 //! ```text
 //! text ──▶ ScenarioFile (as written) ──▶ Model (valid by construction)
@@ -23,24 +23,24 @@ mod sweep;
 mod topology_lines;
 mod varied_key;
 
+pub use file::agent_counts::{SizeRange, StatedSizes};
 pub use file::axis::AxisFile;
 pub use file::backlog::{BacklogFile, PhaseFile};
 pub use file::ceiling::{CeilingFile, CeilingQuestion};
-pub use file::elections::{
-    AggregateFile, DefinitionFile, MisleadingFile, NetworkFile, NetworksFile, SimilarityFile,
-};
 pub use file::fault::FaultFile;
 pub use file::kind::WorkKindFile;
 pub use file::knowledge::{EmitFile, KnowledgeFile, PaceFile, ProblemsFile, VerifyFile};
-pub use file::level::LevelFile;
 pub use file::provider::{CallRetryFile, ProviderFile};
 pub use file::range::{RangeFile, RangeScale};
 pub use file::record::{OnConflict, RecordFile};
 pub use file::resource::ResourceFile;
-pub use file::stated_sizes::{SizeRange, StatedSizes};
 pub use file::statement::{Aggregation, StatementFile};
 pub use file::sweep::{Combine, SweepFile};
 pub use file::sweep_map::{SweepMap, SweepMapFile};
+pub use file::threshold::LevelFile;
+pub use file::trust::{
+    AggregateFile, DefinitionFile, MisleadingFile, NetworkFile, NetworksFile, SimilarityFile,
+};
 pub use file::warm_up::WarmUp;
 pub use file::workflow::{GateFile, MeetsFile, ReadsFile, ReworkFile, RoleFile, StepFile, WorkflowFile};
 pub use file::workload::{

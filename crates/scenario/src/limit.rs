@@ -1,22 +1,22 @@
-//! Limit: what a swarm may not pass, as it is written: `"p99 coordination latency < 30 s"`.
+//! Parses and evaluates limits such as `"p99 coordination latency < 30 s"`.
 
 use std::fmt;
 
 use ceiling_core::metrics::MetricKey;
 
 use super::document::Mistake;
-use super::file::level::{LevelFile, unknown_metric};
+use super::file::threshold::{LevelFile, unknown_metric};
 
-/// What a limit is put on.
+/// The quantity that a limit constrains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limited {
     /// A metric of the runs.
     Metric(MetricKey),
-    /// X(N) ÷ (N X(1)): the throughput of N agents in proportion to N times that of one.
+    /// X(N) ÷ (N X(1)): the throughput of N agents divided by N times the throughput of one agent.
     Efficiency,
 }
 
-/// On which side of its level a figure has to be.
+/// The comparison operator of a limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     /// `<`
@@ -29,21 +29,21 @@ pub enum Relation {
     AtLeast,
 }
 
-/// A criterion of the coordination ceiling: a figure and what it is held to.
+/// A condition that must hold at the ceiling: a quantity, an operator and a threshold.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Limit {
-    /// Of what.
+    /// The quantity that is constrained.
     pub limited: Limited,
-    /// On which side it has to be.
+    /// The comparison operator.
     pub relation: Relation,
-    /// Of what, in the unit of the metric.
+    /// The threshold, in the unit of the metric.
     pub level: f64,
-    /// The whole as it is written.
+    /// The limit as written.
     pub text: String,
 }
 
 impl Relation {
-    /// Each as it is written; the longer ones first, since they begin like the shorter ones.
+    /// The spellings of the operators. `<=` and `>=` come first, because `<` and `>` are their prefixes.
     const SIGNS: [(&'static str, Relation); 6] = [
         ("<=", Relation::AtMost),
         (">=", Relation::AtLeast),
@@ -62,19 +62,19 @@ impl Relation {
         }
     }
 
-    /// Whether larger figures are the ones that break it.
+    /// Returns `true` for an upper limit (`<` or `<=`).
     pub fn is_upper(self) -> bool {
         matches!(self, Relation::Below | Relation::AtMost)
     }
 
-    /// Whether a figure at the level itself is one too far.
+    /// Returns `true` if a value equal to the threshold violates the limit.
     pub fn is_strict(self) -> bool {
         matches!(self, Relation::Below | Relation::Above)
     }
 }
 
 impl Limited {
-    /// The unit of its level; `1` for a plain number or a ratio.
+    /// Returns the unit of the threshold, which is `1` for a plain number or a ratio.
     pub fn unit(self) -> &'static str {
         match self {
             Limited::Metric(metric) => metric.unit(),
@@ -82,9 +82,9 @@ impl Limited {
         }
     }
 
-    /// Whether it is a share of time in which something is busy: that grows about in proportion to the load.
+    /// Returns `true` for a utilization, which grows roughly in proportion to the load.
     pub fn is_busy_share(self) -> bool {
-        let shares = [
+        let utilizations = [
             MetricKey::BusiestResource,
             MetricKey::HottestStation,
             MetricKey::HubCpu,
@@ -94,10 +94,10 @@ impl Limited {
             MetricKey::ProviderTokens,
             MetricKey::ProviderRequests,
         ];
-        matches!(self, Limited::Metric(metric) if shares.contains(&metric))
+        matches!(self, Limited::Metric(metric) if utilizations.contains(&metric))
     }
 
-    /// Whether it is too small where tasks were not done at the end of a run.
+    /// Returns `true` for a latency, which is underestimated if tasks are unfinished at the end of a run.
     pub fn is_of_latency(self) -> bool {
         match self {
             Limited::Metric(metric) => metric.is_of_latency(),
@@ -107,7 +107,7 @@ impl Limited {
 }
 
 impl Limit {
-    /// The metric that is limited.
+    /// Returns the constrained metric, or `None` for efficiency.
     pub fn figure(&self) -> Option<MetricKey> {
         match self.limited {
             Limited::Metric(metric) => Some(metric),
@@ -115,41 +115,44 @@ impl Limit {
         }
     }
 
-    /// Whether a figure is on the side where it has to be.
+    /// Returns `true` if the value `figure` meets the limit.
     pub fn holds(&self, figure: f64) -> bool {
         self.relation.holds(figure, self.level)
     }
 
-    /// Reads a limit.
+    /// Parses a limit.
     ///
     /// # Errors
-    /// What is wrong with it, still without a place.
+    /// Fails if the operator is missing, or the metric or threshold is invalid. The error has no source location.
     pub fn from_text(text: &str) -> Result<Limit, Mistake> {
-        let Some((at, sign, relation)) = sign(text) else {
-            return Err(Mistake::new(format!("{text:?} compares nothing")).help(FORM));
+        let Some((at, sign, relation)) = find_operator(text) else {
+            return Err(
+                Mistake::new(format!("the limit {text:?} has no comparison operator")).help(SYNTAX_HELP)
+            );
         };
         let (words, level) = (text[..at].trim(), text[at + sign.len()..].trim());
         let limited = limited(words)?;
-        // An efficiency is written like any other ratio.
+        // Efficiency is parsed like any other ratio.
         let metric = match limited {
             Limited::Metric(metric) => metric,
             Limited::Efficiency => MetricKey::HottestStation,
         };
         let level = LevelFile::from_text(level).value_for(metric).map_err(|error| {
-            let message = format!("the limit of {words}: {}", error.message());
-            Mistake::new(message).help(within(&error.help(), &format!("{words} {sign} ")))
+            let message = format!("invalid limit for {words}: {}", error.message());
+            Mistake::new(message).help(help_for_limit(&error.help(), &format!("{words} {sign} ")))
         })?;
         Ok(Limit { limited, relation, level, text: text.trim().to_owned() })
     }
 }
 
-/// How a limit is written.
-const FORM: &str =
+/// The help text that explains the syntax of a limit.
+const SYNTAX_HELP: &str =
     "write a metric, one of < <= > >=, and a value, such as \"p99 coordination latency < 30 s\"";
 
-/// The remedy for a level as one for the limit that it is in: `write "30 s"` as `write "latency < 30 s"`.
-fn within(help: &str, before: &str) -> String {
-    let is_spelling = |help: &&str| help.starts_with(|letter: char| letter == '"' || letter.is_ascii_digit());
+/// Rewrites the help for a threshold to show the whole limit: `write "30 s"` becomes `write "latency < 30 s"`.
+fn help_for_limit(help: &str, before: &str) -> String {
+    let is_spelling =
+        |help: &&str| help.starts_with(|character: char| character == '"' || character.is_ascii_digit());
     let Some(spellings) = help.strip_prefix("write ").filter(is_spelling) else { return help.to_owned() };
     let quoted = |spelling: &str| format!("\"{before}{}\"", spelling.trim_matches('"'));
     let spellings: Vec<String> =
@@ -157,8 +160,8 @@ fn within(help: &str, before: &str) -> String {
     format!("write {}", spellings.join(" or "))
 }
 
-/// The first sign of comparison, and where it is.
-fn sign(text: &str) -> Option<(usize, &'static str, Relation)> {
+/// Finds the first comparison operator, and returns its byte offset, spelling and relation.
+fn find_operator(text: &str) -> Option<(usize, &'static str, Relation)> {
     let at = text.find(['<', '>', '≤', '≥'])?;
     let (sign, relation) = Relation::SIGNS.into_iter().find(|(sign, _)| text[at..].starts_with(sign))?;
     Some((at, sign, relation))
@@ -182,12 +185,12 @@ mod tests {
     use super::*;
 
     fn read(text: &str) -> (Limited, Relation, f64) {
-        let limit = Limit::from_text(text).unwrap_or_else(|mistake| panic!("{}", mistake.message()));
+        let limit = Limit::from_text(text).unwrap_or_else(|error| panic!("{}", error.message()));
         (limit.limited, limit.relation, limit.level)
     }
 
     #[test]
-    fn a_limit_is_a_metric_a_sign_and_a_value_in_its_unit() {
+    fn a_limit_parses_into_metric_operator_and_threshold() {
         let latency = Limited::Metric(MetricKey::CoordinationLatencyP99);
         assert_eq!(read("p99 coordination latency < 30 s"), (latency, Relation::Below, 30.0));
         assert_eq!(read("hub CPU≤80%"), (Limited::Metric(MetricKey::HubCpu), Relation::AtMost, 0.8));
@@ -196,10 +199,16 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_limit_is_refused_with_what_it_lacks() {
-        let told = |text| Limit::from_text(text).map_err(|mistake| mistake.message().to_owned());
-        assert_eq!(told("hub CPU 80 %"), Err("\"hub CPU 80 %\" compares nothing".to_owned()));
-        assert_eq!(told("hup CPU <= 80 %"), Err("unknown metric `hup CPU`".to_owned()));
-        assert!(told("hub CPU <= 80 ms").is_err_and(|message| message.starts_with("the limit of hub CPU: ")));
+    fn invalid_limits_are_rejected_with_the_reason() {
+        let parse = |text| Limit::from_text(text).map_err(|error| error.message().to_owned());
+        assert_eq!(
+            parse("hub CPU 80 %"),
+            Err("the limit \"hub CPU 80 %\" has no comparison operator".to_owned())
+        );
+        assert_eq!(parse("hup CPU <= 80 %"), Err("unknown metric `hup CPU`".to_owned()));
+        assert!(
+            parse("hub CPU <= 80 ms")
+                .is_err_and(|message| message.starts_with("invalid limit for hub CPU: "))
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! Load: a scenario together with what it was written as.
+//! Loads a scenario into its parsed file, its validated model, and its expectations and claims.
 
 use ceiling_core::quantities::Share;
 
@@ -12,24 +12,23 @@ use super::resolve::statements::statements;
 use super::statement::Statement;
 use super::sweep::load::{Checked, check};
 
-/// A scenario that has passed every check, and what it was written as.
+/// A validated scenario, with the parsed file that it came from.
 #[derive(Clone, Debug)]
 pub struct Loaded {
-    /// As written, with every default filled in. Files are named without their folders.
+    /// The parsed file, with all defaults filled in. The path of its trace is reduced to the file name.
     pub file: ScenarioFile,
-    /// Ready to run.
+    /// The validated model, ready to run.
     pub scenario: Model,
-    /// What must hold of its results and what is claimed of them, expectations first. They are no part of what is
-    /// simulated.
+    /// The expectations, followed by the claims. They do not affect the simulation.
     pub statements: Vec<Statement>,
 }
 
 impl Loaded {
-    /// Reads a scenario; a swept one with the first values of its axes. `default_name` is its name if it has none
-    /// of its own.
+    /// Loads and validates a scenario. For a sweep, it returns the first combination. `default_name` is used if the
+    /// scenario has no `name`.
     ///
     /// # Errors
-    /// All mistakes at once, those of all combinations.
+    /// Returns all errors at once, from all combinations.
     pub fn from_sources(
         sources: Sources,
         default_name: &str,
@@ -47,9 +46,9 @@ impl Loaded {
         draft.finish(|written, findings| {
             let mut file = written.clone();
             if findings.is_empty_table("workload.problems") {
-                say_nothing_repeats(&mut file);
+                make_problems_unique(&mut file);
             }
-            file.workload.say_nothing_arrives();
+            file.workload.disable_default_arrivals();
             super::defaults::adjust(&mut file, findings);
             let statements = statements(&file, findings);
             let scenario = resolve(&file, default_name, findings, files)?;
@@ -58,7 +57,7 @@ impl Loaded {
         })
     }
 
-    /// The trace that it replays, as the scenario names it.
+    /// Returns the path of the replayed trace, as written in the scenario.
     pub(super) fn trace(&self) -> Option<&str> {
         match &self.file.workload.arrivals {
             ArrivalsFile::Trace(trace) => trace.file.as_deref(),
@@ -66,8 +65,8 @@ impl Loaded {
         }
     }
 
-    /// The same without the folder of its trace, which must not reach a result.
-    pub(super) fn without_folders(mut self) -> Self {
+    /// Removes the directory from the trace's path, because results must not depend on it.
+    pub(super) fn without_directories(mut self) -> Self {
         if let ArrivalsFile::Trace(trace) = &mut self.file.workload.arrivals
             && let Some(file) = &mut trace.file
             && let Some(name) = std::path::Path::new(&*file).file_name()
@@ -77,15 +76,16 @@ impl Loaded {
         self
     }
 
-    /// The resolved scenario as TOML: every default filled in. Reading it again gives the same.
+    /// Returns the scenario as TOML, with all defaults filled in. Loading that text gives the same scenario.
     pub fn as_toml(&self) -> String {
-        toml::to_string(&self.file).expect("what was read as TOML can be written as TOML")
+        toml::to_string(&self.file).expect("a parsed scenario serializes to TOML")
     }
 }
 
-/// A table of problems with nothing in it describes no work that repeats itself: agents, who remember what they have
-/// solved, would be faster for it. Only a topology that learns needs the usual catalogue.
-fn say_nothing_repeats(file: &mut ScenarioFile) {
+/// Handles an empty `[workload.problems]` table. It does not ask for repeated work, which would speed up agents that
+/// remember their own outcomes. So every problem is new, unless a topology has a learning strategy that needs the
+/// default catalog.
+fn make_problems_unique(file: &mut ScenarioFile) {
     let learns = file.topology.iter().any(|topology| topology.learning.needs_problems());
     if let Some(problems) = file.workload.problems.as_mut().filter(|_| !learns) {
         problems.new = Share::ONE;

@@ -1,4 +1,4 @@
-//! A valid scenario with everything that has been added since version 0.1.0.
+//! The validated scenario, including the fields added after version 0.1.0.
 
 use std::borrow::Cow;
 use std::ops::{Deref, DerefMut};
@@ -8,23 +8,23 @@ use ceiling_core::internal::Convert;
 use super::document::{Mistakes, Sources};
 use super::{CeilingQuestion, Loaded, NoFiles, Scenario};
 
-/// A valid scenario, ready to simulate.
+/// A validated scenario, ready to simulate.
 ///
-/// [`Scenario`] is a closed struct of version 0.1.0. A model holds one, and dereferences to it. New parts of a scenario
-/// become fields of the model.
+/// [`Scenario`] was released in version 0.1.0 and cannot gain fields. A model wraps it, dereferences to it, and holds
+/// the newer fields.
 #[derive(Clone, Debug)]
 pub struct Model {
     scenario: Scenario,
-    /// The limits of the ceiling. This field hides that of the scenario, which cannot name newer metrics.
+    /// The limits of the ceiling. This field shadows `Scenario::ceiling`, which cannot refer to newer metrics.
     #[doc(hidden)]
     pub ceiling: CeilingQuestion,
 }
 
 impl Model {
-    /// Reads the text of a scenario that names no other file.
+    /// Loads a scenario from text. The scenario cannot refer to other files.
     ///
     /// # Errors
-    /// All errors in the text, each with its line.
+    /// Returns all errors in the text, each with its line.
     pub fn from_text(text: &str) -> Result<Model, Mistakes> {
         let sources = Sources::from_text("scenario", text);
         Ok(Loaded::from_sources(sources, "scenario", &mut NoFiles)?.scenario)
@@ -34,14 +34,14 @@ impl Model {
         Model { scenario, ceiling }
     }
 
-    /// Sets the limits of the ceiling, also in the scenario.
+    /// Sets the limits of the ceiling in both the model and the wrapped scenario.
     #[doc(hidden)]
     pub fn set_ceiling(&mut self, ceiling: CeilingQuestion) {
         self.scenario.ceiling = ceiling.convert();
         self.ceiling = ceiling;
     }
 
-    /// A copy of the model with a change.
+    /// Returns a copy of the model with `change` applied.
     #[doc(hidden)]
     pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
         let mut model = self.clone();
@@ -49,7 +49,8 @@ impl Model {
         model
     }
 
-    /// The model that a search for `question` simulates. For limits on utilization that is the steady peak load.
+    /// Returns the model that a search for `question` simulates. If all limits are on utilization, it has a steady peak
+    /// load.
     #[doc(hidden)]
     pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
         match self.scenario.for_search(question) {
@@ -58,10 +59,10 @@ impl Model {
         }
     }
 
-    /// The model without its backlog, if a search for its own limits leaves that out.
+    /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.
     #[doc(hidden)]
     pub fn of_steady_work(&self) -> Option<Model> {
-        self.leaves_backlog_out(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
+        self.ignores_backlog(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
     }
 }
 

@@ -1,8 +1,8 @@
-//! The closed types of version 0.1.0 that contain a [`Metric`], and the methods that take or return them.
+//! The types of version 0.1.0 that contain a [`Metric`], and the methods that take or return them.
 //!
-//! A limit or a statement on a newer metric has the nearest released metric here, such as p99 for p95. The conversion
-//! back restores the metric of a limit from its text, and that of a statement from the file in its [`Loaded`]. A statement
-//! or a sweep map that is converted alone keeps the released metric.
+//! These types cannot name newer metrics, so they use the nearest released one, such as p99 for p95. Converting back
+//! restores the metric of a limit from its text, and that of an expectation or claim from the file in its [`Loaded`].
+//! An expectation, claim or sweep map that is converted on its own keeps the released metric.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -177,7 +177,7 @@ impl Loaded {
         self.convert().as_toml()
     }
 
-    /// The metric that the file names in a statement.
+    /// Returns the metric of an expectation or claim as written in the file.
     fn written_metric(&self, statement: &Statement) -> Option<MetricKey> {
         let (table, index) = statement.path.strip_suffix(']')?.split_once('[')?;
         let written = if table == StatementKind::Claim.name() { &self.file.claim } else { &self.file.expect };

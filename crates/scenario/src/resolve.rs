@@ -1,23 +1,23 @@
-//! Resolve: from a scenario as written to one that is valid, with every mistake at its place.
+//! Validates a parsed scenario and builds its model. Each error is reported with the path of its key.
 
 mod arrivals;
-mod elections;
+mod fan_out;
 mod faults;
 mod gates;
-mod held;
 mod joins;
 mod kinds;
 mod knowledge;
-mod multiplying;
 mod provider;
-mod reading;
+mod reads;
 mod records;
+mod resources;
 mod rework;
 mod samplers;
-mod stated_parts;
-mod statement_words;
+mod statement_description;
+mod statement_scope;
 pub(super) mod statements;
-mod step_laws;
+mod step_configs;
+mod trust;
 mod unrolling;
 mod workflow;
 mod workload;
@@ -46,11 +46,11 @@ use super::files::ScenarioFiles;
 use super::scenario::{Horizon, Scenario, Topology};
 use crate::Model;
 
-/// Bytes that a folder's name may have on every common file system.
+/// The maximum length of a directory name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
 
-/// Checks what no field can know alone, and makes everything ready to run. `None` only if something
-/// was found. `default_name` is the name of a scenario that has none of its own.
+/// Checks the rules between fields and builds the model. Returns `None` only if `findings` has an error. `default_name`
+/// is used if the scenario has no `name`.
 pub(super) fn resolve(
     file: &ScenarioFile,
     default_name: &str,
@@ -81,8 +81,8 @@ pub(super) fn resolve(
         replicate_count: file.replicates.get(),
         agent_counts,
         horizon: Horizon {
-            // Work that all waits at the beginning takes as long as it takes.
-            duration: file.duration.filter(|_| !file.workload.is_backlog_alone()),
+            // With only a backlog, the run lasts until the backlog is done.
+            duration: file.duration.filter(|_| !file.workload.is_backlog_only()),
             warm_up: file.known_warm_up(),
             drain: file.drain,
         },
@@ -115,38 +115,40 @@ fn classes(file: &ScenarioFile) -> Vec<AgentClass> {
     classes.map(|class| AgentClass { share: class.share.get(), speed: class.speed.get() }).collect()
 }
 
-/// The name is that of a folder, too: it must not lead elsewhere.
+/// The name is also the result directory, so it must be a single path component.
 fn check_name(file: &ScenarioFile, findings: &mut Findings) {
     let Some(name) = &file.name else { return };
-    let help = "write a short word, such as \"hub_ceiling\": the results go to a folder of that name";
-    let mut refuse = |message: String| findings.report(Mistake::new(message).at("name").help(help));
+    let help = "use a short name such as \"hub_ceiling\"; it becomes the name of the result directory";
+    let mut reject = |message: String| findings.report(Mistake::new(message).at("name").help(help));
     if name.trim().is_empty() {
-        refuse("the name of the scenario is empty".to_owned());
-    } else if name.contains(|letter: char| matches!(letter, '/' | '\\') || letter.is_control())
+        reject("the scenario name is empty".to_owned());
+    } else if name.contains(|character: char| matches!(character, '/' | '\\') || character.is_control())
         || matches!(name.as_str(), "." | "..")
     {
-        refuse(format!("{name:?} cannot be the name of a folder"));
+        reject(format!("{name:?} is not a valid directory name"));
     } else if name.len() > NAME_BYTES_MAX {
-        refuse(format!("the name of the scenario is longer than {NAME_BYTES_MAX} bytes"));
+        reject(format!("the scenario name is longer than {NAME_BYTES_MAX} bytes"));
     }
 }
 
-/// The sizes in ascending order.
+/// Validates the agent counts and returns them in ascending order.
 fn agent_counts(file: &ScenarioFile, findings: &mut Findings) -> Vec<u32> {
     if file.agents.is_empty() {
-        let help = "write the sizes of the swarm, such as `agents = [10, 100, 1000]`";
-        findings.report(Mistake::new("the list of agents is empty").at("agents").help(help));
+        let help = "list the agent counts to simulate, such as `agents = [10, 100, 1000]`";
+        findings.report(Mistake::new("the `agents` list is empty").at("agents").help(help));
     }
     let mut counts: Vec<u32> = file.agents.iter().map(|count| count.get()).collect();
     for (index, count) in counts.iter().enumerate() {
         let path = format!("agents[{index}]");
         if *count > AGENT_COUNT_MAX {
-            let message = format!("a swarm of {count} agents is too large");
-            let help = format!("{AGENT_COUNT_MAX} agents is the most that one run can hold");
+            let message = format!("{count} agents are too many");
+            let help = format!("a run supports at most {AGENT_COUNT_MAX} agents");
             findings.report(Mistake::new(message).at(path).help(help));
         } else if let Some(first) = counts[..index].iter().position(|earlier| earlier == count) {
-            let mistake = Mistake::new(format!("{count} agents are asked for twice")).at(path);
-            findings.report(mistake.also(format!("agents[{first}]"), "first here").help("leave one out"));
+            let error = Mistake::new(format!("the agent count {count} is listed twice")).at(path);
+            findings.report(
+                error.also(format!("agents[{first}]"), "first listed here").help("remove the duplicate"),
+            );
         }
     }
     counts.sort_unstable();
@@ -156,43 +158,43 @@ fn agent_counts(file: &ScenarioFile, findings: &mut Findings) -> Vec<u32> {
 fn check_horizon(file: &ScenarioFile, findings: &mut Findings) {
     if file.workload.backlog.is_some() && matches!(file.warm_up, WarmUp::Given(warm_up) if !warm_up.is_zero())
     {
-        let mistake = Mistake::new("the warm-up would cut off the work that waits at the beginning");
-        let mistake = mistake.at("warm_up").also("workload.backlog", "waits at the beginning");
-        findings.report(mistake.help("leave the line out"));
+        let error = Mistake::new("a warm-up would exclude the backlog from measurement");
+        let error = error.at("warm_up").also("workload.backlog", "queued at the start of the run");
+        findings.report(error.help("remove `warm_up`"));
     }
     let Some(duration) = file.duration else {
-        let ends_by_itself = file.workload.is_backlog_alone();
+        let ends_by_itself = file.workload.is_backlog_only();
         if !ends_by_itself && !matches!(file.workload.arrivals, ArrivalsFile::Trace(_)) {
-            let help = "say how long a run is, such as `duration = \"600 s\"`";
+            let help = "set the length of a run, such as `duration = \"600 s\"`";
             findings.report(Mistake::new("`duration` is missing").at("duration").help(help));
         }
         return;
     };
     if duration.is_zero() {
-        let help = "write a longer one, such as \"600 s\"";
-        findings.report(Mistake::new("a run of no length measures nothing").at("duration").help(help));
+        let help = "use a value such as \"600 s\"";
+        findings.report(Mistake::new("`duration` must be above zero").at("duration").help(help));
     }
     if let WarmUp::Given(warm_up) = file.warm_up
         && warm_up >= duration
         && !duration.is_zero()
     {
         let relation = if warm_up > duration { "longer than" } else { "as long as" };
-        let mistake = Mistake::new(format!("warm-up is {relation} the run")).at("warm_up");
-        let mistake = mistake.label("must be below `duration`").also("duration", "the run ends here");
-        findings.report(mistake.help("leave the line out to detect warm-up"));
+        let error = Mistake::new(format!("the warm-up is {relation} the run")).at("warm_up");
+        let error = error.label("must be below `duration`").also("duration", "the run ends here");
+        findings.report(error.help("shorten `warm_up`, or remove it to detect the warm-up automatically"));
     }
 }
 
 fn check_sweep(file: &ScenarioFile, findings: &mut Findings) {
-    let mistakes = file.sweep.as_ref().map(|sweep| sweep.mistakes(findings));
-    mistakes.into_iter().flatten().for_each(|mistake| findings.report(mistake));
+    let errors = file.sweep.as_ref().map(|sweep| sweep.errors(findings));
+    errors.into_iter().flatten().for_each(|error| findings.report(error));
 }
 
 fn check_names(topologies: &[TopologyFile], findings: &mut Findings) {
     if topologies.is_empty() && !findings.is_doubtful("topology") {
         let planes: Vec<&str> = CoordinationChoice::PLANES.iter().map(|plane| plane.name).collect();
         let help = format!(
-            "add one:\n[[topology]]\nname = \"hub\"\n{}\nplanes: {}",
+            "add one:\n[[topology]]\nname = \"hub\"\n{}\ncoordination strategies: {}",
             CoordinationChoice::PLANES[1].example.trim_end(),
             planes.join(", ")
         );
@@ -203,16 +205,16 @@ fn check_names(topologies: &[TopologyFile], findings: &mut Findings) {
         let first = *first_of.entry(&topology.name).or_insert(index);
         let path = format!("topology[{index}].name");
         if topology.name.trim().is_empty() {
-            let mistake = Mistake::new("a topology without a name cannot be told apart").at(path);
-            findings.report(mistake.help("write a short word, such as \"hub\""));
+            let error = Mistake::new("the topology name is empty").at(path);
+            findings.report(error.help("use a short name such as \"hub\""));
         } else if topology.name.contains('\n') {
             let words: Vec<&str> = topology.name.split_whitespace().collect();
-            let mistake = Mistake::new("a name stands on one line, and this one has a line end").at(path);
-            findings.report(mistake.help(format!("write {:?}", words.join(" "))));
+            let error = Mistake::new("the topology name contains a line break").at(path);
+            findings.report(error.help(format!("write {:?}", words.join(" "))));
         } else if first < index {
-            let mistake = Mistake::new(format!("two topologies are called `{}`", topology.name)).at(path);
-            let mistake = mistake.also(format!("topology[{first}].name"), "first here");
-            findings.report(mistake.help("give each a name of its own"));
+            let error = Mistake::new(format!("two topologies are named `{}`", topology.name)).at(path);
+            let error = error.also(format!("topology[{first}].name"), "first defined here");
+            findings.report(error.help("give each topology a unique name"));
         }
     }
 }
@@ -243,45 +245,47 @@ fn topology(
     }
 }
 
-/// Which agent of its role a step is given to: as is written, if the plane can do that.
+/// Returns the topology's `assignment`, or the strategy's default. Reports an assignment that the strategy does not
+/// support.
 fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Assignment {
     let topology = &file.topology[index];
-    let possible = topology.coordination.assignments();
-    let Some(written) = topology.assignment else { return possible[0] };
-    let mut refuse = |message: String, help: String| {
+    let supported = topology.coordination.assignments();
+    let Some(written) = topology.assignment else { return supported[0] };
+    let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].assignment")).help(help));
     };
     if file.workload.workflow.is_none() {
-        let message = "steps are given to agents, and the scenario has no workflow".to_owned();
-        refuse(message, "leave it out, or write `[[workload.workflow.step]]`".to_owned());
-    } else if !possible.contains(&written) {
+        let message = "`assignment` has no effect: the scenario has no workflow".to_owned();
+        reject(message, "remove `assignment`, or add a `[[workload.workflow.step]]`".to_owned());
+    } else if !supported.contains(&written) {
         let plane = topology.coordination.name();
-        let names: Vec<&str> = possible.iter().map(|assignment| assignment.name()).collect();
-        let message = format!("`{plane}` cannot give steps to agents by `{}`", written.name());
-        refuse(message, format!("what fits here: {}", listed(&names, "and")));
+        let names: Vec<&str> = supported.iter().map(|assignment| assignment.name()).collect();
+        let message = format!("`{plane}` does not support the assignment `{}`", written.name());
+        reject(message, format!("use {}", listed(&names, "or")));
     }
     written
 }
 
-/// How a step comes to know of those before it: as is written, if the plane can do that.
+/// Returns the topology's `context`, or the strategy's default. Reports a value that the strategy does not support.
 fn context_flow(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Option<ContextFlow> {
     let topology = &file.topology[index];
-    let possible = topology.coordination.context_flows();
-    let Some(written) = topology.context else { return possible.first().copied() };
-    let mut refuse = |message: String, help: String| {
+    let supported = topology.coordination.context_flows();
+    let Some(written) = topology.context else { return supported.first().copied() };
+    let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].context")).help(help));
     };
     let steps = file.workload.workflow.iter().flat_map(|workflow| &workflow.step);
-    let names: Vec<&str> = possible.iter().map(|flow| flow.name()).collect();
+    let names: Vec<&str> = supported.iter().map(|flow| flow.name()).collect();
     if !steps.into_iter().any(|step| step.look_back.is_some()) {
-        let message = "no step needs the context of those before it".to_owned();
-        refuse(message, "leave it out, or write `look_back = \"parallel\"` in a step".to_owned());
-    } else if !possible.contains(&written) {
+        let message = "`context` has no effect: no step sets `look_back`".to_owned();
+        reject(message, "remove `context`, or set `look_back = \"parallel\"` in a step".to_owned());
+    } else if !supported.contains(&written) {
         let plane = topology.coordination.name();
-        let message = format!("under `{plane}` a context is never `{}`", written.name());
-        let fitting = format!("what fits here: {}", listed(&names, "and"));
-        let everybody_knows = "leave it out: here everybody knows everything".to_owned();
-        refuse(message, if names.is_empty() { everybody_knows } else { fitting });
+        let message = format!("`{plane}` does not support the context `{}`", written.name());
+        let choices_help = format!("use {}", listed(&names, "or"));
+        let remove_help =
+            "remove `context`: with this strategy, every step gets its context at no cost".to_owned();
+        reject(message, if names.is_empty() { remove_help } else { choices_help });
     }
     Some(written)
 }
@@ -293,18 +297,19 @@ fn transport(
     files: &mut dyn ScenarioFiles,
 ) -> Transport {
     if file.loss.get() >= 1.0 {
-        let mistake = Mistake::new("a wire that loses every message carries none").at(format!("{path}.loss"));
-        findings.report(mistake.help("write a probability below 1"));
+        let error = Mistake::new("`loss` must be below 100 %, or no message would ever arrive")
+            .at(format!("{path}.loss"));
+        findings.report(error.help("use a probability below 1"));
     }
     if file.retry.factor.get() < 1.0 {
-        let mistake =
-            Mistake::new("waits would become shorter and shorter").at(format!("{path}.retry.factor"));
-        findings.report(mistake.help("write 1 or more"));
+        let error = Mistake::new("`factor` is below 1, so retry delays would shrink")
+            .at(format!("{path}.retry.factor"));
+        findings.report(error.help("use 1 or more"));
     }
     if file.retry.timeout.is_zero() {
-        let mistake =
-            Mistake::new("a message cannot be sent again at once").at(format!("{path}.retry.timeout"));
-        findings.report(mistake.help("write a duration above zero, such as \"1 s\""));
+        let error =
+            Mistake::new("the retry `timeout` must be above zero").at(format!("{path}.retry.timeout"));
+        findings.report(error.help("use a duration such as \"1 s\""));
     }
     Transport {
         latency: file.latency,
@@ -320,21 +325,21 @@ fn transport(
     }
 }
 
-/// Every client has a task of its own all the time.
+/// Limits the number of closed-loop clients, because each always has a task in memory.
 fn check_clients(scenario: &Scenario, findings: &mut Findings) {
     let ArrivalPlan::Closed { clients_per_agent, .. } = scenario.workload.arrivals else { return };
     let largest = scenario.agent_counts.last().copied().unwrap_or(0);
     let client_count = u64::from(largest) * u64::from(clients_per_agent);
-    // A swarm that is too large by itself has been told of.
+    // Too many agents are reported by `agent_counts`.
     if largest <= AGENT_COUNT_MAX && client_count > u64::from(AGENT_COUNT_MAX) {
-        let message = format!("{clients_per_agent} clients at each of {largest} agents are too many");
-        let help = format!("{AGENT_COUNT_MAX} clients is the most that one run can hold");
+        let message = format!("too many clients: {clients_per_agent} for each of {largest} agents");
+        let help = format!("a run supports at most {AGENT_COUNT_MAX} clients");
         let at = "workload.arrivals.closed.clients_per_agent";
-        findings.report(Mistake::new(message).at(at).also("agents", "the largest swarm").help(help));
+        findings.report(Mistake::new(message).at(at).also("agents", "the agent counts").help(help));
     }
 }
 
-/// A run that is as long as its trace has to be longer than its warm-up, at every size.
+/// If the trace sets the length of the run, it must outlast the warm-up at every agent count.
 fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
     let (None, Some(warm_up)) = (scenario.horizon.duration, scenario.horizon.warm_up) else { return };
     if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) {
@@ -342,40 +347,40 @@ fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
     }
     let ends = scenario.agent_counts.iter().map(|count| (count, scenario.closes_at(*count) - SimTime::ZERO));
     if let Some((count, end)) = ends.into_iter().find(|(_, end)| *end <= warm_up) {
-        let mistake = Mistake::new("warm-up is longer than the trace").at("warm_up");
-        let mistake = mistake.label(format!("with {count} agents the trace ends after {end}"));
-        findings.report(mistake.help("write a shorter one, or leave the line out to detect warm-up"));
+        let error = Mistake::new("the warm-up is longer than the trace").at("warm_up");
+        let error = error.label(format!("with {count} agents the trace ends after {end}"));
+        findings.report(error.help("shorten `warm_up`, or remove it to detect the warm-up automatically"));
     }
 }
 
-/// Core time is counted in 64 bits of nanoseconds.
+/// Checks that cores × duration fits in 64 bits of nanoseconds.
 fn check_cores(scenario: &Scenario, findings: &mut Findings) {
     use ceiling_model::coordination::CoordinationVisitor;
     use ceiling_model::learning::LearningVisitor;
     use ceiling_model::swarm::{Coordination, Learning, StationShape};
 
     struct CoreCount;
-    fn most(shapes: &[StationShape]) -> u32 {
+    fn max_cores(shapes: &[StationShape]) -> u32 {
         shapes.iter().map(|shape| shape.cores).max().unwrap_or(0)
     }
     impl CoordinationVisitor for CoreCount {
         type Outcome = u32;
         fn visit<C: Coordination + Clone>(self, plane: &C) -> u32 {
-            most(&plane.coordinators(1))
+            max_cores(&plane.coordinators(1))
         }
     }
     impl LearningVisitor for CoreCount {
         type Outcome = u32;
         fn visit<L: Learning + Clone>(self, plane: &L) -> u32 {
-            most(&plane.stores(1))
+            max_cores(&plane.stores(1))
         }
     }
 
     let Some(duration) = scenario.horizon.duration else { return };
     let mut check = |cores: u32, at: String| {
         if u64::from(cores).checked_mul(duration.as_ns()).is_none() {
-            let message = format!("{cores} cores for {duration} are too much for the clock");
-            let help = "cores × duration is counted in 64 bits of nanoseconds: 584 core-years";
+            let message = format!("{cores} cores for {duration} would overflow the CPU time counter");
+            let help = "reduce the cores or `duration`: their product can be at most 584 core-years";
             findings.report(Mistake::new(message).at(at).help(help));
         }
     };

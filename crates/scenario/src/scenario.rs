@@ -1,4 +1,4 @@
-//! Scenario: what is to be simulated, valid by construction.
+//! The validated scenario, its topologies, and the timing of its runs.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::Window;
@@ -13,95 +13,97 @@ use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use super::file::ceiling::AGENT_COUNT_MAX;
 use super::released::CeilingQuestion;
 
-/// A question that can be simulated: a value of this type has passed every check.
+/// A validated scenario, ready to simulate.
 #[derive(Clone, Debug)]
 pub struct Scenario {
-    /// What its results are called.
+    /// The name of the scenario and of its results.
     pub name: String,
-    /// The question that it answers, in one line.
+    /// A one-line description of the question that the scenario answers.
     pub question: String,
-    /// From which every random number follows.
+    /// The seed for all random draws.
     pub seed: u64,
-    /// Independent runs of each cell.
+    /// The number of independent runs of each cell.
     pub replicate_count: u32,
-    /// Sizes of the swarm, ascending.
+    /// The agent counts to simulate, in ascending order.
     pub agent_counts: Vec<u32>,
-    /// How long a run is.
+    /// The duration, warm-up and drain time of a run.
     pub horizon: Horizon,
-    /// When a run is given up.
+    /// The limits at which a run is stopped as unstable.
     pub budget: Budget,
-    /// What messages and steps cost.
+    /// The CPU costs of messages and steps.
     pub costs: Costs,
-    /// CPU of the cluster per second of a mind: 0 for a hosted model, 1 for a local one.
+    /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
     pub mind_cpu_ratio: f64,
-    /// Classes of agents; none means that all are alike.
+    /// The classes of agents. If empty, all agents have the same speed.
     pub classes: Vec<AgentClass>,
-    /// What agents do; one or more.
+    /// The roles. There is at least one.
     pub roles: Vec<Role>,
-    /// The work.
+    /// The workload.
     pub workload: WorkloadPlan,
-    /// How agents deal with outcomes; `None` where tasks have no problems.
+    /// How agents store and reuse outcomes. `None` if tasks have no problems.
     pub knowledge: Option<KnowledgeLaw>,
-    /// The model service that all minds call, if its limits matter.
+    /// The model provider. `None` if every call is served immediately.
     pub provider: Option<ProviderLaw>,
-    /// What fails, and when.
+    /// The faults to inject.
     pub faults: Vec<FaultLaw>,
-    /// Whether it is the [steady load](Scenario::as_searched) of one with faults. Then single outages, too, take from the
-    /// capacity of resources, and no run is repeated without faults for its availability.
+    /// Whether this is the [steady-load version](Scenario::as_searched) of a scenario with faults. If so, one-time
+    /// outages also reduce the capacity of resources, and runs are not repeated without faults to measure availability.
     pub is_steady_load: bool,
-    /// What the largest swarm is held to.
+    /// The limits that define the ceiling, and the settings of the search.
     pub ceiling: CeilingQuestion,
-    /// What is compared.
+    /// The topologies to compare.
     pub topologies: Vec<Topology>,
 }
 
-/// One coordination plane, one learning plane, one transport, with a name.
+/// A named combination of a coordination strategy, a learning strategy and a network.
 #[derive(Clone, Debug)]
 pub struct Topology {
-    /// What it is called.
+    /// The name shown in tables and charts.
     pub name: String,
-    /// Who coordinates.
+    /// The coordination strategy.
     pub coordination: CoordinationPlane,
-    /// Which agent of its role a step is given to.
+    /// How a step is assigned to one of the agents in its role.
     pub assignment: Assignment,
-    /// How a step comes to know of those before it; `None`: it does, at no cost.
+    /// How a step gets the context of earlier steps. `None` means that it gets the context at no cost.
     pub context_flow: Option<ContextFlow>,
-    /// How agents learn from each other.
+    /// The learning strategy.
     pub learning: LearningPlane,
-    /// What a message costs on the wire.
+    /// The network's latency, bandwidth, message loss and retries.
     pub transport: Transport,
 }
 
-/// How long a run is.
+/// The duration, warm-up and drain time of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Horizon {
-    /// From the start to the end of the measuring; `None`: as long as the trace.
+    /// The time from the start to the end of measurement. `None` means the length of the trace, or until the backlog is
+    /// done.
     pub duration: Option<SimDuration>,
-    /// What is cut at the beginning; `None`: found by MSER-5.
+    /// The initial time that is excluded from measurement. `None` means that MSER-5 detects it.
     pub warm_up: Option<SimDuration>,
-    /// How long the workflows of the window are followed behind it; `None`: as long as the window.
+    /// How long the run continues after the window so that its workflows can finish. `None` means the length of the
+    /// window.
     pub drain: Option<SimDuration>,
 }
 
-/// Up to when a run may go on that lasts until all is done: a hundred years.
-const LONGEST: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_000_000_000);
+/// The time limit of a run that lasts until its backlog is done: 100 years.
+const DURATION_MAX: SimDuration = SimDuration::from_ns(100 * 365 * 86_400 * 1_000_000_000);
 
 impl Scenario {
-    /// Whether a run lasts until all is done that waited at its beginning. How long that takes, it shows itself.
+    /// Returns `true` if a run has no fixed length and lasts until its backlog is done.
     pub fn lasts_until_done(&self) -> bool {
         self.horizon.duration.is_none() && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
     }
 
-    /// When the measuring ends, in a swarm of `agent_count`.
+    /// Returns the end of the measurement window for `agent_count` agents.
     pub fn closes_at(&self, agent_count: u32) -> SimTime {
         let duration = self.horizon.duration.unwrap_or_else(|| match &self.workload.arrivals {
             ArrivalPlan::Trace(trace) => trace.period.scaled(1.0 / trace.speedup(agent_count)),
-            _ => LONGEST,
+            _ => DURATION_MAX,
         });
         SimTime::ZERO + duration
     }
 
-    /// Whether the load is even and all work is done once, as the closed forms of queueing theory assume.
+    /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.
     pub fn is_undisturbed(&self) -> bool {
         self.features().are_undisturbed()
     }
@@ -125,8 +127,9 @@ impl Scenario {
         .with(Feature::History, workload.history.is_some())
     }
 
-    /// Whether a run can hold a swarm of `agent_count`, its clients too, and its trace, which a larger swarm may
-    /// replay faster, outlasts the warm-up.
+    /// Returns `true` if the scenario can run with `agent_count` agents: the agents and clients are within the maximum,
+    /// every role has an agent, and the run outlasts the warm-up. More agents can replay a trace faster and so shorten
+    /// the run.
     pub fn can_hold(&self, agent_count: u32) -> bool {
         let client_count = self.workload.arrivals.client_count(agent_count).max(agent_count.into());
         let length = self.closes_at(agent_count) - SimTime::ZERO;
@@ -135,7 +138,7 @@ impl Scenario {
             && self.horizon.warm_up.is_none_or(|warm_up| warm_up < length)
     }
 
-    /// The smallest swarm in which every role has an agent.
+    /// Returns the smallest agent count at which every role has an agent.
     pub fn agent_count_min(&self) -> u32 {
         let mut above = 1;
         while !Role::are_filled(&self.roles, above) && above < AGENT_COUNT_MAX {
@@ -149,7 +152,7 @@ impl Scenario {
         above
     }
 
-    /// Whether more agents bring more work: clients do, and a rate for each agent; a rate of the whole does not.
+    /// Returns `true` if the load grows with the agent count, as it does with closed-loop clients or a rate per agent.
     pub fn grows_with_agents(&self) -> bool {
         match &self.workload.arrivals {
             ArrivalPlan::Closed { .. } => true,
@@ -159,8 +162,8 @@ impl Scenario {
         }
     }
 
-    /// What is measured in a swarm of `agent_count` after a warm-up until `opens_at`, and until when
-    /// its workflows are followed.
+    /// Returns the measurement window for `agent_count` agents, which opens at `opens_at`, and the time at which the
+    /// drain ends.
     pub fn window(&self, agent_count: u32, opens_at: SimTime) -> (Window, SimTime) {
         let closes_at = self.closes_at(agent_count);
         let window = Window::new(opens_at, closes_at);

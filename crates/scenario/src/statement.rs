@@ -1,51 +1,51 @@
-//! Statement: what must hold of the results, or what somebody says of them; valid by construction.
+//! Validated expectations and claims.
 
 use std::fmt;
 
 use ceiling_core::metrics::MetricKey;
 
-/// Something that the results show to hold, or not to hold.
+/// An expectation or claim that is checked against the results.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Statement {
-    /// Whose it is.
+    /// Whether this is an expectation or a claim.
     pub kind: StatementKind,
-    /// What is stated, in one line.
+    /// A one-line description.
     pub says: String,
-    /// Who says so, and where; a claim has one.
+    /// The author and publication. A claim always has a source.
     pub source: Option<String>,
-    /// The words in which they do.
+    /// A quotation from the source.
     pub quote: Option<String>,
-    /// Why it is so, or is not.
+    /// An explanation of why it holds or fails.
     pub why: Option<String>,
-    /// What is measured.
+    /// The value that is checked.
     pub measure: Measure,
-    /// Of what it is.
+    /// The topology, or the pair of topologies, that is checked.
     pub subject: Subject,
-    /// Of which kind of work or phase, by its place among them; none: of all work.
+    /// The index of the kind of work or phase, with the kinds first. `None` means all work.
     pub group: Option<usize>,
-    /// At which sizes; of a search, between which.
+    /// The agent counts to check, or the range to search.
     pub sizes: Sizes,
-    /// At which values of a sweep: keys and values as they are written. None: at all.
+    /// The sweep values to check, as pairs of a key and a value as written. If empty, all values are checked.
     pub at: Vec<(String, String)>,
-    /// Within what it must be: in the unit of the metric, but for a slope or a ratio, which have none.
+    /// The bounds, in the unit of the metric. Slopes and ratios have no unit.
     pub bounds: Bounds,
-    /// Where it stands in the scenario: `expect[0]`.
+    /// The path in the scenario, such as `expect[0]`.
     pub path: String,
-    /// The line of the scenario's file at which it stands; none if it is from the command line.
+    /// The line in the scenario file. `None` if it comes from the command line.
     pub line: Option<usize>,
 }
 
-/// Whose statement it is.
+/// Distinguishes expectations from claims.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatementKind {
-    /// What must hold.
+    /// A condition that the results must meet.
     Expectation,
-    /// What somebody says.
+    /// An assertion from another source that is tested against the results.
     Claim,
 }
 
 impl StatementKind {
-    /// The name of its table in a scenario.
+    /// Returns the name of its table in a scenario file.
     pub fn name(self) -> &'static str {
         match self {
             StatementKind::Expectation => "expect",
@@ -54,21 +54,21 @@ impl StatementKind {
     }
 }
 
-/// What a statement speaks of.
+/// The value that an expectation or claim checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measure {
-    /// The figure of a metric.
+    /// The value of a metric.
     Figure(MetricKey),
-    /// The slope of the metric's logarithm over that of N.
+    /// The slope of log(metric) against log(agent count).
     Slope(MetricKey),
-    /// The largest swarm that meets what `[ceiling]` asks. It is searched for.
+    /// The largest agent count within the limits in `[ceiling]`, found by a search.
     Ceiling,
-    /// The size at which two topologies change places in a metric. It is searched for.
+    /// The agent count at which two topologies swap rank on a metric, found by a search.
     Crossover(MetricKey),
 }
 
 impl Measure {
-    /// The metric that it is of; none of a ceiling.
+    /// Returns the metric, or `None` for a ceiling.
     pub fn metric(self) -> Option<MetricKey> {
         match self {
             Measure::Figure(metric) | Measure::Slope(metric) | Measure::Crossover(metric) => Some(metric),
@@ -76,7 +76,7 @@ impl Measure {
         }
     }
 
-    /// What of the metric it is: `p99`, `slope`; empty where the metric has no more to it.
+    /// Returns the name of the aggregation, such as `p99` or `slope`. It is empty for a metric without a statistic.
     pub fn aggregation(self) -> &'static str {
         match self {
             Measure::Figure(metric) => metric.words().1.unwrap_or(""),
@@ -86,25 +86,25 @@ impl Measure {
         }
     }
 
-    /// Whether it is searched for, and not read off the cells that are run.
+    /// Returns `true` if the value comes from a search instead of the scenario's cells.
     pub fn is_searched(self) -> bool {
         matches!(self, Measure::Ceiling | Measure::Crossover(_))
     }
 }
 
-/// Of what a measure is: topologies by their index in the scenario.
+/// The topologies that a check applies to, by their index in the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// Of one topology.
+    /// One topology.
     Topology(usize),
-    /// Of the first ÷ that of the second, run by run.
+    /// The value of the first topology divided by that of the second, paired by replicate.
     Ratio(usize, usize),
-    /// Of the first − that of the second, run by run.
+    /// The value of the first topology minus that of the second, paired by replicate.
     Difference(usize, usize),
 }
 
 impl Subject {
-    /// The topologies that it takes.
+    /// Returns the indices of the topologies.
     pub fn topologies(self) -> Vec<usize> {
         match self {
             Subject::Topology(one) => vec![one],
@@ -113,37 +113,37 @@ impl Subject {
     }
 }
 
-/// At which sizes of the swarm a statement must hold.
+/// The agent counts at which an expectation or claim must hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Sizes {
-    /// At each of these.
+    /// Each of the listed counts.
     Each(Vec<u32>),
-    /// At all that are run between these, both included.
+    /// All simulated counts in this inclusive range.
     Between(u32, u32),
-    /// At none: the command line asks for other sizes, and nothing is searched for.
+    /// No counts: the search is skipped, because the command line overrides `agents`.
     None,
 }
 
-/// A limit of a value.
+/// A lower or upper bound.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Bound {
-    /// Where it is.
+    /// The threshold.
     pub level: f64,
-    /// Whether the level itself is on the wrong side of it.
+    /// Whether a value equal to the threshold violates the bound.
     pub is_strict: bool,
 }
 
-/// What a value must lie between: a lower bound, an upper one, or both.
+/// A lower bound, an upper bound, or both.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Bounds {
-    /// From below.
+    /// The lower bound.
     pub lower: Option<Bound>,
-    /// From above.
+    /// The upper bound.
     pub upper: Option<Bound>,
 }
 
 impl Bounds {
-    /// Whether no number lies between them.
+    /// Returns `true` if no value can meet both bounds.
     pub fn are_contradictory(&self) -> bool {
         match (self.lower, self.upper) {
             (Some(lower), Some(upper)) => {
@@ -154,7 +154,7 @@ impl Bounds {
         }
     }
 
-    /// The bounds as people read them, each level as `level` writes it.
+    /// Formats the bounds for display, with `level` formatting each threshold.
     pub fn words(&self, level: impl Fn(f64) -> String) -> String {
         self.inequalities("≥", "≤", level)
     }
@@ -167,7 +167,7 @@ impl Bounds {
     }
 }
 
-/// As other programs read them.
+/// The machine-readable form, with ASCII operators.
 impl fmt::Display for Bounds {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.inequalities(">=", "<=", |level| level.to_string()))
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn between_contradictory_bounds_lies_nothing() {
+    fn bounds_that_exclude_every_value_are_contradictory() {
         let given = [(1.0, 2.0, true), (1.0, 1.0, false), (1.0, 1.0, true), (2.0, 1.0, false)];
         let found =
             given.map(|(lower, upper, is_strict)| bounds(lower, upper, is_strict).are_contradictory());
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn bounds_read_like_inequalities() {
+    fn bounds_are_formatted_as_inequalities() {
         assert_eq!(bounds(0.5, 2.0, true).to_string(), "> 0.5, < 2");
         let upper = Bounds { lower: None, ..bounds(0.0, 0.8, false) };
         assert_eq!(upper.to_string(), "<= 0.8");

@@ -1,7 +1,7 @@
-//! Steady work: the load that a swarm has to keep up with, which is what limits on busy shares are about.
+//! Derives the steady peak load, which a search simulates when all limits are on utilization.
 //!
-//! A mean over a night and a day, or over the time before and after a lasting fault, would call a swarm carried that is
-//! overloaded for hours.
+//! Utilization averaged over day and night, or over the time before and after a permanent fault, could meet a limit
+//! even though the system is overloaded for hours.
 
 use std::borrow::Cow;
 
@@ -11,26 +11,27 @@ use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
 use super::{CeilingQuestion, Scenario};
 
-/// Outages are brief if together they last no more than this share of a run.
+/// Outages are brief if their total duration is at most this fraction of a run.
 const BRIEF_RATIO_MAX: f64 = 0.1;
 
-/// What a fault means for the steady load.
+/// How the steady load treats a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
-    /// A short outage or a new form, which only delays work: it is left out.
+    /// A short outage or a schema change. It only delays work, so it is ignored.
     Brief,
-    /// It takes capacity away to the end of the run: it holds from the start.
+    /// A fault that reduces capacity until the end of the run. It applies from the start instead.
     Lasting,
-    /// Any other: busy shares are means over times with and without it.
+    /// Any other fault. Utilization is averaged over the times with and without it.
     Averaged,
 }
 
 impl Scenario {
-    /// The scenario that is searched for `question`. If only busy shares are limited, it has no backlog beside other work,
-    /// the rate of its peak all the time, lasting faults from the start, and no brief outages.
+    /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, the peak arrival
+    /// rate and permanent faults apply throughout the run. Brief outages are removed, and so is a backlog if other work
+    /// arrives.
     pub(crate) fn for_search(&self, question: &CeilingQuestion) -> Cow<'_, Scenario> {
         let mut scenario = Cow::Borrowed(self);
-        if self.leaves_backlog_out(question) {
+        if self.ignores_backlog(question) {
             scenario.to_mut().workload.backlog = None;
         }
         if !question.is_of_busy_shares() || self.lasts_until_done() {
@@ -51,13 +52,13 @@ impl Scenario {
         scenario
     }
 
-    /// The highest load of its phases; `None` without any. A spike that is shorter than every step counts by its mean over the
-    /// time of the shortest, since no more work is under way than that.
+    /// Returns the highest load factor of the phases, or `None` without phases. A spike that is shorter than the
+    /// shortest step is averaged over that step's duration, because that average bounds the work in progress.
     pub fn peak_load(&self) -> Option<f64> {
         self.workload.phases.load_max(SimDuration::from_s(self.workload.step_s_min()))
     }
 
-    /// What one of its faults means for the steady load.
+    /// Returns how the steady load treats `fault`.
     pub fn persistence(&self, fault: &FaultLaw) -> Persistence {
         let (FaultSchedule::Once { at, lasts }, Some(duration)) = (&fault.schedule, self.horizon.duration)
         else {
@@ -65,7 +66,7 @@ impl Scenario {
         };
         let is_outage = fault.effect.is_outage();
         let takes_capacity = match fault.target {
-            // Clients that wait for failed agents bring less work.
+            // Closed-loop clients of failed agents stop submitting, so the load falls with the capacity.
             FaultTarget::Agent(_) | FaultTarget::Agents(_) => self.workload.arrivals.rate_hz(1).is_some(),
             _ => !is_outage,
         };
@@ -80,8 +81,8 @@ impl Scenario {
         }
     }
 
-    /// The share of its capacity that outages leave a resource, in the long run. `share_of` says how much of it a fault hits.
-    /// Outages that come once count only in the steady load.
+    /// Returns the long-run fraction of a resource's capacity that remains after outages. `share_of` returns the
+    /// fraction of the resource that a fault's target covers. One-time outages count only in the steady load.
     pub fn up_ratio(&self, share_of: impl Fn(&FaultTarget) -> f64) -> f64 {
         let duration_s = self.horizon.duration.map_or(f64::INFINITY, SimDuration::as_s);
         let down_ratio = |fault: &FaultLaw| match &fault.schedule {
@@ -99,7 +100,7 @@ impl Scenario {
         self.faults.iter().filter(|fault| fault.effect.is_outage())
     }
 
-    /// How long the outages that come once and end last in all.
+    /// Returns the total mean duration of the one-time outages that end, in seconds.
     fn single_outages_s(&self) -> f64 {
         let lasts_s = |fault: &FaultLaw| match &fault.schedule {
             FaultSchedule::Once { lasts: Some(lasts), .. } => lasts.mean(),
@@ -108,8 +109,9 @@ impl Scenario {
         self.outages().map(lasts_s).sum()
     }
 
-    /// Whether work waits at the beginning that may take any time while more comes.
-    pub(crate) fn leaves_backlog_out(&self, question: &CeilingQuestion) -> bool {
+    /// Returns `true` if a search for `question` ignores the backlog: other work also arrives, and no limit is on
+    /// anything but utilization.
+    pub(crate) fn ignores_backlog(&self, question: &CeilingQuestion) -> bool {
         let is_timed = question.limits.iter().any(|limit| !limit.limited.is_busy_share());
         self.workload.backlog.is_some() && !self.lasts_until_done() && !is_timed
     }
@@ -125,7 +127,7 @@ impl Scenario {
 }
 
 impl CeilingQuestion {
-    /// Whether it has limits, and all are on busy shares.
+    /// Returns `true` if there is at least one limit and all limits are on utilization.
     pub fn is_of_busy_shares(&self) -> bool {
         !self.limits.is_empty() && self.limits.iter().all(|limit| limit.limited.is_busy_share())
     }

@@ -1,4 +1,4 @@
-//! Sweep: a scenario at every combination of the values of its axes.
+//! Parameter sweeps, which run a scenario with each combination of the values of their axes.
 
 pub(super) mod axes;
 pub(super) mod filter;

@@ -1,21 +1,20 @@
-//! Topology lines: where in a scenario each topology stands, for whoever points at it.
+//! Finds the line of each topology in a scenario file, so that reports can point to it.
 
 use super::document::{Document, Sources};
 
-/// The places of a scenario's topologies.
+/// The source locations of a scenario's topologies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TopologyLines {
-    /// The name of its file, as it was given.
+    /// The name of the scenario file, as given.
     pub file: String,
     /// The name of the scenario.
     pub scenario: String,
-    /// Each topology's name with the number of the line where that stands, from one.
+    /// The name of each topology, with the line of its `name` key (starting at 1).
     pub lines: Vec<(String, usize)>,
 }
 
 impl TopologyLines {
-    /// Reads them. Whatever else may be wrong with the scenario does not matter here. `default_name` is its name
-    /// if it has none of its own.
+    /// Finds the topologies without validating the scenario. `default_name` is used if the scenario has no `name`.
     pub fn of(sources: Sources, default_name: &str) -> TopologyLines {
         let file = sources.name().to_owned();
         let document = Document::read(sources);
@@ -25,7 +24,7 @@ impl TopologyLines {
         TopologyLines { file, scenario, lines: names.collect() }
     }
 
-    /// The line of a topology.
+    /// Returns the line of the topology with this name.
     pub fn line(&self, topology: &str) -> Option<usize> {
         self.lines.iter().find(|(name, _)| name == topology).map(|(_, line)| *line)
     }
@@ -36,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn topologies_are_found_on_their_lines() {
+    fn each_topology_is_located_at_its_name_key() {
         let text = "seed = 1\n\n[[topology]]\n# É\nname = \"a hub\"\n[topology.coordination.hub]\n[[topology]]\nname = 'b'\n";
         let lines = TopologyLines::of(Sources::from_text("dir/hub.toml", text), "hub");
         assert_eq!((lines.file.as_str(), lines.scenario.as_str()), ("dir/hub.toml", "hub"));

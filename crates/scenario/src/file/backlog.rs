@@ -1,4 +1,4 @@
-//! Backlog file: work that waits as a run begins, and how the load changes over time, as a scenario writes them.
+//! The `[workload.backlog]` and `[[workload.phase]]` tables.
 
 use std::num::NonZeroU32;
 
@@ -7,29 +7,29 @@ use ceiling_core::quantities::Number;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Work that waits as a run begins.
+/// Jobs that are already queued when a run starts.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Backlog")]
 pub struct BacklogFile {
-    /// How many jobs wait.
+    /// The number of queued jobs.
     pub jobs: NonZeroU32,
-    /// How long after the beginning all of them have to be done; if more work comes meanwhile, until nothing waits for
-    /// an agent any more. Left out: any time.
+    /// The time, from the start of the run, by which all backlog jobs must be done. If other work also arrives, this is
+    /// the time by which no job may still be waiting for an agent. Default: no deadline.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<SimDuration>,
 }
 
-/// A stretch of time with a load of its own.
+/// A period with its own arrival rate.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Phase")]
 pub struct PhaseFile {
-    /// What it is called in results. Left out: by its number.
+    /// The name shown in results. Default: `phase 1`, `phase 2`, and so on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// How long it lasts.
+    /// The duration of the phase.
     pub lasts: SimDuration,
-    /// Its rate of arrivals ÷ that of the process.
+    /// The factor that multiplies the arrival rate during the phase.
     pub load: Number,
 }

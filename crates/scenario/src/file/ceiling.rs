@@ -1,5 +1,4 @@
-//! Ceiling file: up to where a swarm counts as carried, and how the largest one is looked for, as a scenario
-//! writes it.
+//! The `[ceiling]` table and its validation.
 
 use std::num::NonZeroU32;
 
@@ -11,24 +10,27 @@ use super::ScenarioFile;
 use crate::document::{Findings, Mistake};
 use crate::limit::Limit;
 
-/// Agents that a scenario may have, for a calendar that can hold a few events of each.
+/// The maximum number of agents. It leaves space in the event calendar for a few events per agent.
 pub(crate) const AGENT_COUNT_MAX: u32 = 4_000_000;
 
-/// What the largest swarm that a topology carries is held to, and how it is looked for.
+/// The limits that define the ceiling (the largest load within all limits), and the settings of the search for it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Ceiling")]
 pub struct CeilingFile {
-    /// What must hold: a metric, one of `<` `<=` `>` `>=`, and a value: `"p99 coordination latency < 30 s"`; or
-    /// `"efficiency >= 50 %"`, the throughput of N agents in proportion to N times that of one.
+    /// The limits. Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as `"p99 coordination
+    /// latency < 30 s"`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided by N times the
+    /// throughput of one agent. Default: peak utilization of at most 80 %, or the deadline of the backlog if it has
+    /// one.
     pub limits: Vec<String>,
-    /// Whether the backlog must not grow, either.
+    /// Also require a stable system, in which the backlog does not grow. Default: true.
     pub stable: bool,
-    /// The largest swarm that is tried.
+    /// The largest agent count to try. Default: 100,000.
     pub agents_max: NonZeroU32,
-    /// Half of the width of the 95 % interval, in proportion to the ceiling, at which no more replicates are run.
+    /// The target precision. The search stops adding replicates when the half-width of the 95 % confidence interval is
+    /// within this fraction of the ceiling. Default: 1 %.
     pub precision: Share,
-    /// Events that the search may spend on each topology. Assumed: a few minutes.
+    /// The maximum number of events that the search simulates per topology. Default: 2,000,000,000 (a few minutes).
     pub events_max: u64,
 }
 
@@ -38,59 +40,59 @@ impl Default for CeilingFile {
             limits: vec!["busiest resource <= 80 %".to_owned()],
             stable: true,
             agents_max: NonZeroU32::new(100_000).unwrap_or(NonZeroU32::MAX),
-            precision: Share::new(0.01).expect("one percent is a share"),
+            precision: Share::new(0.01).expect("0.01 is a valid fraction"),
             events_max: 2_000_000_000,
         }
     }
 }
 
-/// What a ceiling is held to, and how it is looked for: the question of a search.
+/// The validated limits and settings of a ceiling search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CeilingQuestion {
-    /// What must hold of the figures.
+    /// The limits that the results must meet.
     pub limits: Vec<Limit>,
-    /// Whether the backlog must not grow, either.
+    /// Whether the system must also be stable, so that the backlog does not grow.
     pub is_stability_asked: bool,
-    /// The largest swarm that is tried.
+    /// The largest agent count to try.
     pub agent_count_max: u32,
-    /// Half-width of the 95 % interval ÷ the ceiling at which the search ends, above zero.
+    /// The half-width of the 95 % confidence interval, as a fraction of the ceiling, at which the search stops. It is
+    /// above zero.
     pub precision: f64,
-    /// Events that the runs of a search may handle.
+    /// The maximum number of events in all runs of a search.
     pub event_count_max: u64,
 }
 
-/// What is asked of ceilings: as written, or else the defaults. Of work that waits at the beginning it is whether that
-/// is done in time.
+/// Validates `[ceiling]` and applies its defaults. If the backlog has a deadline, that deadline replaces the default
+/// limit.
 pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> CeilingQuestion {
     let default = CeilingFile::default();
     let mut file = scenario.ceiling.clone().unwrap_or_else(|| default.clone());
     if let Some(deadline) = scenario.workload.backlog.and_then(|backlog| backlog.deadline)
         && file.limits == default.limits
     {
-        let metric = if scenario.workload.is_backlog_alone() { "backlog done" } else { "caught up" };
+        let metric = if scenario.workload.is_backlog_only() { "backlog done" } else { "caught up" };
         file.limits = vec![format!("{metric} <= {deadline}")];
     }
     let mut limits = Vec::new();
     for (index, text) in file.limits.iter().enumerate() {
         match Limit::from_text(text) {
             Ok(limit) => limits.push(limit),
-            Err(mistake) => findings.report(mistake.at(format!("ceiling.limits[{index}]"))),
+            Err(error) => findings.report(error.at(format!("ceiling.limits[{index}]"))),
         }
     }
     if file.limits.is_empty() && !file.stable {
-        let mistake = Mistake::new("nothing limits the swarm").at("ceiling.limits");
-        findings.report(
-            mistake.help("name a limit such as \"busiest resource <= 80 %\", or write `stable = true`"),
-        );
+        let error = Mistake::new("the ceiling has no limits").at("ceiling.limits");
+        findings
+            .report(error.help("add a limit such as \"peak utilization <= 80 %\", or set `stable = true`"));
     }
     if file.precision.get() <= 0.0 {
-        let mistake = Mistake::new("no interval is of no width").at("ceiling.precision");
-        findings.report(mistake.help("write a share above zero, such as \"1 %\""));
+        let error = Mistake::new("`precision` must be above zero").at("ceiling.precision");
+        findings.report(error.help("use a value such as \"1 %\""));
     }
     if file.agents_max.get() > AGENT_COUNT_MAX {
-        let mistake = Mistake::new(format!("a swarm of {} agents is too large", file.agents_max));
-        let help = format!("{AGENT_COUNT_MAX} agents is the most that one run can hold");
-        findings.report(mistake.at("ceiling.agents_max").help(help));
+        let error = Mistake::new(format!("{} agents are too many", file.agents_max));
+        let help = format!("a run supports at most {AGENT_COUNT_MAX} agents");
+        findings.report(error.at("ceiling.agents_max").help(help));
     }
     CeilingQuestion {
         limits,

@@ -1,4 +1,4 @@
-//! Fault file: what fails, how and when, as it is written.
+//! The `[[fault]]` table.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share};
@@ -6,49 +6,52 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Something that fails. Without an effect of its own it crashes.
+/// A fault to inject. The target crashes, unless `speed`, `failures`, `hangs`, `loss`, `cut_off` or `new_form` sets
+/// another effect.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Fault")]
 pub struct FaultFile {
-    /// What fails: `coordinator` (the first that a topology has) or its name (`hub`, `shard 2`, `partition`), `store`,
-    /// `provider`, `gate NAME`, `agent 17`, `agents`, or `wire`.
+    /// The target: `coordinator` (the first coordinator of each topology), a coordinator's name (`hub`, `shard 2`,
+    /// `partition`), `store`, `provider`, `gate NAME`, `agent 17`, `agents`, or `wire` (the network).
     pub of: String,
-    /// The share of the agents that is hit, where `of` is `agents`. Left out: each of them.
+    /// With `of = "agents"`, the fraction of agents that are affected. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub share: Option<Share>,
-    /// When it begins, from the start of the run. Either this or `mtbf`.
+    /// The time of a one-time fault, from the start of the run. Set either this or `mtbf`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<SimDuration>,
-    /// How long it lasts. Left out: to the end of the run, or as `mttr` says.
+    /// The distribution of the fault's duration. Set either this or `mttr`. Default: until the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasts: Option<Distribution<SimDuration>>,
-    /// Mean time between a repair and the next failure, exponential. Agents fail each for itself.
+    /// The mean time from a repair to the next failure, exponentially distributed. Agents fail independently. Set
+    /// either this or `at`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mtbf: Option<SimDuration>,
-    /// Mean time to repair, exponential.
+    /// The mean time to repair, exponentially distributed. Set either this or `duration`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mttr: Option<SimDuration>,
-    /// Whether a crash loses nothing: all work waits, and goes on where it was.
+    /// If true, a crash loses no work: the work pauses, and resumes after the repair. Default: false.
     #[serde(default)]
     pub keeps_work: bool,
-    /// It does not crash, but works at this part of its speed.
+    /// Instead of crashing, the target runs at this fraction of its normal speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speed: Option<Positive>,
-    /// It does not crash: this share of the calls to the provider fails.
+    /// For `provider`: instead of a crash, this fraction of calls fails.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failures: Option<Share>,
-    /// It does not crash: this share of the calls to the provider is never answered.
+    /// For `provider`: instead of a crash, this fraction of calls never gets a response.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hangs: Option<Share>,
-    /// It does not crash: this share of the messages on the wire is lost.
+    /// For `wire`: the fraction of messages that are lost, below 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub loss: Option<Share>,
-    /// They do not crash: these agents, and all others, cannot reach each other.
+    /// For agents: instead of a crash, a network partition separates the affected agents from the rest of the system.
+    /// Default: false.
     #[serde(default)]
     pub cut_off: bool,
-    /// It does not crash: what it sends has a new form from now on. Whoever gets that for the first time takes so long
-    /// to be changed for it.
+    /// For agents: instead of crashing, the affected agents switch to a new message schema. The value is the
+    /// distribution of the time that a receiver needs to adapt when it first sees the new schema.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub new_form: Option<Distribution<SimDuration>>,
 }

@@ -1,4 +1,4 @@
-//! Kind file: a kind of work as a scenario writes it.
+//! The `[[workload.kind]]` table.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive};
@@ -6,32 +6,33 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A kind of work, told apart from others in results.
+/// A kind of work. Results are reported separately for each kind.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WorkKind")]
 pub struct WorkKindFile {
-    /// What it is called.
+    /// The name shown in results.
     pub name: String,
-    /// Its part of the work, in proportion to the shares of all kinds.
+    /// The weight of this kind. Arrivals are divided among the kinds in proportion to their weights.
     pub share: Positive,
-    /// Where work waits for whoever is free, what is higher comes first.
+    /// The priority, from 0 to 255. An agent takes the queued task with the highest priority. Default: 0.
     #[serde(default)]
     pub priority: u8,
-    /// Whether an agent that has work of a lower priority leaves it for this one, and goes on with it later. It does so
-    /// where work is given to agents that are busy: `independent`, `peer`, `point_to_point`.
+    /// If true, a task of this kind interrupts a task of lower priority, which resumes later. This applies only to
+    /// strategies that assign work to busy agents: `independent`, `peer` and `point_to_point`. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub preempts: bool,
-    /// The steps with which its workflows begin. None: all that nothing comes before.
+    /// The steps at which workflows of this kind start. Default: all steps without `after`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub begins_with: Vec<String>,
-    /// Time to decide it at speed 1. Left out: by its tokens, if it has any, else as `workload.task` says.
+    /// The distribution of the task duration at speed 1. Default: computed from this kind's `input` and `output` if
+    /// either is set, otherwise the duration in `workload.task`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub solve: Option<Distribution<SimDuration>>,
-    /// Tokens that the model reads for it. Left out: as `workload.tokens` says.
+    /// The distribution of input tokens per model call. Default: `workload.tokens.input`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub input: Option<Distribution<Number>>,
-    /// Tokens that the model writes for it. Left out: as `workload.tokens` says.
+    /// The distribution of output tokens per model call. Default: `workload.tokens.output`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Distribution<Number>>,
 }

@@ -1,4 +1,4 @@
-//! Knowledge file: what tasks are about, and how agents deal with what they know, as it is written.
+//! The `[workload.problems]` and `[knowledge]` tables.
 
 use std::num::NonZeroU32;
 
@@ -8,52 +8,56 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::elections::{AggregateFile, MisleadingFile, NetworksFile, SimilarityFile};
 use super::positive;
+use super::trust::{AggregateFile, MisleadingFile, NetworksFile, SimilarityFile};
 
-/// What tasks are about: a catalogue of problems.
+/// The catalog of problems that tasks are drawn from. An agent can reuse the outcome of an identical or similar
+/// problem.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Problems")]
 pub struct ProblemsFile {
-    /// Entries of the catalogue. Assumed; how much work repeats itself follows from it: sweep it.
+    /// The number of problems in the catalog, which determines how often work repeats. Default: 10,000 (assumed; sweep
+    /// it).
     pub count: NonZeroU32,
-    /// Exponent s of the entries' Zipf popularity; 0: all are alike. Assumed; sweep it.
+    /// The exponent of the Zipf distribution of problem popularity. With 0, all problems are equally likely. Default: 1
+    /// (assumed; sweep it).
     pub popularity: Number,
-    /// Families of similar problems. Assumed.
+    /// The number of families of similar problems. Default: 1,000 (assumed).
     pub families: NonZeroU32,
-    /// Probability that a bit of a problem's signature differs from its family's centre, at most
-    /// one half. Assumed: two members are 1 − 2p(1−p) = 96 % similar on average.
+    /// The probability p, at most 0.5, that a bit of a problem's signature differs from the center of its family.
+    /// Default: 0.02 (assumed), so two members of a family are 1 − 2p(1−p) = 96 % similar on average.
     pub spread: Share,
-    /// Share of the entries that are replaced by new problems at each step. Assumed: none. Without it
-    /// everything becomes known sooner or later.
+    /// The fraction of the catalog that is replaced by new problems in each turnover step (see `per`). Without
+    /// turnover, every problem is eventually known. Default: 0 (assumed).
     pub turnover: Share,
-    /// What a step is: a task of each client (`client`; of an open process, N arrivals) or a task of
-    /// the swarm (`swarm`: of c closed clients, the k-th task of client i counts as the (k·c + i)-th). It
-    /// decides how the share of new work grows with the swarm.
+    /// The length of a turnover step, which determines how the fraction of new work scales with the number of agents.
+    /// With `client`, a step is one task per client (N arrivals in an open workload with N agents). With `swarm`, every
+    /// task is a step: with c closed-loop clients, task k of client i is step k·c + i. Default: `client`.
     pub per: PaceFile,
-    /// Whether turnover renews the centres of families, too.
+    /// If true, turnover also replaces the centers of the families. Default: false.
     pub turnover_families: bool,
-    /// Share of the tasks about a problem that comes once and is like no other. One practitioner's log of
-    /// queries: 35 % new, 47 % similar to an earlier one, 18 % identical. Assumed: none; sweep it.
+    /// The fraction of tasks whose problem occurs once and resembles no other. In one practitioner's query log, 35 % of
+    /// queries were new, 47 % were similar to an earlier one, and 18 % were identical. Default: 0 (assumed; sweep it).
     pub new: Share,
-    /// Share of the tasks about a problem that comes once, but belongs to a family.
+    /// The fraction of tasks whose problem occurs once but belongs to a family. Default: 0.
     pub similar: Share,
-    /// Probability that a task is from one of its client's own fields of interest: 0: all clients are
-    /// alike, 1: they are fully specialised. Assumed.
+    /// The probability that a task comes from one of the families that its client specializes in. With 0, all clients
+    /// draw from the same distribution. Default: 0 (assumed).
     pub specialisation: Share,
-    /// Families that each client is interested in, if clients are specialised at all. Assumed.
+    /// The number of families that each client specializes in. Applies if `specialisation` is above 0. Default: 1
+    /// (assumed).
     pub interests: NonZeroU32,
 }
 
-/// What a step of the turnover is.
+/// The length of a turnover step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Pace")]
 pub enum PaceFile {
-    /// A task of each client.
+    /// One step for each round in which every client submits a task.
     Client,
-    /// A task of the swarm.
+    /// One step for every task.
     Swarm,
 }
 
@@ -62,7 +66,7 @@ impl Default for ProblemsFile {
         let count = |number: u32| NonZeroU32::MIN.saturating_add(number - 1);
         ProblemsFile {
             count: count(10_000),
-            popularity: Number::new(1.0).expect("defaults are written down valid"),
+            popularity: Number::new(1.0).expect("the default is valid"),
             families: count(1_000),
             spread: share(0.02),
             turnover: Share::ZERO,
@@ -76,87 +80,96 @@ impl Default for ProblemsFile {
     }
 }
 
-/// How agents deal with what they know. Where nothing else is said, assumed: sweep it.
+/// How agents store and reuse outcomes (the results of earlier tasks). Defaults without a source are assumptions, so
+/// sweep them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Knowledge")]
 pub struct KnowledgeFile {
-    /// Similarity of problems (1 − differing bits ÷ 64) from which an outcome is considered.
+    /// The minimum similarity between two problems for an outcome to be considered for reuse. Similarity is the
+    /// fraction of equal bits in their 64-bit signatures. Default: 0.85.
     pub threshold: Share,
-    /// κ: by how much the chance that a reuse works falls with each unit of dissimilarity.
+    /// The rate κ at which the probability of a successful reuse falls as problems become less similar. Default: 2.
     pub similarity_weight: Number,
-    /// Outcomes that a consult takes into account, the best first.
+    /// The number of best-matching outcomes that an agent considers for a task. Default: 5.
     pub top_k: NonZeroU32,
-    /// Outcomes that each agent's own memory holds, first in, first out; 0: none.
+    /// The number of outcomes in each agent's local memory, which evicts the oldest first. 0 disables the memory.
+    /// Default: 256.
     pub memory: u32,
-    /// How long an outcome can be used after it was emitted. Left out: for ever.
+    /// How long an outcome stays usable after it is published. Default: forever.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_to_live: Option<SimDuration>,
-    /// Time to reuse an outcome at speed 1. 3.6 s: the law of 45,022 measured calls with 50 output tokens.
+    /// The distribution of the time to reuse an outcome at speed 1. Default: 3.6 s (the fit to 45,022 measured calls,
+    /// at 50 output tokens).
     pub reuse: Distribution<SimDuration>,
-    /// Tokens that the model writes for a reuse; it reads those of the task.
+    /// The number of output tokens of a reuse. The input tokens are those of the task. Default: 50.
     pub reuse_output_tokens: u32,
-    /// Probability that the reuse of a right outcome of the identical problem works.
+    /// The probability that reusing a correct outcome of an identical problem succeeds. Default: 1.
     pub works_right: Share,
-    /// The same of a wrong outcome, which makes the answer wrong.
+    /// The probability that reusing a wrong outcome of an identical problem appears to succeed, which gives a wrong
+    /// answer. Default: 0.5.
     pub works_wrong: Share,
-    /// Probability that an answer from scratch is wrong.
+    /// The probability that solving a problem from scratch gives a wrong answer. Default: 0.05.
     pub error_rate: Share,
-    /// Confidence that is put into a right answer.
+    /// The distribution of the confidence stated for a correct answer. Default: Beta(9, 1).
     pub confidence_right: Distribution<Number>,
-    /// Confidence that is put into a wrong answer.
+    /// The distribution of the confidence stated for a wrong answer. Default: Beta(5, 5).
     pub confidence_wrong: Distribution<Number>,
-    /// What is done about wrong outcomes that seem to work. Left out: nothing.
+    /// A check of every reuse that appears to succeed. Default: no check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verify: Option<VerifyFile>,
-    /// Which decisions are told: those from scratch (`solved`) or all (`always`); a reused outcome with the
-    /// mean confidence of those that were taken into account.
+    /// Which outcomes agents publish: only those solved from scratch (`solved`), or reused ones too (`always`). A
+    /// reused outcome is published with the mean confidence of the outcomes that the agent considered. Default:
+    /// `solved`.
     pub emit: EmitFile,
-    /// Whom agents believe where outcomes contradict each other.
+    /// How an agent chooses between conflicting outcomes. Default: `confidence`.
     #[serde(skip_serializing_if = "AggregateFile::is_default")]
     pub aggregate: AggregateFile,
-    /// Outcomes similar enough that an agent needs before it reuses one, at most `top_k`.
+    /// The number of sufficiently similar outcomes that an agent needs before it reuses one, at most `top_k`. Default:
+    /// 1.
     #[serde(skip_serializing_if = "is_one")]
     pub quorum: NonZeroU32,
-    /// Whether agents tell what became of a reuse, as they tell outcomes: then what does not work fades.
+    /// If true, agents also publish whether each reuse succeeded, so outcomes that fail are reused less over time.
+    /// Default: false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub feedback: bool,
-    /// So many right reuses in a row make a problem a mastered one: how long that takes is measured. Left out: it is not.
+    /// The number of consecutive correct reuses after which a problem counts as mastered. Setting it turns on the
+    /// metrics for the time to mastery. Default: not measured.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mastery: Option<NonZeroU32>,
-    /// Agents that tell wrong outcomes. Left out: none but by `error_rate`.
+    /// Agents that publish wrong outcomes. Default: none, so wrong outcomes come only from `error_rate`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub misleading: Option<MisleadingFile>,
-    /// Definitions of similarity between which agents choose. Left out: all have the same.
+    /// Competing similarity functions that agents choose from. Default: all agents use the same one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub similarity: Option<SimilarityFile>,
-    /// Networks between which agents choose. Left out: all are in one.
+    /// Competing networks that agents move between. Default: all agents are in one network.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub networks: Option<NetworksFile>,
-    /// Length of a packet's summary; with it a packet is about 512 B long, as in "The Coordination Ceiling in
-    /// Agentic AI".
+    /// The size of the summary in an outcome packet. Default: 400 B, which makes a packet about 512 B, as in "The
+    /// Coordination Ceiling in Agentic AI".
     pub summary: Bytes,
 }
 
-/// Every reuse that seems to work is looked at once more.
+/// A check of every reuse that appears to succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Verify")]
 pub struct VerifyFile {
-    /// Probability that a wrong outcome is caught; the agent then solves the problem.
+    /// The probability that the check detects a wrong outcome. The agent then solves the problem from scratch.
     pub catches: Share,
-    /// Time that it takes at speed 1.
+    /// The duration of the check at speed 1.
     pub time: SimDuration,
 }
 
-/// Which decisions are told.
+/// Which outcomes agents publish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Emit")]
 pub enum EmitFile {
-    /// Those from scratch.
+    /// Only the outcomes of problems solved from scratch.
     Solved,
-    /// All.
+    /// All outcomes, including reused ones.
     Always,
 }
 
@@ -165,11 +178,11 @@ impl Default for KnowledgeFile {
         let beta = |alpha, beta| Distribution::Beta {
             alpha: positive(alpha),
             beta: positive(beta),
-            scale: Number::new(1.0).expect("defaults are written down valid"),
+            scale: Number::new(1.0).expect("the default is valid"),
         };
         KnowledgeFile {
             threshold: share(0.85),
-            similarity_weight: Number::new(2.0).expect("defaults are written down valid"),
+            similarity_weight: Number::new(2.0).expect("the default is valid"),
             top_k: NonZeroU32::MIN.saturating_add(4),
             memory: 256,
             time_to_live: None,
@@ -198,7 +211,7 @@ fn is_one(number: &NonZeroU32) -> bool {
     *number == NonZeroU32::MIN
 }
 
-/// A default that is a share.
+/// Converts a default value to a [`Share`].
 pub(crate) fn share(ratio: f64) -> Share {
-    Share::new(ratio).expect("defaults are written down valid")
+    Share::new(ratio).expect("the default is valid")
 }

@@ -1,4 +1,4 @@
-//! Provider file: the model service that all minds call, as a scenario writes it.
+//! The `[provider]` table.
 
 use std::num::{NonZeroU16, NonZeroU32};
 
@@ -10,67 +10,73 @@ use serde::{Deserialize, Serialize};
 
 use super::positive;
 
-/// The model service that all minds call, and its limits.
+/// The model provider that all agents call, and its limits.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Provider")]
 pub struct ProviderFile {
-    /// Calls that are served at the same time. Left out: all that minds make.
+    /// The maximum number of calls served at the same time. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub concurrency: Option<NonZeroU32>,
-    /// By how much each further call lengthens all that are served at the same time, in proportion to a call alone: a model
-    /// server of one's own. Left out: not at all.
+    /// The slowdown from batching on a self-hosted model server. Each additional concurrent call lengthens all calls by
+    /// this fraction of the time of a single call. Requires `concurrency`. Default: 0.
     #[serde(skip_serializing_if = "Share::is_zero")]
     pub slowdown: Share,
-    /// Places for further calls, which wait first come first served; beyond them calls are refused. Left
-    /// out: without limit.
+    /// The maximum number of calls that wait in the FIFO queue. Further calls are rejected. Requires `concurrency`.
+    /// Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue_places: Option<u32>,
-    /// Tokens that calls may take in a minute, read and written ones together; a call that finds too few
-    /// is refused. Left out: any number.
+    /// The rate limit on input plus output tokens per minute. A call is rejected if too few tokens are available.
+    /// Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tokens_per_minute: Option<NonZeroU32>,
-    /// Tokens that can be taken at once when none were taken for long. Left out: those of a minute.
+    /// The size of the token bucket: the most tokens that are available at once after an idle period. Default:
+    /// `tokens_per_minute`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub burst_tokens: Option<NonZeroU32>,
-    /// Calls that are admitted in a minute; one beyond them is refused. Left out: any number.
+    /// The rate limit on calls per minute. Further calls are rejected. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests_per_minute: Option<NonZeroU32>,
-    /// Calls that are admitted at once when there were none for long. Left out: those of a minute.
+    /// The size of the request bucket: the most calls that are admitted at once after an idle period. Default:
+    /// `requests_per_minute`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub burst_requests: Option<NonZeroU32>,
-    /// How long a refused call waits until it is made again; refused for want of tokens or requests, at least
-    /// until they will be there. Assumed.
+    /// The distribution of the delay before a rejected call is retried. A rate-limited call waits at least until enough
+    /// tokens or requests are available. Default: 1 s (assumed).
     pub retry_after: Distribution<SimDuration>,
-    /// Share of the calls that fail after the time of an answer. Assumed: none.
+    /// The fraction of calls that return an error after the normal response time. Default: 0 (assumed).
     pub failures: Share,
-    /// Share of the calls that are never answered. Assumed: none.
+    /// The fraction of calls that never get a response. Requires `timeout`. Default: 0 (assumed).
     pub hangs: Share,
-    /// How long a caller waits for an answer before it hangs up. Left out: as long as it takes.
+    /// The distribution of the time that a caller waits for a response, including time in the queue. Default: no
+    /// timeout.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timeout: Option<Distribution<SimDuration>>,
-    /// When callers try again what was refused, failed or timed out. Left out: after `retry_after`, until it succeeds.
+    /// The retry policy for calls that are rejected, fail or time out. Default: retry after `retry_after` until the
+    /// call succeeds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry: Option<CallRetryFile>,
 }
 
-/// When callers try again.
+/// The retry policy for model calls: exponential backoff with jitter.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "CallRetry")]
 pub struct CallRetryFile {
-    /// Tries in all, the first one included; behind the last one the work is given up. Left out: until one succeeds.
+    /// The maximum number of attempts, including the first. If the last attempt fails, the work is abandoned. Default:
+    /// unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tries: Option<NonZeroU16>,
-    /// Until the second try. 2 s: assumed.
+    /// The delay before the second attempt. Default: 2 s (assumed).
     pub wait: SimDuration,
-    /// By which each further wait is longer, at least 1. Assumed.
+    /// The factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
     pub factor: Positive,
-    /// The longest wait, before jitter. Assumed.
+    /// The maximum delay, before jitter is added. Default: 1 min (assumed).
     pub longest: SimDuration,
-    /// The random part of a wait, in proportion to it. Assumed.
+    /// The maximum random addition to a delay, as a fraction of the delay. Default: 0.5 (assumed).
     pub jitter: Share,
-    /// Whether who is refused waits as long as the provider says, if that is longer.
+    /// If true, a rejected caller waits for the provider's `retry_after` when that is longer than the backoff delay.
+    /// Default: true.
     pub heeds_retry_after: bool,
 }
 
@@ -81,7 +87,7 @@ impl Default for CallRetryFile {
             wait: SimDuration::from_ms(2_000),
             factor: positive(2.0),
             longest: SimDuration::from_ms(60_000),
-            jitter: Share::new(0.5).expect("one half is a share"),
+            jitter: Share::new(0.5).expect("0.5 is a valid fraction"),
             heeds_retry_after: true,
         }
     }

@@ -1,36 +1,36 @@
-//! Record file: what work reads and writes in common with other work, as it is written.
+//! The `[[record]]` table.
 
 use std::num::NonZeroU32;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Records of one kind, such as bookings or addresses. A workflow updates one of them, drawn for it.
+/// A set of shared records, such as bookings or addresses. Each workflow updates one record, chosen at random.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Record")]
 pub struct RecordFile {
-    /// What they are called.
+    /// The name that `updates` refers to.
     pub name: String,
-    /// How many there are. Left out: one.
+    /// The number of records. Default: 1.
     #[serde(default = "one")]
     pub count: NonZeroU32,
-    /// What happens at a write if somebody else has written since the record was read.
+    /// How to handle a write to a record that has changed since it was read. Default: `overwrite`.
     #[serde(default)]
     pub on_conflict: OnConflict,
-    /// Whether newer work cancels what still waits for the same record.
+    /// If true, newer work cancels older work that is still waiting to update the same record. Default: false.
     #[serde(default)]
     pub newest_only: bool,
 }
 
-/// What happens if two have read the same version and both write.
+/// How to handle two tasks that read the same version of a record and then both write it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OnConflict {
-    /// Nobody notices, and the first update is lost.
+    /// The second write overwrites the first, which is silently lost.
     #[default]
     Overwrite,
-    /// The second is refused, and decides again on what is there now.
+    /// The second write is rejected, and its task runs again with the current version.
     Retry,
 }
 

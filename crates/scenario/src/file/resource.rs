@@ -1,4 +1,4 @@
-//! Resource file: what work holds beside its agent, as it is written.
+//! The `[[resource]]` table.
 
 use std::num::NonZeroU32;
 
@@ -8,26 +8,30 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Something of which work holds a unit as long as it needs it: a lock, a pool of connections, slots, a line.
+/// A shared resource with a limited number of units that tasks acquire and release, such as a lock or a connection
+/// pool.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Resource")]
 pub struct ResourceFile {
-    /// What it is called.
+    /// The name that `holds` and `holds_for` refer to.
     pub name: String,
-    /// How many can be held at the same time. Left out: one, as of a lock.
+    /// The number of units that can be held at the same time, or the number of hosts if `memory` is set. Default: 1 (a
+    /// lock).
     #[serde(default = "one")]
     pub units: NonZeroU32,
-    /// Memory of each unit, if these are hosts. As many busy agents have room in one as `memory_per_agent` says.
+    /// The memory of each host, such as `"64 GB"`. A host fits `memory` ÷ `memory_per_agent` busy agents. Default: the
+    /// units are not hosts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub memory: Option<Bytes>,
-    /// Memory that a busy agent needs.
+    /// The memory that one busy agent needs. Required with `memory`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub memory_per_agent: Option<Bytes>,
-    /// Whether who finds no room is killed, and its work given up, in place of waiting. Left out: it waits.
+    /// If true, an agent that finds no free unit is killed and its work is abandoned. Default: false (the agent waits).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub kills: bool,
-    /// Until who finds none asks again. Left out: it waits in line, first come first served.
+    /// The distribution of the delay before an agent that found no free unit tries again. Default: the agent waits in a
+    /// FIFO queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asks_again: Option<Distribution<SimDuration>>,
 }

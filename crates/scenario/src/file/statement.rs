@@ -1,72 +1,73 @@
-//! Statement file: what must hold, and what somebody says, as it is written: `[[expect]]` and `[[claim]]`.
+//! The `[[expect]]` and `[[claim]]` tables.
 
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::level::LevelFile;
-use super::stated_sizes::StatedSizes;
+use super::agent_counts::StatedSizes;
+use super::threshold::LevelFile;
 use crate::sweep::value::SweptValue;
 
-/// Declares the table of a statement. The closed [`Aggregation`] lacks newer statistics, so files are read with another type.
+/// Declares the struct for an expectation or claim. The released [`Aggregation`] enum cannot gain variants, so files
+/// are parsed into a second struct that also accepts newer statistics.
 macro_rules! statement_table {
     ($(#[$attribute:meta])* $visibility:vis $name:ident, $aggregation:ty) => {
-        /// A statement about a result: a metric of a topology, or of two beside each other, and its bounds.
+        /// An expectation or claim: bounds on a metric of one topology, or on a comparison of two topologies.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
         $(#[$attribute])*
         #[serde(deny_unknown_fields)]
         #[schemars(rename = "Statement")]
         $visibility struct $name {
-            /// What is stated, in one line. Left out: made of the rest.
+            /// A one-line description. Default: generated from the other keys.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility says: Option<String>,
-            /// Who says so, and where. A claim needs one.
+            /// The author and publication. Required for a claim.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility source: Option<String>,
-            /// The words in which they do.
+            /// A quotation from the source. Default: none.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility quote: Option<String>,
-            /// Why it is so, in one sentence. `ceiling reproduce` lists it with the verdict.
+            /// A one-sentence explanation, which `ceiling reproduce` prints with the verdict. Default: none.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility why: Option<String>,
-            /// What is measured: in words, such as `p99 coordination latency`, or the name of a column, such as
-            /// `coordination_latency_s_p99`. A ceiling is of no metric: what it is held to stands in `[ceiling]`.
+            /// The metric, as a label (`p99 coordination latency`) or a column name (`coordination_latency_s_p99`).
+            /// Required, except with `aggregation = "ceiling"`, which uses the limits in `[ceiling]`.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility metric: Option<String>,
-            /// What of the metric: of its distribution, unless its words say so already; its slope over N; or the size at
-            /// which two topologies change places in it. Or the ceiling. Left out: what the words say.
+            /// The value to check: a statistic of the metric, its `slope` over the agent count, the `crossover` of two
+            /// topologies, or the `ceiling`. Default: the statistic that `metric` names.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility aggregation: Option<$aggregation>,
-            /// Of which topology.
+            /// The topology to check. Set exactly one of `topology`, `ratio` and `difference`.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility topology: Option<String>,
-            /// Of the first of two topologies ÷ that of the second, run by run.
+            /// Two topologies. Checks the value of the first divided by that of the second, paired by replicate.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility ratio: Option<Vec<String>>,
-            /// Of the first of two topologies − that of the second, run by run.
+            /// Two topologies. Checks the value of the first minus that of the second, paired by replicate.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility difference: Option<Vec<String>>,
-            /// Of which kind of work, or in which phase. Left out: of all work.
+            /// The kind of work or the phase to check. Default: all work.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             $visibility of: Option<String>,
-            /// It is so much or more.
+            /// An inclusive lower bound, in the unit of the metric.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility at_least: Option<LevelFile>,
-            /// It is so much or less.
+            /// An inclusive upper bound, in the unit of the metric.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility at_most: Option<LevelFile>,
-            /// It is more than that.
+            /// An exclusive lower bound, in the unit of the metric.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility above: Option<LevelFile>,
-            /// It is less than that.
+            /// An exclusive upper bound, in the unit of the metric.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility below: Option<LevelFile>,
-            /// At which sizes of the swarm: `200`, `[10, 100]`, or `{ from = 10, to = 1000 }`. It must hold at each. Left
-            /// out: at every size that is run. Of a search: the range in which to search.
+            /// The agent counts at which the bounds must hold: `200`, `[10, 100]` or `{ from = 10, to = 1000 }`. For a
+            /// ceiling or a crossover, this is the range to search. Default: every simulated count.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility agents: Option<StatedSizes>,
-            /// At which values of a sweep, by key: `{ "agent.send" = "5 ms" }`. Left out: at all of them.
+            /// The sweep values to check, by key, such as `{ "agent.send" = "5 ms" }`. Default: all values.
             #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
             $visibility at: BTreeMap<String, SweptValue>,
         }
@@ -81,7 +82,7 @@ statement_table!(
 );
 
 impl From<WrittenStatement> for StatementFile {
-    /// A statistic that [`Aggregation`] lacks moves into the words of the metric.
+    /// If [`Aggregation`] has no variant for the statistic, it becomes a prefix of the metric's label.
     fn from(written: WrittenStatement) -> StatementFile {
         let WrittenStatement {
             says,
@@ -113,7 +114,7 @@ impl From<WrittenStatement> for StatementFile {
             WrittenAggregation::P95 => {
                 metric = metric
                     .take()
-                    .map(|words| if words.contains("p95") { words } else { format!("p95 {words}") });
+                    .map(|label| if label.contains("p95") { label } else { format!("p95 {label}") });
                 None
             }
         });
@@ -138,7 +139,7 @@ impl From<WrittenStatement> for StatementFile {
     }
 }
 
-/// What of a metric a statement speaks of.
+/// The value that an expectation or claim checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Aggregation")]
@@ -153,17 +154,17 @@ enum WrittenAggregation {
     P95,
     /// The 99th percentile.
     P99,
-    /// The largest.
+    /// The maximum.
     Max,
-    /// The least-squares slope of the logarithm of the metric over that of N: 1 where it grows in proportion.
+    /// The least-squares slope of log(metric) against log(agent count). A slope of 1 means linear growth.
     Slope,
-    /// The largest swarm that meets what `[ceiling]` asks, searched for as `ceiling find` does.
+    /// The largest agent count within the limits in `[ceiling]`, found by the same search as `ceiling find`.
     Ceiling,
-    /// The size at which the two topologies of `difference` change places in the metric, searched for in the same way.
+    /// The agent count at which the two topologies in `difference` swap rank on the metric, found by a search.
     Crossover,
 }
 
-/// What of a metric a statement speaks of.
+/// The value that an expectation or claim checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Aggregation {
@@ -175,18 +176,18 @@ pub enum Aggregation {
     P90,
     /// The 99th percentile.
     P99,
-    /// The largest.
+    /// The maximum.
     Max,
-    /// The least-squares slope of the logarithm of the metric over that of N: 1 where it grows in proportion.
+    /// The least-squares slope of log(metric) against log(agent count). A slope of 1 means linear growth.
     Slope,
-    /// The largest swarm that meets what `[ceiling]` asks, searched for as `ceiling find` does.
+    /// The largest agent count within the limits in `[ceiling]`, found by the same search as `ceiling find`.
     Ceiling,
-    /// The size at which the two topologies of `difference` change places in the metric, searched for in the same way.
+    /// The agent count at which the two topologies in `difference` swap rank on the metric, found by a search.
     Crossover,
 }
 
 impl Aggregation {
-    /// The word in which the name of a metric says the same; none for a slope.
+    /// Returns the statistic as metric labels spell it, or `None` for a slope, ceiling or crossover.
     pub(crate) fn qualifier(self) -> Option<&'static str> {
         match self {
             Aggregation::Mean => Some("mean"),

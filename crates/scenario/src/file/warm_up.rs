@@ -1,4 +1,4 @@
-//! Warm-up as it is written: a duration, or the word `auto`.
+//! The `warm_up` key: a duration, or `auto`.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -10,19 +10,21 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::ScenarioFile;
 
-/// What is cut at the beginning of a run.
+/// The time at the start of a run that is excluded from measurement.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WarmUp {
-    /// Found by MSER-5 on the latencies of all replicates.
+    /// Detect the warm-up with MSER-5 on the latencies of all replicates.
     #[default]
     Auto,
-    /// So long.
+    /// A fixed duration.
     Given(SimDuration),
 }
 
 impl ScenarioFile {
-    /// What is cut before measuring; `None` if it is to be detected. A backlog is measured from the beginning, and a first
-    /// phase or the time before a fault would be taken for the warm-up.
+    /// Returns the warm-up, or `None` if it must be detected.
+    ///
+    /// `auto` means zero if the scenario has a backlog, phases or a one-time fault. A backlog is measured from the
+    /// start, and detection would treat the first phase, or the time before the fault, as warm-up.
     pub(crate) fn known_warm_up(&self) -> Option<SimDuration> {
         let changes = self.workload.backlog.is_some()
             || !self.workload.phase.is_empty()
@@ -52,7 +54,7 @@ impl<'de> Deserialize<'de> for WarmUp {
 struct WarmUpVisitor;
 
 impl WarmUpVisitor {
-    /// Whatever is not the word is a duration, or what is wrong with it as one.
+    /// Parses any value other than `auto` as a duration, so that invalid values get the errors of a duration.
     fn duration<E: de::Error>(value: impl de::IntoDeserializer<'static, E>) -> Result<WarmUp, E> {
         SimDuration::deserialize(value.into_deserializer()).map(WarmUp::Given)
     }

@@ -1,4 +1,4 @@
-//! Workflow file: roles, and a workflow's steps, as they are written.
+//! The `[[role]]` and `[workload.workflow]` tables.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -10,44 +10,46 @@ use ceiling_model::swarm::LookBack;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A role: what some of the agents do. Agents are numbered through by role.
+/// A role: a group of agents that runs certain workflow steps. Agents are numbered consecutively, role by role.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Role")]
 pub struct RoleFile {
-    /// What it is called.
+    /// The name that steps refer to.
     pub name: String,
-    /// How many agents have it, whatever the size of the swarm. Either this or `share`.
+    /// A fixed number of agents, independent of the total. Set either this or `share`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<NonZeroU32>,
-    /// Share of the agents that no `count` takes, in proportion to the shares of all roles.
+    /// The weight of this role. Agents that no `count` takes are divided among the roles in proportion to their
+    /// weights. Set either this or `count`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub share: Option<Positive>,
 }
 
-/// A workflow: steps that follow each other. Left out, a workflow is one task.
+/// A workflow: a graph of steps. Without this table, each workflow is a single task.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Workflow")]
 pub struct WorkflowFile {
-    /// How long a workflow may take from its release; those that take longer are counted. Left out: as
-    /// long as they take.
+    /// The time from arrival after which a workflow counts as late. Default: no deadline.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deadline: Option<SimDuration>,
-    /// Bytes that a step adds to the context of its workflow, at which later steps look back. 2 KiB: assumed.
+    /// The size that each step adds to the workflow's context, which steps with `look_back` read. Default: 2 KiB
+    /// (assumed).
     pub context_bytes: Bytes,
-    /// Length of the question of a step that looks back. Assumed.
+    /// The size of a request for context from a step with `look_back`. Default: 64 B (assumed).
     pub look_back_bytes: Bytes,
-    /// How often its context changes from outside while it is under way. Left out: never.
+    /// The rate at which external events change the context of a running workflow, such as `"0.1 /h"`. Default: never.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub changes: Option<Rate>,
-    /// Resources of which a workflow holds a unit as a whole, from before its first step until its client is told.
+    /// Resources that the whole workflow holds, one unit each, from before its first step until its client is notified.
+    /// Default: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
-    /// Where people decide.
+    /// Human gates, at which people handle steps. Default: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub gate: Vec<GateFile>,
-    /// Its steps. They may stand in any order; what is drawn for each goes by its place among them.
+    /// The steps, in any order. Random draws depend on a step's position, so reordering the steps can change the draws.
     pub step: Vec<StepFile>,
 }
 
@@ -65,17 +67,16 @@ impl Default for WorkflowFile {
     }
 }
 
-/// A gate at which people decide, so many at the same time; the rest waits, first come first served. Their
-/// side of a message costs nothing.
+/// A human gate: `staff` people serve a FIFO queue of steps. Sending and handling messages costs them no time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Gate")]
 pub struct GateFile {
-    /// What it is called.
+    /// The name that steps refer to.
     pub name: String,
-    /// How many people decide at the same time, whatever the size of the swarm.
+    /// The number of people, independent of the number of agents.
     pub staff: NonZeroU32,
-    /// How long one of them takes for a decision.
+    /// The distribution of the time that one person needs for a step.
     pub service: Distribution<SimDuration>,
 }
 
@@ -84,106 +85,109 @@ pub struct GateFile {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Step")]
 pub struct StepFile {
-    /// What it is called.
+    /// The name of the step.
     pub name: String,
-    /// Whose work it is. Left out: that of the only role.
+    /// The role that runs this step. Required if the scenario has several roles, unless `gate` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<String>,
-    /// The gate at which people do it, in the place of a role.
+    /// The human gate that handles this step, instead of a role. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gate: Option<String>,
-    /// The steps that come directly before it. Left out: none, the client's message starts it.
+    /// The steps that directly precede this one. Default: none, so the client's request starts the step.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after: Vec<String>,
-    /// How many of those have to be done before it begins. Left out: all that this workflow takes.
+    /// How many of the `after` steps must finish before this step starts. Default: all of those that the workflow runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<NonZeroU32>,
-    /// How many agents do it beside each other, each a part of its own; what comes after it waits for all of them. A
-    /// distribution is drawn for each workflow. Left out: one.
+    /// The number of parallel branches, each run by one agent. Later steps wait for all branches. A distribution is
+    /// sampled once per workflow. Default: 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<Distribution<Number>>,
-    /// How often it is done, one round behind the other. Left out: once.
+    /// The number of consecutive rounds of this step, as in a debate. Default: 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rounds: Option<NonZeroU32>,
-    /// For whose part of the last round each waits, and whose it may read: `all`, those beside it in a `ring`, or those
-    /// of its own one of `{ islands = 3 }`. Left out: all.
+    /// With `count` and `rounds`, the branches of the previous round that each branch waits for and can read: `all`,
+    /// its neighbors in a `ring`, or its own group with `{ islands = 3 }`. Default: `all`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub meets: Option<MeetsFile>,
-    /// What others have written that it reads beside its own prompt: of the steps directly `before` it, or of `all`
-    /// before it. Left out: nothing.
+    /// The outputs that are added to this step's prompt: those of the steps directly `before` it, or of `all` earlier
+    /// steps. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reads: Option<ReadsFile>,
-    /// Share of that which a cache holds: it takes neither time nor tokens. Left out: none.
+    /// The fraction of the `reads` input that is cached. Cached tokens take no time and are not counted. Default: 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cached: Option<Share>,
-    /// Steps after this one of which exactly one follows, each with its share of the workflows. Left out:
-    /// all steps after this one follow.
+    /// A random choice of exactly one next step, with a probability for each, such as `{ revise = "20 %", publish = "80
+    /// %" }`. Default: all next steps run.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub choose: BTreeMap<String, Share>,
-    /// How it sends work back to an earlier step, which is then done again, and all steps from there to this one.
-    /// Left out: it does not.
+    /// A rework loop. The step can send the work back to an earlier step, and all steps from there to this one run
+    /// again. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rework: Option<ReworkFile>,
-    /// How it looks back at the context of all steps before it: `parallel`, or `serial`. Left out: it does not.
-    /// Whether it asks for it, or has it brought, is the topology's `context`.
+    /// Makes the step fetch the context of all earlier steps, with `parallel` or `serial` requests. With `context =
+    /// "carried"` in the topology, incoming messages include the context instead. Default: the step needs no context.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub look_back: Option<LookBack>,
-    /// Bytes that it adds to the context. Left out: as the workflow says.
+    /// The size that this step adds to the context. Default: `workload.workflow.context_bytes`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub context_bytes: Option<Bytes>,
-    /// Time to decide it at speed 1. Left out: by its tokens, if it has any, else as `workload.task` says.
+    /// The distribution of the step duration at speed 1. Default: computed from this step's `input` and `output` if
+    /// either is set, otherwise the duration of its kind of work or of `workload.task`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub solve: Option<Distribution<SimDuration>>,
-    /// Tokens that the model reads for it. Left out: as `workload.tokens` says.
+    /// The distribution of input tokens. Default: that of the kind of work, or `workload.tokens.input`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub input: Option<Distribution<Number>>,
-    /// Tokens that the model writes for it. Left out: as `workload.tokens` says.
+    /// The distribution of output tokens. Default: that of the kind of work, or `workload.tokens.output`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Distribution<Number>>,
-    /// Resources of which it holds a unit from before it begins until it is done.
+    /// Resources that the step holds, one unit each, from before it starts until it is done. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
-    /// Resources of which it holds a unit for a part of it, behind the rest, each with the time of that part.
+    /// Resources that the step holds for an additional time after its main work, such as `{ lock = "5 ms" }`. Default:
+    /// none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub holds_for: BTreeMap<String, Distribution<SimDuration>>,
-    /// The kind of records of which it updates one: it reads that as it begins, and writes it at its end.
+    /// The name of a `[[record]]` table. The step reads one of its records at the start and writes it at the end.
+    /// Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub updates: Option<String>,
 }
 
-/// Who of those that do a step together meets whom from round to round.
+/// Which parallel branches of a step exchange results between rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Meets")]
 pub enum MeetsFile {
-    /// Everybody meets everybody.
+    /// Each branch gets the results of all branches.
     All,
-    /// Each meets the two beside it.
+    /// Each branch gets its own result and those of its two neighbors.
     Ring,
-    /// They are divided into so many groups, and each meets its own.
+    /// The branches form this number of groups, and each branch gets the results of its own group.
     Islands(NonZeroU32),
 }
 
-/// What others have written that a step reads.
+/// The outputs of other steps that are added to a step's prompt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Reads")]
 pub enum ReadsFile {
-    /// That of the steps directly before it.
+    /// The outputs of the directly preceding steps.
     Before,
-    /// That of all steps before it, near and far.
+    /// The outputs of all earlier steps.
     All,
 }
 
-/// Work that a step sends back.
+/// A rework loop, in which a step sends the work back to be redone.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Rework")]
 pub struct ReworkFile {
-    /// The step that is done again: one before this one, or this one itself.
+    /// The step at which the work restarts: an earlier step, or this step itself.
     pub to: String,
-    /// Probability that the work is sent back, each time that this step is done.
+    /// The probability that the work is sent back each time this step finishes.
     pub share: Share,
-    /// How often it is sent back at most; then it goes on as it is.
+    /// The maximum number of times that the work is sent back. After that, the workflow continues.
     pub at_most: NonZeroU32,
 }

@@ -1,4 +1,4 @@
-//! Workload file: the work of a scenario as it is written.
+//! The `[workload]` table.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -16,84 +16,86 @@ use super::knowledge::ProblemsFile;
 use super::positive;
 use super::workflow::WorkflowFile;
 
-/// The mean duration of a task for which the scenario sets none.
+/// The mean of the default task duration.
 pub(crate) const SOLVE_MEAN: SimDuration = SimDuration::from_ms(9_750);
 
-/// The work.
+/// The workload: how tasks arrive and how long they take.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Workload")]
 pub struct WorkloadFile {
-    /// When tasks are released: a table named after the process.
+    /// The arrival process. Write a table named after the process. Default: `closed`, or no arrivals if there is a
+    /// backlog.
     pub arrivals: ArrivalsFile,
-    /// Work that waits as a run begins. Alone, it is all there is: a run lasts until it is done. Left out: none.
+    /// Jobs that are already queued when a run starts. If no other work arrives, the run ends when they are done.
+    /// Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backlog: Option<BacklogFile>,
-    /// How the rate of a process changes: one phase follows the other, and then the first again. None: it does not.
+    /// Phases that vary the arrival rate over time. They run in order and then repeat. Default: a constant rate.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub phase: Vec<PhaseFile>,
-    /// The kinds of work that are told apart. None: all is of one kind.
+    /// Kinds of work, which are reported separately. Default: one kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kind: Vec<WorkKindFile>,
-    /// In what time after its release agents should begin with work: what begins later is counted. Left out: any time.
+    /// The time from arrival within which an agent should start a task. Later starts are counted in
+    /// `late_starts_ratio`. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub start_within: Option<SimDuration>,
-    /// What a task is.
+    /// The duration of a task and the resources that it needs.
     pub task: TaskFile,
-    /// The steps of a workflow. Left out: a workflow is one task.
+    /// The steps of a workflow. Default: each workflow is a single task.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub workflow: Option<WorkflowFile>,
-    /// What tasks are about. Left out: nothing that could be learnt, but for what a trace says. Empty, where no topology
-    /// learns: each task is about something new, since nothing is said of work that repeats itself.
+    /// The problems that tasks are drawn from, which lets agents reuse outcomes. If the table is empty and no topology
+    /// has a learning strategy, every task has a new problem. Default: tasks have no problems, unless a trace provides
+    /// them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub problems: Option<ProblemsFile>,
-    /// How tokens become seconds, and how many a task has.
+    /// The token counts of a task, and the time that tokens take.
     pub tokens: TokensFile,
-    /// What tokens cost. Left out: nothing is said of cost.
+    /// Token prices. Default: cost is not reported.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub prices: Option<PricesFile>,
-    /// What tasks have in common that are begun together.
+    /// Correlation between task durations. Default: durations are independent.
     pub correlation: CorrelationFile,
 }
 
 impl WorkloadFile {
-    /// Whether all work is there from the beginning.
-    pub(crate) fn is_backlog_alone(&self) -> bool {
-        let comes = |process: &PoissonFile| process.rate.is_none_or(|rate| rate.as_hz() > 0.0);
-        self.backlog.is_some() && matches!(&self.arrivals, ArrivalsFile::Poisson(process) if !comes(process))
+    /// Returns `true` if the workload has a backlog and no arrivals.
+    pub(crate) fn is_backlog_only(&self) -> bool {
+        let has_arrivals = |process: &PoissonFile| process.rate.is_none_or(|rate| rate.as_hz() > 0.0);
+        self.backlog.is_some()
+            && matches!(&self.arrivals, ArrivalsFile::Poisson(process) if !has_arrivals(process))
     }
 
-    /// Where work waits at the beginning and nothing is said of arrivals, none come.
-    pub(crate) fn say_nothing_arrives(&mut self) {
+    /// Turns off arrivals if the workload has a backlog and the default arrival process.
+    pub(crate) fn disable_default_arrivals(&mut self) {
         if self.backlog.is_some() && self.arrivals == ArrivalsFile::default() {
             self.arrivals =
                 ArrivalsFile::Poisson(PoissonFile { rate: Rate::from_hz(0.0), rate_per_agent: None });
         }
     }
 
-    /// The time of a decision about which nothing is said: 45,022 calls of coding agents.
+    /// Returns the default task duration, which is fitted to 45,022 calls of coding agents.
     pub(crate) fn default_solve() -> Distribution<SimDuration> {
-        Distribution::Lognormal {
-            mean: SOLVE_MEAN,
-            cv: Number::new(1.25).expect("defaults are written down valid"),
-        }
+        Distribution::Lognormal { mean: SOLVE_MEAN, cv: Number::new(1.25).expect("the default is valid") }
     }
 }
 
-/// When tasks are released.
+/// The arrival process.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Arrivals")]
 pub enum ArrivalsFile {
-    /// Clients that wait for their answers.
+    /// A closed loop: each client waits for a response before it submits its next task.
     Closed(ClosedFile),
-    /// A Poisson process for the whole swarm, whether or not anyone is free.
+    /// An open Poisson process: tasks arrive even if all agents are busy.
     Poisson(PoissonFile),
-    /// A renewal process with gamma-distributed gaps: burstier than Poisson with a cv above 1.
+    /// An open process with gamma-distributed interarrival times. With `cv` above 1, it is burstier than Poisson.
     Gamma(GammaFile),
-    /// Many at the same instant, again and again.
+    /// Periodic bursts of simultaneous arrivals.
     Bursts(BurstsFile),
-    /// What a trace holds.
+    /// A replay of a recorded trace.
     Trace(TraceFile),
 }
 
@@ -103,16 +105,17 @@ impl Default for ArrivalsFile {
     }
 }
 
-/// Clients that wait for their answers.
+/// A closed loop: each client waits for a response before it submits its next task.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Closed")]
 pub struct ClosedFile {
-    /// Between an answer and the client's next release. Assumed: none.
+    /// The distribution of the think time between a response and the client's next task. Default: 0 s (assumed).
     pub think: Distribution<SimDuration>,
-    /// Clients at home at each agent.
+    /// The number of clients per agent. Default: 1.
     pub clients_per_agent: NonZeroU32,
-    /// Agents that each client takes: a lead with three others is 4. Either this or `clients_per_agent`.
+    /// The number of agents per client, such as 4 for a lead agent with three workers. Set either this or
+    /// `clients_per_agent`. Default: 1.
     #[serde(skip_serializing_if = "is_one")]
     pub agents_per_client: NonZeroU32,
 }
@@ -124,38 +127,38 @@ impl Default for ClosedFile {
     }
 }
 
-/// What is not written out where it is the default.
+/// Lets serde omit a count that has its default of 1.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]
 fn is_one(count: &NonZeroU32) -> bool {
     *count == NonZeroU32::MIN
 }
 
-/// A Poisson process.
+/// An open Poisson process: tasks arrive even if all agents are busy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Poisson")]
 pub struct PoissonFile {
-    /// Arrivals at the whole swarm, whatever its size. Either this or `rate_per_agent`.
+    /// The total arrival rate, such as `"5 /s"`. Set either this or `rate_per_agent`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate: Option<Rate>,
-    /// Arrivals for each agent. Either this or `rate`.
+    /// The arrival rate per agent, such as `"0.1 /s"`. Set either this or `rate`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_per_agent: Option<Rate>,
 }
 
-/// A renewal process with gamma-distributed gaps.
+/// An open process with gamma-distributed interarrival times.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Gamma")]
 pub struct GammaFile {
-    /// Arrivals at the whole swarm, whatever its size. Either this or `rate_per_agent`.
+    /// The total arrival rate, such as `"5 /s"`. Set either this or `rate_per_agent`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate: Option<Rate>,
-    /// Arrivals for each agent. Either this or `rate`.
+    /// The arrival rate per agent, such as `"0.1 /s"`. Set either this or `rate`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_per_agent: Option<Rate>,
-    /// Coefficient of variation of the gaps. 1.1: conversations of a production service (Azure LLM
-    /// inference trace 2023); 13: coding, in the same.
+    /// The coefficient of variation of the interarrival times. The Azure LLM inference trace 2023 has 1.1 for
+    /// conversations and 13 for coding. Default: 1.1.
     pub cv: Positive,
 }
 
@@ -165,39 +168,39 @@ impl Default for GammaFile {
     }
 }
 
-/// Many arrivals at the same instant, again and again.
+/// Periodic bursts of simultaneous arrivals.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Bursts")]
 pub struct BurstsFile {
-    /// How many come together, whatever the size of the swarm.
+    /// The number of arrivals per burst, independent of the number of agents.
     pub count: NonZeroU32,
-    /// From one burst to the next. The first comes at once.
+    /// The interval between bursts. The first burst arrives at the start of the run.
     pub every: SimDuration,
 }
 
-/// What a trace holds.
+/// A replay of a recorded trace.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Trace")]
 pub struct TraceFile {
-    /// Its file, plain or gzip, from the scenario's folder. Left out: given by `--trace`.
+    /// The trace file, plain or gzip, relative to the scenario's directory. Default: the file given with `--trace`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
-    /// How it is written.
+    /// The file format. `ceiling list traces` describes the formats.
     pub format: TraceFormat,
-    /// How many agents the recorded rate is for: with N agents, time runs N ÷ this many times as
-    /// fast. Left out: as recorded, whatever N.
+    /// The number of agents that the recorded rate corresponds to. With N agents, the trace is replayed N ÷
+    /// `recorded_for` times as fast. Default: the rate does not depend on the number of agents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recorded_for: Option<Positive>,
-    /// Rate of the replay ÷ that of the recording, beside the former.
+    /// A factor for the replay speed, applied in addition to `recorded_for`. Default: 1.
     #[serde(default = "default_speed")]
     pub speed: Positive,
-    /// Whether the trace begins anew when it has ended.
+    /// If true, the trace restarts when it ends. Default: false.
     #[serde(default)]
     pub repeat: bool,
-    /// What its stamps are rounded down to: each arrival is placed at random within that time behind
-    /// its stamp. Left out: stamps are exact.
+    /// The resolution of the trace's timestamps. Each arrival is delayed by a random time up to this duration. Default:
+    /// 0 s (timestamps are exact).
     #[serde(default)]
     pub quantum: SimDuration,
 }
@@ -206,47 +209,49 @@ fn default_speed() -> Positive {
     positive(1.0)
 }
 
-/// What a task is.
+/// The duration of a task and the resources that it needs.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Task")]
 pub struct TaskFile {
-    /// Time to decide it at speed 1. Left out: by its tokens, if `workload.tokens` says how many
-    /// they are; else lognormal with mean 9.75 s and cv 1.25 (median 6.08 s): 45,022 calls of coding
-    /// agents.
+    /// The distribution of the task duration at speed 1. Default: computed from the token counts if `workload.tokens`
+    /// sets them. Otherwise it is lognormal with mean 9.75 s and cv 1.25 (median 6.08 s), fitted to 45,022 calls of
+    /// coding agents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub solve: Option<Distribution<SimDuration>>,
-    /// Resources of which it holds a unit from before it begins until it is done.
+    /// Resources that the task holds, one unit each, from before it starts until it is done. Default: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
-    /// Resources of which it holds a unit for a part of it, behind the rest, each with the time of that part.
+    /// Resources that the task holds for an additional time after its main work, such as `{ lock = "5 ms" }`. Default:
+    /// none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub holds_for: BTreeMap<String, Distribution<SimDuration>>,
-    /// The kind of records of which it updates one: it reads that as it begins, and writes it at its end.
+    /// The name of a `[[record]]` table. The task reads one of its records at the start and writes it at the end.
+    /// Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub updates: Option<String>,
 }
 
-/// How tokens become seconds, and how many a task has. The law's defaults are a least-squares fit to
-/// 45,022 calls of coding agents, R² 0.86.
+/// The token counts of a task, and the time that tokens take. A model call takes `base` + `per_input` × input tokens +
+/// `per_output` × output tokens. The defaults are a least-squares fit to 45,022 calls of coding agents (R² 0.86).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Tokens")]
 pub struct TokensFile {
-    /// Tokens that the model reads and no cache holds. Left out: none are counted.
+    /// The distribution of uncached input tokens per model call. Default: not counted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub input: Option<Distribution<Number>>,
-    /// Tokens that the model writes. Left out: none are counted.
+    /// The distribution of output tokens per model call. Default: not counted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub output: Option<Distribution<Number>>,
-    /// What a client's next prompt has of the turns before it. Left out: nothing.
+    /// The conversation history that is added to each prompt of a client. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<HistoryFile>,
-    /// Time of a call without any token.
+    /// The fixed time of a model call. Default: 2.87 s.
     pub base: SimDuration,
-    /// Time for each token written.
+    /// The time per output token. Default: 15.17 ms.
     pub per_output: SimDuration,
-    /// Time for each token read that no cache holds.
+    /// The time per uncached input token. Default: 22.4 µs.
     pub per_input: SimDuration,
 }
 
@@ -263,63 +268,64 @@ impl Default for TokensFile {
     }
 }
 
-/// What a client's next prompt has of the turns before it: it grows until it is compacted.
+/// The conversation history that is added to each prompt of a client. It grows with every turn until it is compacted.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "History")]
 pub struct HistoryFile {
-    /// Tokens that each turn adds: what was said in it, and what tools have told.
+    /// The number of tokens that each turn adds, including messages and tool output.
     pub per_turn: Positive,
-    /// Turns after which a client begins anew, with nothing of them. Left out: never.
+    /// The number of turns after which a client starts a new conversation with an empty history. Default: unlimited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub turns: Option<NonZeroU32>,
-    /// With more tokens than this the history is compacted. Left out: never.
+    /// The history is compacted when it exceeds this number of tokens. Default: unlimited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub longest: Option<Positive>,
-    /// Tokens that are left of it then.
+    /// The number of tokens that remain after compaction. Default: 0.
     #[serde(default)]
     pub compacted: Number,
-    /// Share of it that a cache holds: it takes neither time nor tokens. Left out: none.
+    /// The fraction of the history that is cached. Cached tokens take no time and are not counted. Default: 0.
     #[serde(default)]
     pub cached: Share,
 }
 
-/// What tokens cost, in any one currency.
+/// Token prices. Use the same currency for both.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Prices")]
 pub struct PricesFile {
-    /// For a million tokens read.
+    /// The price of one million input tokens.
     pub input_per_million: Number,
-    /// For a million tokens written.
+    /// The price of one million output tokens.
     pub output_per_million: Number,
 }
 
-/// What tasks have in common that are begun together.
+/// Correlation between task durations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Correlation")]
 pub struct CorrelationFile {
-    /// Correlation among the k-th tasks of all clients (closed), or among N arrivals in a row (open),
-    /// of the normal variables of a Gaussian copula. 0.42 to 0.72 was measured in teams that share
-    /// their work, 0.03 to 0.47 in teams that divided it in advance. Left out: none.
+    /// The correlation within a round: the k-th tasks of all closed-loop clients, or N consecutive arrivals of an open
+    /// process with N agents. It applies to the normal variables of a Gaussian copula. Measured values are 0.42 to 0.72
+    /// in teams that share their work, and 0.03 to 0.47 in teams that divide it in advance. Default: 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub round: Option<Share>,
-    /// The same among the steps of one workflow: a hard one takes long throughout. Left out: none.
+    /// The correlation between the step durations of one workflow, so that a hard workflow is slow in all its steps.
+    /// Default: 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub workflow: Option<Share>,
-    /// Stretches of time in which everything is slower or faster together. Left out: none.
+    /// Epochs: periods in which all task durations are scaled by the same random factor. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<EpochFile>,
 }
 
-/// Stretches of time in which everything is slower or faster together.
+/// Epochs: periods in which all task durations are scaled by the same random factor.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Epoch")]
 pub struct EpochFile {
-    /// How long a stretch is.
+    /// The duration of an epoch.
     pub length: SimDuration,
-    /// Coefficient of variation of the factor, which is lognormal with mean 1.
+    /// The coefficient of variation of the factor, which is lognormal with mean 1.
     pub cv: Positive,
 }

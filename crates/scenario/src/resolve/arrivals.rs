@@ -1,4 +1,4 @@
-//! Resolve arrivals: when work comes, from a process as written to one that can be drawn.
+//! Validates the arrival process, the backlog and the phases.
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -21,67 +21,70 @@ use crate::files::{ScenarioFiles, TraceOpener};
 
 const ARRIVALS: &str = "workload.arrivals";
 
-/// When work comes; `None` if nothing could be made of it.
+/// Builds the arrival plan. Returns `None` if an error prevents that.
 pub(crate) fn arrivals(
     scenario: &ScenarioFile,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<ArrivalPlan> {
-    let is_backlog_alone = scenario.workload.is_backlog_alone();
+    let is_backlog_only = scenario.workload.is_backlog_only();
     match &scenario.workload.arrivals {
         ArrivalsFile::Closed(closed) => Some(closed_arrivals(closed, findings, files)),
-        ArrivalsFile::Poisson(poisson) => poisson_arrivals(poisson, is_backlog_alone, findings, files),
+        ArrivalsFile::Poisson(poisson) => poisson_arrivals(poisson, is_backlog_only, findings, files),
         ArrivalsFile::Gamma(gamma) => gamma_arrivals(gamma, findings, files),
         ArrivalsFile::Bursts(bursts) => Some(burst_arrivals(*bursts, findings)),
         ArrivalsFile::Trace(trace) => trace_arrivals(scenario, trace, findings, files),
     }
 }
 
-/// Work that waits at the beginning, checked against what else comes.
+/// Validates the backlog, and checks that the arrival process allows one.
 pub(crate) fn backlog(scenario: &ScenarioFile, findings: &mut Findings) -> Option<Backlog> {
     const AT: &str = "workload.backlog";
     let file = scenario.workload.backlog?;
-    let refusal = match &scenario.workload.arrivals {
-        ArrivalsFile::Closed(_) => Some("clients ask for their work themselves: none of it waits for them"),
-        ArrivalsFile::Trace(_) => Some("a trace brings its own work"),
+    let conflict = match &scenario.workload.arrivals {
+        ArrivalsFile::Closed(_) => Some("a backlog cannot be combined with closed-loop clients"),
+        ArrivalsFile::Trace(_) => Some("a backlog cannot be combined with a trace"),
         _ => None,
     };
-    if let Some(message) = refusal {
-        let mistake = Mistake::new(message).at(AT).also(ARRIVALS, "what else comes");
-        findings.report(mistake.help("leave one of the two out, or let work come by another process"));
+    if let Some(message) = conflict {
+        let error = Mistake::new(message).at(AT).also(ARRIVALS, "the arrival process");
+        findings.report(error.help("remove one of them, or use `poisson`, `gamma` or `bursts` arrivals"));
     }
     if file.jobs.get() > scenario.budget.in_flight {
-        let message = format!("{} jobs are more than may be under way at the same time", file.jobs);
-        let mistake = Mistake::new(message).at(format!("{AT}.jobs"));
-        findings.report(mistake.help("raise `budget.in_flight`, or let fewer wait"));
+        let message = format!("the backlog of {} jobs exceeds `budget.in_flight`", file.jobs);
+        let error = Mistake::new(message).at(format!("{AT}.jobs"));
+        findings.report(error.help("raise `budget.in_flight`, or lower `jobs`"));
     }
     if file.deadline.is_some_and(SimDuration::is_zero) {
-        let mistake = Mistake::new("nothing is done at once").at(format!("{AT}.deadline"));
-        findings.report(mistake.help("write a duration above zero, such as \"1 h\""));
+        let error = Mistake::new("`deadline` must be above zero").at(format!("{AT}.deadline"));
+        findings.report(error.help("use a duration such as \"1 h\""));
     }
     Some(Backlog { job_count: file.jobs.get(), deadline: file.deadline })
 }
 
-/// How the rate of arrivals changes.
+/// Validates the phases, which vary the arrival rate.
 pub(crate) fn phases(file: &WorkloadFile, findings: &mut Findings) -> Phases {
     const AT: &str = "workload.phase";
     let has_rate = matches!(file.arrivals, ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_));
     if !file.phase.is_empty() && !has_rate {
-        let mistake = Mistake::new("phases change a rate of arrivals, and there is none").at(AT);
+        let error = Mistake::new("phases require `poisson` or `gamma` arrivals").at(AT);
         findings.report(
-            mistake.also(ARRIVALS, "how work comes").help("let it come by [workload.arrivals.poisson]"),
+            error
+                .also(ARRIVALS, "the arrival process")
+                .help("use [workload.arrivals.poisson], or remove the phases"),
         );
     }
-    if let Some(place) = file.phase.iter().position(|phase| phase.lasts.is_zero()) {
-        let mistake = Mistake::new("a phase has a length").at(format!("{AT}[{place}].lasts"));
-        findings.report(mistake.help("write a duration above zero, such as \"8 h\""));
+    if let Some(index) = file.phase.iter().position(|phase| phase.lasts.is_zero()) {
+        let error =
+            Mistake::new("the duration of a phase must be above zero").at(format!("{AT}[{index}].lasts"));
+        findings.report(error.help("use a duration such as \"8 h\""));
     }
     if !file.phase.is_empty() && file.phase.iter().all(|phase| phase.load.get() <= 0.0) {
-        let mistake = Mistake::new("nothing arrives in any phase").at(AT);
-        findings.report(mistake.help("give one of them a load above zero"));
+        let error = Mistake::new("every phase has zero load, so no work would arrive").at(AT);
+        findings.report(error.help("set `load` above zero in at least one phase"));
     }
-    let phase = |(place, phase): (usize, &PhaseFile)| {
-        let name = phase.name.clone().unwrap_or_else(|| format!("phase {}", place + 1));
+    let phase = |(index, phase): (usize, &PhaseFile)| {
+        let name = phase.name.clone().unwrap_or_else(|| format!("phase {}", index + 1));
         Phase { name, lasts: phase.lasts, load: phase.load.get() }
     };
     Phases::of(file.phase.iter().enumerate().map(phase))
@@ -89,9 +92,9 @@ pub(crate) fn phases(file: &WorkloadFile, findings: &mut Findings) -> Phases {
 
 fn burst_arrivals(file: BurstsFile, findings: &mut Findings) -> ArrivalPlan {
     if file.every.is_zero() {
-        let mistake = Mistake::new("bursts would follow each other without end at one instant");
-        let mistake = mistake.at(format!("{ARRIVALS}.bursts.every"));
-        findings.report(mistake.help("write a duration above zero, such as \"15 min\""));
+        let error = Mistake::new("`every` must be above zero, or simulated time would never advance");
+        let error = error.at(format!("{ARRIVALS}.bursts.every"));
+        findings.report(error.help("use a duration such as \"15 min\""));
     }
     ArrivalPlan::Bursts { count: file.count.get(), every: file.every }
 }
@@ -102,20 +105,20 @@ fn closed_arrivals(file: &ClosedFile, findings: &mut Findings, files: &mut dyn S
     let [clients_per_agent, agents_per_client] =
         [file.clients_per_agent, file.agents_per_client].map(NonZeroU32::get);
     if clients_per_agent > 1 && agents_per_client > 1 {
-        let message = "either an agent has several clients, or a client several agents";
+        let message = "`clients_per_agent` and `agents_per_client` cannot both be above 1";
         let at = format!("{ARRIVALS}.closed.agents_per_client");
-        findings.report(Mistake::new(message).at(at).help("leave one of the two out"));
+        findings.report(Mistake::new(message).at(at).help("remove one of them"));
     }
     ArrivalPlan::Closed { think, clients_per_agent, agents_per_client }
 }
 
 fn poisson_arrivals(
     file: &PoissonFile,
-    may_be_none: bool,
+    allows_zero: bool,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<ArrivalPlan> {
-    let rate = open_rate("poisson", file.rate, file.rate_per_agent, may_be_none, findings)?;
+    let rate = open_rate("poisson", file.rate, file.rate_per_agent, allows_zero, findings)?;
     let one = Number::new(1.0)?;
     let gap = unit_gap(&Distribution::Exponential { mean: one }, findings, files);
     Some(ArrivalPlan::Open { gap, rate })
@@ -132,7 +135,7 @@ fn gamma_arrivals(
     Some(ArrivalPlan::Open { gap, rate })
 }
 
-/// Gaps of mean 1, to be divided by the rate.
+/// Builds a sampler of interarrival times with mean 1. The simulation divides them by the rate.
 fn unit_gap(gap: &Distribution<Number>, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> Sampler {
     with_samplers(ARRIVALS, findings, files, |samplers| samplers.make("gap", gap))
 }
@@ -141,7 +144,7 @@ fn open_rate(
     process: &str,
     rate: Option<Rate>,
     rate_per_agent: Option<Rate>,
-    may_be_none: bool,
+    allows_zero: bool,
     findings: &mut Findings,
 ) -> Option<OpenRate> {
     let path = format!("{ARRIVALS}.{process}");
@@ -152,16 +155,17 @@ fn open_rate(
     };
     let Some((key, open_rate, written)) = found else {
         let (message, at) = match rate {
-            Some(_) => ("the rate is given twice", format!("{path}.rate_per_agent")),
-            None => ("the rate of arrivals is missing", path),
+            Some(_) => ("both `rate` and `rate_per_agent` are set", format!("{path}.rate_per_agent")),
+            None => ("the arrival rate is missing", path),
         };
-        let help = "write `rate = \"5 /s\"` for the whole swarm, or `rate_per_agent = \"0.1 /s\"`";
+        let help = "set either a total rate (`rate = \"5 /s\"`) or a rate per agent (`rate_per_agent = \"0.1 \
+             /s\"`)";
         findings.report(Mistake::new(message).at(at).help(help));
         return None;
     };
-    if written.as_hz() <= 0.0 && !may_be_none {
-        let mistake = Mistake::new("nothing ever arrives at this rate").at(format!("{path}.{key}"));
-        findings.report(mistake.help("write a rate above zero, such as \"5 /s\""));
+    if written.as_hz() <= 0.0 && !allows_zero {
+        let error = Mistake::new("the arrival rate must be above zero").at(format!("{path}.{key}"));
+        findings.report(error.help("use a rate such as \"5 /s\""));
     }
     Some(open_rate)
 }
@@ -174,25 +178,25 @@ fn trace_arrivals(
 ) -> Option<ArrivalPlan> {
     let path = format!("{ARRIVALS}.trace");
     let Some(name) = &file.file else {
-        let mistake = Mistake::new("the scenario replays a trace, but none is given").at(path);
-        findings.report(mistake.help("give one with `--trace FILE`"));
+        let error = Mistake::new("the scenario replays a trace, but no trace file is set").at(path);
+        findings.report(error.help("pass one with `--trace FILE`"));
         return None;
     };
     let at = format!("{path}.file");
     let Some(open) = files.trace(name, file.format) else {
-        findings.report(Mistake::new("no files can be read here").at(at));
+        findings.report(Mistake::new("cannot read the trace: file access is not available").at(at));
         return None;
     };
     let open = expecting(open, scenario);
     let scanned = files.scan(name, file.format, &open);
-    let summary = scanned.map_err(|error| findings.report(trace_mistake(&error, &at))).ok()?;
-    // One mean gap behind the last arrival, a repetition begins.
+    let summary = scanned.map_err(|error| findings.report(trace_error(&error, &at))).ok()?;
+    // A repetition starts one mean interarrival time after the last arrival.
     let gap = summary.rate_hz.map_or(SimDuration::ZERO, |hz| SimDuration::from_s(1.0 / hz));
-    // Nor before the stamps of the one before are spread.
+    // It also waits at least one `quantum`, over which the last arrivals are spread.
     let period = summary.span + gap.max(file.quantum);
     if period.is_zero() {
-        let mistake = Mistake::new("all arrivals of the trace are at its start: it has no length").at(at);
-        findings.report(mistake.help("give a trace of at least two different instants"));
+        let error = Mistake::new("the trace has zero length: all its arrivals are at its start").at(at);
+        findings.report(error.help("use a trace with at least two different timestamps"));
         return None;
     }
     let mut plan = TracePlan {
@@ -208,16 +212,18 @@ fn trace_arrivals(
         quantum: file.quantum,
         period,
     };
-    if summary.begins_at >= silent_until_max(scenario, &plan, summary.span) {
+    if summary.begins_at >= first_arrival_limit(scenario, &plan, summary.span) {
         plan.open = from_first_row(plan.open);
     }
     Some(ArrivalPlan::Trace(plan))
 }
 
-/// How long a trace may be silent at its beginning to be replayed as it is written. A run that is as long as its trace
-/// has room for the usual gap; in one with a length of its own, silence is the scenario's business as long as
-/// anything arrives. What begins later is an excerpt, or its clock began elsewhere.
-fn silent_until_max(scenario: &ScenarioFile, plan: &TracePlan, span: SimDuration) -> SimTime {
+/// Returns the time before which the first arrival must lie for the trace to keep its initial idle period. A trace that
+/// starts later is probably an excerpt or uses another time origin, so it is shifted to start at zero.
+///
+/// With a `duration`, the first arrival only has to fall within the run. Without one, the limit is the gap between
+/// repetitions.
+fn first_arrival_limit(scenario: &ScenarioFile, plan: &TracePlan, span: SimDuration) -> SimTime {
     let smallest = scenario.agents.iter().map(|count| count.get()).min().unwrap_or(1);
     match scenario.duration {
         Some(duration) => SimTime::ZERO + duration.scaled(plan.speedup(smallest)),
@@ -225,25 +231,27 @@ fn silent_until_max(scenario: &ScenarioFile, plan: &TracePlan, span: SimDuration
     }
 }
 
-/// The same trace, whose rows may name the scenario's kinds of work.
+/// Wraps `open` so that its reader accepts the scenario's kinds of work.
 fn expecting(open: TraceOpener, scenario: &ScenarioFile) -> TraceOpener {
     let kinds: Arc<[String]> = scenario.workload.kind.iter().map(|kind| kind.name.clone()).collect();
     let needs_work = scenario.workload.workflow.is_none() && kinds.is_empty();
     Arc::new(move || open().map(|reader| reader.expecting(Arc::clone(&kinds), needs_work)))
 }
 
-/// The same trace, of which the first row arrives at zero.
+/// Wraps `open` so that the first row arrives at time zero.
 fn from_first_row(open: TraceOpener) -> TraceOpener {
     Arc::new(move || open().map(TraceReader::counted_from_first_row))
 }
 
-/// Mean time to decide of a trace's tasks: as it says, or by its mean tokens, since the law is linear.
-fn traced_solve_s_mean(summary: &TraceSummary, law: &TokenLaw) -> f64 {
-    let written_s = law.per_output_s * summary.output_tokens_mean.unwrap_or(0.0);
-    let by_tokens_s = law.base_s + written_s + law.per_input_s * summary.input_tokens_mean.unwrap_or(0.0);
+/// Returns the mean task duration of a trace: the recorded one, or else the duration at the mean token counts. The
+/// latter is exact because duration is linear in tokens.
+fn traced_solve_s_mean(summary: &TraceSummary, token_times: &TokenLaw) -> f64 {
+    let output_s = token_times.per_output_s * summary.output_tokens_mean.unwrap_or(0.0);
+    let by_tokens_s =
+        token_times.base_s + output_s + token_times.per_input_s * summary.input_tokens_mean.unwrap_or(0.0);
     summary.work_s_mean.unwrap_or(by_tokens_s)
 }
 
-fn trace_mistake(error: &TraceError, at: &str) -> Mistake {
+fn trace_error(error: &TraceError, at: &str) -> Mistake {
     Mistake::new(error.to_string()).at(at).help(error.help())
 }

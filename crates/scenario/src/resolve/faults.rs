@@ -1,4 +1,4 @@
-//! Resolve faults: from what is written of failures to what fails, how and when.
+//! Validates the target, schedule and effect of each fault.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share, listed};
@@ -14,14 +14,14 @@ use crate::file::fault::FaultFile;
 use crate::files::ScenarioFiles;
 use crate::scenario::Topology;
 
-/// The faults, checked.
+/// Validates the faults and returns the valid ones.
 pub(crate) fn faults(
     file: &ScenarioFile,
     topologies: &[Topology],
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Vec<FaultLaw> {
-    let mut laws = Vec::new();
+    let mut resolved = Vec::new();
     for (index, fault) in file.fault.iter().enumerate() {
         let path = format!("fault[{index}]");
         let target = target(file, fault, topologies, &path, findings);
@@ -29,12 +29,12 @@ pub(crate) fn faults(
         let (Some(target), Some(schedule)) = (target, schedule) else { continue };
         let Some(effect) = effect(fault, &target, &path, findings, files) else { continue };
         check_timeout(file, &effect, &path, findings);
-        laws.push(FaultLaw { target, effect, schedule });
+        resolved.push(FaultLaw { target, effect, schedule });
     }
-    laws
+    resolved
 }
 
-/// What is hit.
+/// Resolves the `of` key of a fault.
 fn target(
     file: &ScenarioFile,
     fault: &FaultFile,
@@ -44,16 +44,17 @@ fn target(
 ) -> Option<FaultTarget> {
     let at = format!("{path}.of");
     if fault.share.is_some() && fault.of != "agents" {
-        let mistake = Mistake::new(format!("a share of the agents is hit, and this is `{}`", fault.of));
+        let error =
+            Mistake::new(format!("`share` applies only to `agents`, but the target is `{}`", fault.of));
         findings.report(
-            mistake
+            error
                 .at(format!("{path}.share"))
-                .also(at, "what fails")
-                .help("leave the share out, or write `of = \"agents\"`"),
+                .also(at, "the target")
+                .help("remove `share`, or set `of = \"agents\"`"),
         );
         return None;
     }
-    let mut refuse = |message: String, help: String| {
+    let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(at.clone()).help(help));
         None
     };
@@ -63,35 +64,38 @@ fn target(
         ("agents", "") => Some(FaultTarget::Agents(fault.share.map_or(1.0, Share::get))),
         ("wire", "") => Some(FaultTarget::Wire),
         ("store", "") if topologies.iter().any(has_store) => Some(FaultTarget::Store),
-        ("store", "") => refuse(
+        ("store", "") => reject(
             "no topology has a store".to_owned(),
-            "leave it out, or write `learning.shared_store = {}` in a topology".to_owned(),
+            "remove the fault, or add `learning.shared_store = {}` to a topology".to_owned(),
         ),
         ("provider", "") if file.provider.is_some() => Some(FaultTarget::Provider),
-        ("provider", "") => refuse(
+        ("provider", "") => reject(
             "the scenario has no provider".to_owned(),
             "add one:\n[provider]\nconcurrency = 64".to_owned(),
         ),
         ("agent", number) => match number.parse() {
             Ok(agent) if agent < smallest => Some(FaultTarget::Agent(agent)),
-            Ok(_) => refuse(
-                format!("a swarm of {smallest} has no agent {number}"),
-                format!("they are numbered from 0 to {}", smallest - 1),
+            Ok(_) => reject(
+                format!("agent {number} does not exist when the agent count is {smallest}"),
+                format!("use an agent number from 0 to {}", smallest - 1),
             ),
-            Err(_) => refuse(
-                format!("`{number}` is no agent's number"),
-                "write `of = \"agent 0\"`, or `of = \"agents\"` for all".to_owned(),
+            Err(_) => reject(
+                format!("`{number}` is not an agent number"),
+                "use `of = \"agent 0\"` for one agent, or `of = \"agents\"` for all".to_owned(),
             ),
         },
         ("gate", name) => {
             let gates = file.workload.workflow.iter().flat_map(|workflow| &workflow.gate);
             let names: Vec<&str> = gates.map(|gate| gate.name.as_str()).collect();
             let known = names.iter().position(|gate| *gate == name);
-            let help =
-                if names.is_empty() { "the workflow has none".to_owned() } else { remedy(name, &names) };
+            let help = if names.is_empty() {
+                "add a [[workload.workflow.gate]], or remove the fault".to_owned()
+            } else {
+                remedy(name, &names)
+            };
             match known {
-                Some(place) => Some(FaultTarget::Gate(place as u32)),
-                None => refuse(format!("there is no gate `{name}`"), help),
+                Some(index) => Some(FaultTarget::Gate(index as u32)),
+                None => reject(format!("there is no gate `{name}`"), help),
             }
         }
         _ => {
@@ -101,10 +105,7 @@ fn target(
             }
             let others = ["coordinator", "agents", "agent 0", "provider", "store", "wire"];
             let all: Vec<&str> = names.iter().copied().chain(others).collect();
-            refuse(
-                format!("nothing here is called `{}`", fault.of),
-                format!("what can fail: {}", listed(&all, "and")),
-            )
+            reject(format!("unknown fault target `{}`", fault.of), format!("use {}", listed(&all, "or")))
         }
     }
 }
@@ -120,7 +121,7 @@ fn has_store(topology: &Topology) -> bool {
     topology.learning.accept(StoreCount) > 0
 }
 
-/// What the coordinators of the topologies are called.
+/// Returns the names of the coordinators of all topologies, sorted and without duplicates.
 fn coordinator_names(topologies: &[Topology]) -> Vec<&'static str> {
     struct Names;
     impl CoordinationVisitor for Names {
@@ -136,49 +137,49 @@ fn coordinator_names(topologies: &[Topology]) -> Vec<&'static str> {
     names
 }
 
-/// When it begins and ends.
+/// Resolves when a fault starts and how long it lasts.
 fn schedule(
     fault: &FaultFile,
     path: &str,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<FaultSchedule> {
-    let mut refuse = |key: &str, message: &str, help: &str| {
+    let mut reject = |key: &str, message: &str, help: &str| {
         let at = if key.is_empty() { path.to_owned() } else { format!("{path}.{key}") };
         findings.report(Mistake::new(message).at(at).help(help));
     };
     match (fault.at, fault.mtbf) {
         (None, None) => {
-            refuse(
+            reject(
                 "",
-                "when does it fail?",
-                "write `at = \"10 min\"`, or `mtbf = \"1 h\"` for the mean time between failures",
+                "the fault has neither `at` nor `mtbf`",
+                "set `at = \"10 min\"` for a one-time fault, or `mtbf = \"1 h\"` for a recurring one",
             );
             return None;
         }
         (Some(_), Some(_)) => {
-            refuse("mtbf", "it fails at an instant, or again and again", "leave out `at` or `mtbf`");
+            reject(
+                "mtbf",
+                "the fault has both `at` and `mtbf`",
+                "keep `at` for a one-time fault, or `mtbf` for a recurring one",
+            );
             return None;
         }
         _ => (),
     }
     if fault.lasts.is_some() && fault.mttr.is_some() {
-        refuse("mttr", "how long it lasts is said twice", "leave out `lasts` or `mttr`");
+        reject("mttr", "the fault has both `duration` and `mttr`", "remove one of them");
         return None;
     }
     if fault.mtbf.is_some_and(SimDuration::is_zero) {
-        refuse(
-            "mtbf",
-            "failures would follow each other without end at one instant",
-            "write a duration above zero, such as \"1 h\"",
-        );
+        reject("mtbf", "`mtbf` must be above zero", "use a duration such as \"1 h\"");
         return None;
     }
     if fault.mtbf.is_some() && fault.lasts.is_none() && fault.mttr.is_none() {
-        refuse(
+        reject(
             "",
-            "how long is it down each time?",
-            "write `mttr = \"5 min\"` for the mean time to repair, or `lasts = \"5 min\"`",
+            "a recurring fault needs `mttr` or `duration`",
+            "set the mean time to repair (`mttr = \"5 min\"`) or a fixed `duration = \"5 min\"`",
         );
         return None;
     }
@@ -195,17 +196,17 @@ fn schedule(
     })
 }
 
-/// Who waits for a call that hangs has to stop at some time.
+/// Hanging calls require a timeout, or their callers would wait forever.
 fn check_timeout(file: &ScenarioFile, effect: &FaultEffect, path: &str, findings: &mut Findings) {
     let has_timeout = file.provider.as_ref().is_some_and(|provider| provider.timeout.is_some());
     if matches!(effect, FaultEffect::HangingCalls(_)) && !has_timeout {
-        let mistake =
-            Mistake::new("who waits for a call that hangs waits for ever").at(format!("{path}.hangs"));
-        findings.report(mistake.help("write `timeout = \"300 s\"` in `[provider]`"));
+        let error = Mistake::new("`hangs` requires a timeout, or callers would wait forever")
+            .at(format!("{path}.hangs"));
+        findings.report(error.help("set `timeout = \"300 s\"` in `[provider]`"));
     }
 }
 
-/// What it does.
+/// Resolves the effect of a fault, which is a crash by default.
 fn effect(
     fault: &FaultFile,
     target: &FaultTarget,
@@ -214,7 +215,7 @@ fn effect(
     files: &mut dyn ScenarioFiles,
 ) -> Option<FaultEffect> {
     let is_agent = matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
-    // Each effect with its key, whether it is written, and whether it fits what is hit.
+    // Each entry holds the key, whether it is set, and whether it applies to the target.
     let effects = [
         ("speed", fault.speed.is_some(), !matches!(target, FaultTarget::Wire | FaultTarget::Provider)),
         ("failures", fault.failures.is_some(), *target == FaultTarget::Provider),
@@ -225,37 +226,38 @@ fn effect(
         ("keeps_work", fault.keeps_work, !matches!(target, FaultTarget::Wire | FaultTarget::Provider)),
     ];
     let written: Vec<_> = effects.iter().filter(|(_, is_written, _)| *is_written).collect();
-    let mut refuse = |key: &str, message: String, help: String| {
+    let mut reject = |key: &str, message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("{path}.{key}")).help(help));
         None
     };
     if let Some((key, ..)) = written.get(1) {
-        return refuse(
+        return reject(
             key,
-            "one fault has one effect".to_owned(),
-            format!("leave out `{}` or `{key}`, or write two faults", written[0].0),
+            "a fault can have only one effect".to_owned(),
+            format!("remove `{}` or `{key}`, or split the fault in two", written[0].0),
         );
     }
-    if let Some((key, ..)) = written.iter().find(|(_, _, fits)| !fits) {
-        let fitting: Vec<&str> = effects.iter().filter(|(_, _, fits)| *fits).map(|(key, ..)| *key).collect();
-        return refuse(
+    if let Some((key, ..)) = written.iter().find(|(_, _, applies)| !applies) {
+        let applicable: Vec<&str> =
+            effects.iter().filter(|(_, _, applies)| *applies).map(|(key, ..)| *key).collect();
+        return reject(
             key,
-            format!("`{key}` does not fit what fails: `{}`", fault.of),
-            format!("what fits: {}, or none of them for a crash", listed(&fitting, "or")),
+            format!("`{key}` does not apply to the target `{}`", fault.of),
+            format!("use {} instead", listed(&applicable, "or")),
         );
     }
     if *target == FaultTarget::Wire && fault.loss.is_none() {
-        return refuse(
+        return reject(
             "of",
-            "a wire does not crash: it loses messages".to_owned(),
-            "write `loss = \"30 %\"`".to_owned(),
+            "a fault of `wire` requires `loss`".to_owned(),
+            "set the fraction of lost messages, such as `loss = \"30 %\"`".to_owned(),
         );
     }
     if fault.loss.is_some_and(|loss| loss.get() >= 1.0) {
-        return refuse(
+        return reject(
             "loss",
-            "a wire that loses every message carries none".to_owned(),
-            "write a probability below 1".to_owned(),
+            "`loss` must be below 100 %, or no message would ever arrive".to_owned(),
+            "use a probability below 1".to_owned(),
         );
     }
     let new_form = fault

@@ -1,53 +1,55 @@
-//! Resolve joins: every step comes about in some workflow, and no quorum is waited for in vain in any.
+//! Checks that every step is reachable, and that every quorum can be met on every path through the workflow.
 
 use ceiling_model::swarm::{Blueprint, Step, StepSet};
 
 use crate::document::{Findings, Mistake};
 
-/// Ways through a workflow that are looked at for joins that would wait for ever.
-const WAYS_MAX: usize = 1 << 16;
+/// The maximum number of paths to enumerate.
+const PATHS_MAX: usize = 1 << 16;
 
-/// The ways that workflows take, one after the other. Two of them differ in what follows some step.
-pub(super) struct Ways<'a> {
+/// Enumerates the paths through a workflow. A path fixes the result of each choice and of each rework decision.
+pub(super) struct Paths<'a> {
     blueprint: &'a Blueprint,
-    /// The steps with which they begin.
+    /// The steps at which the paths start.
     entry: StepSet,
-    /// Of each step, the shares of what can follow it: the work is sent back, or goes on to a choice.
-    shares: Vec<Vec<f64>>,
-    /// Of each step, which of them it is; the first where the step is not taken.
+    /// For each step, the probabilities of its options: rework first, if it has any, then each choice.
+    probabilities: Vec<Vec<f64>>,
+    /// For each step, the index of the selected option. It is 0 if the step is not on the path.
     chosen: Vec<usize>,
 }
 
-impl<'a> Ways<'a> {
-    /// The first of them.
+impl<'a> Paths<'a> {
+    /// Starts at the first path from the workflow's initial steps.
     pub(crate) fn of(blueprint: &'a Blueprint) -> Self {
         Self::from(blueprint, blueprint.first())
     }
 
-    /// The first of those that begin with certain steps.
+    /// Starts at the first path from the steps in `entry`.
     fn from(blueprint: &'a Blueprint, entry: StepSet) -> Self {
-        let shares: Vec<Vec<f64>> = blueprint.steps.iter().map(shares).collect();
-        Ways { blueprint, entry, chosen: vec![0; shares.len()], shares }
+        let probabilities: Vec<Vec<f64>> = blueprint.steps.iter().map(probabilities).collect();
+        Paths { blueprint, entry, chosen: vec![0; probabilities.len()], probabilities }
     }
 
-    /// What chooses behind `step`: the middle of the part of the line that is its choice's.
+    /// Returns a draw in [0, 1] that selects the current option of `step`: the midpoint of that option's interval.
     pub(super) fn chance(&self, step: u16) -> f64 {
-        let (shares, chosen) = (&self.shares[usize::from(step)], self.chosen[usize::from(step)]);
-        shares[..chosen].iter().sum::<f64>() + shares[chosen] / 2.0
+        let (probabilities, chosen) =
+            (&self.probabilities[usize::from(step)], self.chosen[usize::from(step)]);
+        probabilities[..chosen].iter().sum::<f64>() + probabilities[chosen] / 2.0
     }
 
-    /// The steps that are taken.
+    /// Returns the steps on the current path.
     pub(super) fn taken(&self) -> StepSet {
         self.blueprint.taken_from(self.entry, |step| self.chance(step))
     }
 
-    /// Goes on to the next way; whether there is one. What the last steps choose changes first, so that no way comes
-    /// again for the sake of a step that it does not take.
+    /// Moves to the next path, and returns `false` if there is none. Only steps on the current path are varied, the
+    /// last one first, so no path is visited twice.
     fn advance(&mut self) -> bool {
         let taken: Vec<u16> = self.taken().iter().collect();
         for step in taken.into_iter().rev().map(usize::from) {
-            let shares = &self.shares[step];
-            let next = (self.chosen[step] + 1..shares.len()).find(|choice| shares[*choice] > 0.0);
+            let probabilities = &self.probabilities[step];
+            let next =
+                (self.chosen[step] + 1..probabilities.len()).find(|choice| probabilities[*choice] > 0.0);
             self.chosen[step] = next.unwrap_or(0);
             if next.is_some() {
                 return true;
@@ -56,81 +58,86 @@ impl<'a> Ways<'a> {
         false
     }
 
-    /// What `find` finds in the first way in which it finds anything.
+    /// Returns the first `Some` that `find` gives for any path.
     ///
     /// # Errors
-    /// If there are too many ways to look at.
-    pub(crate) fn find<T>(mut self, find: impl Fn(&Self) -> Option<T>) -> Result<Option<T>, TooManyWays> {
-        for _ in 0..WAYS_MAX {
+    /// Fails if there are more than `PATHS_MAX` paths.
+    pub(crate) fn find<T>(mut self, find: impl Fn(&Self) -> Option<T>) -> Result<Option<T>, TooManyPaths> {
+        for _ in 0..PATHS_MAX {
             let found = find(&self);
             if found.is_some() || !self.advance() {
                 return Ok(found);
             }
         }
-        Err(TooManyWays)
+        Err(TooManyPaths)
     }
 }
 
-fn shares(step: &Step) -> Vec<f64> {
-    let back = step.rework.sends_back.map(|(_, share)| share);
+fn probabilities(step: &Step) -> Vec<f64> {
+    let back = step.rework.sends_back.map(|(_, probability)| probability);
     let onward = 1.0 - back.unwrap_or(0.0);
-    let mut shares: Vec<f64> = back.into_iter().collect();
+    let mut probabilities: Vec<f64> = back.into_iter().collect();
     match step.choices.as_slice() {
-        [] => shares.push(onward),
-        choices => shares.extend(choices.iter().map(|(_, share)| share * onward)),
+        [] => probabilities.push(onward),
+        choices => probabilities.extend(choices.iter().map(|(_, probability)| probability * onward)),
     }
-    shares
+    probabilities
 }
 
-/// More ways than can be looked at.
-pub(super) struct TooManyWays;
+/// The workflow has too many paths to enumerate.
+pub(super) struct TooManyPaths;
 
-impl TooManyWays {
-    /// What this keeps from being checked.
-    pub(crate) fn mistake(&self, unchecked: &str) -> Mistake {
-        Mistake::new(format!("more than {WAYS_MAX} combinations of choices: {unchecked} cannot be checked"))
+impl TooManyPaths {
+    /// Returns an error saying that `unchecked` cannot be checked.
+    pub(crate) fn error(&self, unchecked: &str) -> Mistake {
+        Mistake::new(format!(
+            "cannot check {unchecked}: the workflow has more than {PATHS_MAX} combinations of choices"
+        ))
     }
 }
 
-/// Checks the joins of a workflow of which each step is at a `place` in the file.
+/// Checks reachability and quorums. `key_path` returns the location of a step in the file.
 pub(super) fn check_joins(
     blueprint: &Blueprint,
-    place: impl Fn(u16) -> String,
+    key_path: impl Fn(u16) -> String,
     findings: &mut Findings,
 ) -> Option<()> {
     let name = |step: u16| &blueprint.steps[usize::from(step)].name;
     let reached = blueprint.reachable();
     if let Some(step) = (0..blueprint.steps.len() as u16).find(|step| !reached.contains(*step)) {
-        let mistake = Mistake::new(format!("no workflow ever reaches step `{}`", name(step))).at(place(step));
-        findings.report(mistake.help("give the way to it a share above zero, or leave it out"));
+        let error = Mistake::new(format!("step `{}` is unreachable", name(step))).at(key_path(step));
+        findings.report(
+            error.help("give the choice that leads to it a probability above zero, or remove the step"),
+        );
         return None;
     }
     let Some(with_quorum) = blueprint.steps.iter().position(|step| step.quorum.is_some()) else {
         return Some(());
     };
-    let in_vain = |way: &Ways<'_>| {
-        let taken = way.taken();
-        taken.iter().find(|step| blueprint.awaits_in_vain(*step, taken, |step| way.chance(step)))
+    let unmet_quorum = |path: &Paths<'_>| {
+        let taken = path.taken();
+        taken.iter().find(|step| blueprint.awaits_in_vain(*step, taken, |step| path.chance(step)))
     };
-    // Workflows of each kind may begin with steps of their own.
-    let mut of_kinds = (0..blueprint.entries.len().max(1) as u8).map(|kind| blueprint.entry(kind));
-    let stuck = of_kinds.try_fold(None, |stuck: Option<u16>, entry| match stuck {
+    // Each kind of work may start at different steps.
+    let mut entries = (0..blueprint.entries.len().max(1) as u8).map(|kind| blueprint.entry(kind));
+    let stuck = entries.try_fold(None, |stuck: Option<u16>, entry| match stuck {
         Some(step) => Ok(Some(step)),
-        None => Ways::from(blueprint, entry).find(in_vain),
+        None => Paths::from(blueprint, entry).find(unmet_quorum),
     });
     match stuck {
         Ok(None) => return Some(()),
         Ok(Some(step)) => {
-            let message =
-                format!("in some workflows too few steps lead to the quorum of step `{}`", name(step));
-            let help = "a join that can never fire would keep its workflow for ever: lower the quorum, or leave \
-                        it out";
-            findings.report(Mistake::new(message).at(place(step)).help(help));
+            let message = format!(
+                "on some paths through the workflow, too few steps run to meet the quorum of step `{}`",
+                name(step)
+            );
+            let help = "lower or remove `quorum`, or those workflows would never finish";
+            findings.report(Mistake::new(message).at(key_path(step)).help(help));
         }
         Err(too_many) => {
-            let mistake = too_many.mistake("the quorum").at(format!("{}.quorum", place(with_quorum as u16)));
-            let help = "leave the quorum out to wait for all that come, or make fewer choices";
-            findings.report(mistake.help(help));
+            let error = too_many.error("the quorum").at(format!("{}.quorum", key_path(with_quorum as u16)));
+            let help = "remove `quorum` to wait for all preceding steps that run, or use fewer choices";
+            findings.report(error.help(help));
         }
     }
     None

@@ -1,9 +1,9 @@
-//! Resolve kinds: the kinds of work, and with which steps their workflows begin.
+//! Validates the kinds of work and the steps at which their workflows start.
 
 use ceiling_model::swarm::{Blueprint, StepSet};
 use ceiling_model::workload::{WorkKind, WorkKinds};
 
-use super::workload::{OwnWork, law_of};
+use super::workload::{WorkOverrides, work_config};
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::kind::WorkKindFile;
@@ -12,10 +12,10 @@ use crate::files::ScenarioFiles;
 
 const KIND: &str = "workload.kind";
 
-/// Kinds that a task can tell apart.
+/// The maximum number of kinds of work.
 const KINDS_MAX: usize = 64;
 
-/// The kinds of work, checked.
+/// Validates the kinds of work.
 pub(crate) fn kinds(
     scenario: &ScenarioFile,
     findings: &mut Findings,
@@ -23,34 +23,35 @@ pub(crate) fn kinds(
 ) -> WorkKinds {
     let all = &scenario.workload.kind;
     if all.len() > KINDS_MAX {
-        let mistake = Mistake::new(format!("{} kinds of work are too many", all.len())).at(KIND);
-        findings.report(mistake.help(format!("{KINDS_MAX} can be told apart")));
+        let error = Mistake::new(format!("{} kinds of work are too many", all.len())).at(KIND);
+        findings.report(error.help(format!("a scenario can have at most {KINDS_MAX} kinds")));
         return WorkKinds::default();
     }
-    let kind = |(place, kind): (usize, &WorkKindFile)| {
-        let path = format!("{KIND}[{place}]");
-        if let Some(first) = all[..place].iter().position(|other| other.name == kind.name) {
-            let mistake = Mistake::new(format!("two kinds of work are called `{}`", kind.name));
-            let mistake =
-                mistake.at(format!("{path}.name")).also(format!("{KIND}[{first}].name"), "first here");
-            findings.report(mistake.help("give each a name of its own"));
+    let kind = |(index, kind): (usize, &WorkKindFile)| {
+        let path = format!("{KIND}[{index}]");
+        if let Some(first) = all[..index].iter().position(|other| other.name == kind.name) {
+            let error = Mistake::new(format!("two kinds of work are named `{}`", kind.name));
+            let error =
+                error.at(format!("{path}.name")).also(format!("{KIND}[{first}].name"), "first defined here");
+            findings.report(error.help("give each kind a unique name"));
         }
         check_preemption(scenario, kind, &path, findings);
-        let own = OwnWork { solve: &kind.solve, input: &kind.input, output: &kind.output };
+        let overrides = WorkOverrides { solve: &kind.solve, input: &kind.input, output: &kind.output };
         let round = scenario.workload.correlation.round;
         WorkKind {
             name: kind.name.clone(),
             share: kind.share.get(),
             priority: kind.priority,
             preempts: kind.preempts,
-            law: law_of(&scenario.workload, own, round, &path, findings, files),
+            law: work_config(&scenario.workload, overrides, round, &path, findings, files),
             steps: Vec::new(),
         }
     };
     WorkKinds(all.iter().enumerate().map(kind).collect())
 }
 
-/// An agent can only leave what nobody else holds for it.
+/// Preemption requires a strategy that queues work at busy agents. It is not modeled together with a provider,
+/// resources, faults or records.
 fn check_preemption(scenario: &ScenarioFile, kind: &WorkKindFile, path: &str, findings: &mut Findings) {
     let others = [
         (scenario.provider.is_some(), "provider"),
@@ -58,23 +59,24 @@ fn check_preemption(scenario: &ScenarioFile, kind: &WorkKindFile, path: &str, fi
         (!scenario.fault.is_empty(), "fault"),
         (!scenario.record.is_empty(), "record"),
     ];
-    let has_lines = |topology: &TopologyFile| {
+    let has_agent_queues = |topology: &TopologyFile| {
         ["independent", "peer", "point_to_point"].contains(&topology.coordination.name())
     };
-    if kind.preempts && !scenario.topology.iter().any(has_lines) {
-        let mistake = Mistake::new("agents that get work when they are free leave none of it for other work");
-        let mistake = mistake.at(format!("{path}.preempts"));
-        findings.report(mistake.help("leave it out: `priority` decides who is next"));
+    if kind.preempts && !scenario.topology.iter().any(has_agent_queues) {
+        let error =
+            Mistake::new("`preempts` has no effect: these topologies assign work only to idle agents");
+        let error = error.at(format!("{path}.preempts"));
+        findings.report(error.help("remove `preempts`; `priority` already decides which task runs next"));
     }
-    if let Some((_, other)) = others.iter().find(|(is_there, _)| kind.preempts && *is_there) {
-        let mistake =
-            Mistake::new(format!("what an agent leaves in the middle is not known beside a `{other}`"));
-        let mistake = mistake.at(format!("{path}.preempts")).also((*other).to_owned(), "here");
-        findings.report(mistake.help("leave one of the two out"));
+    if let Some((_, other)) = others.iter().find(|(is_set, _)| kind.preempts && *is_set) {
+        let error = Mistake::new(format!("`preempts` cannot be combined with a `{other}` table"));
+        let error = error.at(format!("{path}.preempts")).also((*other).to_owned(), "defined here");
+        findings.report(error.help("remove one of them"));
     }
 }
 
-/// By kind: the steps with which its workflows begin. `name` tells how a step is called in the file.
+/// Returns the start steps of each kind, or an empty list if no kind sets `begins_with`. `name` returns the name of a
+/// step in the file.
 pub(super) fn entries<'a>(
     scenario: &ScenarioFile,
     blueprint: &Blueprint,
@@ -88,20 +90,20 @@ pub(super) fn entries<'a>(
     let first = blueprint.first();
     let mut names: Vec<&str> = first.iter().map(&name).collect();
     names.dedup();
-    for (place, kind) in kinds.iter().enumerate() {
+    for (kind_index, kind) in kinds.iter().enumerate() {
         for (index, asked) in kind.begins_with.iter().enumerate() {
             if !names.contains(&asked.as_str()) {
-                let mistake = Mistake::new(format!("no workflow begins with a step `{asked}`"));
-                let mistake = mistake.at(format!("{KIND}[{place}].begins_with[{index}]"));
-                findings.report(mistake.help(remedy(asked, &names)));
+                let error = Mistake::new(format!("`{asked}` is not a start step of the workflow"));
+                let error = error.at(format!("{KIND}[{kind_index}].begins_with[{index}]"));
+                findings.report(error.help(remedy(asked, &names)));
             }
         }
     }
     let entry = |kind: &WorkKindFile| {
-        let is_own = |step: &u16| {
+        let is_start = |step: &u16| {
             kind.begins_with.is_empty() || kind.begins_with.iter().any(|asked| asked == name(*step))
         };
-        first.iter().filter(is_own).fold(StepSet::EMPTY, StepSet::with)
+        first.iter().filter(is_start).fold(StepSet::EMPTY, StepSet::with)
     };
     kinds.iter().map(entry).collect()
 }

@@ -1,4 +1,4 @@
-//! Resolve knowledge: from problems and knowledge as written to laws that are ready to be run.
+//! Validates the problem catalog, the knowledge settings and the learning strategies.
 
 use std::num::NonZeroU32;
 
@@ -10,8 +10,8 @@ use ceiling_model::swarm::{Emission, KnowledgeLaw, Packet};
 use ceiling_model::workload::{Catalogue, ENTRIES_MAX, Interests, Pace, WorkloadPlan};
 use ceiling_outcome::{ContextHash, OutcomePacket, PacketParts, Policy, Signature};
 
-use super::elections;
 use super::samplers::with_samplers;
+use super::trust;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::knowledge::{EmitFile, KnowledgeFile, PaceFile, ProblemsFile};
@@ -19,37 +19,39 @@ use crate::files::ScenarioFiles;
 
 const PROBLEMS: &str = "workload.problems";
 
-/// The catalogue of problems; `None` if nothing could be made of it.
+/// Builds the problem catalog. Returns `None` if its settings are invalid.
 pub(super) fn catalogue(file: &ProblemsFile, findings: &mut Findings) -> Option<Catalogue> {
-    let mut is_sound = true;
-    let mut refuse = |key: &str, message: String, help: String| {
-        is_sound = false;
+    let mut is_valid = true;
+    let mut reject = |key: &str, message: String, help: String| {
+        is_valid = false;
         findings.report(Mistake::new(message).at(format!("{PROBLEMS}.{key}")).help(help));
     };
     let (count, family_count) = (file.count.get(), file.families.get());
     let count_max = ENTRIES_MAX.min(ITEMS_MAX);
     if count > count_max {
-        let help = format!("{count_max} problems is the most that a catalogue can hold");
-        refuse("count", format!("a catalogue of {count} problems is too large"), help);
+        let help = format!("a catalog can have at most {count_max} problems");
+        reject("count", format!("a catalog of {count} problems is too large"), help);
     }
     if family_count > count {
-        let help = format!("write at most {count}: every family has a member");
-        refuse("families", format!("{family_count} families are more than the problems"), help);
+        let help = format!("use at most {count}, because every family needs a problem");
+        reject("families", format!("there are more families ({family_count}) than problems ({count})"), help);
     }
     if file.spread.get() > 0.5 {
-        let message = "members would be less like their family than like any other".to_owned();
-        refuse("spread", message, "write a probability of at most 50 %".to_owned());
+        let message =
+            "`spread` is above 50 %, so problems would be less similar to their own family than to others"
+                .to_owned();
+        reject("spread", message, "use a probability of at most 50 %".to_owned());
     }
     if file.interests.get() > family_count {
         let message =
-            format!("a client cannot be interested in {} of {family_count} families", file.interests);
-        refuse("interests", message, format!("write at most {family_count}"));
+            format!("`interests` ({}) exceeds the number of families ({family_count})", file.interests);
+        reject("interests", message, format!("use at most {family_count}"));
     }
     if file.new.get() + file.similar.get() > 1.0 {
-        let message = "new and similar problems are more than all".to_owned();
-        refuse("similar", message, "write at most 100 % less `new`".to_owned());
+        let message = "`new` and `similar` add up to more than 100 %".to_owned();
+        reject("similar", message, "lower one of them".to_owned());
     }
-    if !is_sound {
+    if !is_valid {
         return None;
     }
     let popularity = ZipfTable::new(count, file.popularity.get());
@@ -71,7 +73,7 @@ pub(super) fn catalogue(file: &ProblemsFile, findings: &mut Findings) -> Option<
     })
 }
 
-/// How agents deal with outcomes; `None` where tasks have no problems.
+/// Builds the knowledge settings. Returns `None` if tasks have no problems.
 pub(crate) fn knowledge(
     file: &KnowledgeFile,
     workload: &WorkloadPlan,
@@ -98,7 +100,7 @@ pub(crate) fn knowledge(
                 capacity: file.memory as usize,
             },
             success_ratio_min: reuse.mean() / workload.solve_s_mean(),
-            success_ratio_min_by_step: steps.map(|law| reuse.mean() / law.solve_s_mean()).collect(),
+            success_ratio_min_by_step: steps.map(|step| reuse.mean() / step.solve_s_mean()).collect(),
             reuse,
             reuse_output_tokens: file.reuse_output_tokens,
             works_right_ratio: file.works_right.get(),
@@ -106,24 +108,24 @@ pub(crate) fn knowledge(
             error_ratio: file.error_rate.get(),
             confidence_right: samplers.make("confidence_right", &file.confidence_right),
             confidence_wrong: samplers.make("confidence_wrong", &file.confidence_wrong),
-            verification: file.verify.map(elections::verification),
+            verification: file.verify.map(trust::verification),
             emission,
             summary_bytes: file.summary.get() as u32,
-            aggregation: elections::aggregation(file.aggregate),
+            aggregation: trust::aggregation(file.aggregate),
             quorum: file.quorum.get() as usize,
-            has_feedback: elections::has_feedback(file),
-            misleading: elections::misleading(file, samplers),
-            similarity: file.similarity.as_ref().map(elections::similarity),
-            networks: file.networks.as_ref().map(|networks| elections::networks(networks, file)),
+            has_feedback: trust::has_feedback(file),
+            misleading: trust::misleading(file, samplers),
+            similarity: file.similarity.as_ref().map(trust::similarity),
+            networks: file.networks.as_ref().map(|networks| trust::networks(networks, file)),
             mastery: file.mastery.map(NonZeroU32::get),
         })
     })
 }
 
-/// The longest packet of a run must be one.
+/// Checks that the largest possible outcome packet fits in the packet size limit.
 fn check_summary(file: &KnowledgeFile, findings: &mut Findings) {
     let bytes = file.summary.get().min(1 << 16) as usize;
-    let longest = |bytes: usize| {
+    let fits = |bytes: usize| {
         let parts = PacketParts {
             agent: &format!("agent-{}", Packet::AGENT_COUNT_MAX),
             context: ContextHash::from_bits(u64::MAX),
@@ -134,53 +136,56 @@ fn check_summary(file: &KnowledgeFile, findings: &mut Findings) {
             time_to_live_ns: file.time_to_live.map(SimDuration::as_ns),
             adjustments: &[],
         };
-        let room = if elections::has_feedback(file) { KnowledgeLaw::RECORD_BYTES as usize } else { 0 };
-        parts.encode_into(&mut Vec::new()).is_ok_and(|bytes| bytes + room <= OutcomePacket::BYTES_MAX)
+        let feedback_bytes = if trust::has_feedback(file) { KnowledgeLaw::RECORD_BYTES as usize } else { 0 };
+        parts
+            .encode_into(&mut Vec::new())
+            .is_ok_and(|bytes| bytes + feedback_bytes <= OutcomePacket::BYTES_MAX)
     };
-    if !longest(bytes) {
-        let fitting = (0..OutcomePacket::BYTES_MAX).rev().find(|bytes| longest(*bytes)).unwrap_or(0);
-        let message = format!("with a summary of {} a packet is longer than 512 B", file.summary);
-        let help = format!("write at most \"{fitting} B\"");
+    if !fits(bytes) {
+        let bytes_max = (0..OutcomePacket::BYTES_MAX).rev().find(|bytes| fits(*bytes)).unwrap_or(0);
+        let message = format!("a summary of {} makes a packet larger than 512 B", file.summary);
+        let help = format!("use at most \"{bytes_max} B\"");
         findings.report(Mistake::new(message).at("knowledge.summary").help(help));
     }
 }
 
-/// A learning plane needs something to learn, and one that sits in a hub needs the hub.
+/// Checks that each learning strategy has the problems and the hub that it needs.
 pub(super) fn check_learning(file: &ScenarioFile, has_problems: bool, findings: &mut Findings) {
-    elections::check_elections(file, has_problems, findings);
+    trust::check_trust(file, has_problems, findings);
     for (index, topology) in file.topology.iter().enumerate() {
         let (learning, coordination) = (&topology.learning, &topology.coordination);
         let path = format!("topology[{index}].learning");
         if learning.sits_in_coordinator() && !coordination.can_remember() {
             let message = format!(
-                "`{}` keeps outcomes in a hub, and `{}` has none",
+                "`{}` stores outcomes in a hub, but `{}` has no hub",
                 learning.name(),
                 coordination.name()
             );
             findings.report(
                 Mistake::new(message)
                     .at(path)
-                    .also(format!("topology[{index}].coordination"), "nobody here could keep them")
-                    .help(fitting()),
+                    .also(format!("topology[{index}].coordination"), "this strategy cannot store outcomes")
+                    .help(hub_help()),
             );
         } else if learning.needs_problems() && !has_problems {
-            let message = format!("`{}` has nothing to learn: tasks have no problems", learning.name());
-            let help = "add `[workload.problems]`, or replay a trace that says which problems it poses";
+            let message =
+                format!("`{}` has nothing to learn: the workload defines no problems", learning.name());
+            let help = "add `[workload.problems]`, or replay a trace that includes problems";
             findings.report(Mistake::new(message).at(path).help(help));
         } else if let Some(found) = learning.contradiction() {
-            let place = format!("{path}.{}.{}", learning.name(), found.key);
-            findings.report(Mistake::new(found.message).at(place).help(found.help));
+            let key_path = format!("{path}.{}.{}", learning.name(), found.key);
+            findings.report(Mistake::new(found.message).at(key_path).help(found.help));
         }
     }
 }
 
-fn fitting() -> String {
+fn hub_help() -> String {
     let quoted =
         |names: Vec<&str>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
     let hubs = CoordinationChoice::PLANES.iter().filter(|plane| plane.can_remember);
     let others = LearningChoice::PLANES.iter().filter(|plane| !plane.sits_in_coordinator);
     format!(
-        "a hub fits ({}), or a learning plane that needs none ({})",
+        "use a coordination strategy with a hub ({}), or a learning strategy that needs none ({})",
         quoted(hubs.map(|plane| plane.name).collect()),
         quoted(others.map(|plane| plane.name).collect())
     )

@@ -1,11 +1,11 @@
-//! Resolve samplers: from distributions as they are written to those that draw.
+//! Builds samplers from the distributions in a scenario.
 
 use ceiling_core::random::Samplers;
 
 use crate::document::{Findings, Mistake};
 use crate::files::ScenarioFiles;
 
-/// Does something with the distributions of the table at `path`, and reports what is wrong with them.
+/// Calls `prepare` to build the samplers of the table at `path`, and reports invalid distributions.
 pub(super) fn with_samplers<T>(
     path: impl Into<String>,
     findings: &mut Findings,
@@ -14,11 +14,11 @@ pub(super) fn with_samplers<T>(
 ) -> T {
     let mut samplers = Samplers::of_table(path, files);
     let prepared = prepare(&mut samplers);
-    for (path, error) in samplers.into_errors() {
-        let mistake = Mistake::new(error.message()).at(path);
-        findings.report(match error.help() {
-            Some(help) => mistake.help(help),
-            None => mistake,
+    for (path, cause) in samplers.into_errors() {
+        let error = Mistake::new(cause.message()).at(path);
+        findings.report(match cause.help() {
+            Some(help) => error.help(help),
+            None => error,
         });
     }
     prepared

@@ -1,4 +1,4 @@
-//! Unrolling: from a workflow with loops to one that leads from its first steps to its last.
+//! Unrolls the rework loops of a workflow into an acyclic graph.
 //!
 //! ```text
 //! draft ─▶ review ─▶ publish        draft ─▶ review ─────────────────────▶ publish
@@ -6,98 +6,98 @@
 //!   └────────┘ at most once
 //! ```
 //!
-//! Each repetition has copies of all steps of the loop. What comes to a loop from outside comes once, to the first
-//! pass; what follows the loop waits for the pass that is the last.
+//! Each pass gets a copy of every step in the loop. Edges into the loop lead only to the first pass. Steps after the
+//! loop wait for whichever pass turns out to be the last.
 
 use ceiling_model::swarm::{Blueprint, Rework, Step, StepSet};
 
-/// Steps that may be done again.
+/// A rework loop: steps that may be redone.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Loop {
     /// The step that sends the work back.
     pub(super) sender: u16,
-    /// The step at which it goes on then.
+    /// The step at which the work restarts.
     pub(super) entry: u16,
-    /// All steps from there to the sender, both included.
+    /// All steps from `entry` to `sender`, inclusive.
     pub(super) body: StepSet,
-    /// Probability that the work is sent back, each time.
+    /// The probability that the work is sent back after each pass.
     pub(crate) share: f64,
-    /// How often at most.
+    /// The maximum number of times that the work is sent back.
     pub(crate) at_most: u32,
 }
 
 impl Loop {
-    /// The loop of a workflow without copies from `entry` to `sender`.
+    /// Returns the loop from `entry` to `sender` in `blueprint`.
     pub(crate) fn between(entry: u16, sender: u16, blueprint: &Blueprint, share: f64, at_most: u32) -> Self {
         let ancestors = blueprint.ancestors();
-        let is_behind = |step: &u16| *step == entry || ancestors[usize::from(*step)].contains(entry);
+        let is_from_entry = |step: &u16| *step == entry || ancestors[usize::from(*step)].contains(entry);
         let before = ancestors[usize::from(sender)].with(sender);
-        let body = before.iter().filter(is_behind).fold(StepSet::EMPTY, StepSet::with);
+        let body = before.iter().filter(is_from_entry).fold(StepSet::EMPTY, StepSet::with);
         Loop { sender, entry, body, share, at_most }
     }
 
-    /// Whether `other` is a part of it.
+    /// Returns `true` if `other` is nested in this loop.
     pub(crate) fn contains(&self, other: &Loop) -> bool {
         self.body.and(other.body) == other.body
     }
 }
 
-/// A workflow in which some loops are unrolled.
+/// A workflow with some or all of its loops unrolled.
 pub(super) struct Unrolling {
     pub(super) blueprint: Blueprint,
-    /// Of each step, which one it was before.
+    /// For each step, the index of the original step that it copies.
     pub(super) origins: Vec<u16>,
 }
 
 impl Unrolling {
-    /// A workflow with all of its `loops` unrolled, of which no two cross.
+    /// Unrolls all `loops`, which must be nested or disjoint.
     pub(crate) fn of(blueprint: Blueprint, mut loops: Vec<Loop>) -> Self {
         let origins = (0..blueprint.steps.len() as u16).collect();
-        // The repetitions of an outer loop have all those of an inner one.
-        loops.sort_by_key(|own| own.body.count());
+        // Unroll inner loops first, so that each pass of an outer loop copies all their passes.
+        loops.sort_by_key(|cycle| cycle.body.count());
         loops.iter().fold(Unrolling { blueprint, origins }, Unrolling::with_repetitions)
     }
 
-    /// The first pass of a step.
+    /// Returns the index of the first copy of the original step `origin`.
     fn first(&self, origin: u16) -> u16 {
-        let place = self.origins.iter().position(|own| *own == origin);
-        place.expect("no step is ever left out") as u16
+        let index = self.origins.iter().position(|candidate| *candidate == origin);
+        index.expect("unrolling keeps every step") as u16
     }
 
-    fn with_repetitions(self, own: &Loop) -> Unrolling {
-        let ends = (self.first(own.entry), self.first(own.sender));
-        let own = Loop::between(ends.0, ends.1, &self.blueprint, own.share, own.at_most);
-        let passes = Passes::of(&self.blueprint, own);
+    fn with_repetitions(self, cycle: &Loop) -> Unrolling {
+        let ends = (self.first(cycle.entry), self.first(cycle.sender));
+        let cycle = Loop::between(ends.0, ends.1, &self.blueprint, cycle.share, cycle.at_most);
+        let passes = Passes::of(&self.blueprint, cycle);
         let steps = passes.order.iter().map(|(step, pass)| passes.copy(&self.blueprint, *step, *pass));
         let origins = passes.order.iter().map(|(step, _)| self.origins[usize::from(*step)]).collect();
         Unrolling { blueprint: Blueprint { steps: steps.collect(), ..self.blueprint }, origins }
     }
 }
 
-/// The steps of a workflow of which one loop is unrolled.
+/// The layout of a workflow's steps after one loop is unrolled.
 struct Passes {
-    own: Loop,
-    /// In an order in which each comes behind those before it: which step it was, and in which pass of the loop.
+    cycle: Loop,
+    /// The new steps in topological order, each as its previous index and its pass.
     order: Vec<(u16, u32)>,
 }
 
 impl Passes {
-    fn of(blueprint: &Blueprint, own: Loop) -> Passes {
+    fn of(blueprint: &Blueprint, cycle: Loop) -> Passes {
         let ancestors = blueprint.ancestors();
         let all = 0..blueprint.steps.len() as u16;
-        let (behind, before): (Vec<u16>, Vec<u16>) = all
-            .filter(|step| !own.body.contains(*step))
-            .partition(|step| ancestors[usize::from(*step)].contains(own.entry));
+        let (after, before): (Vec<u16>, Vec<u16>) = all
+            .filter(|step| !cycle.body.contains(*step))
+            .partition(|step| ancestors[usize::from(*step)].contains(cycle.entry));
         let once = |steps: Vec<u16>| steps.into_iter().map(|step| (step, 0));
-        let repeated = (0..=own.at_most).flat_map(|pass| own.body.iter().map(move |step| (step, pass)));
-        Passes { own, order: once(before).chain(repeated).chain(once(behind)).collect() }
+        let repeated = (0..=cycle.at_most).flat_map(|pass| cycle.body.iter().map(move |step| (step, pass)));
+        Passes { cycle, order: once(before).chain(repeated).chain(once(after)).collect() }
     }
 
-    /// The number that a step of the loop has in `pass`, or that one outside of it has.
+    /// Returns the new index of `step` in `pass`. For a step outside the loop, `pass` is ignored.
     fn number(&self, step: u16, pass: u32) -> u16 {
-        let pass = if self.own.body.contains(step) { pass } else { 0 };
-        let place = self.order.iter().position(|own| *own == (step, pass));
-        place.expect("every step is in every pass") as u16
+        let pass = if self.cycle.body.contains(step) { pass } else { 0 };
+        let index = self.order.iter().position(|entry| *entry == (step, pass));
+        index.expect("every step of the loop has a copy in every pass") as u16
     }
 
     fn copy(&self, blueprint: &Blueprint, step: u16, pass: u32) -> Step {
@@ -107,11 +107,11 @@ impl Passes {
         Step {
             name: old.name.clone(),
             before: self.before(old, step, pass),
-            quorum: old.quorum.filter(|_| pass == 0 || step != self.own.entry).map(|quorum| {
-                let outside = old.before.iter().filter(|before| !self.own.body.contains(*before));
-                // What came from outside of the loop has come.
-                let has_come = if pass > 0 { outside.count() as u32 } else { 0 };
-                quorum.saturating_sub(has_come).max(1)
+            quorum: old.quorum.filter(|_| pass == 0 || step != self.cycle.entry).map(|quorum| {
+                let outside = old.before.iter().filter(|before| !self.cycle.body.contains(*before));
+                // Predecessors outside the loop already finished in the first pass.
+                let finished_count = if pass > 0 { outside.count() as u32 } else { 0 };
+                quorum.saturating_sub(finished_count).max(1)
             }),
             followers: old.followers.iter().map(to_own_pass).fold(StepSet::EMPTY, StepSet::with),
             choices: choices.collect(),
@@ -121,13 +121,13 @@ impl Passes {
     }
 
     fn before(&self, old: &Step, step: u16, pass: u32) -> StepSet {
-        let is_in_loop = |step: u16| self.own.body.contains(step);
-        if pass > 0 && step == self.own.entry {
-            return StepSet::EMPTY.with(self.number(self.own.sender, pass - 1));
+        let is_in_loop = |step: u16| self.cycle.body.contains(step);
+        if pass > 0 && step == self.cycle.entry {
+            return StepSet::EMPTY.with(self.number(self.cycle.sender, pass - 1));
         }
         let before = old.before.iter().filter(|before| pass == 0 || is_in_loop(*before));
         let passes = |before: u16| match (is_in_loop(before), is_in_loop(step)) {
-            (true, false) => 0..=self.own.at_most,
+            (true, false) => 0..=self.cycle.at_most,
             _ => pass..=pass,
         };
         let before = before.flat_map(|before| passes(before).map(move |pass| self.number(before, pass)));
@@ -138,8 +138,8 @@ impl Passes {
         let first = old.rework.repeats.map(|first| self.number(first, 0));
         let sends_back = match old.rework.sends_back {
             Some((earlier, share)) => Some((self.number(earlier, pass), share)),
-            None if step == self.own.sender && pass < self.own.at_most => {
-                Some((self.number(self.own.entry, pass + 1), self.own.share))
+            None if step == self.cycle.sender && pass < self.cycle.at_most => {
+                Some((self.number(self.cycle.entry, pass + 1), self.cycle.share))
             }
             None => None,
         };

@@ -1,4 +1,4 @@
-//! Resolve workflow: from roles and steps as written to a blueprint in which every step can come about.
+//! Validates roles and steps, and builds the workflow graph.
 
 use ceiling_core::quantities::{Positive, Rate};
 use ceiling_core::random::Distribution;
@@ -7,15 +7,15 @@ use ceiling_model::swarm::{
 };
 use ceiling_model::workload::{Reading, TaskLaw};
 
+use super::fan_out::{Expanded, expand};
 use super::gates::{gates, role_or_gate};
-use super::held::{WrittenNeeds, held, needs};
 use super::joins::check_joins;
 use super::kinds::entries;
-use super::multiplying::{Multiplied, multiplied};
-use super::reading::reads;
+use super::reads::reads;
+use super::resources::{WrittenNeeds, held, needs};
 use super::rework::unrolled;
-use super::step_laws::{StepSources, laws, laws_beside};
-use super::workload::OwnWork;
+use super::step_configs::{StepSources, step_configs, step_configs_for_kind};
+use super::workload::WorkOverrides;
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -25,38 +25,39 @@ use crate::files::ScenarioFiles;
 
 pub(super) const STEP: &str = "workload.workflow.step";
 
-/// What all workflows of a scenario have in common.
+/// The graph and the step settings that all workflows of a scenario share.
 pub(super) struct Workflows {
     pub(super) blueprint: Blueprint,
     pub(super) gates: Vec<Gate>,
-    /// The law of each step; empty where a workflow is a task alone.
+    /// The task configuration of each step. It is empty if a workflow is a single task.
     pub(crate) steps: Vec<TaskLaw>,
-    /// The same for each kind of work; empty for one that has no time or tokens of its own.
+    /// The step configurations for each kind of work. They are empty for a kind that sets no duration or tokens.
     pub(super) steps_of_kinds: Vec<Vec<TaskLaw>>,
-    /// What each step reads of others; empty where none reads anything.
+    /// The outputs that each step reads. It is empty if no step reads any.
     pub(crate) reads: Vec<Reading>,
-    /// What each step needs beside its agent; of a task alone, one entry.
+    /// The resources and the record that each step needs. A single task has one entry.
     pub(crate) needs: Vec<Needs>,
-    /// Resources of which a workflow holds a unit as a whole.
+    /// The resources that the whole workflow holds, one unit each.
     pub(crate) holds: Vec<u16>,
 }
 
-/// The roles, checked.
+/// Validates the roles. A scenario without roles gets one role for all agents.
 pub(crate) fn roles(file: &ScenarioFile, findings: &mut Findings) -> Vec<Role> {
     for (index, role) in file.role.iter().enumerate() {
         let path = format!("role[{index}]");
         if let Some(first) = file.role[..index].iter().position(|other| other.name == role.name) {
-            let mistake = Mistake::new(format!("two roles are called `{}`", role.name));
-            let mistake =
-                mistake.at(format!("{path}.name")).also(format!("role[{first}].name"), "first here");
-            findings.report(mistake.help("give each a name of its own"));
+            let error = Mistake::new(format!("two roles are named `{}`", role.name));
+            let error =
+                error.at(format!("{path}.name")).also(format!("role[{first}].name"), "first defined here");
+            findings.report(error.help("give each role a unique name"));
         }
         if role.count.is_some() == role.share.is_some() {
             let message = match role.count {
-                Some(_) => "the size of the role is given twice",
-                None => "the role has no size",
+                Some(_) => "the role has both `count` and `share`",
+                None => "the role has neither `count` nor `share`",
             };
-            let help = "write `count = 1` for so many agents, or `share = 2` for a part of the others";
+            let help = "set either a fixed number of agents (`count = 1`) or a weight for dividing the remaining \
+                 agents (`share = 2`)";
             findings.report(Mistake::new(message).at(path).help(help));
         }
     }
@@ -70,33 +71,34 @@ pub(crate) fn roles(file: &ScenarioFile, findings: &mut Findings) -> Vec<Role> {
     if roles.is_empty() { vec![Role::of_all()] } else { roles }
 }
 
-/// Every role has an agent at every size.
+/// Checks that every role gets at least one agent at every agent count.
 fn check_sizes(file: &ScenarioFile, roles: &[Role], findings: &mut Findings) {
-    for (place, count) in file.agents.iter().enumerate() {
+    for (index, count) in file.agents.iter().enumerate() {
         let teams = Role::divide(roles, count.get());
-        let asked: u64 = teams.iter().map(|team| u64::from(team.count)).sum();
-        let fits = asked <= u64::from(count.get());
+        let needed: u64 = teams.iter().map(|team| u64::from(team.count)).sum();
+        let fits = needed <= u64::from(count.get());
         let empty = teams.iter().position(|team| team.count == 0);
         let message = match empty {
-            Some(role) => format!("among {count} agents there is none for role `{}`", roles[role].name),
-            None if !fits => format!("the roles ask for more than {count} agents"),
+            Some(role) => {
+                format!("role `{}` gets no agent when the agent count is {count}", roles[role].name)
+            }
+            None if !fits => format!("the roles need more agents than the agent count of {count}"),
             None => continue,
         };
-        let mistake = Mistake::new(message).at(format!("agents[{place}]"));
-        findings.report(
-            mistake.also("role", "divided among these").help("take a larger swarm, or smaller roles"),
-        );
+        let error = Mistake::new(message).at(format!("agents[{index}]"));
+        findings
+            .report(error.also("role", "the roles").help("raise the agent count, or make the roles smaller"));
     }
 }
 
-/// The steps of workflows; `None` if they make no sense.
+/// Builds the workflow graph and its step settings. Returns `None` if the steps are invalid.
 pub(super) fn workflows(
     file: &ScenarioFile,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<Workflows> {
     let Some(workflow) = &file.workload.workflow else {
-        check_idle_roles(file, findings);
+        check_roles_without_workflow(file, findings);
         let TaskFile { holds, holds_for, updates, .. } = &file.workload.task;
         let written = WrittenNeeds { holds, holds_for, updates: updates.as_deref() };
         let needs = needs(file, written, "workload.task", findings, files);
@@ -110,13 +112,13 @@ pub(super) fn workflows(
             reads: Vec::new(),
         });
     };
-    check_surroundings(file, findings);
+    check_incompatible_settings(file, findings);
     let TaskFile { holds, holds_for, updates, .. } = &file.workload.task;
     if !holds.is_empty() || !holds_for.is_empty() || updates.is_some() {
-        let mistake = Mistake::new("the work is that of steps, and each says for itself what it needs");
-        findings.report(
-            mistake.at("workload.task").help("write `holds`, `holds_for` and `updates` in the steps"),
+        let error = Mistake::new(
+            "`holds`, `holds_for` and `updates` in `[workload.task]` do not apply to a workflow",
         );
+        findings.report(error.at("workload.task").help("move these keys to the steps that need them"));
     }
     check_length(workflow, findings)?;
     let order = Order::of(workflow, findings)?;
@@ -132,37 +134,40 @@ pub(super) fn workflows(
         changes_hz,
         ..Blueprint::of_a_task_alone()
     };
-    let once = unrolled(blueprint, &order.places, workflow, findings)?;
-    let Multiplied { blueprint, origins, widths } =
-        multiplied(once, &order.places, workflow, findings, files)?;
-    let place = |step: u16| format!("{STEP}[{}]", order.places[usize::from(origins[usize::from(step)])]);
-    let name = |step: u16| workflow.step[order.places[usize::from(origins[usize::from(step)])]].name.as_str();
+    let unrolling = unrolled(blueprint, &order.file_indices, workflow, findings)?;
+    let Expanded { blueprint, origins, widths } =
+        expand(unrolling, &order.file_indices, workflow, findings, files)?;
+    let file_index =
+        |step: u16| format!("{STEP}[{}]", order.file_indices[usize::from(origins[usize::from(step)])]);
+    let name =
+        |step: u16| workflow.step[order.file_indices[usize::from(origins[usize::from(step)])]].name.as_str();
     let blueprint = Blueprint { entries: entries(file, &blueprint, name, findings), ..blueprint };
-    check_joins(&blueprint, place, findings)?;
-    let sources = StepSources { file_indices: &order.places, origins: &origins };
-    let laws = laws(file, workflow, sources, findings, files);
+    check_joins(&blueprint, file_index, findings)?;
+    let sources = StepSources { file_indices: &order.file_indices, origins: &origins };
+    let configs = step_configs(file, workflow, sources, findings, files);
     let steps_of_kinds = file.workload.kind.iter().map(|kind| {
-        let own = OwnWork { solve: &kind.solve, input: &kind.input, output: &kind.output };
-        match own.is_empty() {
+        let overrides = WorkOverrides { solve: &kind.solve, input: &kind.input, output: &kind.output };
+        match overrides.is_empty() {
             true => Vec::new(),
-            false => laws_beside(file, workflow, own, sources, findings, files),
+            false => step_configs_for_kind(file, workflow, overrides, sources, findings, files),
         }
     });
     let steps_of_kinds = steps_of_kinds.collect();
-    let needs = order.places.iter().map(|place| {
-        let StepFile { holds, holds_for, updates, .. } = &workflow.step[*place];
+    let needs = order.file_indices.iter().map(|file_index| {
+        let StepFile { holds, holds_for, updates, .. } = &workflow.step[*file_index];
         let written = WrittenNeeds { holds, holds_for, updates: updates.as_deref() };
-        needs(file, written, &format!("{STEP}[{place}]"), findings, files)
+        needs(file, written, &format!("{STEP}[{file_index}]"), findings, files)
     });
     let needs: Vec<Needs> = needs.collect();
     let holds = held(file, &workflow.holds, "workload.workflow.holds", findings);
-    // What is done again has the work of the first time, and holds the same.
-    let reads = reads(&blueprint, &origins, &widths, |step| &workflow.step[order.places[usize::from(step)]]);
+    // A copy of a step has the same reads and needs as the original.
+    let reads =
+        reads(&blueprint, &origins, &widths, |step| &workflow.step[order.file_indices[usize::from(step)]]);
     let needs = origins.iter().map(|origin| needs[usize::from(*origin)].clone()).collect();
-    Some(Workflows { blueprint, gates, steps: laws, steps_of_kinds, reads, needs, holds })
+    Some(Workflows { blueprint, gates, steps: configs, steps_of_kinds, reads, needs, holds })
 }
 
-/// There is a step, and no more than a set of them can hold.
+/// Checks that the workflow has at least one step and at most [`STEPS_MAX`].
 fn check_length(workflow: &WorkflowFile, findings: &mut Findings) -> Option<()> {
     if workflow.step.is_empty() {
         let help = "add one:\n[[workload.workflow.step]]\nname = \"draft\"";
@@ -171,56 +176,62 @@ fn check_length(workflow: &WorkflowFile, findings: &mut Findings) -> Option<()> 
     }
     if workflow.step.len() > STEPS_MAX {
         let message = format!("{} steps are too many", workflow.step.len());
-        let help = format!("{STEPS_MAX} is the most that a workflow can have");
+        let help = format!("a workflow can have at most {STEPS_MAX} steps");
         findings.report(Mistake::new(message).at(STEP).help(help));
         return None;
     }
     Some(())
 }
 
-/// Without steps a role means nothing.
-fn check_idle_roles(file: &ScenarioFile, findings: &mut Findings) {
+/// Reports roles in a scenario that has no workflow.
+fn check_roles_without_workflow(file: &ScenarioFile, findings: &mut Findings) {
     if !file.role.is_empty() {
-        let mistake =
-            Mistake::new("roles divide the agents among the steps of a workflow, and there is none");
-        findings.report(mistake.at("role").help("write the steps as `[[workload.workflow.step]]`"));
+        let error = Mistake::new("roles have no effect: the scenario has no workflow");
+        findings.report(
+            error.at("role").help("add steps with `[[workload.workflow.step]]`, or remove the roles"),
+        );
     }
 }
 
-/// Agents of a role that no step names would never do anything.
+/// Reports each role that no step uses, because its agents would always be idle.
 fn check_unused_roles(file: &ScenarioFile, workflow: &WorkflowFile, findings: &mut Findings) {
     if file.role.len() <= 1 {
         return;
     }
     for (index, role) in file.role.iter().enumerate() {
         if !workflow.step.iter().any(|step| step.role.as_ref() == Some(&role.name)) {
-            let mistake = Mistake::new(format!("no step is the work of role `{}`", role.name));
-            let help = "leave the role out, or name it in a step: `role = \"…\"`";
-            findings.report(mistake.at(format!("role[{index}].name")).help(help));
+            let error = Mistake::new(format!("no step uses the role `{}`", role.name));
+            let help = "remove the role, or set `role = \"…\"` in a step";
+            findings.report(error.at(format!("role[{index}].name")).help(help));
         }
     }
 }
 
-/// What does not go together with steps.
-fn check_surroundings(file: &ScenarioFile, findings: &mut Findings) {
+/// Reports settings that cannot be combined with a workflow.
+fn check_incompatible_settings(file: &ScenarioFile, findings: &mut Findings) {
     if file.workload.problems.is_some_and(|problems| problems.specialisation.get() > 0.0) {
-        let mistake = Mistake::new("a client's interests are not those of the agents that do its steps");
-        let mistake = mistake.at("workload.problems.specialisation").also("workload.workflow", "the steps");
-        findings.report(mistake.help("leave it out: all clients are alike then"));
+        let error = Mistake::new(
+            "`specialisation` cannot be combined with a workflow, because its steps do not run on \
+             the client's agent",
+        );
+        let error = error.at("workload.problems.specialisation").also("workload.workflow", "the workflow");
+        findings.report(error.help("remove `specialisation`"));
     }
     if file.workload.correlation.round.is_some() {
-        let mistake = Mistake::new("rounds are made of tasks, and not of steps");
-        findings.report(mistake.at("workload.correlation.round").help("leave it out, or the workflow"));
+        let error = Mistake::new("`round` correlates single tasks, so it cannot be combined with a workflow");
+        findings.report(error.at("workload.correlation.round").help(
+            "remove `round`, or use `workload.correlation.workflow` to correlate the steps of a workflow",
+        ));
     }
 }
 
-/// Steps in an order in which each comes behind those before it.
+/// A topological order of the steps.
 struct Order {
-    /// Where each is in the file.
-    places: Vec<usize>,
-    /// By place in the file: the number it has in this order.
+    /// The index in the file of each step, in topological order.
+    file_indices: Vec<usize>,
+    /// The position of each step in the topological order, by index in the file.
     numbers: Vec<u16>,
-    /// By place in the file: the places of those before it.
+    /// The file indices of each step's predecessors, by index in the file.
     before: Vec<Vec<usize>>,
 }
 
@@ -228,65 +239,66 @@ impl Order {
     fn of(workflow: &WorkflowFile, findings: &mut Findings) -> Option<Order> {
         let steps = &workflow.step;
         let names: Vec<&str> = steps.iter().map(|step| step.name.as_str()).collect();
-        let mut is_sound = true;
+        let mut is_valid = true;
         let mut before = vec![Vec::new(); steps.len()];
-        for (place, step) in steps.iter().enumerate() {
-            if let Some(first) = names[..place].iter().position(|name| *name == step.name) {
-                is_sound = false;
-                let mistake = Mistake::new(format!("two steps are called `{}`", step.name));
-                let mistake = mistake.at(format!("{STEP}[{place}].name"));
-                let mistake = mistake.also(format!("{STEP}[{first}].name"), "first here");
-                findings.report(mistake.help("give each a name of its own"));
+        for (file_index, step) in steps.iter().enumerate() {
+            if let Some(first) = names[..file_index].iter().position(|name| *name == step.name) {
+                is_valid = false;
+                let error = Mistake::new(format!("two steps are named `{}`", step.name));
+                let error = error.at(format!("{STEP}[{file_index}].name"));
+                let error = error.also(format!("{STEP}[{first}].name"), "first defined here");
+                findings.report(error.help("give each step a unique name"));
             }
             for (index, name) in step.after.iter().enumerate() {
                 match names.iter().position(|known| known == name) {
-                    Some(known) if !before[place].contains(&known) => before[place].push(known),
+                    Some(known) if !before[file_index].contains(&known) => before[file_index].push(known),
                     Some(_) => (),
                     None => {
-                        is_sound = false;
-                        let mistake = Mistake::new(format!("there is no step `{name}`"));
-                        let mistake = mistake.at(format!("{STEP}[{place}].after[{index}]"));
-                        findings.report(mistake.help(remedy(name, &names)));
+                        is_valid = false;
+                        let error = Mistake::new(format!("there is no step `{name}`"));
+                        let error = error.at(format!("{STEP}[{file_index}].after[{index}]"));
+                        findings.report(error.help(remedy(name, &names)));
                     }
                 }
             }
         }
-        if !is_sound {
+        if !is_valid {
             return None;
         }
-        let mut order = Order { places: Vec::new(), numbers: vec![u16::MAX; steps.len()], before };
+        let mut order = Order { file_indices: Vec::new(), numbers: vec![u16::MAX; steps.len()], before };
         while let Some(next) = order.next() {
-            order.numbers[next] = order.places.len() as u16;
-            order.places.push(next);
+            order.numbers[next] = order.file_indices.len() as u16;
+            order.file_indices.push(next);
         }
         if let Some(stuck) = order.on_a_cycle() {
-            let mistake = Mistake::new(format!("the steps before `{}` lead back to it", names[stuck]));
-            let mistake = mistake.at(format!("{STEP}[{stuck}].after")).label("a cycle: it could never begin");
+            let error = Mistake::new(format!("step `{}` depends on itself through `after`", names[stuck]));
+            let error = error.at(format!("{STEP}[{stuck}].after")).label("this cycle can never start");
             findings
-                .report(mistake.help("a workflow leads from its first steps to its last, and never back"));
+                .report(error.help("remove a dependency to break the cycle; to repeat steps, use `rework`"));
             return None;
         }
         Some(order)
     }
 
-    /// The first step in the file that is not in order yet, and all of those before it are.
+    /// Returns the first step in the file that is not yet ordered, but whose predecessors all are.
     fn next(&self) -> Option<usize> {
-        let is_in = |place: &usize| self.numbers[*place] != u16::MAX;
-        (0..self.before.len()).find(|place| !is_in(place) && self.before[*place].iter().all(is_in))
+        let is_ordered = |file_index: &usize| self.numbers[*file_index] != u16::MAX;
+        (0..self.before.len())
+            .find(|file_index| !is_ordered(file_index) && self.before[*file_index].iter().all(is_ordered))
     }
 
-    /// A step on a cycle: from any step that is left, against the arrows, until one comes again.
+    /// Returns a step on a cycle, if there is one. It follows the predecessors of an unordered step until one repeats.
     fn on_a_cycle(&self) -> Option<usize> {
-        let is_left = |place: &usize| self.numbers[*place] == u16::MAX;
-        let mut place = (0..self.numbers.len()).find(is_left)?;
-        let mut is_passed = vec![false; self.numbers.len()];
-        while !std::mem::replace(&mut is_passed[place], true) {
-            place = *self.before[place].iter().find(|before| is_left(before))?;
+        let is_unordered = |file_index: &usize| self.numbers[*file_index] == u16::MAX;
+        let mut file_index = (0..self.numbers.len()).find(is_unordered)?;
+        let mut is_visited = vec![false; self.numbers.len()];
+        while !std::mem::replace(&mut is_visited[file_index], true) {
+            file_index = *self.before[file_index].iter().find(|before| is_unordered(before))?;
         }
-        Some(place)
+        Some(file_index)
     }
 
-    /// The steps in this order.
+    /// Builds the steps in topological order.
     fn steps(
         &self,
         file: &ScenarioFile,
@@ -294,24 +306,30 @@ impl Order {
         findings: &mut Findings,
     ) -> Option<Vec<Step>> {
         let mut steps = Vec::new();
-        let mut is_sound = true;
-        for place in &self.places {
-            let step = &workflow.step[*place];
-            let role = role_or_gate(file, workflow, *place, findings);
-            let choices = self.choices(workflow, *place, findings);
-            let quorum = self.quorum(&workflow.step, *place, findings);
-            if step.look_back.is_some() && self.before[*place].is_empty() {
-                is_sound = false;
-                let mistake =
-                    Mistake::new(format!("nothing comes before step `{}` to look back at", step.name));
-                findings.report(mistake.at(format!("{STEP}[{place}].look_back")).help("leave it out"));
+        let mut is_valid = true;
+        for file_index in &self.file_indices {
+            let step = &workflow.step[*file_index];
+            let role = role_or_gate(file, workflow, *file_index, findings);
+            let choices = self.choices(workflow, *file_index, findings);
+            let quorum = self.quorum(&workflow.step, *file_index, findings);
+            if step.look_back.is_some() && self.before[*file_index].is_empty() {
+                is_valid = false;
+                let error = Mistake::new(format!(
+                    "`look_back` has no effect: step `{}` has no predecessor",
+                    step.name
+                ));
+                findings.report(
+                    error
+                        .at(format!("{STEP}[{file_index}].look_back"))
+                        .help("remove `look_back`, or set `after`"),
+                );
             }
             let (Some(role), Some(choices), Some(quorum)) = (role, choices, quorum) else {
-                is_sound = false;
+                is_valid = false;
                 continue;
             };
-            let before = self.before[*place].iter().map(|before| self.numbers[*before]);
-            let followers = (0..workflow.step.len()).filter(|other| self.before[*other].contains(place));
+            let before = self.before[*file_index].iter().map(|before| self.numbers[*before]);
+            let followers = (0..workflow.step.len()).filter(|other| self.before[*other].contains(file_index));
             let is_chosen = |other: &u16| choices.iter().any(|(choice, _)| choice == other);
             let followers = followers.map(|other| self.numbers[other]).filter(|other| !is_chosen(other));
             steps.push(Step {
@@ -327,61 +345,67 @@ impl Order {
                 rework: Rework::default(),
             });
         }
-        is_sound.then_some(steps)
+        is_valid.then_some(steps)
     }
 
-    /// The steps of which exactly one follows.
+    /// Resolves the `choose` table of a step to its successors and their probabilities.
     fn choices(
         &self,
         workflow: &WorkflowFile,
-        place: usize,
+        file_index: usize,
         findings: &mut Findings,
     ) -> Option<Vec<(u16, f64)>> {
-        let step = &workflow.step[place];
+        let step = &workflow.step[file_index];
         let mut choices = Vec::new();
         for (name, share) in &step.choose {
             let after: Vec<(usize, &StepFile)> = workflow
                 .step
                 .iter()
                 .enumerate()
-                .filter(|(other, _)| self.before[*other].contains(&place))
+                .filter(|(other, _)| self.before[*other].contains(&file_index))
                 .collect();
             let Some((other, _)) = after.iter().find(|(_, other)| other.name == *name) else {
                 let names: Vec<&str> = after.iter().map(|(_, other)| other.name.as_str()).collect();
-                let mistake = Mistake::new(format!("no step `{name}` comes after `{}`", step.name));
-                findings
-                    .report(mistake.at(format!("{STEP}[{place}].choose.{name}")).help(remedy(name, &names)));
+                let error =
+                    Mistake::new(format!("`{name}` is not a step that directly follows `{}`", step.name));
+                findings.report(
+                    error.at(format!("{STEP}[{file_index}].choose.{name}")).help(remedy(name, &names)),
+                );
                 return None;
             };
             choices.push((self.numbers[*other], share.get()));
         }
         let total: f64 = choices.iter().map(|(_, share)| share).sum();
         if !choices.is_empty() && (total - 1.0).abs() > 1e-9 {
-            let mistake = Mistake::new(format!("the shares add up to {:.4} %", total * 100.0));
-            let mistake = mistake.at(format!("{STEP}[{place}].choose"));
-            findings.report(mistake.help("exactly one of these steps follows: write shares of 100 % in all, and a `[[workload.kind]]` for work that ends here"));
+            let error =
+                Mistake::new(format!("the probabilities in `choose` add up to {:.4} %", total * 100.0));
+            let error = error.at(format!("{STEP}[{file_index}].choose"));
+            findings.report(error.help(
+                "make them add up to 100 %, because exactly one of these steps runs; for work that ends \
+                 here, add a `[[workload.kind]]`",
+            ));
             return None;
         }
         Some(choices)
     }
 
-    /// How many of the steps before it have to be done; `None` if there are never so many.
-    fn quorum(&self, steps: &[StepFile], place: usize, findings: &mut Findings) -> Option<Option<u32>> {
-        let Some(quorum) = steps[place].quorum else { return Some(None) };
-        // How many agents do a step may differ: then so many come together as there are.
-        let parts = |before: &usize| match &steps[*before].count {
+    /// Resolves the quorum of a step. Returns `Some(None)` if it has none, and `None` if it can never be reached.
+    fn quorum(&self, steps: &[StepFile], file_index: usize, findings: &mut Findings) -> Option<Option<u32>> {
+        let Some(quorum) = steps[file_index].quorum else { return Some(None) };
+        // A random `count` has no fixed maximum. At run time, the quorum is capped at the number of branches.
+        let branch_count = |before: &usize| match &steps[*before].count {
             Some(Distribution::Constant(count)) => count.get() as usize,
             Some(_) => usize::MAX,
             None => 1,
         };
-        let count = self.before[place].iter().map(parts).fold(0, usize::saturating_add);
+        let count = self.before[file_index].iter().map(branch_count).fold(0, usize::saturating_add);
         if quorum.get() as usize > count {
-            let message = format!("a quorum of {quorum} can never come together from {count} steps");
-            let mistake = Mistake::new(message).at(format!("{STEP}[{place}].quorum"));
-            let mistake = mistake.label("this join never fires");
-            findings.report(mistake.help(match count {
-                0 => "leave it out: nothing comes before this step".to_owned(),
-                _ => format!("write at most {count}, or leave it out to wait for all"),
+            let message = format!("the quorum ({quorum}) exceeds the number of preceding steps ({count})");
+            let error = Mistake::new(message).at(format!("{STEP}[{file_index}].quorum"));
+            let error = error.label("this step would never start");
+            findings.report(error.help(match count {
+                0 => "remove `quorum`: this step has no predecessor".to_owned(),
+                _ => format!("use at most {count}, or remove `quorum` to wait for all of them"),
             }));
             return None;
         }

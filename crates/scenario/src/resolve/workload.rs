@@ -1,4 +1,4 @@
-//! Resolve workload: from the work as written to a plan that is ready to be generated.
+//! Validates the workload and builds the plan from which tasks are generated.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Share};
@@ -7,10 +7,10 @@ use ceiling_model::swarm::HeldResources;
 use ceiling_model::workload::{Epoch, History, Prices, Round, Solve, TaskLaw, TokenLaw, WorkloadPlan};
 
 use super::arrivals::{arrivals, backlog, phases};
-use super::held::resources;
 use super::kinds::kinds;
 use super::knowledge::catalogue;
 use super::records::records;
+use super::resources::resources;
 use super::samplers::with_samplers;
 use super::workflow::{Workflows, workflows};
 use crate::document::{Findings, Mistake};
@@ -18,7 +18,7 @@ use crate::file::ScenarioFile;
 use crate::file::workload::{ArrivalsFile, TokensFile, WorkloadFile};
 use crate::files::ScenarioFiles;
 
-/// The work, checked; `None` if nothing could be made of it.
+/// Builds the workload plan. Returns `None` if an error prevents that.
 pub(crate) fn workload(
     scenario: &ScenarioFile,
     findings: &mut Findings,
@@ -27,13 +27,14 @@ pub(crate) fn workload(
     let file = &scenario.workload;
     let arrivals = arrivals(scenario, findings, files);
     let (backlog, phases) = (backlog(scenario, findings), phases(file, findings));
-    let task = task_law(file, findings, files);
+    let task = task_config(file, findings, files);
     let workflows = workflows(scenario, findings, files);
     let catalogue = file.problems.as_ref().map(|problems| catalogue(problems, findings));
     let epoch = file.correlation.epoch.map(|epoch| {
         if epoch.length.is_zero() {
-            let mistake = Mistake::new("an epoch has a length").at("workload.correlation.epoch.length");
-            findings.report(mistake.help("write a duration above zero, such as \"60 s\""));
+            let error = Mistake::new("the `length` of an epoch must be above zero")
+                .at("workload.correlation.epoch.length");
+            findings.report(error.help("use a duration such as \"60 s\""));
         }
         Epoch { length: epoch.length, cv: epoch.cv.get() }
     });
@@ -70,56 +71,59 @@ pub(crate) fn workload(
     })
 }
 
-fn task_law(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> TaskLaw {
+fn task_config(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> TaskLaw {
     let tokens = &file.tokens;
-    let law = token_law(tokens);
-    let says_what = file.workflow.is_some() || !file.kind.is_empty();
-    let is_traced = matches!(file.arrivals, ArrivalsFile::Trace(_)) && !says_what;
+    let token_times = token_law(tokens);
+    let defines_work = file.workflow.is_some() || !file.kind.is_empty();
+    let is_traced = matches!(file.arrivals, ArrivalsFile::Trace(_)) && !defines_work;
     if file.workflow.is_none() && file.correlation.workflow.is_some() {
-        let mistake = Mistake::new("a task alone has no steps that could take long together");
-        let mistake = mistake.at("workload.correlation.workflow");
-        findings.report(mistake.help("leave it out, or write `round` for tasks that begin together"));
+        let error = Mistake::new("`correlation.workflow` has no effect: the scenario has no workflow");
+        let error = error.at("workload.correlation.workflow");
+        findings.report(error.help("remove it, or use `round` to correlate tasks that start together"));
     }
     if is_traced && file.correlation.round.is_some() {
-        let mistake = Mistake::new("a trace brings its own work: rounds cannot share a factor");
-        let mistake = mistake.at("workload.correlation.round");
-        findings.report(mistake.help("leave it out, or let tasks arrive by another process"));
+        let error = Mistake::new("`round` has no effect: task durations come from the trace");
+        let error = error.at("workload.correlation.round");
+        findings.report(error.help("remove `round`, or use another arrival process"));
     }
     if is_traced && file.task.solve.is_some() {
-        let mistake = Mistake::new("a trace brings its own work: nothing is drawn for it");
-        findings
-            .report(mistake.at("workload.task.solve").help("leave it out, or `workload.tokens` if meant"));
+        let error = Mistake::new("`solve` has no effect: task durations come from the trace");
+        findings.report(
+            error
+                .at("workload.task.solve")
+                .help("remove `solve`; to change the time per token, use `workload.tokens`"),
+        );
     }
     with_samplers("workload.tokens", findings, files, |samplers| TaskLaw {
         input_tokens: tokens.input.as_ref().map(|input| samplers.make("input", input)),
         output_tokens: tokens.output.as_ref().map(|output| samplers.make("output", output)),
-        solve: Solve::ByTokens(law),
-        trace_law: law,
+        solve: Solve::ByTokens(token_times),
+        trace_law: token_times,
         round: file.correlation.round.map(|share| Round { correlation: share.get() }),
     })
     .with_solve(solve(file, findings, files))
 }
 
-/// What clients' prompts keep of the turns before them.
+/// Validates the conversation history of clients.
 fn history(file: &WorkloadFile, findings: &mut Findings) -> Option<History> {
     const AT: &str = "workload.tokens.history";
     let written = file.tokens.history?;
     let (is_closed, has_steps) = (matches!(file.arrivals, ArrivalsFile::Closed(_)), file.workflow.is_some());
     if !is_closed || has_steps {
         let message = match has_steps {
-            true => "steps say for themselves what they read of others",
-            false => "only clients that wait for their answers have turns",
+            true => "`history` cannot be combined with a workflow",
+            false => "`history` requires closed-loop clients",
         };
         let help = match has_steps {
-            true => "write `reads = \"all\"` in the steps",
-            false => "let work come from [workload.arrivals.closed]",
+            true => "set `reads = \"all\"` in the steps instead",
+            false => "use [workload.arrivals.closed], or remove `history`",
         };
         findings.report(Mistake::new(message).at(AT).help(help));
     }
     let compacted_tokens = written.compacted.get();
     if written.longest.is_some_and(|longest| longest.get() <= compacted_tokens) {
-        let mistake = Mistake::new("what is compacted is no shorter than before");
-        findings.report(mistake.at(format!("{AT}.compacted")).help("write a number below `longest`"));
+        let error = Mistake::new("compaction would not shrink the history");
+        findings.report(error.at(format!("{AT}.compacted")).help("set `compacted` below `max_tokens`"));
     }
     Some(History {
         tokens_per_turn: written.per_turn.get(),
@@ -130,65 +134,65 @@ fn history(file: &WorkloadFile, findings: &mut Findings) -> Option<History> {
     })
 }
 
-/// What work of a step, or of a kind, has of its own.
+/// The duration and token counts that a step or a kind of work sets.
 #[derive(Clone, Copy)]
-pub(super) struct OwnWork<'a> {
+pub(super) struct WorkOverrides<'a> {
     pub(crate) solve: &'a Option<Distribution<SimDuration>>,
     pub(crate) input: &'a Option<Distribution<Number>>,
     pub(crate) output: &'a Option<Distribution<Number>>,
 }
 
-impl<'a> OwnWork<'a> {
-    /// What a step has of its own, and else what its kind of work has. A step that says how long it takes, or of how many
-    /// tokens it is, takes no time from the kind.
-    pub(crate) fn or(self, kind: OwnWork<'a>) -> OwnWork<'a> {
+impl<'a> WorkOverrides<'a> {
+    /// Fills unset values from the kind of work. A step that sets a duration or any token count does not inherit the
+    /// kind's duration.
+    pub(crate) fn or(self, kind: WorkOverrides<'a>) -> WorkOverrides<'a> {
         let has_own_time = self.solve.is_some() || self.input.is_some() || self.output.is_some();
-        OwnWork {
+        WorkOverrides {
             solve: if has_own_time { self.solve } else { kind.solve },
             input: if self.input.is_some() { self.input } else { kind.input },
             output: if self.output.is_some() { self.output } else { kind.output },
         }
     }
 
-    /// Whether there is nothing.
+    /// Returns `true` if no value is set.
     pub(crate) fn is_empty(self) -> bool {
         self.solve.is_none() && self.input.is_none() && self.output.is_none()
     }
 }
 
-/// The law of the work at `path`: its own time or tokens, or else what is said of all tasks.
-pub(super) fn law_of(
+/// Returns the task configuration of the step or kind at `path`. Unset values come from the workload.
+pub(super) fn work_config(
     file: &WorkloadFile,
-    own: OwnWork<'_>,
+    overrides: WorkOverrides<'_>,
     correlation: Option<Share>,
     path: &str,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> TaskLaw {
-    let has_own_tokens = own.input.is_some() || own.output.is_some();
-    let solve = match own.solve {
+    let has_own_tokens = overrides.input.is_some() || overrides.output.is_some();
+    let solve = match overrides.solve {
         Some(written) => {
             Some(with_samplers(path, findings, files, |samplers| samplers.make("solve", written)))
         }
         None if has_own_tokens => None,
         None => solve(file, findings, files),
     };
-    let [input, output] = [(own.input, &file.tokens.input), (own.output, &file.tokens.output)]
-        .map(|(own, of_all)| own.as_ref().or(of_all.as_ref()));
-    let law = token_law(&file.tokens);
-    // What is said of all tasks has been looked at already.
+    let [input, output] = [(overrides.input, &file.tokens.input), (overrides.output, &file.tokens.output)]
+        .map(|(overrides, default)| overrides.as_ref().or(default.as_ref()));
+    let token_times = token_law(&file.tokens);
+    // The workload's own token distributions were already validated.
     with_samplers(path, findings, files, |samplers| TaskLaw {
         input_tokens: input.map(|input| samplers.make("input", input)),
         output_tokens: output.map(|output| samplers.make("output", output)),
-        solve: Solve::ByTokens(law),
-        trace_law: law,
+        solve: Solve::ByTokens(token_times),
+        trace_law: token_times,
         round: correlation.map(|share| Round { correlation: share.get() }),
     })
     .with_solve(solve)
 }
 
-/// The time of a decision where it is drawn: as written, or, where nothing is said of tokens either,
-/// the default of measured calls.
+/// Returns the sampler of task durations: `workload.task.solve`, or the default. Returns `None` if durations are
+/// computed from tokens.
 fn solve(file: &WorkloadFile, findings: &mut Findings, files: &mut dyn ScenarioFiles) -> Option<Sampler> {
     let default = WorkloadFile::default_solve();
     let knows_tokens = file.tokens.input.is_some() || file.tokens.output.is_some();

@@ -1,4 +1,4 @@
-//! Axes: what a scenario sweeps, ready to be combined. A combination is worked out when it is asked for.
+//! The validated axes of a sweep. Combinations are computed on demand from their index.
 
 use ceiling_core::quantities::Kind;
 
@@ -8,23 +8,24 @@ use super::value::SweptValue;
 use crate::document::{Setting, SettingValue};
 use crate::file::sweep::Combine;
 
-/// More combinations than this would take days to check.
+/// The maximum number of combinations. More would take days to validate.
 pub(crate) const COMBINATIONS_MAX: usize = 10_000_000;
 
 /// One dimension of a sweep.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Axis {
-    /// What it sets.
+    /// The keys that the axis sets.
     pub keys: SweptKeys,
-    /// What that is in turn, as it is written or follows from the ends of a range; at least two.
+    /// The values, as listed or as generated from a range. There are at least two, unless the command line overrides
+    /// them.
     pub values: Vec<SweptValue>,
     label: Option<String>,
-    /// Where it stands in the document.
+    /// The path of the axis in the scenario.
     path: String,
     is_range: bool,
 }
 
-/// The axes of a sweep, in their order.
+/// The axes of a sweep in file order, and the rules that combine and filter them.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Axes {
     pub(crate) list: Vec<Axis>,
@@ -44,28 +45,28 @@ impl Axis {
         Axis { keys, values, label, path, is_range }
     }
 
-    /// Its keys, as an equation, so that `= value` can be written behind it.
+    /// Returns the keys joined by ` = `, so that `= value` can follow.
     pub fn name(&self) -> String {
         self.keys.to_string()
     }
 
-    /// What charts call it.
+    /// Returns the label for charts.
     pub fn label(&self) -> String {
         self.label.clone().unwrap_or_else(|| self.name())
     }
 
-    /// The numbers in the values, if all are of one kind: bare, or in seconds, bytes, per second, bytes per second,
-    /// as shares of one.
+    /// Returns the values as numbers in base units (seconds, bytes, 1/s, bytes/s or fractions), with their kind of
+    /// quantity. Returns `None` unless all are of one kind.
     pub fn numbers(&self) -> Option<(Vec<f64>, Kind)> {
         SweptValue::numbers(&self.values)
     }
 
-    /// Whether a condition means it: by one of its keys, or its label.
+    /// Returns `true` if `name` is one of the axis's keys, or its label.
     pub(super) fn is_called(&self, name: &str) -> bool {
         self.keys.all().iter().any(|key| key == name) || self.label() == name
     }
 
-    /// The path of its values.
+    /// Returns the path of the axis's `values` or `range`.
     pub(crate) fn values_path(&self) -> String {
         format!("{}.{}", self.path, if self.is_range { "range" } else { "values" })
     }
@@ -81,7 +82,7 @@ impl Axis {
 }
 
 impl Axes {
-    /// How many combinations there are, those that are left out among them.
+    /// Returns the number of combinations before `skip` and `only` are applied.
     pub(crate) fn raw_count(&self) -> usize {
         let lengths = self.list.iter().map(|axis| axis.values.len());
         match self.combine {
@@ -90,7 +91,7 @@ impl Axes {
         }
     }
 
-    /// The index of each axis' value in a combination.
+    /// Returns the index of each axis's value in a combination.
     pub(super) fn indices(&self, combination: usize) -> Vec<usize> {
         let mut rest = combination;
         let index = |axis: &Axis| match self.combine {
@@ -106,13 +107,14 @@ impl Axes {
         indices
     }
 
-    /// Whether a cell is run: any of `only` holds, if there are any, and none of `skip`.
+    /// Returns `true` if a cell runs: it matches no `skip` condition, and `only` is empty or has a condition that it
+    /// matches.
     pub(crate) fn keeps(&self, indices: &[usize], agent_count: u32) -> bool {
         let holds = |filter: &Filter| filter.holds(indices, agent_count);
         (self.only.is_empty() || self.only.iter().any(holds)) && !self.skip.iter().any(holds)
     }
 
-    /// What a combination sets.
+    /// Returns the overrides that a combination applies.
     pub(super) fn settings(&self, indices: &[usize]) -> Vec<Setting> {
         self.list.iter().zip(indices).map(|(axis, index)| axis.setting(*index)).collect()
     }

@@ -1,4 +1,4 @@
-//! Filter: conditions on the cells of a sweep: `agent.send >= 1 ms and agents < 100`.
+//! Parses and evaluates conditions on the cells of a sweep, such as `agent.send >= 1 ms and agents < 100`.
 
 use ceiling_core::quantities::{Kind, did_you_mean};
 
@@ -6,7 +6,7 @@ use super::axes::Axis;
 use super::value::SweptValue;
 use crate::document::Mistake;
 
-/// What is behind a subject, the longer spellings first.
+/// The comparison operators. Longer spellings come first, because shorter ones are their prefixes.
 const RELATIONS: [(&str, Relation); 6] = [
     ("<=", |order| order.is_le()),
     (">=", |order| order.is_ge()),
@@ -18,32 +18,32 @@ const RELATIONS: [(&str, Relation); 6] = [
 
 type Relation = fn(std::cmp::Ordering) -> bool;
 
-/// Conditions that hold together.
+/// Conditions joined by `and`.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Filter {
     conditions: Vec<Condition>,
 }
 
-/// One comparison, made with every value that there is.
+/// One comparison, with its results precomputed.
 #[derive(Clone, Debug, PartialEq)]
 enum Condition {
-    /// Of an axis: whether it holds for each of its values.
+    /// A comparison with an axis. `holds` has the result for each of its values.
     Axis { axis: usize, holds: Vec<bool> },
-    /// Of the size of the swarm: whether it holds when that is below, at or above a number.
+    /// A comparison with the agent count. `holds` has the results for a count below, equal to and above `number`.
     Agents { number: f64, holds: [bool; 3] },
 }
 
 impl Filter {
-    /// Reads conditions joined by `and`.
+    /// Parses conditions joined by `and`.
     ///
     /// # Errors
-    /// What is wrong with them, without its place.
+    /// Fails if a condition is invalid. The error has no source location.
     pub(crate) fn read(text: &str, axes: &[Axis]) -> Result<Self, Mistake> {
-        let conditions = parts(text).into_iter().map(|part| condition(part.trim(), axes));
+        let conditions = split_conditions(text).into_iter().map(|part| condition(part.trim(), axes));
         Ok(Filter { conditions: conditions.collect::<Result<_, _>>()? })
     }
 
-    /// Whether all conditions hold for the values with these indices, one of each axis, and for a size.
+    /// Returns `true` if all conditions hold for a cell. `values` has the index of each axis's value.
     pub(crate) fn holds(&self, values: &[usize], agent_count: u32) -> bool {
         self.conditions.iter().all(|condition| match condition {
             Condition::Axis { axis, holds } => holds[values[*axis]],
@@ -55,18 +55,18 @@ impl Filter {
     }
 }
 
-/// The conditions; an `and` before which nothing is compared belongs to a label.
-fn parts(text: &str) -> Vec<&str> {
-    let mut parts = Vec::new();
+/// Splits `text` at each `and` that follows a comparison. Any other `and` is part of an axis label.
+fn split_conditions(text: &str) -> Vec<&str> {
+    let mut conditions = Vec::new();
     let mut begin = 0;
     for (at, and) in text.match_indices(" and ") {
         if text[begin..at].contains(['<', '>', '=']) {
-            parts.push(&text[begin..at]);
+            conditions.push(&text[begin..at]);
             begin = at + and.len();
         }
     }
-    parts.push(&text[begin..]);
-    parts
+    conditions.push(&text[begin..]);
+    conditions
 }
 
 fn condition(text: &str, axes: &[Axis]) -> Result<Condition, Mistake> {
@@ -78,24 +78,25 @@ fn condition(text: &str, axes: &[Axis]) -> Result<Condition, Mistake> {
     let Some((subject, sign, relation, value)) =
         found.filter(|found| !found.0.is_empty() && !found.3.is_empty())
     else {
-        let help = "write a key, `<`, `<=`, `=`, `!=`, `>=` or `>`, and a value: `agent.send >= 1 ms`";
-        return Err(Mistake::new(format!("`{text}` compares nothing")).help(help));
+        let help = "write a key, an operator (`<`, `<=`, `=`, `!=`, `>=` or `>`) and a value, such as \
+             `agent.send >= 1 ms`";
+        return Err(Mistake::new(format!("`{text}` is not a comparison")).help(help));
     };
     if subject == "agents" {
         let Some(number) = SweptValue::of(plain(value)).number() else {
-            let help = "write a number, as in `agents < 100`";
-            return Err(Mistake::new(format!("`agents` is compared with `{value}`")).help(help));
+            let help = "use a number, as in `agents < 100`";
+            return Err(Mistake::new(format!("`agents` cannot be compared with `{value}`")).help(help));
         };
         use std::cmp::Ordering::{Equal, Greater, Less};
         return Ok(Condition::Agents { number, holds: [Less, Equal, Greater].map(relation) });
     }
     let Some(axis) = axes.iter().position(|axis| axis.is_called(subject)) else {
-        return Err(unknown(subject, axes));
+        return Err(unknown_key_error(subject, axes));
     };
     Ok(Condition::Axis { axis, holds: compared(&axes[axis], sign, relation, value)? })
 }
 
-/// Whether the relation holds for each value of an axis.
+/// Evaluates the comparison for each value of an axis.
 fn compared(axis: &Axis, sign: &str, relation: Relation, value: &str) -> Result<Vec<bool>, Mistake> {
     let is_equality = matches!(sign, "=" | "!=");
     match axis.numbers() {
@@ -103,7 +104,8 @@ fn compared(axis: &Axis, sign: &str, relation: Relation, value: &str) -> Result<
             Some(number) => Ok(numbers.iter().map(|one| relation(one.total_cmp(&number))).collect()),
             None => {
                 let message = format!("`{value}` cannot be compared with the values of `{}`", axis.name());
-                let help = format!("write it as they are written, such as {:?}", axis.values[0].text());
+                let help =
+                    format!("use the same form as the axis's values, such as {:?}", axis.values[0].text());
                 Err(Mistake::new(message).help(help))
             }
         },
@@ -113,26 +115,27 @@ fn compared(axis: &Axis, sign: &str, relation: Relation, value: &str) -> Result<
         }
         None => {
             let message = format!("the values of `{}` are names, which have no order", axis.name());
-            Err(Mistake::new(message).help("compare them by `=` or `!=`"))
+            Err(Mistake::new(message).help("compare them with `=` or `!=`"))
         }
     }
 }
 
-/// A value of a kind: a text where it has units.
+/// Converts `text` to a string value if `kind` has units, and otherwise to a number if possible.
 fn plain_of(text: &str, kind: Kind) -> toml::Value {
     if kind.units().is_empty() { plain(text) } else { toml::Value::from(text.trim_matches(['"', '\''])) }
 }
 
-/// A number where the text is one.
+/// Converts `text` to a number if possible, and otherwise to a string value.
 fn plain(text: &str) -> toml::Value {
-    let is_number = text.starts_with(|letter: char| letter.is_ascii_digit() || matches!(letter, '-' | '.'));
+    let is_number =
+        text.starts_with(|character: char| character.is_ascii_digit() || matches!(character, '-' | '.'));
     match text.parse::<f64>().ok().filter(|number| is_number && number.is_finite()) {
         Some(number) => toml::Value::from(number),
         None => toml::Value::from(text),
     }
 }
 
-fn unknown(subject: &str, axes: &[Axis]) -> Mistake {
+fn unknown_key_error(subject: &str, axes: &[Axis]) -> Mistake {
     let known = axes.iter().flat_map(|axis| axis.keys.all()).map(String::as_str);
     let known: Vec<&str> = known.chain(std::iter::once("agents")).collect();
     Mistake::new(format!("no axis sweeps `{subject}`")).help(did_you_mean(subject, &known))

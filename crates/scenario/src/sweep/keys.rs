@@ -1,6 +1,6 @@
-//! Swept keys: which values of a scenario an axis sets: one, or several that are the same at any time.
+//! The `key` of a sweep axis: one key, or several that are set to the same value.
 //!
-//! `key = "agent.send"` or `key = ["agent.send", "agent.handle"]`.
+//! For example, `key = "agent.send"` or `key = ["agent.send", "agent.handle"]`.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -9,17 +9,17 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// The keys that an axis sets, each named as `--set` names it, as they are written.
+/// The keys that an axis sets, in the form that `--set` accepts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SweptKeys {
-    /// One, as a text.
+    /// One key, written as a string.
     One(String),
-    /// Several that take the same value, as a list.
+    /// A list of keys that are set to the same value.
     Several(Vec<String>),
 }
 
 impl SweptKeys {
-    /// The keys in their order.
+    /// Returns the keys in file order.
     pub fn all(&self) -> &[String] {
         match self {
             SweptKeys::One(key) => std::slice::from_ref(key),
@@ -27,7 +27,7 @@ impl SweptKeys {
         }
     }
 
-    /// The paths at which the keys of the axis at `axis` stand in the scenario.
+    /// Returns the path of each key in the scenario. `axis` is the path of the axis.
     pub(crate) fn paths(&self, axis: &str) -> Vec<String> {
         match self {
             SweptKeys::One(_) => vec![format!("{axis}.key")],
@@ -36,7 +36,7 @@ impl SweptKeys {
     }
 }
 
-/// As an equation, so that `= value` can be written behind it.
+/// Joins the keys with ` = `, so that `= value` can follow.
 impl fmt::Display for SweptKeys {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.all().join(" = "))
@@ -107,15 +107,15 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_written_as_they_were_read() {
+    fn keys_round_trip_through_toml() {
         for text in ["key = \"a.b\"\n", "key = [\"a.b\", \"c\"]\n", "key = [\"a.b\"]\n"] {
-            let sweep: Sweep = toml::from_str(text).expect("it is a sweep");
+            let sweep: Sweep = toml::from_str(text).expect("the keys are valid");
             assert_eq!(toml::to_string(&sweep).as_deref(), Ok(text));
         }
     }
 
     #[test]
-    fn several_keys_read_like_an_equation() {
+    fn several_keys_are_joined_with_equals_signs() {
         let keys = SweptKeys::Several(vec!["agent.send".to_owned(), "agent.handle".to_owned()]);
         assert_eq!(format!("{keys} = 5 ms"), "agent.send = agent.handle = 5 ms");
     }

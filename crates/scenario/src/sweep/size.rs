@@ -1,24 +1,25 @@
-//! Size: counts the runs of a sweep without validating its combinations.
+//! Counts the runs of a sweep without validating its combinations.
 
 use super::load::document;
 use crate::document::Sources;
 use crate::file::ScenarioFile;
 use crate::file::sweep::SweepFile;
 
-/// The numbers whose product is the number of runs of a sweep.
+/// The factors of a sweep's run count: cells per topology, topologies and replicates.
 pub struct SweepSize {
-    /// Pairs of a combination and a size that `skip` and `only` leave.
+    /// The number of pairs of a combination and an agent count that pass `skip` and `only`.
     cells_per_topology: u64,
     topologies: Vec<String>,
     replicate_count: u32,
 }
 
 impl SweepSize {
-    /// `None` if the scenario has no sweep, or has mistakes that show without its combinations.
+    /// Returns `None` if the scenario has no sweep, or has errors that are found before its combinations are resolved.
     pub fn of(sources: &Sources) -> Option<SweepSize> {
         let draft = document(sources.clone()).decode::<ScenarioFile>();
         draft.look(|file, findings| {
-            let axes = SweepFile::sound(file.sweep.as_ref(), findings).filter(|_| findings.is_empty())?;
+            let axes =
+                SweepFile::valid_axes(file.sweep.as_ref(), findings).filter(|_| findings.is_empty())?;
             let kept_sizes = |combination| {
                 let indices = axes.indices(combination);
                 file.agents.iter().filter(|size| axes.keeps(&indices, size.get())).count() as u64
@@ -32,7 +33,7 @@ impl SweepSize {
         })?
     }
 
-    /// The number of runs of the topologies in `names`, or of all if it is empty.
+    /// Returns the number of runs of the topologies in `names`, or of all topologies if `names` is empty.
     pub fn run_count(&self, names: &[String]) -> u64 {
         let chosen = self.topologies.iter().filter(|name| names.is_empty() || names.contains(name));
         self.cells_per_topology

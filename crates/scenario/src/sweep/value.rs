@@ -1,4 +1,4 @@
-//! Swept value: what a key of a sweep is in turn, of any type that the key takes.
+//! A value on a sweep axis, and its conversion to a number.
 
 use std::borrow::Cow;
 use std::str::FromStr;
@@ -8,10 +8,10 @@ use ceiling_core::quantities::{Bandwidth, Bytes, Kind, Quantity, Rate, Share};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-/// What a text may be a quantity of.
+/// The kinds of quantity that a string value is tried as, in order.
 const KINDS: [Kind; 5] = [Kind::Share, Kind::Duration, Kind::Size, Kind::Rate, Kind::Bandwidth];
 
-/// A value of any type that the key takes.
+/// A value on a sweep axis. It can have any type that the swept key accepts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct SweptValue(toml::Value);
@@ -26,7 +26,7 @@ impl JsonSchema for SweptValue {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({ "description": "A value of any type that the key takes." })
+        json_schema!({ "description": "A value of any type that the swept key accepts." })
     }
 }
 
@@ -35,12 +35,12 @@ impl SweptValue {
         SweptValue(value.into())
     }
 
-    /// As a scenario holds it.
+    /// Returns the underlying TOML value.
     pub(crate) fn written(&self) -> &toml::Value {
         &self.0
     }
 
-    /// As it is written, a text without its quotes.
+    /// Returns the value as text, without the quotes of a string.
     pub fn text(&self) -> String {
         match &self.0 {
             toml::Value::String(text) => text.clone(),
@@ -48,12 +48,12 @@ impl SweptValue {
         }
     }
 
-    /// As a scenario file has it, a text in its quotes.
+    /// Returns the value in TOML syntax, with the quotes of a string.
     pub fn toml(&self) -> String {
         self.0.to_string()
     }
 
-    /// The number, if it is a bare one.
+    /// Returns the value if it is a number without a unit.
     pub fn number(&self) -> Option<f64> {
         match self.0 {
             toml::Value::Integer(number) => Some(number as f64),
@@ -62,7 +62,8 @@ impl SweptValue {
         }
     }
 
-    /// The numbers in some values, if all are of one kind: bare, or quantities in the unit that is their base.
+    /// Converts `values` to numbers in base units. Returns `None` unless all are bare numbers or all are quantities of
+    /// one kind.
     pub(crate) fn numbers(values: &[SweptValue]) -> Option<(Vec<f64>, Kind)> {
         if let Some(numbers) = values.iter().map(SweptValue::number).collect() {
             return Some((numbers, Kind::Number));
@@ -73,8 +74,8 @@ impl SweptValue {
         })
     }
 
-    /// The number in a text of a kind, in seconds, bytes, per second, bytes per second, or as a share of one; the
-    /// bare number where the kind has no units.
+    /// Converts the value to the base unit of `kind`: seconds, bytes, 1/s, bytes/s or a fraction. A bare number is
+    /// accepted only if `kind` has no units.
     pub(crate) fn number_of(&self, kind: Kind) -> Option<f64> {
         let toml::Value::String(text) = &self.0 else {
             return self.number().filter(|_| kind.units().is_empty());

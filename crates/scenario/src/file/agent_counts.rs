@@ -1,6 +1,6 @@
-//! Stated sizes: of which sizes of the swarm a statement speaks: one, several, or a range.
+//! The `agents` key of an expectation or claim.
 //!
-//! `agents = 200`, `agents = [10, 100]`, `agents = { from = 10, to = 1000 }`.
+//! It is one count (`agents = 200`), a list (`agents = [10, 100]`) or a range (`agents = { from = 10, to = 1000 }`).
 
 use std::borrow::Cow;
 use std::fmt;
@@ -11,25 +11,25 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, IntoDeserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// Sizes of the swarm, as they are written.
+/// The agent counts that an expectation or claim applies to, as written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StatedSizes {
-    /// A single one.
+    /// One agent count.
     One(NonZeroU32),
-    /// Each of a list.
+    /// A list of agent counts.
     Several(Vec<NonZeroU32>),
-    /// All that are run between two ends.
+    /// All simulated agent counts in a range.
     Range(SizeRange),
 }
 
-/// The ends of a range of sizes, both included.
+/// A range of agent counts that includes both ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SizeRange {
-    /// The smallest. Left out: the smallest that is run.
+    /// The lower end. Default: the smallest simulated count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<NonZeroU32>,
-    /// The largest. Left out: the largest that is run.
+    /// The upper end. Default: the largest simulated count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<NonZeroU32>,
 }
@@ -56,7 +56,8 @@ impl<'de> Visitor<'de> for StatedSizesVisitor {
     type Value = StatedSizes;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("a size such as 200, a list such as [10, 100], or { from = 10, to = 1000 }")
+        formatter
+            .write_str("an agent count such as 200, a list such as [10, 100], or { from = 10, to = 1000 }")
     }
 
     fn visit_i64<E: Error>(self, number: i64) -> Result<StatedSizes, E> {
@@ -106,16 +107,16 @@ mod tests {
     }
 
     #[test]
-    fn sizes_are_written_as_they_were_read() {
+    fn agent_counts_round_trip_through_toml() {
         for text in ["agents = 200\n", "agents = [10, 100]\n", "[agents]\nfrom = 10\n", "[agents]\nto = 20\n"]
         {
-            let statement: Statement = toml::from_str(text).expect("these are sizes");
+            let statement: Statement = toml::from_str(text).expect("the agent counts are valid");
             assert_eq!(toml::to_string(&statement).as_deref(), Ok(text));
         }
     }
 
     #[test]
-    fn no_agents_are_no_size() {
+    fn zero_agents_and_unknown_range_keys_are_rejected() {
         assert!(toml::from_str::<Statement>("agents = 0").is_err());
         assert!(toml::from_str::<Statement>("agents = { from = 1, until = 2 }").is_err());
     }

@@ -1,4 +1,4 @@
-//! Stated parts: what a statement names of a scenario: a value of its sweep, a kind of its work.
+//! Resolves the `of` and `at` keys of an expectation or claim: a kind of work or phase, and sweep values.
 
 use crate::document::{Findings, Mistake, suggest};
 use crate::file::ScenarioFile;
@@ -6,7 +6,8 @@ use crate::file::statement::StatementFile;
 use crate::sweep::axes::Axis;
 use crate::sweep::value::SweptValue;
 
-/// The kind of work or phase that a statement is about, by its place; `None` if there is no such.
+/// Resolves `of` to an index into the kinds, followed by the phases. Returns `Some(None)` if `of` is not set, and
+/// `None` if the name is unknown.
 pub(super) fn stated_group(
     file: &ScenarioFile,
     stated: &StatementFile,
@@ -17,22 +18,22 @@ pub(super) fn stated_group(
     let workload = &file.workload;
     let kinds = workload.kind.iter().map(|kind| kind.name.clone());
     let phases = workload.phase.iter().enumerate();
-    let phases = phases.map(|(place, phase)| phase.name.clone().unwrap_or(format!("phase {}", place + 1)));
+    let phases = phases.map(|(index, phase)| phase.name.clone().unwrap_or(format!("phase {}", index + 1)));
     let names: Vec<String> = kinds.chain(phases).collect();
-    let place = names.iter().position(|name| name == asked);
-    if place.is_none() {
+    let index = names.iter().position(|name| name == asked);
+    if index.is_none() {
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let mistake = Mistake::new(format!("there is no kind of work and no phase `{asked}`"));
+        let error = Mistake::new(format!("there is no kind of work or phase named `{asked}`"));
         let help = match names.is_empty() {
-            true => "leave it out: all work is of one kind".to_owned(),
+            true => "remove `of`: the workload has no kinds or phases".to_owned(),
             false => suggest::remedy(asked, &names),
         };
-        findings.report(mistake.at(format!("{path}.of")).help(help));
+        findings.report(error.at(format!("{path}.of")).help(help));
     }
-    place.map(Some)
+    index.map(Some)
 }
 
-/// What is wrong with a value of the sweep that a statement names.
+/// Returns an error if the sweep does not include `value` for `key`.
 pub(super) fn not_swept(
     axes: &[Axis],
     key: &str,
@@ -40,7 +41,10 @@ pub(super) fn not_swept(
     findings: &Findings,
 ) -> Option<Mistake> {
     if axes.is_empty() {
-        return Some(Mistake::new("nothing is swept").help("leave `at` out, or add a [[sweep.axis]]"));
+        return Some(
+            Mistake::new("`at` has no effect: the scenario has no sweep")
+                .help("remove `at`, or add a [[sweep.axis]]"),
+        );
     }
     let Some(axis) = axes.iter().find(|axis| axis.keys.all().iter().any(|swept| swept == key)) else {
         let keys: Vec<&str> = axes.iter().flat_map(|axis| axis.keys.all()).map(String::as_str).collect();
@@ -51,6 +55,6 @@ pub(super) fn not_swept(
         return None;
     }
     let values: Vec<&str> = values.iter().map(String::as_str).collect();
-    let mistake = Mistake::new(format!("`{key}` is never {}", value.text()));
-    Some(mistake.help(suggest::remedy(&value.text(), &values)))
+    let error = Mistake::new(format!("the sweep of `{key}` does not include the value {}", value.text()));
+    Some(error.help(suggest::remedy(&value.text(), &values)))
 }

@@ -1,4 +1,4 @@
-//! Elections file: who tells wrong outcomes, and between what agents choose, as a scenario writes it.
+//! The `[knowledge]` settings for conflicting outcomes, misleading agents, similarity functions and networks.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive, Share};
@@ -9,19 +9,19 @@ use serde::{Deserialize, Serialize};
 use super::knowledge::{VerifyFile, share};
 use super::positive;
 
-/// Whom agents believe where outcomes contradict each other.
+/// How an agent chooses between conflicting outcomes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "Aggregate")]
 pub enum AggregateFile {
-    /// The outcome whose author is the surest, as in "The Coordination Ceiling in Agentic AI".
+    /// Use the outcome with the highest stated confidence, as in "The Coordination Ceiling in Agentic AI".
     #[default]
     Confidence,
-    /// What most of them say.
+    /// Use the answer that most outcomes give.
     Majority,
-    /// The one in the middle.
+    /// Use the median answer, or the majority if the answers are not numbers.
     Median,
-    /// The outcome whose author has the best record; with it agents tell what became of reuses.
+    /// Use the outcome whose author has the best track record. This turns on `feedback`.
     Reputation,
 }
 
@@ -31,20 +31,23 @@ impl AggregateFile {
     }
 }
 
-/// Agents that tell wrong outcomes.
+/// Agents that publish wrong outcomes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Misleading")]
 pub struct MisleadingFile {
-    /// Share of the agents. Who misleads at one share does at each larger one.
+    /// The fraction of agents that mislead. A larger fraction includes all the agents of a smaller one. Default: 0.
     pub share: Share,
-    /// Share of their outcomes that is wrong.
+    /// The fraction of their outcomes that are wrong. Default: 1.
     pub wrong: Share,
-    /// Whether they know better: then their own decisions are as good as anybody's. Otherwise they believe what they tell.
+    /// If true, these agents lie: their own answers are as accurate as those of other agents. If false, they believe
+    /// the wrong outcomes that they publish. Default: false.
     pub on_purpose: bool,
-    /// Whether all of them give the same wrong answer to a problem. Otherwise no two do.
+    /// If true, all misleading agents give the same wrong answer to a problem. If false, each gives a different one.
+    /// Default: false.
     pub agree: bool,
-    /// Confidence that they put into it. Assumed: more than an honest agent mostly has.
+    /// The distribution of the confidence that they state, from 0 to 1. Default: 0.95 (assumed; higher than that of
+    /// most honest outcomes).
     pub confidence: Distribution<Number>,
 }
 
@@ -55,20 +58,21 @@ impl Default for MisleadingFile {
             wrong: Share::ONE,
             on_purpose: false,
             agree: false,
-            confidence: Distribution::Constant(Number::new(0.95).expect("defaults are written down valid")),
+            confidence: Distribution::Constant(Number::new(0.95).expect("the default is valid")),
         }
     }
 }
 
-/// Definitions of similarity between which agents choose.
+/// Competing similarity functions. Each agent prefers the one that has worked best for it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Similarity")]
 pub struct SimilarityFile {
-    /// Probability that an agent takes any of them, not the one that has served it best. Assumed.
+    /// The probability that an agent picks a similarity function at random instead of its best one. Default: 0.1
+    /// (assumed).
     #[serde(default = "SimilarityFile::default_explore")]
     pub explore: Share,
-    /// Two or more. Metrics tell how the first one does.
+    /// The similarity functions, at least two. Metrics report on the first one.
     pub definition: Vec<DefinitionFile>,
 }
 
@@ -78,15 +82,16 @@ impl SimilarityFile {
     }
 }
 
-/// A definition of similarity: a signature function with faults of its own.
+/// A similarity function and its error rates.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Definition")]
 pub struct DefinitionFile {
-    /// Probability, at most one half, that a bit of a problem's signature is another for each agent: what is alike is
-    /// found less often.
+    /// The probability, at most 0.5, that an agent flips a bit of a problem's signature. With more noise, agents find
+    /// similar problems less often. Default: 0.
     pub noise: Share,
-    /// Share of what it takes for alike that is alike: by so much a reuse works less often.
+    /// The fraction of matches that are really similar. It multiplies the probability that a reuse succeeds. Default:
+    /// 1.
     pub works: Share,
 }
 
@@ -96,21 +101,23 @@ impl Default for DefinitionFile {
     }
 }
 
-/// Networks within which agents learn from each other, and between which they choose.
+/// Competing networks of agents. An agent learns only from its own network, and can move to another one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Networks")]
 pub struct NetworksFile {
-    /// From one comparison of an agent with a member of another network to the next. Assumed.
+    /// How often an agent compares itself with a member of another network. Default: 1 min (assumed).
     #[serde(default = "NetworksFile::default_interval")]
     pub interval: SimDuration,
-    /// By how much a decision has to be faster there, so that half of those who compare move. Assumed: none.
+    /// The switching cost. If tasks in the other network are faster by this duration, an agent moves with probability
+    /// 50 %. Default: 0 s (assumed).
     #[serde(default)]
     pub cost: SimDuration,
-    /// How much chance there is in a move, as a difference in the time of a decision. Assumed.
+    /// The randomness of the choice to move: the scale of the logit function, as a difference in task duration.
+    /// Default: 1 s (assumed).
     #[serde(default = "NetworksFile::default_noise")]
     pub noise: SimDuration,
-    /// Two or more. Metrics tell how the first one does.
+    /// The networks, at least two. Metrics report on the first one.
     pub network: Vec<NetworkFile>,
 }
 
@@ -124,16 +131,16 @@ impl NetworksFile {
     }
 }
 
-/// The rules of a network. What is left out is as for all.
+/// The rules of one network.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Network")]
 pub struct NetworkFile {
-    /// Share of the agents that begin in it, in proportion to the shares of all.
+    /// The weight of this network. Agents start in the networks in proportion to their weights. Default: 1.
     pub share: Positive,
-    /// Time that its rules add to each decision.
+    /// The time that this network adds to each task of its members. Default: 0 s.
     pub toll: SimDuration,
-    /// What its members do about wrong outcomes that seem to work.
+    /// How members verify reused outcomes. Default: `knowledge.verify`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verify: Option<VerifyFile>,
 }

@@ -1,4 +1,4 @@
-//! Level: a value of a metric as it is written, in the metric's unit: `"30 s"`, `"80 %"`, `120`.
+//! Parses a threshold for a metric in that metric's unit, such as `"30 s"`, `"80 %"` or `120`.
 
 use std::borrow::Cow;
 
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::document::{Mistake, suggest};
 
-/// A level of a metric: a quantity in its unit.
+/// A threshold for a metric, in the unit of that metric.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct LevelFile(toml::Value);
@@ -31,7 +31,7 @@ impl JsonSchema for LevelFile {
 }
 
 impl LevelFile {
-    /// A level within a longer text: a bare number, or a quantity with its unit.
+    /// Creates a threshold from a bare number, or from a quantity with a unit.
     pub fn from_text(text: &str) -> LevelFile {
         LevelFile(match text.parse() {
             Ok(number) => toml::Value::Float(number),
@@ -39,7 +39,7 @@ impl LevelFile {
         })
     }
 
-    /// As it is written, a text without its quotes.
+    /// Returns the threshold as written, without quotes.
     pub fn text(&self) -> String {
         match &self.0 {
             toml::Value::String(text) => text.clone(),
@@ -47,10 +47,10 @@ impl LevelFile {
         }
     }
 
-    /// The level in the unit of the metric.
+    /// Returns the threshold as a number in the unit of `metric`.
     ///
     /// # Errors
-    /// If it is no quantity of that unit.
+    /// Fails if the threshold is not a quantity with that unit.
     #[doc(hidden)]
     pub fn value_for(&self, metric: MetricKey) -> Result<f64, QuantityError> {
         match (metric.unit(), &self.0) {
@@ -62,8 +62,8 @@ impl LevelFile {
         }
     }
 
-    /// A share, or a proportion that can be above one. `80` for `80 %` would always hold, or never: a bare number above
-    /// `bare_max` is refused.
+    /// Parses a ratio, which may exceed 1. A bare number above `bare_max` is rejected: `80` written for `80 %` would
+    /// make a limit always or never hold.
     fn ratio(&self, bare_max: f64) -> Result<f64, QuantityError> {
         if bare_max == 1.0 {
             return self.read(Share::get);
@@ -80,21 +80,21 @@ impl LevelFile {
         }
     }
 
-    /// The level in the unit of the metric, or a bare number or percent where there is none. Unlike a level of a
-    /// metric it may be negative: what it limits is a slope or a difference.
+    /// Parses a threshold that may be negative, as for a slope or a difference. Without a metric in `unit`, the
+    /// threshold is a bare number or a percentage.
     pub(crate) fn signed(&self, unit: Option<MetricKey>) -> Result<f64, QuantityError> {
-        let (sign, size) = self.sign_and_size();
-        let size = match (unit, &size.0) {
-            (Some(metric), _) => size.value_for(metric)?,
-            (None, toml::Value::String(text)) => proportion(text).or_else(|_| size.read(Number::get))?,
-            (None, _) => size.read(Number::get)?,
+        let (sign, magnitude) = self.sign_and_magnitude();
+        let magnitude = match (unit, &magnitude.0) {
+            (Some(metric), _) => magnitude.value_for(metric)?,
+            (None, toml::Value::String(text)) => proportion(text).or_else(|_| magnitude.read(Number::get))?,
+            (None, _) => magnitude.read(Number::get)?,
         };
-        Ok(sign * size)
+        Ok(sign * magnitude)
     }
 
-    /// What is left when a minus is taken away, and −1 for the minus.
-    fn sign_and_size(&self) -> (f64, LevelFile) {
-        let size = match &self.0 {
+    /// Splits the threshold into its sign (1 or −1) and its magnitude.
+    fn sign_and_magnitude(&self) -> (f64, LevelFile) {
+        let magnitude = match &self.0 {
             toml::Value::String(text) => {
                 text.trim_start().strip_prefix('-').map(|rest| toml::Value::String(rest.to_owned()))
             }
@@ -102,8 +102,8 @@ impl LevelFile {
             toml::Value::Float(number) if *number < 0.0 => Some(toml::Value::Float(-number)),
             _ => None,
         };
-        match size {
-            Some(size) => (-1.0, LevelFile(size)),
+        match magnitude {
+            Some(magnitude) => (-1.0, LevelFile(magnitude)),
             None => (1.0, self.clone()),
         }
     }
@@ -113,17 +113,17 @@ impl LevelFile {
             toml::Value::String(text) => Q::from_text(text),
             toml::Value::Integer(number) => Q::from_bare(*number as f64),
             toml::Value::Float(number) => Q::from_bare(*number),
-            other => Err(QuantityError::WrongType { found: found(other), kind: Q::KIND }),
+            other => Err(QuantityError::WrongType { found: type_name(other), kind: Q::KIND }),
         };
         quantity.map(number)
     }
 }
 
-/// The largest level of a ratio that nobody can have meant as percent.
+/// Returns the largest bare number that is accepted for a ratio. A larger one was probably meant as a percentage.
 fn bare_max(metric: MetricKey) -> f64 {
     match metric {
         MetricKey::LoadImbalance => f64::INFINITY,
-        // More may be asked of them than there is, though never ten times as much for long.
+        // Demand can exceed capacity, but a sustained tenfold overload is implausible.
         MetricKey::BusiestResource
         | MetricKey::ProviderTokens
         | MetricKey::ProviderRequests
@@ -132,7 +132,7 @@ fn bare_max(metric: MetricKey) -> f64 {
     }
 }
 
-fn found(value: &toml::Value) -> &'static str {
+fn type_name(value: &toml::Value) -> &'static str {
     match value {
         toml::Value::Boolean(_) => "true or false",
         toml::Value::Array(_) => "a list",
@@ -141,21 +141,22 @@ fn found(value: &toml::Value) -> &'static str {
     }
 }
 
-/// What to say of a metric that there is not.
+/// Returns the error for an unknown metric, with a suggestion if a name is close.
 pub(crate) fn unknown_metric(text: &str) -> Mistake {
     let words = MetricKey::ALL.iter().flat_map(|metric| {
         let (words, qualifier) = metric.words();
-        let whole = qualifier.map(|qualifier| format!("{qualifier} {words}"));
-        std::iter::once(words).chain(whole)
+        let qualified = qualifier.map(|qualifier| format!("{qualifier} {words}"));
+        std::iter::once(words).chain(qualified)
     });
-    // Spaces count as underscores where names are compared.
+    // `suggest::nearest` treats spaces in its input as underscores.
     let words: Vec<String> = words.map(|words| words.replace(' ', "_")).collect();
-    let named = suggest::nearest(text, MetricKey::ALL.iter().map(|metric| metric.name())).map(str::to_owned);
-    let spelled =
+    let nearest_column =
+        suggest::nearest(text, MetricKey::ALL.iter().map(|metric| metric.name())).map(str::to_owned);
+    let nearest_label =
         || suggest::nearest(text, words.iter().map(String::as_str)).map(|words| words.replace('_', " "));
-    let help = match named.or_else(spelled) {
+    let help = match nearest_column.or_else(nearest_label) {
         Some(name) => format!("did you mean `{name}`?"),
-        None => "`ceiling list metrics` tells all of them".to_owned(),
+        None => "run `ceiling list metrics` to see all metrics".to_owned(),
     };
     Mistake::new(format!("unknown metric `{text}`")).help(help)
 }

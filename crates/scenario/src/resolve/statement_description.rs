@@ -1,13 +1,15 @@
-//! Statement words: what a statement says, where it does not say it itself.
+//! Generates the description of an expectation or claim that has no `says`.
+//!
+//! The text is stored in `verdicts.csv` and matched when results are reopened, so it must not change.
 
 use ceiling_core::metrics::MetricKey;
 
 use crate::file::TopologyFile;
-use crate::file::stated_sizes::{SizeRange, StatedSizes};
+use crate::file::agent_counts::{SizeRange, StatedSizes};
 use crate::file::statement::StatementFile;
 use crate::statement::{Measure, Statement, Subject};
 
-/// The statement in one line: `p99 coordination latency of hub at 200 agents is at most 30 s`.
+/// Returns a one-line description, such as `p99 coordination latency of hub at 200 agents is at most 30 s`.
 pub(crate) fn says(statement: &Statement, stated: &StatementFile, topologies: &[TopologyFile]) -> String {
     let metric = match statement.measure {
         Measure::Figure(metric) => words(metric),
@@ -32,7 +34,7 @@ pub(crate) fn says(statement: &Statement, stated: &StatementFile, topologies: &[
     format!("{metric} {subject}{of}{sizes}{at} is {}", bounds(stated))
 }
 
-/// A metric with what of its distribution it is.
+/// Returns the metric's label, preceded by its statistic.
 fn words(metric: MetricKey) -> String {
     match metric.words() {
         (words, Some(qualifier)) => format!("{qualifier} {words}"),

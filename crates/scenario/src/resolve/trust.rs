@@ -1,4 +1,4 @@
-//! Resolve elections: who misleads others, and between what agents choose, from as written to laws.
+//! Validates the settings for conflicting outcomes, misleading agents, similarity functions and networks.
 
 use ceiling_core::random::Samplers;
 use ceiling_model::learning::LearningChoice;
@@ -7,10 +7,10 @@ use ceiling_outcome::Aggregation;
 
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
-use crate::file::elections::{AggregateFile, NetworksFile, SimilarityFile};
 use crate::file::knowledge::{KnowledgeFile, VerifyFile};
+use crate::file::trust::{AggregateFile, NetworksFile, SimilarityFile};
 
-/// The most definitions of similarity, and the most networks.
+/// The maximum number of similarity functions, and of networks.
 const CHOICES_MAX: usize = 64;
 
 pub(crate) fn aggregation(file: AggregateFile) -> Aggregation {
@@ -39,14 +39,16 @@ pub(crate) fn misleading(file: &KnowledgeFile, samplers: &mut Samplers<'_>) -> O
 
 pub(crate) fn similarity(file: &SimilarityFile) -> SimilarityLaw {
     let definitions = file.definition.iter();
-    let definitions =
-        definitions.map(|one| Definition { noise_ratio: one.noise.get(), works_ratio: one.works.get() });
+    let definitions = definitions.map(|definition| Definition {
+        noise_ratio: definition.noise.get(),
+        works_ratio: definition.works.get(),
+    });
     SimilarityLaw { definitions: definitions.collect(), exploration_ratio: file.explore.get() }
 }
 
-/// Rules that a network does not write are those of all.
+/// Builds the networks. A network without `verify` inherits `knowledge.verify`.
 pub(crate) fn networks(file: &NetworksFile, common: &KnowledgeFile) -> NetworksLaw {
-    let network = |network: &crate::file::elections::NetworkFile| NetworkLaw {
+    let network = |network: &crate::file::trust::NetworkFile| NetworkLaw {
         share: network.share.get(),
         toll: network.toll,
         verification: network.verify.or(common.verify).map(verification),
@@ -59,22 +61,22 @@ pub(crate) fn networks(file: &NetworksFile, common: &KnowledgeFile) -> NetworksL
     }
 }
 
-/// Whether agents tell what became of reuses: who goes by reputations cannot do without.
+/// Returns `true` if agents publish whether a reuse succeeded. Aggregation by reputation needs that feedback.
 pub(super) fn has_feedback(file: &KnowledgeFile) -> bool {
     file.feedback || file.aggregate == AggregateFile::Reputation
 }
 
-/// What no key can know alone.
-pub(super) fn check_elections(file: &ScenarioFile, has_problems: bool, findings: &mut Findings) {
+/// Checks the rules between these settings and the rest of the scenario.
+pub(super) fn check_trust(file: &ScenarioFile, has_problems: bool, findings: &mut Findings) {
     let knowledge = &file.knowledge;
     let tables = [
         ("misleading", knowledge.misleading.is_some()),
         ("similarity", knowledge.similarity.is_some()),
         ("networks", knowledge.networks.is_some()),
     ];
-    for (table, _) in tables.into_iter().filter(|(_, is_there)| *is_there && !has_problems) {
-        let mistake = Mistake::new(format!("`{table}` is about outcomes, and tasks have no problems"));
-        findings.report(mistake.at(format!("knowledge.{table}")).help("add `[workload.problems]`"));
+    for (table, _) in tables.into_iter().filter(|(_, is_set)| *is_set && !has_problems) {
+        let error = Mistake::new(format!("`{table}` has no effect: the workload defines no problems"));
+        findings.report(error.at(format!("knowledge.{table}")).help("add `[workload.problems]`"));
     }
     check_quorum(file, findings);
     if let Some(similarity) = &knowledge.similarity {
@@ -82,24 +84,29 @@ pub(super) fn check_elections(file: &ScenarioFile, has_problems: bool, findings:
         for (index, definition) in similarity.definition.iter().enumerate() {
             if definition.noise.get() > 0.5 {
                 let path = format!("knowledge.similarity.definition[{index}].noise");
-                let mistake = Mistake::new("what is alike would look less alike than what is not").at(path);
-                findings.report(mistake.help("write a probability of at most 50 %"));
+                let error = Mistake::new(
+                    "`noise` is above 50 %, so similar problems would look less alike than unrelated ones",
+                )
+                .at(path);
+                findings.report(error.help("use a probability of at most 50 %"));
             }
         }
     }
     if let Some(networks) = &knowledge.networks {
         if let Some(index) = file.workload.kind.iter().position(|kind| kind.preempts) {
-            let mistake =
-                Mistake::new("how long a decision takes that is interrupted says nothing of a network");
-            let mistake = mistake.at(format!("workload.kind[{index}].preempts"));
+            let error = Mistake::new("`preempts` cannot be combined with `knowledge.networks`");
+            let error = error.at(format!("workload.kind[{index}].preempts"));
             findings.report(
-                mistake.also("knowledge.networks", "agents compare it").help("leave out one of the two"),
+                error
+                    .also("knowledge.networks", "agents compare task durations, which preemption distorts")
+                    .help("remove one of them"),
             );
         }
         check_count(networks.network.len(), "networks.network", findings);
         if networks.interval.is_zero() {
-            let mistake = Mistake::new("agents would compare without end").at("knowledge.networks.interval");
-            findings.report(mistake.help("write a duration above zero, such as \"1 min\""));
+            let error = Mistake::new("`interval` must be above zero, or simulated time would never advance")
+                .at("knowledge.networks.interval");
+            findings.report(error.help("use a duration such as \"1 min\""));
         }
     }
 }
@@ -107,21 +114,20 @@ pub(super) fn check_elections(file: &ScenarioFile, has_problems: bool, findings:
 fn check_count(count: usize, key: &str, findings: &mut Findings) {
     if !(2..=CHOICES_MAX).contains(&count) {
         let message = match count {
-            0 | 1 => format!("there is no choice between {count} of them"),
-            _ => format!("{count} are more than agents can choose between"),
+            0 | 1 => format!("`{key}` needs at least 2 entries, but has {count}"),
+            _ => format!("`{key}` has too many entries ({count})"),
         };
-        let mistake = Mistake::new(message);
-        let help = format!("write 2 to {CHOICES_MAX}, or leave the table out");
-        findings.report(mistake.at(format!("knowledge.{key}")).help(help));
+        let error = Mistake::new(message);
+        let help = format!("list 2 to {CHOICES_MAX} entries, or remove the table");
+        findings.report(error.at(format!("knowledge.{key}")).help(help));
     }
 }
 
 fn check_quorum(file: &ScenarioFile, findings: &mut Findings) {
     let (quorum, top_k) = (file.knowledge.quorum, file.knowledge.top_k);
     if quorum > top_k {
-        let mistake =
-            Mistake::new(format!("an agent that takes {top_k} outcomes into account never has {quorum}"));
-        findings.report(mistake.at("knowledge.quorum").help(format!("write `top_k = {quorum}` or more")));
+        let error = Mistake::new(format!("a quorum of {quorum} can never be reached with `top_k = {top_k}`"));
+        findings.report(error.at("knowledge.quorum").help(format!("set `top_k = {quorum}` or more")));
     }
     let memory = file.knowledge.memory;
     for (index, topology) in file.topology.iter().enumerate() {
@@ -130,20 +136,22 @@ fn check_quorum(file: &ScenarioFile, findings: &mut Findings) {
             LearningChoice::None(_) | LearningChoice::Broadcast(_) | LearningChoice::Gossip(_)
         );
         if relies_on_memory && quorum.get() > 1 && memory < quorum.get() {
-            let message = format!("a memory of {memory} outcomes never has {quorum}");
-            let mistake = Mistake::new(message).at("knowledge.quorum");
-            let mistake =
-                mistake.also(format!("topology[{index}].learning"), "agents know what they remember");
-            findings.report(mistake.help(format!("write `memory = {quorum}` or more")));
+            let message = format!("a quorum of {quorum} can never be reached with `memory = {memory}`");
+            let error = Mistake::new(message).at("knowledge.quorum");
+            let error =
+                error.also(format!("topology[{index}].learning"), "agents use only their local memory here");
+            findings.report(error.help(format!("set `memory = {quorum}` or more")));
             break;
         }
         let is_cache = matches!(&topology.learning, LearningChoice::SharedStore(store) if store.is_cache());
         if is_cache && quorum.get() > 1 {
-            let mistake = Mistake::new("a cache keeps one outcome of a problem, and agents need several");
-            let mistake = mistake.at(format!("topology[{index}].learning.shared_store"));
-            let mistake = mistake.also("knowledge.quorum", "so many");
-            let help = "write `kind = \"vector_index\"`, or `profile = \"pgvector\"` in place of `redis`";
-            findings.report(mistake.help(help));
+            let error = Mistake::new(
+                "a cache stores one outcome per problem, so a quorum above 1 can never be reached",
+            );
+            let error = error.at(format!("topology[{index}].learning.shared_store"));
+            let error = error.also("knowledge.quorum", "the quorum");
+            let help = "set `kind = \"vector_index\"`, or use `profile = \"pgvector\"` instead of `redis`";
+            findings.report(error.help(help));
         }
     }
 }
