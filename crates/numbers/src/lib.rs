@@ -2,7 +2,8 @@
 //!
 //! This crate is internal to the workspace and may change in any release.
 
-/// Steps for [`fixed`] that give three significant digits from 1 upwards, also when rounding carries: 9.996 is `10.0`.
+/// Thresholds for [`fixed`] that give three significant digits for values of 1 or more, even if rounding carries: 9.996
+/// becomes `10.0`.
 pub const THREE_DIGITS: [f64; 2] = [99.95, 9.995];
 
 /// Rounds to `digits` significant digits.
@@ -10,12 +11,12 @@ pub fn rounded(value: f64, digits: usize) -> f64 {
     format!("{value:.*e}", digits.saturating_sub(1)).parse().unwrap_or(value)
 }
 
-/// The number of decimals for `value`: one for each step that it is below.
+/// The number of decimals for `value`: one for each threshold in `steps` that is above it.
 pub fn decimals(value: f64, steps: &[f64]) -> usize {
     steps.iter().filter(|step| value < **step).count()
 }
 
-/// Formats with one decimal for each step that the magnitude is below. Trailing zeros are kept.
+/// Formats with one decimal for each threshold in `steps` that is above the absolute value. Keeps trailing zeros.
 pub fn fixed(value: f64, steps: &[f64]) -> String {
     format!("{value:.*}", decimals(value.abs(), steps))
 }
@@ -64,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_format_keeps_its_digits() {
+    fn each_format_has_the_expected_precision() {
         assert_eq!([1_234.5, 0.012_56].map(|value| rounded(value, 3)), [1_230.0, 0.0126]);
         assert_eq!([2.5, -9.996, 250.4].map(|value| fixed(value, &THREE_DIGITS)), ["2.50", "-10.0", "250"]);
         assert_eq!([trimmed(1.5, 3), trimmed(100.0, 3), trimmed(100.0, 0)], ["1.5", "100", "100"]);

@@ -1,6 +1,6 @@
-//! Column: reads the numbers of one column of a CSV file, for an empirical distribution.
+//! Reads the numbers in one column of a CSV file, for an empirical distribution.
 //!
-//! Unlike a trace, a column is kept in memory, since samples are drawn from it at random. Numbers must be finite; the
+//! Unlike a trace, a column is held in memory, because samples are drawn from it at random. Numbers must be finite; the
 //! caller checks anything else, such as the sign.
 
 use std::io::BufRead;
@@ -13,10 +13,10 @@ use super::lines::{LINE_BYTES_MAX, LineError, Lines};
 use super::source::{SourceError, decompressed};
 use super::table::{NumberDoubt, Table, TableDefect, is_same_name};
 
-/// Largest number of rows: a small gzip file may expand to more than the memory holds.
+/// The maximum number of rows. Without it, a small gzip file could expand to exhaust the memory.
 const ROW_COUNT_MAX: usize = 30_000_000;
 
-/// A column that could not be read, and where.
+/// An error in a column, with its location.
 #[derive(Debug, Error)]
 #[error("{name}{}: {defect}", if *.line == 0 { String::new() } else { format!(", line {}", .line) })]
 pub struct ColumnError {
@@ -24,38 +24,38 @@ pub struct ColumnError {
     pub name: String,
     /// The line, counted from 1; 0 if the error concerns the whole file.
     pub line: u64,
-    /// What is wrong there.
+    /// The kind of error.
     pub defect: ColumnDefect,
 }
 
-/// What is wrong with a column.
+/// The kind of a [`ColumnError`].
 #[derive(Debug, Error)]
 pub enum ColumnDefect {
     /// The file could not be read.
     #[error(transparent)]
     Source(SourceError),
-    /// There is not even a header.
+    /// The file has no header and no rows.
     #[error("the file is empty")]
     EmptyFile,
-    /// The header does not name the column.
+    /// The column is not in the header.
     #[error("there is no column `{column}`")]
     MissingColumn {
-        /// The column asked for.
+        /// The requested column.
         column: String,
-        /// The columns that there are.
+        /// The columns in the header.
         found: Vec<String>,
     },
-    /// The header does not name the column, and is not UTF-8.
-    #[error("there is no column `{column}`, but the names of the columns are not UTF-8 text")]
+    /// The column is not in the header, possibly because the header is not UTF-8.
+    #[error("there is no column `{column}`, and the header is not valid UTF-8")]
     ForeignLetters {
-        /// The column asked for.
+        /// The requested column.
         column: String,
     },
     /// The header names the column twice.
     #[error("the column `{0}` appears twice")]
     RepeatedColumn(String),
-    /// A row has another number of fields than the header.
-    #[error("{} where the header has {expected}", fields(*.found))]
+    /// A row and the header have different numbers of fields.
+    #[error("expected {}, found {found}", fields(*.expected))]
     WrongFieldCount {
         /// Fields in this row.
         found: usize,
@@ -68,71 +68,72 @@ pub enum ColumnDefect {
     /// A field that is not a number.
     #[error("`{text}` in column `{column}` is not a number")]
     BrokenField {
-        /// The column asked for.
+        /// The requested column.
         column: String,
         /// The field as written.
         text: String,
     },
-    /// A field that says infinity or NaN.
+    /// A field that is infinity or NaN.
     #[error("`{text}` in column `{column}` is not finite")]
     NotFinite {
-        /// The column asked for.
+        /// The requested column.
         column: String,
         /// The field as written.
         text: String,
     },
-    /// A row of totals: its number is the sum of those above it.
-    #[error("the row is no observation: its number is the sum of all above it")]
+    /// A row of totals, whose value is the sum of the rows above it.
+    #[error("the row looks like a total: its value is the sum of the rows above it")]
     TotalRow,
     /// An ambiguous number, such as `1,234`.
     #[error("`{text}` in column `{column}` {doubt}")]
     DoubtfulNumber {
-        /// The column asked for.
+        /// The requested column.
         column: String,
         /// The field as written.
         text: String,
-        /// Why it is ambiguous.
+        /// The reason why it is ambiguous.
         doubt: NumberDoubt,
     },
     /// A line longer than the limit.
     #[error("the line is longer than {LINE_BYTES_MAX} bytes")]
     LineTooLong,
-    /// More rows than are kept in memory.
+    /// The column has more rows than the limit.
     #[error("the column has more than {row_count_max} rows")]
     TooManyRows {
         /// The limit.
         row_count_max: usize,
     },
-    /// There is no row, or every field of the column is empty.
-    #[error("the column `{0}` holds no number")]
+    /// The file has no rows, or every field of the column is empty.
+    #[error("the column `{0}` contains no numbers")]
     NoNumbers(String),
 }
 
 impl ColumnError {
-    /// How to fix it.
+    /// A hint on how to fix the error.
     pub fn help(&self) -> String {
         match &self.defect {
             ColumnDefect::Source(error) => error.help(),
             ColumnDefect::MissingColumn { column, found } => missing_help(column, found),
             ColumnDefect::ForeignLetters { .. } => "save the file as UTF-8".to_string(),
-            ColumnDefect::RepeatedColumn(_) => "rename one of the two".to_string(),
+            ColumnDefect::RepeatedColumn(_) => "rename one of them".to_string(),
             ColumnDefect::WrongFieldCount { .. } => {
-                "a field that holds a separator or a line break must stand in double quotes".to_string()
+                "put double quotes around a field that contains the separator or a line break".to_string()
             }
             ColumnDefect::OpenQuote => {
-                "a double quote inside a quoted field is written twice; the file may also have been cut"
+                "write a double quote inside a quoted field as `\"\"`, and check whether the file is \
+                     truncated"
                     .to_string()
             }
             ColumnDefect::BrokenField { .. } | ColumnDefect::NotFinite { .. } => {
-                "write a plain number such as 6.08, without unit".to_string()
+                "write a plain number without a unit, such as 6.08".to_string()
             }
             ColumnDefect::DoubtfulNumber { doubt, .. } => doubt.help(),
             ColumnDefect::TotalRow => "remove the row".to_string(),
             ColumnDefect::TooManyRows { .. } => {
-                "take a sample of the rows: a million tell as much".to_string()
+                "use a random sample of the rows: a million are enough".to_string()
             }
             ColumnDefect::EmptyFile | ColumnDefect::NoNumbers(_) | ColumnDefect::LineTooLong => {
-                "a column file is CSV: a header line that names the columns, then one row per line"
+                "use a CSV file with a header line that names the columns, and then one row per line"
                     .to_string()
             }
         }
@@ -168,7 +169,7 @@ pub fn read_cells(
     Ok(cells)
 }
 
-/// Every cell below the heading `column`, unless there are more than `row_count_max`.
+/// Reads the cells of `column`. Fails if there are more than `row_count_max`.
 fn cells(
     lines: &mut Lines<'_>,
     column: &str,

@@ -1,4 +1,4 @@
-//! Dates: parses a date and time as nanoseconds since 1970.
+//! Parses a date and time as nanoseconds since 1970.
 //!
 //! No time zone database is used. A date without an offset is read as UTC, and the caller may apply a zone to it.
 
@@ -9,7 +9,7 @@ use jiff::tz::Offset;
 
 const EPOCH: DateTime = date(1970, 1, 1).at(0, 0, 0, 0);
 
-/// The formats other than ISO 8601 and RFC 2822 in which the order of day and month is certain.
+/// Formats with an unambiguous order of day and month, in addition to ISO 8601 and RFC 2822.
 const FORMATS: [&str; 13] = [
     "%d.%m.%Y %H:%M:%S%.f",
     "%d.%m.%Y %H:%M",
@@ -95,7 +95,7 @@ impl Date {
     fn from_format(format: &str, text: &str) -> Option<Date> {
         let fields =
             strtime::parse(format!("{format} %z"), text).or_else(|_| strtime::parse(format, text)).ok()?;
-        // `%Y` also matches a two-digit year, which has formats of its own.
+        // `%Y` also matches a two-digit year. Leave that to the `%y` formats.
         let local = fields.to_datetime().ok().filter(|local| local.year() > 1_000)?;
         Some(Date::new(local, fields.offset()))
     }
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn other_formats_are_not_exact() {
+    fn other_formats_are_accepted_by_parse_but_not_by_parse_exact() {
         for (text, ns, has_offset) in [
             ("2026-12-17", NS - 65_041_000_000_000, false),
             ("2026-12-17 18:04", NS - 1_000_000_000, false),

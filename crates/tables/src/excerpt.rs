@@ -1,11 +1,11 @@
-//! Excerpt: makes text from input files safe to show in error messages.
+//! Makes text from input files safe to show in error messages.
 
 /// At most 80 characters of `text`, with control characters escaped.
 pub fn excerpt(text: &str) -> String {
     const CHARACTERS_MAX: usize = 80;
-    let printable = |letter: char| match letter {
-        '"' | '\'' | '\\' => letter.to_string(),
-        _ => letter.escape_debug().to_string(),
+    let printable = |character: char| match character {
+        '"' | '\'' | '\\' => character.to_string(),
+        _ => character.escape_debug().to_string(),
     };
     let mut shown: String = text.chars().take(CHARACTERS_MAX).map(printable).collect();
     if text.chars().nth(CHARACTERS_MAX).is_some() {
@@ -14,7 +14,7 @@ pub fn excerpt(text: &str) -> String {
     shown
 }
 
-/// How many fields a row has, in words.
+/// Formats a number of fields: "1 field", "2 fields".
 pub fn fields(count: usize) -> String {
     format!("{count} {}", if count == 1 { "field" } else { "fields" })
 }

@@ -1,6 +1,6 @@
-//! Gzip: decompresses all members of a file as one stream, like `gzip --decompress`.
+//! Decompresses all members of a gzip file as one stream, like `gzip --decompress`.
 //!
-//! Logs that are compressed piece by piece have several members. Tapes and block devices pad the last block with zeros,
+//! Logs that are compressed incrementally have several members. Tapes and block devices pad the last block with zeros,
 //! which are ignored.
 
 use std::io::{self, BufRead, Read};
@@ -27,7 +27,8 @@ impl<Compressed: BufRead> Read for Members<Compressed> {
             if size > 0 || target.is_empty() {
                 return Ok(size);
             }
-            let mut compressed = self.member.take().expect("it was just read from").into_inner();
+            let mut compressed =
+                self.member.take().expect("the loop condition ensures a current member").into_inner();
             self.member = has_more(&mut compressed)?.then(|| GzDecoder::new(compressed));
         }
         Ok(0)

@@ -1,10 +1,10 @@
-//! Tables: reads tables and lines as people save them: plain or gzip, in any usual encoding, with titles, empty rows and
-//! decimal commas.
+//! Reads real-world tables and line-based files: plain or gzipped, in any common encoding, and with title rows, empty
+//! rows or decimal commas.
 
 pub mod column;
 mod date;
+mod directory;
 mod excerpt;
-mod folder;
 mod gzip;
 mod lines;
 mod mutation;
@@ -13,7 +13,7 @@ pub mod source;
 mod table;
 mod text;
 
-pub use folder::files_below;
+pub use directory::files_below;
 pub use table::NumberDoubt;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.

@@ -1,4 +1,4 @@
-//! Lines: reads a file line by line into one reused buffer, so that memory does not grow with the file.
+//! Reads a file line by line into one reused buffer, so that memory use does not grow with the file.
 //!
 //! Blank lines are skipped, carriage returns and a byte order mark are removed, and a line above the size limit is an
 //! error.
@@ -15,7 +15,7 @@ use super::text::decoded;
 /// Size limit of a line, in bytes. It is large, since some fields hold whole prompts.
 pub const LINE_BYTES_MAX: usize = 16 << 20;
 
-/// Why there is no next line.
+/// An error while reading the next line.
 #[derive(Debug)]
 pub enum LineError {
     /// The file could not be read.
@@ -55,12 +55,12 @@ impl<'bytes> Lines<'bytes> {
         self.line
     }
 
-    /// Whether the current line has a line end. Only the last may have none.
+    /// Returns `true` if the current line has a line ending. Only the last line can lack one.
     pub fn is_terminated(&self) -> bool {
         self.is_terminated
     }
 
-    /// Goes to the next line that is not blank; false at the end.
+    /// Advances to the next non-blank line. Returns `false` at the end of the file.
     pub fn advance(&mut self) -> Result<bool, LineError> {
         if std::mem::take(&mut self.is_unread) {
             return Ok(true);
@@ -77,8 +77,8 @@ impl<'bytes> Lines<'bytes> {
         }
     }
 
-    /// Replaces the current line by the next one, blank or not, which continues a quoted field. The line number stays
-    /// that of the row's beginning. False at the end.
+    /// Advances to the next line, even if it is blank, to continue a quoted field. The line number stays at the start
+    /// of the row. Returns `false` at the end of the file.
     pub(crate) fn continue_row(&mut self) -> Result<bool, LineError> {
         self.read_line()
     }
@@ -96,11 +96,11 @@ impl<'bytes> Lines<'bytes> {
     /// The current line, without its end. If it is not UTF-8 it is decoded as Windows-1252, in which every byte is
     /// valid. Numbers and separators are the same in all code pages, so results do not depend on this.
     pub fn text(&self) -> Cow<'_, str> {
-        let of_windows = |_| WINDOWS_1252.decode_without_bom_handling(&self.buffer).0;
-        self.utf_8().map_or_else(of_windows, Cow::Borrowed)
+        let from_windows_1252 = |_| WINDOWS_1252.decode_without_bom_handling(&self.buffer).0;
+        self.utf_8().map_or_else(from_windows_1252, Cow::Borrowed)
     }
 
-    /// Replaces the buffer by the next line, blank or not; false at the end.
+    /// Reads the next line into the buffer, even if it is blank. Returns `false` at the end of the file.
     fn read_line(&mut self) -> Result<bool, LineError> {
         self.buffer.clear();
         let mut bounded = self.source.by_ref().take(LINE_BYTES_MAX as u64 + 1);
@@ -127,7 +127,7 @@ mod tests {
 
     use super::*;
 
-    /// The same row over and over, made as it is asked for.
+    /// A reader that generates the same row repeatedly.
     struct EndlessRow {
         left_bytes: u64,
     }
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trace_of_200_megabytes_grows_no_buffer() {
+    fn a_200_megabyte_trace_does_not_grow_the_buffer() {
         let source = BufReader::new(EndlessRow { left_bytes: 200_000_000 });
         let mut lines = Lines::new(Box::new(source));
         while lines.advance().unwrap() {}
@@ -151,13 +151,13 @@ mod tests {
     }
 
     #[test]
-    fn a_line_without_end_is_refused_before_it_fills_the_memory() {
+    fn an_endless_line_is_rejected_at_the_size_limit() {
         let mut lines = Lines::new(Box::new(BufReader::new(io::repeat(b'7'))));
         assert!(matches!(lines.advance(), Err(LineError::TooLong)));
     }
 
     #[test]
-    fn a_line_put_back_comes_again() {
+    fn an_unread_line_is_returned_again() {
         let mut lines = Lines::new(Box::new(&b"first\nsecond"[..]));
         lines.advance().unwrap();
         lines.unread();
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn blank_lines_are_passed_over_and_counted() {
+    fn blank_lines_are_skipped_but_counted() {
         let mut lines = Lines::new(Box::new(&b"\xef\xbb\xbf\r\n\n \nfourth\r\n"[..]));
         lines.advance().unwrap();
         assert_eq!((&*lines.text(), lines.line()), ("fourth", 4));

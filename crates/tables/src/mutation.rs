@@ -1,4 +1,4 @@
-//! Mutation: valid files with random changes, for fuzz tests of the readers.
+//! Mutates valid files at random, for fuzz tests of the readers.
 
 /// Bytes with a meaning in one of the formats.
 const SYNTAX_BYTES: &[u8] = b"\0\t\n\r \"',-.;0e|{}[]:\xa0\xc3\xff";

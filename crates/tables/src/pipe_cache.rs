@@ -1,8 +1,8 @@
-//! Pipe cache: keeps the contents of pipes in memory, so that they can be read several times.
+//! Caches the contents of pipes in memory, so that they can be read several times.
 //!
-//! A trace is read for its hash, for its summary and by every run; a table once for each of its columns. A regular file
-//! is opened again each time. A pipe (`--trace <(zcat …)`, `/dev/stdin`) can be read only once, so its bytes are cached
-//! until the program ends.
+//! A trace is read for its hash, for its summary and by every run. A table is read once for each of its columns. A
+//! regular file is reopened each time, but a pipe (`--trace <(zcat …)`, `/dev/stdin`) can be read only once, so its
+//! bytes are cached until the program ends.
 
 use std::collections::BTreeMap;
 use std::io::{Cursor, Read};
@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use super::source::{Source, SourceError, open_file};
 
-/// Size limit for one pipe. Larger inputs must be files, which take no memory.
+/// The size limit for one pipe. Larger inputs must be files, which are streamed.
 const MIB_MAX: u64 = 512;
 
 /// The contents of every pipe that was read, by path.
@@ -43,7 +43,7 @@ pub fn reopen(path: &Path) -> Result<Source<'static>, SourceError> {
     Ok(Box::new(Cursor::new(bytes)))
 }
 
-/// Reads everything, unless it is more than `mib_max`.
+/// Reads to the end. Fails if there are more than `mib_max` MiB.
 fn read_all(reader: impl Read, mib_max: u64) -> Result<Vec<u8>, SourceError> {
     let mut bytes = Vec::new();
     reader.take((mib_max << 20) + 1).read_to_end(&mut bytes)?;
@@ -60,9 +60,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pipe_that_does_not_end_is_refused_before_it_fills_the_memory() {
-        let refusal = read_all(io::repeat(b'7'), 1).unwrap_err();
-        assert_eq!(refusal.to_string(), "more than 1 MiB come through the pipe");
+    fn an_endless_pipe_is_rejected_at_the_size_limit() {
+        let error = read_all(io::repeat(b'7'), 1).unwrap_err();
+        assert_eq!(error.to_string(), "the piped input is larger than 1 MiB");
         assert_eq!(read_all(io::repeat(b'7').take(1 << 20), 1).unwrap().len(), 1 << 20);
     }
 

@@ -1,4 +1,4 @@
-//! Source: reads plain or gzipped files, told apart by their first bytes.
+//! Reads plain or gzipped files, and detects the compression from their first bytes.
 //!
 //! The file name does not matter: a gzipped `.csv` is read, and so is a `.gz` that is not compressed. Sources are
 //! boxed, so that readers need no type parameter; that costs two virtual calls per line.
@@ -14,15 +14,15 @@ use super::gzip::Members;
 /// The first two bytes of every gzip member (RFC 1952, section 2.3.1).
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// Magic numbers of files that are neither text nor gzip, with what such a file is.
+/// Magic numbers of files that are neither text nor gzip, each with a description.
 const OTHER_FILES: [(&[u8], &str); 7] = [
     (b"%PDF-", "a PDF"),
-    (b"PK\x03\x04", "a workbook or an archive"),
-    (b"\xd0\xcf\x11\xe0", "a workbook"),
+    (b"PK\x03\x04", "a spreadsheet workbook or a ZIP archive"),
+    (b"\xd0\xcf\x11\xe0", "a spreadsheet workbook"),
     (b"PAR1\x15", "a Parquet file"),
-    (b"\x28\xb5\x2f\xfd", "packed with zstd"),
-    (b"\xfd7zXZ\0", "packed with xz"),
-    (b"BZh91AY", "packed with bzip2"),
+    (b"\x28\xb5\x2f\xfd", "compressed with zstd"),
+    (b"\xfd7zXZ\0", "compressed with xz"),
+    (b"BZh91AY", "compressed with bzip2"),
 ];
 
 /// Number of bytes from which the kind of a file is detected.
@@ -34,13 +34,13 @@ pub(super) const BUFFER_BYTES: usize = 64 * 1024;
 /// Decompressed bytes from any reader.
 pub type Source<'bytes> = Box<dyn BufRead + Send + 'bytes>;
 
-/// An error of reading a file, whatever its format.
+/// An error while reading a file of any format.
 #[derive(Debug, Error)]
 pub enum SourceError {
     /// There is no file at the path.
     #[error("there is no such file")]
     Missing,
-    /// The operating system refused: no permission, a failing disk.
+    /// An I/O error, such as a missing permission, or an unsupported file type.
     #[error("cannot be read: {0}")]
     Unreadable(io::Error),
     /// The path names a directory.
@@ -52,8 +52,8 @@ pub enum SourceError {
     /// A gzip stream is corrupt.
     #[error("the gzip stream is damaged: {0}")]
     GzipDamaged(io::Error),
-    /// A pipe holds more than is kept in memory.
-    #[error("more than {mib_max} MiB come through the pipe")]
+    /// A pipe delivers more data than the in-memory cache allows.
+    #[error("the piped input is larger than {mib_max} MiB")]
     PipeTooLong {
         /// The limit, in MiB.
         mib_max: u64,
@@ -61,23 +61,26 @@ pub enum SourceError {
 }
 
 impl SourceError {
-    /// How to fix it.
+    /// A hint on how to fix the error.
     pub fn help(&self) -> String {
         let help = match self {
             SourceError::Missing => {
-                "check the path: a scenario names files from its own folder, the command line from where you are"
+                "check the path: it is relative to the scenario's directory in a scenario file, and \
+                     to the current directory on the command line"
             }
             SourceError::Unreadable(error) if error.kind() == io::ErrorKind::Unsupported => {
-                "save the table as CSV, which may be packed with gzip"
+                "save the table as CSV, optionally compressed with gzip"
             }
-            SourceError::Unreadable(_) => "check the path and that you may read it",
-            SourceError::Directory => "name one file inside it",
-            SourceError::GzipCut => "fetch the file again: a download that stopped early looks like this",
+            SourceError::Unreadable(_) => "check the path and the file's permissions",
+            SourceError::Directory => "give the path of a file inside it",
+            SourceError::GzipCut => "the file looks truncated: download it again",
             SourceError::GzipDamaged(_) => {
-                "`gzip --test` should agree; fetch the file again, or unpack it and use the plain text"
+                "confirm this with `gzip --test`, then download the file again or use an uncompressed \
+                     copy"
             }
             SourceError::PipeTooLong { .. } => {
-                "save it as a file, which may be gzip, and name that: a file is read bit by bit"
+                "save the data to a file, optionally gzipped, and pass its path: files have no such \
+                     limit"
             }
         };
         help.to_string()
@@ -147,24 +150,24 @@ mod tests {
     }
 
     #[test]
-    fn plain_and_gzip_bytes_read_alike() {
+    fn plain_and_gzipped_input_give_the_same_text() {
         assert_eq!(text_of(b"some text").unwrap(), text_of(&gzip("some text")).unwrap());
     }
 
     #[test]
-    fn gzip_members_follow_one_another() {
+    fn gzip_members_are_concatenated() {
         let members = [gzip("one,"), gzip(""), gzip("two")].concat();
         assert_eq!(text_of(&members).unwrap(), "one,two");
     }
 
     #[test]
-    fn zeros_behind_a_gzip_member_are_padding() {
+    fn zeros_after_a_gzip_member_are_ignored() {
         let padded = [gzip("one,"), vec![0; 70_000], gzip("two"), vec![0; 3]].concat();
         assert_eq!(text_of(&padded).unwrap(), "one,two");
     }
 
     #[test]
-    fn anything_else_behind_a_gzip_member_is_damage() {
+    fn other_bytes_after_a_gzip_member_are_an_error() {
         let followed = [gzip("one"), b"two, and more than a header has".to_vec()].concat();
         assert!(matches!(text_of(&followed), Err(SourceError::GzipDamaged(_))));
     }
@@ -175,23 +178,24 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_named() {
-        let told = |bytes: &[u8]| text_of(bytes).map_err(|error| format!("{error} | {}", error.help()));
-        let workbook = "cannot be read: it is a workbook or an archive | save the table as CSV, which may be packed with gzip";
-        assert_eq!(told(b"PK\x03\x04\x14\0\0\0\x08\0"), Err(workbook.to_owned()));
-        assert!(told(b"\xfd7zXZ\0\0\x04").is_err_and(|error| error.contains("packed with xz")));
-        assert_eq!(told(b"PK,BZh\n"), Ok("PK,BZh\n".to_owned()));
+    fn errors_name_the_type_of_a_binary_file() {
+        let read = |bytes: &[u8]| text_of(bytes).map_err(|error| format!("{error} | {}", error.help()));
+        let workbook = "cannot be read: it is a spreadsheet workbook or a ZIP archive | save the table as CSV, \
+             optionally compressed with gzip";
+        assert_eq!(read(b"PK\x03\x04\x14\0\0\0\x08\0"), Err(workbook.to_owned()));
+        assert!(read(b"\xfd7zXZ\0\0\x04").is_err_and(|error| error.contains("compressed with xz")));
+        assert_eq!(read(b"PK,BZh\n"), Ok("PK,BZh\n".to_owned()));
     }
 
     #[test]
-    fn gzip_cut_anywhere_is_noticed() {
+    fn gzip_truncation_is_detected_at_any_position() {
         let whole = gzip("a text that is long enough to be packed, packed, packed");
-        let is_noticed = |cut| matches!(text_of(&whole[..cut]), Err(SourceError::GzipCut));
-        assert!((2..whole.len()).all(is_noticed));
+        let is_detected = |cut| matches!(text_of(&whole[..cut]), Err(SourceError::GzipCut));
+        assert!((2..whole.len()).all(is_detected));
     }
 
     #[test]
-    fn a_wrong_gzip_checksum_is_noticed() {
+    fn a_wrong_gzip_checksum_is_detected() {
         let mut bytes = gzip("a text");
         let checksum = bytes.len() - 8;
         bytes[checksum] ^= 1;

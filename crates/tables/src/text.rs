@@ -1,7 +1,8 @@
-//! Text: converts the encoding and line ends of a file to UTF-8 with line feeds.
+//! Converts the encoding and line endings of a file to UTF-8 with line feeds.
 //!
-//! UTF-16 is recognised by its byte order mark, or by the zero bytes beside Latin letters. Old programs end lines with
-//! a carriage return alone. Anything else passes unchanged: bytes of Windows code pages are decoded line by line.
+//! UTF-16 is recognized by its byte order mark, or by the zero bytes in its ASCII characters. Lone carriage returns,
+//! which old programs write, become line feeds. Anything else passes unchanged; Windows code pages are decoded later,
+//! line by line.
 
 use std::io::{self, BufReader, Cursor, Read};
 
@@ -16,7 +17,7 @@ const HEAD_BYTES: u64 = 64 * 1024;
 /// U+FEFF in UTF-8: some programs put it before the first character of a file.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// Converts `source`, and returns its first lines and the whole text.
+/// Converts `source`. Returns a copy of its first lines, and a reader for the whole text.
 pub(super) fn decoded(source: Source<'_>) -> (Vec<u8>, Source<'_>) {
     let (start, rest) = split_start(source, 4);
     let encoding = utf_16(&start);
@@ -62,7 +63,7 @@ fn split_start(mut source: Source<'_>, size: u64) -> (Vec<u8>, Source<'_>) {
     }
 }
 
-/// The byte order of UTF-16, if a file that begins with `start` is in it.
+/// Detects UTF-16 and its byte order from the first bytes of a file.
 pub fn utf_16(start: &[u8]) -> Option<&'static Encoding> {
     match *start {
         [0xff, 0xfe, ..] => Some(UTF_16LE),
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn utf_16_reads_as_utf_8_with_and_without_a_mark() {
+    fn utf_16_is_converted_with_or_without_a_byte_order_mark() {
         let marked = format!("\u{feff}{TEXT}");
         for text in [TEXT, &marked] {
             assert_eq!(text_of(&utf_16_of(text, u16::to_le_bytes)), TEXT);
@@ -127,14 +128,14 @@ mod tests {
     }
 
     #[test]
-    fn a_carriage_return_alone_ends_a_line_beyond_the_head_too() {
+    fn lone_carriage_returns_are_converted_throughout_the_file() {
         let line = "0.5,1\r";
         let text = text_of(line.repeat(20_000).as_bytes());
         assert_eq!(text, "0.5,1\n".repeat(20_000));
     }
 
     #[test]
-    fn what_is_short_or_nothing_is_itself() {
+    fn empty_and_very_short_input_is_unchanged() {
         for text in ["", "a", "a\0", "7\n"] {
             assert_eq!(text_of(text.as_bytes()), text);
         }

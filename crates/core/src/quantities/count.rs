@@ -1,18 +1,18 @@
-//! Count: a whole number above zero, such as a number of items.
+//! A positive integer, such as a number of items.
 
 use std::fmt;
 
 use super::error::QuantityError;
 use super::kind::Kind;
-use super::units::number_alone;
-use super::written::{Quantity, written_as};
+use super::quantity::{Quantity, written_as};
+use super::units::unitless_number;
 
 /// A whole number from 1 to 2³² − 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Count(u32);
 
 impl Count {
-    /// The count; `None` for zero.
+    /// Creates a count. Returns `None` for zero.
     pub const fn new(count: u32) -> Option<Count> {
         if count == 0 { None } else { Some(Count(count)) }
     }
@@ -27,7 +27,7 @@ impl Quantity for Count {
     const KIND: Kind = Kind::Count;
 
     fn from_text(text: &str) -> Result<Self, QuantityError> {
-        Self::from_bare(number_alone(text, Self::KIND)?.as_f64())
+        Self::from_bare(unitless_number(text, Self::KIND)?.as_f64())
     }
 
     fn from_bare(number: f64) -> Result<Self, QuantityError> {
@@ -63,18 +63,21 @@ mod tests {
     use super::*;
 
     fn error(text: &str) -> String {
-        text.parse::<Count>().expect_err("must be refused").to_string()
+        text.parse::<Count>().expect_err("must be rejected").to_string()
     }
 
     #[test]
-    fn a_count_is_whole_and_above_zero() {
+    fn a_count_must_be_a_positive_integer() {
         assert_eq!("1_000".parse::<Count>().unwrap(), Count(1000));
-        assert_eq!(error("0"), "the number must be above zero\u{1f}write it as in 64");
-        assert_eq!(error("2.5"), "`2.5` is not a whole number\u{1f}write it as in 64");
+        assert_eq!(error("0"), "the number must be above zero\u{1f}write a value such as 64");
+        assert_eq!(error("2.5"), "`2.5` is not a whole number\u{1f}write a value such as 64");
         assert_eq!(
             error("5e9"),
-            "`5000000000` is too large for a whole number\u{1f}whole numbers end at 4294967295"
+            "`5000000000` is too large for a whole number\u{1f}the maximum is 4294967295"
         );
-        assert_eq!(error("-1"), "`-1` is negative; a whole number cannot be\u{1f}write it as in 64");
+        assert_eq!(
+            error("-1"),
+            "`-1` is out of range: a whole number cannot be negative\u{1f}write a value such as 64"
+        );
     }
 }

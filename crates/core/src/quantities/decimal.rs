@@ -1,4 +1,4 @@
-//! Decimal: a number as it was written, so that `6.1 s` is 6,100,000,000 ns and not one less.
+//! Exact decimal arithmetic, so that `6.1 s` is exactly 6,100,000,000 ns.
 
 /// A decimal number: its cleaned text, and its value as `digits × 10^exponent`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -8,12 +8,12 @@ pub(super) struct Decimal {
     exponent: i32,
 }
 
-/// Digits beyond these cannot move a nanosecond of a clock of 2⁶³.
+/// Further digits are dropped. They are worth less than a nanosecond, even at the clock's limit of 2⁶³ ns.
 const SIGNIFICANT_DIGITS_MAX: u32 = 24;
 
 impl Decimal {
-    /// The number that `text` begins with and the rest behind it; `None` if it begins with none.
-    /// Underscores between digits are skipped, as in TOML.
+    /// Parses the number at the start of `text`, and returns it with the remaining text. Skips underscores between
+    /// digits, as TOML does.
     pub(super) fn read(text: &str) -> Option<(Decimal, &str)> {
         let bytes = text.as_bytes();
         let signed = usize::from(matches!(bytes.first(), Some(b'+' | b'-')));
@@ -36,18 +36,17 @@ impl Decimal {
         &self.text
     }
 
-    /// Whether it is below zero; `-0` is not.
+    /// Returns `true` if the number is below zero. `-0` is not negative.
     pub(super) fn is_negative(&self) -> bool {
         self.text.starts_with('-') && self.digits > 0
     }
 
     /// The nearest floating-point number, sign included.
     pub(super) fn as_f64(&self) -> f64 {
-        self.text.parse().expect("a decimal that was read is one that the standard library reads")
+        self.text.parse().expect("a `Decimal` is valid `f64` syntax")
     }
 
-    /// The magnitude times `factor`, rounded to the nearest integer (halves up); `None` if it does not
-    /// fit.
+    /// The absolute value times `factor`, rounded half up to an integer. Returns `None` on overflow.
     pub(super) fn times(&self, factor: u64) -> Option<u64> {
         let product = self.digits.checked_mul(u128::from(factor))?;
         if product == 0 {
@@ -68,7 +67,7 @@ fn end_of_digits(bytes: &[u8], start: usize) -> usize {
     start + count
 }
 
-/// Where the exponent that starts at `start` ends; `start` if there is none.
+/// The end of the exponent that begins at `start`, or `start` if there is no exponent.
 fn end_of_exponent(bytes: &[u8], start: usize) -> usize {
     if !matches!(bytes.get(start), Some(b'e' | b'E')) {
         return start;
@@ -83,7 +82,7 @@ fn digits_and_exponent(unsigned: &str) -> (u128, i32) {
         Some((mantissa, power)) => (mantissa, power),
         None => (unsigned, "0"),
     };
-    // An absurd exponent saturates: it is far outside of every quantity either way.
+    // Clamp huge exponents. They are out of range for every quantity anyway.
     let power: i64 = power.parse().unwrap_or(if power.starts_with('-') { -1_000_000 } else { 1_000_000 });
     let mut exponent = power.clamp(-1_000_000, 1_000_000) as i32;
     let mut digits: u128 = 0;
@@ -116,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn digits_beyond_the_unit_round_to_the_nearest() {
+    fn excess_digits_round_to_the_nearest_integer() {
         assert_eq!(times("1.0000000004", 1_000_000_000), Some(1_000_000_000));
         assert_eq!(times("1.0000000005", 1_000_000_000), Some(1_000_000_001));
         assert_eq!(
@@ -134,14 +133,14 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_is_refused() {
+    fn overflow_returns_none() {
         assert_eq!(times("1e30", 1), None);
         assert_eq!(times("18446744073709551616", 1), None);
         assert_eq!(times("123456789012345678901234567890123456789012345", 1), None);
     }
 
     #[test]
-    fn a_letter_behind_the_number_is_the_rest() {
+    fn text_after_the_number_is_returned_as_the_rest() {
         let (_, rest) = Decimal::read("5 e").expect("a number");
         assert_eq!(rest, " e");
         assert_eq!(Decimal::read("fast"), None);

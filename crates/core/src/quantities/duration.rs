@@ -1,11 +1,11 @@
-//! Durations as text: `"6.1 s"`, `"2 ms"`, `"50 us"`, `"1 d"`, to the nanosecond.
+//! Parses and formats durations such as `"6.1 s"`, `"50 us"` or `"1 d"`, exact to the nanosecond.
 
 use std::fmt;
 
 use super::error::QuantityError;
 use super::kind::Kind;
+use super::quantity::{Quantity, number_with, written_as};
 use super::units::{DURATION_UNITS, Unit, number_and_unit};
-use super::written::{Quantity, number_with, written_as};
 use crate::kernel::SimDuration;
 
 impl Quantity for SimDuration {
@@ -29,8 +29,8 @@ written_as!(
 );
 
 impl fmt::Display for SimDuration {
-    /// The shortest usual spelling that reads back exactly: whole minutes, hours and days as such, else
-    /// a decimal of the largest of `s`, `ms`, `us`, `ns` that is not above the value.
+    /// Writes a form that parses back exactly: a whole number of days, hours or minutes if possible, and otherwise a
+    /// decimal in the largest of `s`, `ms`, `us` and `ns` that does not exceed the value.
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [ns, us, ms, s, min, h, d] = DURATION_UNITS;
         if self.is_zero() {
@@ -52,7 +52,7 @@ fn write_decimal(formatter: &mut fmt::Formatter<'_>, ns: u64, unit: Unit) -> fmt
     if rest == 0 {
         return write!(formatter, "{whole} {}", unit.name);
     }
-    // The units below a minute are powers of ten: their zeros are the number of decimals.
+    // Units below a minute are powers of ten, so the exponent is the number of decimals.
     let width = unit.numerator.ilog10() as usize;
     let decimals = format!("{rest:0width$}");
     write!(formatter, "{whole}.{} {}", decimals.trim_end_matches('0'), unit.name)
@@ -67,7 +67,7 @@ mod tests {
     }
 
     fn error(text: &str) -> String {
-        text.parse::<SimDuration>().expect_err("must be refused").to_string()
+        text.parse::<SimDuration>().expect_err("must be rejected").to_string()
     }
 
     #[test]
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_displayed_reads_back_exactly() {
+    fn display_round_trips_exactly() {
         let mut value: u64 = 1;
         while value < SimDuration::MAX.as_ns() / 7 {
             for near in [value - 1, value, value + 1] {
@@ -109,7 +109,7 @@ mod tests {
     fn a_missing_unit_shows_the_likely_spellings() {
         assert_eq!(
             error("6"),
-            "`6` has no unit; a duration needs one\u{1f}write \"6 s\", \"6 ms\" or \"6 us\""
+            "`6` has no unit, but a duration needs one\u{1f}write \"6 s\", \"6 ms\" or \"6 us\""
         );
     }
 
@@ -119,14 +119,14 @@ mod tests {
         for (text, near) in [("5 sm", "ms"), ("5 MS", "ms"), ("5 m", "min"), ("5 D", "d")] {
             let unit = text.split_once(' ').expect("a unit").1;
             let expected =
-                format!("`{unit}` is not a unit of a duration\u{1f}did you mean `{near}`? {units}");
+                format!("`{unit}` is not a valid unit for a duration\u{1f}did you mean `{near}`? {units}");
             assert_eq!(error(text), expected);
         }
-        assert_eq!(error("5 parsecs"), format!("`parsecs` is not a unit of a duration\u{1f}{units}"));
+        assert_eq!(error("5 parsecs"), format!("`parsecs` is not a valid unit for a duration\u{1f}{units}"));
     }
 
     #[test]
-    fn usual_words_are_units_and_displayed_as_such() {
+    fn unit_aliases_are_displayed_as_canonical_units() {
         for (text, displayed) in
             [("10 sec", "10 s"), ("5 Minutes", "5 min"), ("2hrs", "2 h"), ("3 msec", "3 ms")]
         {
@@ -135,31 +135,31 @@ mod tests {
     }
 
     #[test]
-    fn a_unit_of_another_kind_is_named() {
+    fn a_unit_of_another_dimension_is_rejected() {
         assert_eq!(
             error("5 MB"),
-            "`5 MB` is a size; a duration is needed\u{1f}write \"5 s\", \"5 ms\" or \"5 us\""
+            "expected a duration, but `5 MB` is a size\u{1f}write \"5 s\", \"5 ms\" or \"5 us\""
         );
     }
 
     #[test]
-    fn negative_infinite_and_endless_durations_are_refused() {
+    fn negative_infinite_oversized_and_malformed_durations_are_rejected() {
         assert_eq!(
             error("-5 ms"),
-            "`-5 ms` is negative; a duration cannot be\u{1f}write it as in \"250 ms\""
+            "`-5 ms` is out of range: a duration cannot be negative\u{1f}write a value such as \"250 ms\""
         );
         assert_eq!(
             error("inf s"),
-            "`inf s` is not finite; a duration must be\u{1f}write it as in \"250 ms\""
+            "`inf s` is out of range: a duration must be finite\u{1f}write a value such as \"250 ms\""
         );
         assert_eq!(
             error("300_000 d"),
-            "`300_000 d` is too large for a duration\u{1f}the clock ends after 2^63 ns, about 292 years"
+            "`300_000 d` is too large for a duration\u{1f}the maximum is 2^63 ns, about 292 years"
         );
-        assert_eq!(error("soon"), "`soon` is not a duration\u{1f}write it as in \"250 ms\"");
+        assert_eq!(error("soon"), "`soon` is not a duration\u{1f}write a value such as \"250 ms\"");
         assert_eq!(
             error("1 h 30 min"),
-            "`1 h 30 min` is not how a duration is written\u{1f}write \"90 min\""
+            "`1 h 30 min` is not a valid way to write a duration\u{1f}write \"90 min\""
         );
     }
 }

@@ -1,48 +1,48 @@
-//! Kind: what sort of quantity a value is: how it is called, which units it has, how it is spelled.
+//! The kinds of quantity, with their names, units and example values.
 
 use super::units::{BANDWIDTH_UNITS, DURATION_UNITS, PERCENT_UNITS, RATE_UNITS, SIZE_UNITS, Unit};
 
-/// A sort of quantity.
+/// A kind of quantity, such as a duration or a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A length of time: `"250 ms"`.
     Duration,
     /// A number of bytes: `"64 KiB"`.
     Size,
-    /// So many times per second: `"2 /s"`.
+    /// Events per unit of time: `"2 /s"`.
     Rate,
     /// Bytes per second: `"200 MB/s"`.
     Bandwidth,
-    /// A part of a whole, from 0 to 1: `0.18` or `"18 %"`.
+    /// A fraction or probability from 0 to 1: `0.18` or `"18 %"`.
     Share,
-    /// A bare number, zero or more: `1.5`.
+    /// A unitless number, zero or more: `1.5`.
     Number,
-    /// A bare number above zero: `1.5`.
+    /// A unitless number above zero: `1.5`.
     Positive,
     /// A whole number above zero: `64`.
     Count,
 }
 
-/// All kinds that have units, in the order in which a stray unit is looked up.
+/// The kinds that have units, in the order in which they are searched for a unit of the wrong kind.
 pub(super) const WITH_UNITS: [Kind; 5] =
     [Kind::Duration, Kind::Size, Kind::Rate, Kind::Bandwidth, Kind::Share];
 
 impl Kind {
-    /// The word with its article, as an error says it.
+    /// The name of the kind in error messages, with its article: "a duration".
     pub const fn noun(self) -> &'static str {
         match self {
             Kind::Duration => "a duration",
             Kind::Size => "a size",
             Kind::Rate => "a rate",
             Kind::Bandwidth => "a bandwidth",
-            Kind::Share => "a share",
+            Kind::Share => "a fraction",
             Kind::Number => "a number",
             Kind::Positive => "a number above zero",
             Kind::Count => "a whole number",
         }
     }
 
-    /// One good spelling of such a value, as it stands in a scenario.
+    /// An example value in TOML syntax.
     pub const fn example(self) -> &'static str {
         match self {
             Kind::Duration => "\"250 ms\"",
@@ -55,7 +55,7 @@ impl Kind {
         }
     }
 
-    /// The units of this kind, smallest first; none for bare numbers.
+    /// The units of this kind. Empty for unitless numbers.
     pub const fn units(self) -> &'static [Unit] {
         match self {
             Kind::Duration => &DURATION_UNITS,
@@ -67,7 +67,7 @@ impl Kind {
         }
     }
 
-    /// The three units that a forgotten unit most likely is; none for bare numbers.
+    /// The three units to suggest when the unit is missing. Empty if no unit is required.
     pub const fn likely_units(self) -> &'static [&'static str] {
         match self {
             Kind::Duration => &["s", "ms", "us"],
@@ -78,7 +78,7 @@ impl Kind {
         }
     }
 
-    /// How `number` would be written as this kind: the likely units, or bare.
+    /// A hint that shows `number` with each likely unit, or without a unit if none is required.
     pub(super) fn spellings(self, number: &str) -> String {
         let quoted: Vec<String> =
             self.likely_units().iter().map(|unit| format!("\"{number} {unit}\"")).collect();

@@ -1,10 +1,10 @@
-//! Quantities: values with units, as people write them in a scenario.
+//! Values with units, as they are written in a scenario: `"250 ms"`, `"512 B"`, `"2 /s"`, `"10 Gbit/s"`, `"18 %"`.
 //!
-//! `"250 ms"`, `"512 B"`, `"2 /s"`, `"10 Gbit/s"`, `18 %`. A unit that is missing, mistyped or of the
-//! wrong kind is an error that shows how to write it, and it carries no wall of jargon: every type
-//! reads itself through a visitor of ours, so the words are ours and the line and caret are kept.
-//! Nothing here knows of files, scenarios or simulation.
+//! A missing, misspelled or wrong unit gives an error that shows how to write the value. Each type has a custom serde
+//! visitor, which avoids Rust terms in messages and preserves the source location. This module does not depend on
+//! files, scenarios or the simulation.
 
+mod aliases;
 mod bandwidth;
 mod bytes;
 mod count;
@@ -14,13 +14,12 @@ mod error;
 mod kind;
 mod number;
 mod one_of;
+mod quantity;
 mod rate;
 pub(crate) mod respelled;
 pub(crate) mod share;
 mod spelling;
 mod units;
-mod usual;
-mod written;
 
 pub use bandwidth::Bandwidth;
 pub use bytes::Bytes;
@@ -29,23 +28,23 @@ pub use error::QuantityError;
 pub use kind::Kind;
 pub use number::{Number, Positive};
 pub use one_of::OneOf;
+pub use quantity::Quantity;
 pub use rate::Rate;
 pub(crate) use respelled::respelled;
 pub use share::Share;
 pub use spelling::{closest, did_you_mean, listed};
 pub use units::{Unit, unit_scale};
-pub use written::Quantity;
 
-/// Stands between what is wrong and what to do about it inside one error text, because the reader of a
-/// file passes on a single string. It never occurs in text that people write.
+/// Separates the message from the hint in an error string, because a serde error carries only one string. It is a
+/// control character that does not occur in ordinary text.
 pub const HELP_SEPARATOR: &str = "\u{1f}";
 
-/// Joins what is wrong with what to do about it; [`split_help`] takes them apart again.
+/// Joins an error message and a hint. [`split_help`] separates them again.
 pub fn with_help(message: impl AsRef<str>, help: impl AsRef<str>) -> String {
     format!("{}{HELP_SEPARATOR}{}", message.as_ref(), help.as_ref())
 }
 
-/// What is wrong, and what to do about it where the text says so.
+/// Splits an error string into its message and its hint, if it has one.
 pub fn split_help(text: &str) -> (&str, Option<&str>) {
     match text.split_once(HELP_SEPARATOR) {
         Some((message, help)) => (message, Some(help)),
@@ -58,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_joined_comes_apart_again() {
+    fn split_help_reverses_with_help() {
         assert_eq!(split_help(&with_help("no unit", "write \"6 s\"")), ("no unit", Some("write \"6 s\"")));
         assert_eq!(split_help("no unit"), ("no unit", None));
     }

@@ -1,11 +1,11 @@
-//! Number and Positive: bare numbers, such as counts of tokens, coefficients of variation, shapes.
+//! Unitless numbers, such as token counts, coefficients of variation and shape parameters.
 
 use std::fmt;
 
 use super::error::QuantityError;
 use super::kind::Kind;
-use super::units::number_alone;
-use super::written::{Quantity, written_as};
+use super::quantity::{Quantity, written_as};
+use super::units::unitless_number;
 
 /// A finite number, zero or more.
 #[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd)]
@@ -16,7 +16,7 @@ pub struct Number(f64);
 pub struct Positive(f64);
 
 impl Number {
-    /// The number; `None` if it is negative or not finite.
+    /// Creates a number. Returns `None` if it is negative or not finite.
     pub fn new(number: f64) -> Option<Number> {
         (number.is_finite() && number >= 0.0).then_some(Number(number + 0.0))
     }
@@ -28,7 +28,7 @@ impl Number {
 }
 
 impl Positive {
-    /// The number; `None` unless it is finite and above zero.
+    /// Creates a positive number. Returns `None` unless it is finite and above zero.
     pub fn new(number: f64) -> Option<Positive> {
         (number.is_finite() && number > 0.0).then_some(Positive(number))
     }
@@ -43,7 +43,7 @@ impl Quantity for Number {
     const KIND: Kind = Kind::Number;
 
     fn from_text(text: &str) -> Result<Self, QuantityError> {
-        Self::from_bare(number_alone(text, Self::KIND)?.as_f64())
+        Self::from_bare(unitless_number(text, Self::KIND)?.as_f64())
     }
 
     fn from_bare(number: f64) -> Result<Self, QuantityError> {
@@ -55,7 +55,7 @@ impl Quantity for Positive {
     const KIND: Kind = Kind::Positive;
 
     fn from_text(text: &str) -> Result<Self, QuantityError> {
-        Self::from_bare(number_alone(text, Self::KIND)?.as_f64())
+        Self::from_bare(unitless_number(text, Self::KIND)?.as_f64())
     }
 
     fn from_bare(number: f64) -> Result<Self, QuantityError> {
@@ -105,18 +105,21 @@ mod tests {
     #[test]
     fn zero_is_a_number_but_not_positive() {
         assert_eq!("0".parse::<Number>().unwrap(), Number(0.0));
-        let error = "0".parse::<Positive>().expect_err("must be refused").to_string();
-        assert_eq!(error, "the number must be above zero\u{1f}write it as in 1.5");
+        let error = "0".parse::<Positive>().expect_err("must be rejected").to_string();
+        assert_eq!(error, "the number must be above zero\u{1f}write a value such as 1.5");
     }
 
     #[test]
-    fn a_unit_behind_a_bare_number_is_refused() {
-        let error = "5 s".parse::<Number>().expect_err("must be refused").to_string();
-        assert_eq!(error, "`s` behind a number that takes no unit\u{1f}write the number alone, as in 1.5");
+    fn a_unit_on_a_unitless_number_is_rejected() {
+        let error = "5 s".parse::<Number>().expect_err("must be rejected").to_string();
+        assert_eq!(
+            error,
+            "unexpected unit `s`: this number takes no unit\u{1f}write only the number, such as 1.5"
+        );
     }
 
     #[test]
-    fn negative_and_infinite_numbers_are_refused() {
+    fn negative_and_infinite_numbers_are_rejected() {
         assert!("-1".parse::<Number>().is_err());
         assert!("inf".parse::<Positive>().is_err());
         assert!(Number::new(f64::NAN).is_none());

@@ -1,4 +1,4 @@
-//! OneOf: a word out of a fixed list, such as the name of a distribution or of a key.
+//! Deserializes a name from a fixed list, such as a distribution or a key.
 
 use std::fmt;
 
@@ -7,20 +7,20 @@ use serde::de::{DeserializeSeed, Deserializer, Error, Visitor};
 use super::spelling::did_you_mean;
 use super::with_help;
 
-/// Reads one of the `known` words; an unknown one is answered with the nearest.
+/// Accepts one of the `known` names, and suggests the closest one for any other.
 #[derive(Clone, Copy, Debug)]
 pub struct OneOf {
-    /// What the word names, as in "unknown distribution".
+    /// The noun for error messages, such as "distribution" in "unknown distribution".
     pub what: &'static str,
-    /// All words there are; at least one.
+    /// The valid names. Must not be empty.
     pub known: &'static [&'static str],
 }
 
 impl OneOf {
-    /// The known word that `text` is, or what to say.
+    /// Returns the known name that equals `text`, or an error message with a hint.
     pub fn find(self, text: &str) -> Result<&'static str, String> {
         let unknown = || with_help(format!("unknown {} `{text}`", self.what), did_you_mean(text, self.known));
-        self.known.iter().find(|word| **word == text).copied().ok_or_else(unknown)
+        self.known.iter().find(|name| **name == text).copied().ok_or_else(unknown)
     }
 }
 

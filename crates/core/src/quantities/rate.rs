@@ -1,23 +1,23 @@
-//! Rate: so many times per second, such as `"0.1 /s"` or `"6 /min"`.
+//! A rate of events, such as `"0.1 /s"` or `"6 /min"`.
 
 use std::fmt;
 
 use super::error::QuantityError;
 use super::kind::Kind;
+use super::quantity::{Quantity, number_with, written_as};
 use super::units::{RATE_UNITS, Unit, number_and_unit};
-use super::written::{Quantity, number_with, written_as};
 
 /// A rate per second: finite, zero or more.
 #[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd)]
 pub struct Rate(f64);
 
 impl Rate {
-    /// `hz` times per second; `None` if that is negative or not finite.
+    /// Creates a rate of `hz` events per second. Returns `None` if `hz` is negative or not finite.
     pub fn from_hz(hz: f64) -> Option<Rate> {
         (hz.is_finite() && hz >= 0.0).then_some(Rate(hz + 0.0))
     }
 
-    /// Times per second.
+    /// Events per second.
     pub const fn as_hz(self) -> f64 {
         self.0
     }
@@ -46,14 +46,14 @@ written_as!(
 );
 
 impl fmt::Display for Rate {
-    /// The shortest spelling that reads back exactly, per second where others are no shorter.
+    /// Writes the shortest form that parses back exactly. Prefers `/s` on a tie.
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let spelling = |unit: &Unit| {
             let number = self.0 * unit.denominator as f64 / unit.numerator as f64;
             (in_hz(number, *unit) == self.0).then(|| format!("{number} {}", unit.name))
         };
         let shortest = RATE_UNITS.iter().filter_map(spelling).min_by_key(String::len);
-        formatter.write_str(&shortest.expect("per second, every rate is its own number"))
+        formatter.write_str(&shortest.expect("every rate is exact in /s"))
     }
 }
 
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_displayed_reads_back_exactly() {
+    fn display_round_trips_exactly() {
         for text in ["0.1 /s", "7 /min", "100 /h", "1 /d", "0 /s", "2000 /s"] {
             assert_eq!(rate(&rate(text).to_string()), rate(text));
         }
@@ -81,8 +81,8 @@ mod tests {
     }
 
     #[test]
-    fn a_bare_number_is_explained_and_hertz_are_per_second() {
-        let error = "5".parse::<Rate>().expect_err("must be refused").to_string();
+    fn a_missing_unit_gets_a_hint_and_aliases_are_accepted() {
+        let error = "5".parse::<Rate>().expect_err("must be rejected").to_string();
         assert!(error.ends_with("write \"5 /s\", \"5 /min\" or \"5 /h\""), "{error}");
         assert_eq!(rate("5 Hz"), rate("5 /s"));
         assert_eq!(rate("5 per minute"), rate("5 /min"));

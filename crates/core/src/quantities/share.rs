@@ -1,33 +1,33 @@
-//! Share: a part of a whole, `0.18` or `"18 %"`.
+//! A fraction or probability, written as `0.18` or `"18 %"`.
 
 use std::fmt;
 
 use super::error::QuantityError;
 use super::kind::Kind;
+use super::quantity::{Quantity, written_as};
 use super::units::{number_and_rest, number_and_unit, trimmed};
-use super::written::{Quantity, written_as};
 
-/// A part of a whole or a probability: from 0 to 1, both included.
+/// A fraction or probability from 0 to 1, inclusive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd)]
 pub struct Share(f64);
 
 impl Share {
-    /// Nothing of it.
+    /// 0 %.
     pub const ZERO: Share = Share(0.0);
-    /// All of it.
+    /// 100 %.
     pub const ONE: Share = Share(1.0);
 
-    /// The share `ratio`; `None` outside of [0, 1].
+    /// Creates a fraction. Returns `None` if `ratio` is outside `[0, 1]`.
     pub fn new(ratio: f64) -> Option<Share> {
         (0.0..=1.0).contains(&ratio).then_some(Share(ratio + 0.0))
     }
 
-    /// Whether it is nothing of the whole.
+    /// Returns `true` if the fraction is zero.
     pub fn is_zero(&self) -> bool {
         *self == Share::ZERO
     }
 
-    /// The share as a number from 0 to 1.
+    /// The fraction as a number from 0 to 1.
     pub const fn get(self) -> f64 {
         self.0
     }
@@ -55,19 +55,19 @@ impl Quantity for Share {
     }
 }
 
-/// A proportion as it is written, which unlike a share may be above one: `1.5` or `"150 %"`.
+/// Parses a ratio that, unlike a [`Share`], may exceed 1: `1.5` or `"150 %"`.
 pub fn proportion(text: &str) -> Result<f64, QuantityError> {
     percent(text).map(|(ratio, _)| ratio)
 }
 
-/// The number that a text stands for, and whether it is written as percent.
+/// Parses a ratio, and returns whether it was written as a percentage.
 fn percent(text: &str) -> Result<(f64, bool), QuantityError> {
     let (decimal, rest) = number_and_rest(text, Kind::Share)?;
     if rest.is_empty() {
         return Ok((decimal.as_f64(), false));
     }
     number_and_unit(text, Kind::Share)?;
-    // Two places to the left by text where that can be: `18 %` is the number that `0.18` is.
+    // Shift the decimal point in the text instead of dividing, so that `18 %` gives exactly the same float as `0.18`.
     let hundredth = format!("{}e-2", decimal.text()).parse().unwrap_or(decimal.as_f64() / 100.0);
     Ok((hundredth, true))
 }
@@ -77,7 +77,7 @@ written_as!(
     Share,
     "Share",
     schemars::json_schema!({
-        "description": "a share: a number from 0 to 1, or percent as in \"18 %\"",
+        "description": "a fraction: a number from 0 to 1, or a percentage such as \"18 %\"",
         "anyOf": [
             { "type": "number", "minimum": 0, "maximum": 1 },
             { "type": "string", "pattern": r"^\s*\+?[0-9_]*\.?[0-9_]+([eE][+-]?[0-9]+)?\s*%?\s*$" }
@@ -106,9 +106,12 @@ mod tests {
     }
 
     #[test]
-    fn a_share_above_one_offers_percent() {
-        let error = "18".parse::<Share>().expect_err("must be refused").to_string();
-        assert_eq!(error, "`18` is above one; a share is from 0 to 1\u{1f}write 0.18 or \"18 %\"");
+    fn a_value_above_one_suggests_a_percentage() {
+        let error = "18".parse::<Share>().expect_err("must be rejected").to_string();
+        assert_eq!(
+            error,
+            "`18` is out of range: a fraction must be between 0 and 1\u{1f}write 0.18 or \"18 %\""
+        );
         assert!("120 %".parse::<Share>().is_err());
         assert!("-0.1".parse::<Share>().is_err());
     }

@@ -1,4 +1,4 @@
-//! Spelling: which known word a mistyped one was meant to be.
+//! Spelling suggestions for unknown names.
 
 use strsim::damerau_levenshtein;
 
@@ -14,17 +14,17 @@ pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         .map(|(_, candidate)| candidate)
 }
 
-/// What to do about an unknown `word`: the nearest of the known words if one is near, then all of
-/// them. `known` is never empty.
+/// A hint for an unknown `word`: the closest known name, if any is close, followed by all known names. `known` must not
+/// be empty.
 pub fn did_you_mean(word: &str, known: &[&str]) -> String {
     let all = listed(known, "and");
     match closest(word, known.iter().copied()) {
-        Some(near) => format!("did you mean `{near}`? known are {all}"),
-        None => format!("known are {all}"),
+        Some(near) => format!("did you mean `{near}`? valid names: {all}"),
+        None => format!("valid names: {all}"),
     }
 }
 
-/// The words in back quotes with commas, and `last_join` before the last one.
+/// Formats `words` as a comma-separated list in backticks, with `last_join` before the last item.
 pub fn listed(words: &[&str], last_join: &str) -> String {
     let quoted: Vec<String> = words.iter().map(|word| format!("`{word}`")).collect();
     match quoted.split_last() {
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slip_of_the_finger_is_recognised() {
+    fn a_typo_matches_the_closest_candidate() {
         assert_eq!(closest("lognorml", ["gamma", "lognormal"]), Some("lognormal"));
         assert_eq!(closest("gmama", ["gamma", "beta"]), Some("gamma"));
         assert_eq!(closest("MS", ["ms", "s"]), Some("ms"));
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_reads_like_a_sentence() {
+    fn a_list_has_commas_and_a_final_conjunction() {
         assert_eq!(listed(&["ns", "us", "ms"], "and"), "`ns`, `us` and `ms`");
         assert_eq!(listed(&["%"], "and"), "`%`");
     }

@@ -1,20 +1,20 @@
-//! Units: the tables, and the way from `"6.1 s"` to a number and its unit.
+//! The tables of units, and the parser that splits `"6.1 s"` into a number and a unit.
 
+use super::aliases;
 use super::decimal::Decimal;
 use super::error::QuantityError;
 use super::kind::{Kind, WITH_UNITS};
 use super::respelled;
-use super::usual;
 
-/// A unit: one of it is `numerator / denominator` of the kind's base (nanoseconds, bytes, per second,
-/// bytes per second, one).
+/// A unit, equal to `numerator / denominator` base units. The base units are the nanosecond, the byte, one per second,
+/// the byte per second, and 1 for fractions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unit {
-    /// As it is written.
+    /// The canonical symbol, such as `ms`.
     pub name: &'static str,
-    /// Base units in `denominator` of this unit.
+    /// The numerator of the unit's size in base units.
     pub numerator: u64,
-    /// See `numerator`; 1 for all but the few that are smaller than the base.
+    /// The denominator of the unit's size. It is 1 unless the unit is smaller than the base unit.
     pub denominator: u64,
 }
 
@@ -68,35 +68,34 @@ pub(super) const BANDWIDTH_UNITS: [Unit; 11] = [
 
 pub(super) const PERCENT_UNITS: [Unit; 1] = [unit("%", 1, 100)];
 
-/// Takes `text` apart into its number and its unit of the given kind.
+/// Splits `text` into a number and a unit of the given kind.
 pub(super) fn number_and_unit(text: &str, kind: Kind) -> Result<(Decimal, Unit), QuantityError> {
     let (decimal, name) = number_and_rest(text, kind)?;
     if name.is_empty() {
         return Err(QuantityError::MissingUnit { number: decimal.text().to_string(), kind });
     }
-    let unit = find(name, kind, decimal.text()).map_err(|error| behind_number(error, name, text, kind))?;
+    let unit = find(name, kind, decimal.text()).map_err(|error| suffix_error(error, name, text, kind))?;
     if decimal.is_negative() {
         return Err(QuantityError::Negative { text: trimmed(text).to_string(), kind });
     }
     Ok((decimal, unit))
 }
 
-/// The number of a text that has no unit.
-pub(super) fn number_alone(text: &str, kind: Kind) -> Result<Decimal, QuantityError> {
+/// Parses a number that must not have a unit.
+pub(super) fn unitless_number(text: &str, kind: Kind) -> Result<Decimal, QuantityError> {
     let (decimal, rest) = number_and_rest(text, kind)?;
     let unknown = || QuantityError::UnknownUnit { unit: rest.to_string(), kind };
-    if rest.is_empty() { Ok(decimal) } else { Err(behind_number(unknown(), rest, text, kind)) }
+    if rest.is_empty() { Ok(decimal) } else { Err(suffix_error(unknown(), rest, text, kind)) }
 }
 
-/// What is wrong with the words behind a number: where they go on with digits or can only be a part of the number,
-/// it is the number.
-fn behind_number(error: QuantityError, words: &str, text: &str, kind: Kind) -> QuantityError {
-    let is_part = respelled::is_part_of_number(words, kind);
+/// Replaces a unit error with `NoNumber` if the supposed unit is really part of the number, as in `1,000 s`.
+fn suffix_error(error: QuantityError, suffix: &str, text: &str, kind: Kind) -> QuantityError {
+    let is_part = respelled::is_part_of_number(suffix, kind);
     let text = trimmed(text).to_string();
     if is_part { QuantityError::NoNumber { text, kind } } else { error }
 }
 
-/// Takes `text` apart into its number and whatever follows it.
+/// Splits `text` into a number and the text after it.
 pub(super) fn number_and_rest(text: &str, kind: Kind) -> Result<(Decimal, &str), QuantityError> {
     let trimmed = trimmed(text);
     let Some((decimal, rest)) = Decimal::read(trimmed) else {
@@ -114,13 +113,13 @@ pub(super) fn trimmed(text: &str) -> &str {
     text.trim_matches(is_blank)
 }
 
-/// Blanks of every width: a text that was copied has some that nobody sees.
-fn is_blank(letter: char) -> bool {
-    letter.is_whitespace() || matches!(letter, '\u{200b}'..='\u{200d}' | '\u{2060}' | '\u{feff}')
+/// Returns `true` for whitespace, and for the zero-width characters that pasted text may contain.
+fn is_blank(character: char) -> bool {
+    character.is_whitespace() || matches!(character, '\u{200b}'..='\u{200d}' | '\u{2060}' | '\u{feff}')
 }
 
-/// Base units in one `name` of the given kind, as for a column of a table whose numbers are in
-/// `name`: 0.001 for `"ms"` of a duration (base: **seconds**), 1,024 for `"KiB"` of a size.
+/// The factor that converts values in the unit `name` to base units, for example in a table column: 1,024 for `"KiB"`,
+/// and 0.001 for `"ms"`. The base unit of durations is the **second** here.
 pub fn unit_scale(name: &str, kind: Kind) -> Result<f64, QuantityError> {
     let unit = find(trimmed(name), kind, "1")?;
     let base_per_unit = unit.numerator as f64 / unit.denominator as f64;
@@ -129,7 +128,7 @@ pub fn unit_scale(name: &str, kind: Kind) -> Result<f64, QuantityError> {
 
 fn find(name: &str, kind: Kind, number: &str) -> Result<Unit, QuantityError> {
     let named = |kind: Kind| {
-        let canonical = usual::canonical(name, kind)?;
+        let canonical = aliases::canonical(name, kind)?;
         kind.units().iter().find(|unit| unit.name == canonical).copied()
     };
     if let Some(unit) = named(kind) {

@@ -1,91 +1,88 @@
-//! Assignment: one override as text, `path.to.key=value`, taken apart.
+//! Parses one command-line override, `path.to.key=value`.
 //!
-//! The value is TOML. What is not, and does not begin like a quoted text, a list or a table either, is taken
-//! as a text, so that `workload.think=250 ms` needs no quotes.
+//! The value is parsed as TOML. If that fails and the value does not start with a quote, bracket or brace, it is taken
+//! as a string, so `workload.think=250 ms` needs no quotes.
 
 use toml::Spanned;
 use toml::de::DeValue;
 
-use super::mistake::{Mistake, Place};
+use super::error::{Mistake, Place};
 use super::path::{self, Step};
 use super::syntax;
 
-/// One override, its spans in the address space of the sources.
+/// A parsed override. The spans of its steps are offsets into the combined sources.
 pub(super) struct Assignment<'s> {
     pub(super) steps: Vec<Step>,
     pub(super) value: Spanned<DeValue<'s>>,
-    /// What to add to the spans of the value.
+    /// The offset to add to the spans of `value`.
     pub(super) base: usize,
 }
 
-/// Takes the override apart that begins at the address `base`.
+/// Parses an override that starts at offset `base` of the combined sources.
 pub(super) fn parse(text: &str, base: usize) -> Result<Assignment<'_>, Mistake> {
-    parse_at(text, base).map_err(|mistake| moved(mistake, base))
+    parse_at(text, base).map_err(|error| shifted(error, base))
 }
 
 fn parse_at(text: &str, base: usize) -> Result<Assignment<'_>, Mistake> {
     let example = "write `path.to.key=value`, such as `topology.coordination.hub.cores=16`";
     let Some((path, value)) = split(text) else {
-        return Err(Mistake::new("an override without a value")
+        return Err(Mistake::new("the override has no value")
             .at(0..text.len())
             .label("expected `=`")
             .help(example));
     };
     if path.trim().is_empty() {
-        return Err(Mistake::new("an override without a key")
+        return Err(Mistake::new("the override has no key")
             .at(0..1)
             .label("expected a path before `=`")
             .help(example));
     }
     let indent = path.len() - path.trim_start().len();
-    let mut steps = path::parse(path.trim()).map_err(|mistake| moved(mistake, indent))?;
+    let mut steps = path::parse(path.trim()).map_err(|error| shifted(error, indent))?;
     if steps.len() > syntax::DOTS_MAX {
-        return Err(Mistake::new("a path of too many steps").at(0..path.len()).help(example));
+        return Err(Mistake::new("the path has too many segments").at(0..path.len()).help(example));
     }
     for step in &mut steps {
         step.span = step.span.start + base + indent..step.span.end + base + indent;
     }
     let value_at = text.len() - value.trim_start().len();
-    let value = parse_value(value).map_err(|mistake| moved(mistake, value_at))?;
+    let value = parse_value(value).map_err(|error| shifted(error, value_at))?;
     Ok(Assignment { steps, value, base: base + value_at })
 }
 
-/// Path and value: the first `=` outside of quotes divides them.
+/// Splits an override into path and value at the first `=` outside quotes.
 fn split(text: &str) -> Option<(&str, &str)> {
     let mut quote = None;
-    let divides = |letter: char| {
+    let is_separator = |character: char| {
         match quote {
-            Some(open) if open == letter => quote = None,
-            None if matches!(letter, '"' | '\'') => quote = Some(letter),
+            Some(open) if open == character => quote = None,
+            None if matches!(character, '"' | '\'') => quote = Some(character),
             _ => {}
         }
-        quote.is_none() && letter == '='
+        quote.is_none() && character == '='
     };
-    let at = text.find(divides)?;
+    let at = text.find(is_separator)?;
     Some((&text[..at], &text[at + 1..]))
 }
 
-/// A TOML value, or else the bare words as a string.
+/// Parses a TOML value, and falls back to a string for unquoted text.
 fn parse_value(text: &str) -> Result<Spanned<DeValue<'_>>, Mistake> {
-    let words = text.trim();
-    if words.is_empty() {
-        let help = "for an empty text write `\"\"`";
-        return Err(Mistake::new("an override without a value")
-            .at(0..0)
-            .label("expected a value")
-            .help(help));
+    let trimmed = text.trim();
+    if trimmed.is_empty() {
+        let help = "for an empty string, write `\"\"`";
+        return Err(Mistake::new("the override has no value").at(0..0).label("expected a value").help(help));
     }
-    match syntax::read_value(words) {
+    match syntax::read_value(trimmed) {
         Ok(value) => Ok(value),
-        Err(mistake) if words.starts_with(['"', '\'', '[', '{']) => Err(mistake),
-        Err(_) => Ok(Spanned::new(0..words.len(), DeValue::String(words.into()))),
+        Err(error) if trimmed.starts_with(['"', '\'', '[', '{']) => Err(error),
+        Err(_) => Ok(Spanned::new(0..trimmed.len(), DeValue::String(trimmed.into()))),
     }
 }
 
-/// A mistake told from the beginning of a part, told from the beginning of the whole.
-pub(super) fn moved(mut mistake: Mistake, base: usize) -> Mistake {
-    if let Place::Span(span) = &mut mistake.place {
+/// Shifts the span of an error by `base`, making it relative to the enclosing text.
+pub(super) fn shifted(mut error: Mistake, base: usize) -> Mistake {
+    if let Place::Span(span) = &mut error.location {
         *span = span.start + base..span.end + base;
     }
-    mistake
+    error
 }

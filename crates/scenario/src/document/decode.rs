@@ -1,7 +1,7 @@
-//! Decode: from sources to a value, collecting every mistake on the way.
+//! Decodes sources into a value and collects all errors.
 //!
-//! serde stops at the first mistake. So the faulty part is set aside (see `Faults`) and decoding starts
-//! over, until a value comes of it or nothing is left to set aside.
+//! serde stops at the first error. The decoder therefore marks the invalid node as skipped (see `Recovery`) and starts
+//! another pass, until it gets a value or cannot recover.
 
 use std::cell::RefCell;
 use std::marker::PhantomData;
@@ -10,26 +10,26 @@ use serde::de::DeserializeOwned;
 
 use super::cursor::Cursor;
 use super::document::Document;
-use super::faults::{Faults, MISTAKES_MAX};
+use super::error::{Mistake, Mistakes};
 use super::findings::Findings;
-use super::mistake::{Mistake, Mistakes};
+use super::recovery::{ERRORS_MAX, Recovery};
 use super::sources::Sources;
 use super::tree::Tree;
 
-/// Every round notes something new, so this only ends the reading of a hopeless file.
-const ROUNDS_MAX: usize = 2_000;
+/// A safety limit on decoding passes. Each pass makes progress, so only a badly broken file reaches it.
+const PASSES_MAX: usize = 2_000;
 
-/// What could be made of the sources: a value, if at all possible, and what is wrong so far.
+/// The result of decoding: a value, if one could be built, and the errors so far.
 ///
-/// As long as there are findings the value is a stand-in, good for finding more mistakes in: where it was
-/// faulty it holds made-up values. So it can only be had through [`Draft::finish`].
+/// If there are errors, the value contains placeholders and is only good for finding further errors. Use
+/// [`Draft::finish`] to get a valid result.
 #[derive(Debug)]
 pub struct Draft<T> {
     value: Option<T>,
     findings: Findings,
 }
 
-/// Reads sources into a value of type `T`.
+/// Decodes sources into a value of type `T`.
 pub fn decode<T: DeserializeOwned>(sources: Sources) -> Draft<T> {
     Document::read(sources).decode()
 }
@@ -39,54 +39,54 @@ impl<T> Draft<T> {
         Self { value, findings }
     }
 
-    /// Looks at the value, which may be a stand-in: what is doubtful of it, the findings know. Nothing if no
-    /// value could be made at all.
+    /// Calls `look` with the value and the errors so far, or returns `None` if no value could be built. The value may
+    /// contain placeholders; see [`Findings::is_doubtful`].
     pub fn look<U>(&self, look: impl FnOnce(&T, &Findings) -> U) -> Option<U> {
         self.value.as_ref().map(|value| look(value, &self.findings))
     }
 
-    /// Checks the value between its fields and turns it into what it stands for.
+    /// Runs cross-field validation and converts the value to its validated form.
     ///
-    /// `check` reports what it finds and may return `None` only if there are findings. It is not called if
-    /// no value could be made at all.
+    /// `check` reports errors to the [`Findings`], and may return `None` only if there is at least one. It is not
+    /// called if no value could be built.
     pub fn finish<U>(mut self, check: impl FnOnce(&T, &mut Findings) -> Option<U>) -> Result<U, Mistakes> {
         let checked = self.value.as_ref().and_then(|value| check(value, &mut self.findings));
         match (self.findings.into_mistakes(), checked) {
-            (Some(mistakes), _) => Err(mistakes),
+            (Some(errors), _) => Err(errors),
             (None, Some(checked)) => Ok(checked),
-            (None, None) => unreachable!("a check that yields nothing must report why"),
+            (None, None) => unreachable!("a check that returns `None` must report an error"),
         }
     }
 
-    /// The value as it is, if nothing is wrong with it.
+    /// Returns the value without further validation, or the decoding errors.
     pub fn into_value(self) -> Result<T, Mistakes> {
         match (self.findings.into_mistakes(), self.value) {
-            (Some(mistakes), _) => Err(mistakes),
+            (Some(errors), _) => Err(errors),
             (None, Some(value)) => Ok(value),
-            (None, None) => unreachable!("a document that yields no value has a mistake"),
+            (None, None) => unreachable!("decoding failed without reporting an error"),
         }
     }
 }
 
-pub(super) fn rounds<T: DeserializeOwned>(tree: &Tree, faults: &RefCell<Faults>) -> Option<T> {
-    for _ in 0..ROUNDS_MAX {
-        if let Ok(value) = Cursor::at_root(tree, faults).read(PhantomData::<T>) {
+pub(super) fn run_passes<T: DeserializeOwned>(tree: &Tree, recovery: &RefCell<Recovery>) -> Option<T> {
+    for _ in 0..PASSES_MAX {
+        if let Ok(value) = Cursor::at_root(tree, recovery).read(PhantomData::<T>) {
             return Some(value);
         }
-        if faults.borrow().is_hopeless() {
+        if recovery.borrow().is_unrecoverable() {
             break;
         }
     }
-    let faults = &mut faults.borrow_mut().mistakes;
-    if faults.is_empty() {
-        faults.push(Mistake::new("the file does not say what is expected of it"));
+    let recovery = &mut recovery.borrow_mut().errors;
+    if recovery.is_empty() {
+        recovery.push(Mistake::new("the file does not have the expected structure"));
     }
     None
 }
 
-pub(super) fn limit(mistakes: &mut Vec<Mistake>) {
-    if mistakes.len() > MISTAKES_MAX {
-        mistakes.truncate(MISTAKES_MAX);
-        mistakes.push(Mistake::new(format!("more than {MISTAKES_MAX} mistakes: not all of them are shown")));
+pub(super) fn limit(errors: &mut Vec<Mistake>) {
+    if errors.len() > ERRORS_MAX {
+        errors.truncate(ERRORS_MAX);
+        errors.push(Mistake::new(format!("more than {ERRORS_MAX} errors: the rest are not shown")));
     }
 }

@@ -1,4 +1,4 @@
-//! Disk: the only place where a scenario file is read, and what can be wrong with a file as a file.
+//! Reads a scenario file from disk, and reports files that are missing, unreadable, empty or too large.
 
 use std::fs;
 use std::io::{self, ErrorKind, Read};
@@ -7,74 +7,72 @@ use std::path::Path;
 use ceiling_core::quantities::listed;
 
 use super::encoding;
-use super::mistake::{Mistake, Mistakes};
+use super::error::{Mistake, Mistakes};
 use super::sources::Sources;
 use super::suggest;
 
-/// A scenario is written by hand; what is larger is something else.
+/// Scenarios are written by hand, so a larger file is almost certainly not one.
 const SIZE_BYTES_MAX: u64 = 16 << 20;
-/// Files that are listed where one is missing.
+/// The maximum number of file names to suggest for a missing file.
 const NAMES_MAX: usize = 8;
 
 impl Sources {
-    /// Reads a scenario file. What is wrong with the file as a whole is one mistake that names it.
+    /// Reads a scenario file. Returns a single error if the file is missing, unreadable, empty, too large or not text.
     pub fn read(path: &Path) -> Result<Self, Mistakes> {
         let name = path.display().to_string();
-        let refuse = |mistake| Mistakes::of_file(&name, mistake);
-        let bytes = bytes(path).map_err(|error| refuse(unreadable(path, &error)))?;
+        let reject = |error| Mistakes::of_file(&name, error);
+        let bytes = bytes(path).map_err(|io_error| reject(unreadable(path, &io_error)))?;
         if bytes.len() as u64 > SIZE_BYTES_MAX {
-            return Err(refuse(too_large()));
+            return Err(reject(too_large()));
         }
-        let text = encoding::text(bytes).map_err(refuse)?;
+        let text = encoding::text(bytes).map_err(reject)?;
         if text.trim_start_matches('\u{feff}').trim().is_empty() {
-            return Err(refuse(
-                Mistake::new("the file is empty")
-                    .help("the files in `scenarios/` show what belongs into one"),
+            return Err(reject(
+                Mistake::new("the file is empty").help("see the files in `scenarios/` for examples"),
             ));
         }
         Ok(Self::from_text(name, text))
     }
 }
 
-/// At most one byte more than allowed: a device or a pipe may never end.
+/// Reads at most one byte beyond the size limit, because a device or pipe may never end.
 fn bytes(path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     fs::File::open(path)?.take(SIZE_BYTES_MAX + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
-fn unreadable(path: &Path, error: &io::Error) -> Mistake {
-    match error.kind() {
+fn unreadable(path: &Path, io_error: &io::Error) -> Mistake {
+    match io_error.kind() {
         ErrorKind::NotFound => missing(path),
-        // Where opening a folder fails, it fails as not permitted.
+        // Some platforms report opening a directory as "permission denied".
         _ if path.is_dir() => directory(path),
-        ErrorKind::PermissionDenied => {
-            Mistake::new("the file may not be read").help("its permissions do not allow it for this user")
-        }
-        _ => Mistake::new(format!("the file cannot be read: {error}")),
+        ErrorKind::PermissionDenied => Mistake::new("permission to read the file was denied")
+            .help("check the file's owner and permissions"),
+        _ => Mistake::new(format!("the file cannot be read: {io_error}")),
     }
 }
 
 fn missing(path: &Path) -> Mistake {
-    let mistake = Mistake::new("there is no such file");
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    if !folder.is_dir() {
-        return mistake.help(format!("there is no folder `{}` either", folder.display()));
+    let error = Mistake::new("there is no such file");
+    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    if !dir.is_dir() {
+        return error.help(format!("the directory `{}` does not exist", dir.display()));
     }
-    let names = scenario_names(folder);
+    let names = scenario_names(dir);
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
     let typed = path.file_stem().unwrap_or_default().to_string_lossy();
     let stem = |name: &&str| name.trim_end_matches(".toml").to_owned();
-    let meant = names.iter().find(|name| suggest::nearest(&typed, [stem(name).as_str()]).is_some());
-    match meant {
-        Some(name) => mistake.help(format!("did you mean `{}`?", path.with_file_name(name).display())),
-        None if names.is_empty() => mistake.help(format!("no .toml files are in `{}`", folder.display())),
-        None => mistake.help(format!("what is there: {}", some_of(&names))),
+    let similar = names.iter().find(|name| suggest::nearest(&typed, [stem(name).as_str()]).is_some());
+    match similar {
+        Some(name) => error.help(format!("did you mean `{}`?", path.with_file_name(name).display())),
+        None if names.is_empty() => error.help(format!("`{}` contains no .toml files", dir.display())),
+        None => error.help(format!("the directory contains {}", truncated_list(&names))),
     }
 }
 
-/// As many names as anyone would read.
-fn some_of(names: &[&str]) -> String {
+/// Lists the first `NAMES_MAX` names and counts the rest.
+fn truncated_list(names: &[&str]) -> String {
     let Some((first, others)) = names.split_at_checked(NAMES_MAX).filter(|(_, others)| !others.is_empty())
     else {
         return listed(names, "and");
@@ -85,16 +83,16 @@ fn some_of(names: &[&str]) -> String {
 
 fn directory(path: &Path) -> Mistake {
     let names = scenario_names(path);
-    let mistake = Mistake::new("this is a folder, not a file");
+    let error = Mistake::new("this is a directory, not a file");
     match names.first() {
-        Some(name) => mistake.help(format!("name a file in it, such as `{}`", path.join(name).display())),
-        None => mistake.help("name a scenario file, one that ends in .toml"),
+        Some(name) => error.help(format!("pass a file in it, such as `{}`", path.join(name).display())),
+        None => error.help("pass the path of a .toml scenario file"),
     }
 }
 
-/// The names of the .toml files in a folder, in alphabetical order.
-fn scenario_names(folder: &Path) -> Vec<String> {
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+/// The names of the `.toml` files in a directory, sorted.
+fn scenario_names(dir: &Path) -> Vec<String> {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     let mut names: Vec<String> = entries
         .filter_map(|entry| entry.file_name().into_string().ok())
         .filter(|name| name.ends_with(".toml"))
@@ -106,5 +104,5 @@ fn scenario_names(folder: &Path) -> Vec<String> {
 fn too_large() -> Mistake {
     let limit_mib = SIZE_BYTES_MAX >> 20;
     Mistake::new(format!("the file is larger than {limit_mib} MiB"))
-        .help("traces and tables belong in files of their own, which the scenario names")
+        .help("move traces and data tables to separate files, and refer to them by path")
 }

@@ -1,64 +1,64 @@
-//! Document: a text that has been read and not decoded yet, so that it can be decoded more than once, each
-//! time with other values at some places.
+//! A parsed TOML document. It can be decoded repeatedly, with different values for some keys.
 
 use std::cell::{OnceCell, RefCell};
 
 use serde::de::DeserializeOwned;
 
 use super::decode::{self, Draft};
-use super::faults::Faults;
+use super::error::Place;
 use super::findings::Findings;
-use super::mistake::Place;
 use super::overrides;
 use super::path;
+use super::recovery::Recovery;
 use super::schema::SchemaSource;
 use super::sources::Sources;
 use super::syntax;
 use super::tree::{Content, NodeId, Tree};
 
-/// A text with its overrides, and what is wrong with it as TOML.
+/// A parsed TOML text with its overrides applied, and any syntax errors.
 #[derive(Debug, Clone)]
 pub struct Document {
     pub(super) sources: Sources,
     pub(super) tree: Tree,
-    pub(super) faults: Faults,
+    pub(super) recovery: Recovery,
     pub(super) schema: SchemaSource,
 }
 
 impl Document {
-    /// Reads the text of `sources` and puts the overrides into it.
+    /// Parses the text of `sources` and applies the overrides.
     pub fn read(sources: Sources) -> Self {
         Self::with_schema(sources, || &serde_json::Value::Null)
     }
 
     /// Like `read`. With the schema, overrides can create missing tables in the elements of a list.
     pub(crate) fn with_schema(sources: Sources, schema: SchemaSource) -> Self {
-        let (mut tree, mut faults) = syntax::read(sources.text());
-        let assignments = overrides::parse_all(&sources, &mut faults);
-        if !faults.is_unreadable {
-            overrides::apply_all(&assignments, &mut tree, &mut faults, schema);
+        let (mut tree, mut recovery) = syntax::read(sources.text());
+        let assignments = overrides::parse_all(&sources, &mut recovery);
+        if !recovery.is_unreadable {
+            overrides::apply_all(&assignments, &mut tree, &mut recovery, schema);
         }
         drop(assignments);
-        Self { sources, tree: tree.frozen(), faults, schema }
+        Self { sources, tree: tree.frozen(), recovery, schema }
     }
 
-    /// Reads it into a value of type `T`.
+    /// Decodes the document into a value of type `T`.
     pub fn decode<T: DeserializeOwned>(self) -> Draft<T> {
-        let Self { sources, tree, mut faults, .. } = self;
+        let Self { sources, tree, mut recovery, .. } = self;
         let mut value = None;
-        if !faults.is_unreadable {
-            let shared = RefCell::new(faults);
-            value = decode::rounds(&tree, &shared);
-            faults = shared.into_inner();
-            faults.tell_misplaced_kinds(&tree);
-            faults.tell_missing();
-            faults.tell_duplicates();
+        if !recovery.is_unreadable {
+            let shared = RefCell::new(recovery);
+            value = decode::run_passes(&tree, &shared);
+            recovery = shared.into_inner();
+            recovery.report_misplaced_variants(&tree);
+            recovery.add_missing_key_hints();
+            recovery.report_duplicates();
         }
-        decode::limit(&mut faults.mistakes);
-        Draft::new(value, Findings { sources, tree, faults, line_ends: OnceCell::new() })
+        decode::limit(&mut recovery.errors);
+        Draft::new(value, Findings { sources, tree, recovery, line_ends: OnceCell::new() })
     }
 
-    /// The text at a path with the number of its line in the file, from one; `None` where there is none.
+    /// Returns the string at `path` and its 1-based line number, or `None` if `path` does not lead to a string in the
+    /// file.
     pub fn text_and_line(&self, path: &str) -> Option<(String, usize)> {
         let node = self.tree.node(self.node(path)?);
         let Content::String(text) = &node.content else { return None };
@@ -71,14 +71,14 @@ impl Document {
         self.node(path).is_some()
     }
 
-    /// The text and the overrides that it was read from.
+    /// The file text and overrides that the document was parsed from.
     pub(crate) fn sources(&self) -> &Sources {
         &self.sources
     }
 
-    /// The place of what stands at a path.
-    pub(super) fn place(&self, path: &str) -> Place {
-        self.node(path).map_or(Place::WholeFile, |id| self.tree.place(id))
+    /// The location of the value at `path`, or the whole file if there is no such value.
+    pub(super) fn location(&self, path: &str) -> Place {
+        self.node(path).map_or(Place::WholeFile, |id| self.tree.location(id))
     }
 
     pub(super) fn node(&self, path: &str) -> Option<NodeId> {

@@ -1,42 +1,42 @@
-//! Findings: the mistakes found so far, and which parts of the document they make doubtful.
+//! Collects validation errors, and suppresses those that only follow from an earlier error.
 
 use std::cell::OnceCell;
 
-use super::faults::Faults;
-use super::mistake::{Mistake, Mistakes, Place};
+use super::error::{Mistake, Mistakes, Place};
 use super::path;
+use super::recovery::Recovery;
 use super::sources::Sources;
 use super::tree::{Content, Entry, NodeId, Tree};
 
-/// The mistakes found so far in one set of sources, open for more.
+/// The errors found so far in one set of sources.
 ///
-/// After decoding, the checks between fields report here too. A mistake that speaks of a part which is
-/// already known to be faulty is dropped: it would only be a consequence.
+/// Cross-field checks add their errors here after decoding. An error about a value that is already known to be invalid
+/// is dropped as a follow-on error.
 #[derive(Debug)]
 pub struct Findings {
     pub(super) sources: Sources,
     pub(super) tree: Tree,
-    pub(super) faults: Faults,
-    /// Where the lines of the file end, once anybody has asked for one.
+    pub(super) recovery: Recovery,
+    /// The offsets of the file's line endings, computed on first use.
     pub(super) line_ends: OnceCell<Vec<usize>>,
 }
 
 impl Findings {
-    /// Adds a mistake, unless it speaks of a part that is already known to be faulty.
-    pub fn report(&mut self, mistake: Mistake) {
-        let is_doubtful = mistake.places().any(|place| self.is_place_doubtful(place));
-        if !is_doubtful && !self.lacks_a_value(&mistake.place) {
-            let located = self.located(mistake);
-            self.faults.mistakes.push(located);
+    /// Adds an error, unless it refers to a value that is already known to be invalid.
+    pub fn report(&mut self, error: Mistake) {
+        let is_doubtful = error.locations().any(|location| self.is_location_doubtful(location));
+        if !is_doubtful && !self.has_skipped_entry(&error.location) {
+            let located = self.located(error);
+            self.recovery.errors.push(located);
         }
     }
 
-    /// Whether the value at a path, or anything in it, is made up because of a mistake: nothing should be
-    /// concluded from it. Checks that need a whole list (is there such a name?) ask this first.
+    /// Returns `true` if an earlier error caused the value at `path`, or anything inside it, to be skipped or replaced
+    /// by a placeholder. Checks that need a complete list, such as name lookups, call this first.
     pub fn is_doubtful(&self, path: &str) -> bool {
-        let (way, is_complete) = self.walk(path);
-        let end = way[way.len() - 1];
-        self.is_way_doubtful(path) || (is_complete && self.faults.is_touched_inside(&self.tree, end))
+        let (nodes, is_complete) = self.walk(path);
+        let end = nodes[nodes.len() - 1];
+        self.is_path_doubtful(path) || (is_complete && self.recovery.has_invalid_content(&self.tree, end))
     }
 
     /// Whether the file or an override has a value at a path.
@@ -44,16 +44,16 @@ impl Findings {
         self.walk(path).1
     }
 
-    /// Whether a table is written at a path, with nothing in it.
+    /// Returns `true` if the value at `path` is an empty table.
     pub fn is_empty_table(&self, path: &str) -> bool {
-        let (way, is_complete) = self.walk(path);
-        let content = &self.tree.node(way[way.len() - 1]).content;
+        let (nodes, is_complete) = self.walk(path);
+        let content = &self.tree.node(nodes[nodes.len() - 1]).content;
         is_complete && matches!(content, Content::Table(entries) if entries.is_empty())
     }
 
-    /// Whether there is no mistake so far.
+    /// Returns `true` if there are no errors so far.
     pub fn is_empty(&self) -> bool {
-        self.faults.mistakes.is_empty()
+        self.recovery.errors.is_empty()
     }
 
     /// The sources that the document came from.
@@ -61,21 +61,21 @@ impl Findings {
         &self.sources
     }
 
-    /// The line of the file at which the value at a path stands, counted from one; none where it is from the
-    /// command line, or nowhere.
+    /// The 1-based line number of the value at `path`. Returns `None` if the value is absent or comes from the command
+    /// line.
     pub fn line(&self, path: &str) -> Option<usize> {
-        let (way, is_complete) = self.walk(path);
-        let Place::Span(span) = self.tree.place(way[way.len() - 1]) else { return None };
+        let (nodes, is_complete) = self.walk(path);
+        let Place::Span(span) = self.tree.location(nodes[nodes.len() - 1]) else { return None };
         let is_there = is_complete && self.tree.is_in_file(&span);
         let line_ends = || memchr::memchr_iter(b'\n', self.sources.text().as_bytes()).collect();
         let before = |line_ends: &Vec<usize>| line_ends.partition_point(|end| *end < span.start);
         is_there.then(|| 1 + before(self.line_ends.get_or_init(line_ends)))
     }
 
-    /// Whether the command line says what the value at a path is, or an element of it.
+    /// Returns `true` if the command line sets the value at `path` or one of its elements.
     pub fn is_from_command_line(&self, path: &str) -> bool {
-        let (way, is_complete) = self.walk(path);
-        let end = way[way.len() - 1];
+        let (nodes, is_complete) = self.walk(path);
+        let end = nodes[nodes.len() - 1];
         let elements = match &self.tree.node(end).content {
             Content::Array(elements) => elements.as_slice(),
             _ => &[],
@@ -84,72 +84,73 @@ impl Findings {
         is_complete && (is_given(&end) || elements.iter().any(is_given))
     }
 
-    /// The mistakes in reading order, if there are any.
+    /// The errors in source order, or `None` if there are none.
     pub fn into_mistakes(self) -> Option<Mistakes> {
-        let mut mistakes = Mistakes::sorted(self.sources, self.faults.mistakes)?;
-        super::decode::limit(&mut mistakes.list);
-        Some(mistakes)
+        let mut errors = Mistakes::sorted(self.sources, self.recovery.errors)?;
+        super::decode::limit(&mut errors.list);
+        Some(errors)
     }
 
-    fn located(&self, mistake: Mistake) -> Mistake {
-        let also = mistake.also.into_iter().map(|(place, label)| (self.located_place(place), label));
-        Mistake { also: also.collect(), place: self.located_place(mistake.place), ..mistake }
+    fn located(&self, error: Mistake) -> Mistake {
+        let also = error.also.into_iter().map(|(location, label)| (self.resolve_location(location), label));
+        Mistake { also: also.collect(), location: self.resolve_location(error.location), ..error }
     }
 
-    fn located_place(&self, place: Place) -> Place {
-        let (path, wants_key) = match &place {
+    fn resolve_location(&self, location: Place) -> Place {
+        let (path, wants_key) = match &location {
             Place::Value(path) => (path, false),
             Place::Key(path) => (path, true),
-            Place::WholeFile | Place::Span(_) => return place,
+            Place::WholeFile | Place::Span(_) => return location,
         };
-        let (way, is_complete) = self.walk(path);
-        let end = way[way.len() - 1];
+        let (nodes, is_complete) = self.walk(path);
+        let end = nodes[nodes.len() - 1];
         match self.tree.entry_of(end) {
             Some(entry) if wants_key && is_complete => Place::Span(entry.key_span.clone()),
-            _ => self.tree.place(end),
+            _ => self.tree.location(end),
         }
     }
 
-    /// The nodes along a path as far as it leads, and whether it leads to its end.
+    /// Returns the nodes along the existing prefix of `path`, and whether the whole path exists.
     fn walk(&self, path: &str) -> (Vec<NodeId>, bool) {
-        let mut way = vec![Tree::ROOT];
-        let Ok(steps) = path::parse(path) else { return (way, false) };
+        let mut nodes = vec![Tree::ROOT];
+        let Ok(steps) = path::parse(path) else { return (nodes, false) };
         for step in &steps {
-            let Some(child) = self.tree.child(way[way.len() - 1], step) else { return (way, false) };
-            way.push(child);
+            let Some(child) = self.tree.child(nodes[nodes.len() - 1], step) else { return (nodes, false) };
+            nodes.push(child);
         }
-        (way, true)
+        (nodes, true)
     }
 
-    fn is_place_doubtful(&self, place: &Place) -> bool {
-        match place {
+    fn is_location_doubtful(&self, location: &Place) -> bool {
+        match location {
             Place::WholeFile | Place::Span(_) => false,
-            Place::Value(path) | Place::Key(path) => self.is_way_doubtful(path),
+            Place::Value(path) | Place::Key(path) => self.is_path_doubtful(path),
         }
     }
 
-    /// Whether a value of the table at a place was left out as faulty: what the table lacks may be just that.
-    fn lacks_a_value(&self, place: &Place) -> bool {
-        let Place::Value(path) = place else { return false };
-        let (way, is_complete) = self.walk(path);
-        let end = way[way.len() - 1];
-        let is_left_out = |entry: &Entry| self.faults.is_set_aside(entry.node);
-        is_complete && end != Tree::ROOT && self.tree.entries(end).iter().any(is_left_out)
+    /// Returns `true` if the table at `location` has a skipped entry. An error about that table may only be due to the
+    /// absence of the entry.
+    fn has_skipped_entry(&self, location: &Place) -> bool {
+        let Place::Value(path) = location else { return false };
+        let (nodes, is_complete) = self.walk(path);
+        let end = nodes[nodes.len() - 1];
+        let is_skipped = |entry: &Entry| self.recovery.is_skipped(entry.node);
+        is_complete && end != Tree::ROOT && self.tree.entries(end).iter().any(is_skipped)
     }
 
-    /// Whether something on the way to a path's end is set aside or has lost elements, or its next key is
-    /// made up.
-    fn is_way_doubtful(&self, path: &str) -> bool {
-        let (way, _) = self.walk(path);
-        let next_key = path::parse(path).ok().and_then(|steps| steps.into_iter().nth(way.len() - 1));
-        let end = way[way.len() - 1];
-        way.iter().any(|id| self.faults.is_set_aside(*id) || self.is_shortened(*id))
-            || next_key.is_some_and(|step| self.faults.is_filled(end, &step.text))
+    /// Returns `true` if a node on `path` is skipped or has lost elements, or if the first absent key has a
+    /// placeholder.
+    fn is_path_doubtful(&self, path: &str) -> bool {
+        let (nodes, _) = self.walk(path);
+        let next_key = path::parse(path).ok().and_then(|steps| steps.into_iter().nth(nodes.len() - 1));
+        let end = nodes[nodes.len() - 1];
+        nodes.iter().any(|id| self.recovery.is_skipped(*id) || self.has_dropped_elements(*id))
+            || next_key.is_some_and(|step| self.recovery.has_placeholder(end, &step.text))
     }
 
-    fn is_shortened(&self, id: NodeId) -> bool {
+    fn has_dropped_elements(&self, id: NodeId) -> bool {
         match &self.tree.node(id).content {
-            Content::Array(elements) => elements.iter().any(|element| self.faults.is_left_out(*element)),
+            Content::Array(elements) => elements.iter().any(|element| self.recovery.is_dropped(*element)),
             _ => false,
         }
     }

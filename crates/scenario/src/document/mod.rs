@@ -1,41 +1,40 @@
-//! Document: from TOML text to a value, with every mistake of the text at its place.
+//! Decodes TOML text into a value, and reports every error with its source location.
 //!
-//! It knows nothing of what a scenario contains: any type with serde's `Deserialize` will do, as long as
-//! its structs and enums are plain (external tables; no `flatten`, `untagged` or `toml::Spanned`). Checks
-//! between fields find their carets by path, so the types need no spans of their own.
+//! This module is independent of the scenario format. It works with any `Deserialize` type whose structs and enums are
+//! plain (externally tagged; no `flatten`, `untagged` or `toml::Spanned`). Cross-field checks locate their errors by
+//! key path, so the types need not store spans.
 //!
 //! ```text
 //! Sources ── syntax ──▶ Tree ── overrides ──▶ Tree ── decode ──▶ Draft<T> ── checks ──▶ T or Mistakes
 //!  file, --set         spans                 merged            value + findings
 //! ```
 //!
-//! A mistake never stops the search for the next one: the faulty part is set aside, a filler takes its
-//! place where the type insists on one, and decoding starts over. What would only follow from a part set
-//! aside is not reported.
+//! Decoding continues after an error: it skips the invalid value, substitutes a placeholder if the type requires one,
+//! and starts another pass. Errors that only follow from a skipped value are not reported.
 
 mod assignment;
 mod bare;
-mod blanks;
 mod cursor;
 mod decode;
 mod disk;
-#[expect(clippy::module_inception, reason = "the folder is named after what it reads")]
+#[expect(clippy::module_inception, reason = "the module is named after its main type")]
 mod document;
 mod encoding;
-mod faults;
-mod filler;
+mod error;
 mod findings;
-mod languages;
-mod mistake;
+mod messages;
+mod other_formats;
 mod overrides;
 mod path;
+mod placeholder;
 mod quotes;
 mod readings;
-mod refusal;
+mod recovery;
+mod rejection;
 mod render;
+mod repair;
 mod schema;
 mod setting;
-mod slips;
 mod sources;
 mod statements;
 pub mod suggest;
@@ -44,12 +43,12 @@ mod syntax;
 mod tests;
 mod tree;
 mod variant;
-mod wording;
+mod whitespace;
 
 pub use decode::{Draft, decode};
 pub use document::Document;
+pub use error::{Mistake, Mistakes, Place};
 pub use findings::Findings;
-pub use mistake::{Mistake, Mistakes, Place};
 pub use readings::Readings;
 pub use setting::{Setting, SettingValue};
 pub use sources::Sources;

@@ -1,19 +1,19 @@
-//! Overrides: `path.to.key=value` from the command line, put into the tree before it is decoded.
+//! Applies command-line overrides (`path.to.key=value`) to the tree before it is decoded.
 //!
-//! Whether a key is known and its value fits is left to decoding, which then points into the override. Here
-//! it is only settled where the value goes:
+//! This module only decides where a value goes. Decoding checks the key and the value later, and its errors point into
+//! the override.
 //!
-//! - Tables on the way are created.
-//! - In a list of tables a step may be an element's index or `name`. Any other step applies to every
-//!   element that has all but the last of the remaining steps: `topology.coordination.hub.cores=16`
-//!   concerns the topologies with a hub.
-//! - An element has a table that is in effect with its defaults, such as `transport`, even if it is not written.
-//!   An optional table is created if no element has it.
+//! - Missing tables along the path are created.
+//! - In an array of tables, a step may be an element's index or `name`. Any other step applies to every element that
+//!   has the tables leading to the last key: `topology.coordination.hub.cores=16` affects only the topologies with a
+//!   hub.
+//! - A table that is in effect by default, such as `transport`, counts as present even if it is not written. An
+//!   optional table is created if no element has it.
 
 use super::assignment::{self, Assignment};
-use super::faults::Faults;
-use super::mistake::Mistake;
+use super::error::Mistake;
 use super::path::{self, Step};
+use super::recovery::Recovery;
 use super::schema::{MissingTable, SchemaSource, missing_table};
 use super::sources::Sources;
 use super::suggest;
@@ -28,28 +28,28 @@ pub(super) struct Reach {
     pub(super) prefers_written: bool,
 }
 
-/// Reads the overrides of the sources; what cannot be read is noted.
-pub(super) fn parse_all<'s>(sources: &'s Sources, faults: &mut Faults) -> Vec<Assignment<'s>> {
+/// Parses all overrides, and records an error for each malformed one.
+pub(super) fn parse_all<'s>(sources: &'s Sources, recovery: &mut Recovery) -> Vec<Assignment<'s>> {
     let mut assignments = Vec::new();
     for (text, base) in sources.assignments() {
         match assignment::parse(text, base) {
             Ok(assignment) => assignments.push(assignment),
-            Err(mistake) => faults.mistakes.push(mistake),
+            Err(error) => recovery.errors.push(error),
         }
     }
     assignments
 }
 
-/// Puts the overrides into the tree in order; what has no place there is noted.
+/// Applies the overrides in order, and records an error for each path that cannot be followed.
 pub(super) fn apply_all(
     assignments: &[Assignment<'_>],
     tree: &mut Tree,
-    faults: &mut Faults,
+    recovery: &mut Recovery,
     schema: SchemaSource,
 ) {
     for assignment in assignments {
-        if let Err(mistake) = apply(assignment, tree, schema) {
-            faults.mistakes.push(mistake);
+        if let Err(error) = apply(assignment, tree, schema) {
+            recovery.errors.push(error);
         }
     }
 }
@@ -59,7 +59,7 @@ fn apply(assignment: &Assignment<'_>, tree: &mut Tree, schema: SchemaSource) -> 
     put(tree, Tree::ROOT, &assignment.steps, value, Reach { schema, prefers_written: false })
 }
 
-/// Puts a copy of `value` where the steps lead from a node; without steps, in its place.
+/// Stores a copy of `value` at the path `steps` below the node `id`. An empty path replaces the node itself.
 pub(super) fn put(
     tree: &mut Tree,
     id: NodeId,
@@ -89,7 +89,7 @@ pub(super) fn put(
     }
 }
 
-/// The step is neither index nor name: the path goes on in every element that has all but its end.
+/// Applies the path to each matching element of a list. Used when the next step is neither an index nor a name.
 fn put_in_each(
     tree: &mut Tree,
     id: NodeId,
@@ -98,15 +98,15 @@ fn put_in_each(
     value: NodeId,
     reach: Reach,
 ) -> Result<(), Mistake> {
-    let concerned = concerned(tree, elements, &steps[..steps.len() - 1], reach);
-    if concerned.is_empty() {
-        return Err(none_concerned(tree, id, elements, steps));
+    let matching = matching(tree, elements, &steps[..steps.len() - 1], reach);
+    if matching.is_empty() {
+        return Err(no_matching_element(tree, id, elements, steps));
     }
-    concerned.into_iter().try_for_each(|element| put(tree, element, steps, value, reach))
+    matching.into_iter().try_for_each(|element| put(tree, element, steps, value, reach))
 }
 
 /// The elements that have the tables `parents`, or in which these are to be created.
-fn concerned(tree: &Tree, elements: &[NodeId], parents: &[Step], reach: Reach) -> Vec<NodeId> {
+fn matching(tree: &Tree, elements: &[NodeId], parents: &[Step], reach: Reach) -> Vec<NodeId> {
     let (mut having, lacking): (Vec<NodeId>, Vec<NodeId>) =
         elements.iter().partition(|element| has(tree, **element, parents));
     if reach.prefers_written && !having.is_empty() {
@@ -127,7 +127,7 @@ fn concerned(tree: &Tree, elements: &[NodeId], parents: &[Step], reach: Reach) -
     if having.is_empty() { optional } else { having }
 }
 
-/// Whether the steps lead to a table; lists on the way are left to `put`.
+/// Returns `true` if `steps` lead to a table, or reach a list, which `put` handles.
 fn has(tree: &Tree, element: NodeId, steps: &[Step]) -> bool {
     let (depth, end) = follow(tree, element, steps);
     match tree.node(end).content {
@@ -138,30 +138,30 @@ fn has(tree: &Tree, element: NodeId, steps: &[Step]) -> bool {
 }
 
 fn no_list(tree: &Tree, id: NodeId, step: &Step) -> Mistake {
-    Mistake::new(format!("`{}` is a table, it has no elements", tree.label(id)))
+    Mistake::new(format!("`{}` is a table and cannot be indexed", tree.label(id)))
         .at(step.span.clone())
-        .help("after a table comes a key: `table.key=value`")
+        .help("select a key with a dot: `table.key=value`")
 }
 
 fn no_table(tree: &Tree, id: NodeId, step: &Step) -> Mistake {
     let name = tree.label(id);
-    Mistake::new(format!("`{name}` is not a table, it has no `{}`", step.text))
+    Mistake::new(format!("`{name}` is not a table, so it has no key `{}`", step.text))
         .at(step.span.clone())
-        .also(tree.place(id), "a single value")
+        .also(tree.location(id), "a single value")
         .help(format!("end the path at `{name}`"))
 }
 
 fn no_element(tree: &Tree, id: NodeId, count: usize, step: &Step) -> Mistake {
-    let mistake =
+    let error =
         Mistake::new(format!("`{}` has no element {}", tree.label(id), step.text)).at(step.span.clone());
     match count {
-        0 => mistake.help("it is empty"),
-        _ => mistake.help(format!("it has {count}, counted from 0 to {}", count - 1)),
+        0 => error.help("the list is empty"),
+        _ => error.help(format!("the list has length {count}: use an index from 0 to {}", count - 1)),
     }
 }
 
-/// No element has what the steps lead to: show the first step that leads nowhere, and what is there.
-fn none_concerned(tree: &Tree, id: NodeId, elements: &[NodeId], steps: &[Step]) -> Mistake {
+/// The error for a path that matches no element. It points at the first unmatched step and lists the alternatives.
+fn no_matching_element(tree: &Tree, id: NodeId, elements: &[NodeId], steps: &[Step]) -> Mistake {
     let ends: Vec<(usize, NodeId)> = elements.iter().map(|element| follow(tree, *element, steps)).collect();
     let depth = ends.iter().map(|(depth, _)| *depth).max().unwrap_or(0).min(steps.len() - 1);
     let deepest = ends.iter().filter(|(reached, _)| *reached == depth).map(|(_, end)| *end);
@@ -177,7 +177,7 @@ fn none_concerned(tree: &Tree, id: NodeId, elements: &[NodeId], steps: &[Step]) 
         .help(suggest::remedy(&steps[depth].text, &known))
 }
 
-/// How many steps lead somewhere, and where.
+/// Follows `steps` as far as they exist. Returns the number of steps taken and the node reached.
 fn follow(tree: &Tree, start: NodeId, steps: &[Step]) -> (usize, NodeId) {
     let mut id = start;
     for (depth, step) in steps.iter().enumerate() {

@@ -1,24 +1,23 @@
-//! Path: the way to a value inside a document, such as `topology[1].coordination.hub.cores`.
+//! Parses and formats key paths such as `topology[1].coordination.hub.cores`.
 //!
-//! A step is a key, bare or in quotes, or the index of an element, in brackets or, where it meets an array,
-//! bare.
+//! A step is a key, bare or quoted, or an array index. An index is written as `a[0]` or `a.0`.
 
 use std::ops::Range;
 
-use super::mistake::Mistake;
+use super::error::Mistake;
 
-/// One step of a path and its bytes in the path's text.
+/// One step of a path, with its byte range in the path.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Step {
     pub(super) text: String,
     pub(super) span: Range<usize>,
-    /// What the step means in an array, if it can be an index.
+    /// The step as an array index, if it is an unquoted number.
     pub(super) index: Option<usize>,
     /// An index in brackets cannot be a key.
     pub(super) is_bracketed: bool,
 }
 
-/// Reads the steps of a path. A mistake is placed relative to the path's beginning.
+/// Splits a path into steps. Error spans are relative to the start of the path.
 pub(super) fn parse(path: &str) -> Result<Vec<Step>, Mistake> {
     let mut steps = Vec::new();
     let mut at = 0;
@@ -30,12 +29,12 @@ pub(super) fn parse(path: &str) -> Result<Vec<Step>, Mistake> {
         match path[at..].chars().next() {
             None => return Ok(steps),
             Some('.') => at += 1,
-            Some(letter) => return Err(stray(at, letter)),
+            Some(character) => return Err(unexpected_character(at, character)),
         }
     }
 }
 
-/// The path as text again.
+/// Formats steps as a path.
 pub(super) fn join(steps: &[Step]) -> String {
     let mut path = String::new();
     for step in steps {
@@ -86,17 +85,17 @@ fn index(path: &str, start: usize, steps: &mut Vec<Step>) -> Result<usize, Mista
     Ok(start + length + 1)
 }
 
-fn is_special(letter: char) -> bool {
-    matches!(letter, '.' | '[' | ']' | '"' | '\'')
+fn is_special(character: char) -> bool {
+    matches!(character, '.' | '[' | ']' | '"' | '\'')
 }
 
 fn unclosed(span: Range<usize>, close: char) -> Mistake {
     Mistake::new(format!("`{close}` is missing in the path")).at(span).help(EXAMPLE)
 }
 
-fn stray(at: usize, letter: char) -> Mistake {
-    let message = format!("`{}` does not belong in a path", letter.escape_debug());
-    Mistake::new(message).at(at..at + letter.len_utf8()).help(EXAMPLE)
+fn unexpected_character(at: usize, character: char) -> Mistake {
+    let message = format!("`{}` is not allowed here in a path", character.escape_debug());
+    Mistake::new(message).at(at..at + character.len_utf8()).help(EXAMPLE)
 }
 
 const EXAMPLE: &str = "a path looks like `topology.coordination.hub.cores` or `topology[0].name`";
@@ -106,7 +105,7 @@ mod tests {
     use super::*;
 
     fn round_trip(path: &str) -> String {
-        parse(path).map_or_else(|mistake| mistake.message, |steps| join(&steps))
+        parse(path).map_or_else(|error| error.message, |steps| join(&steps))
     }
 
     #[test]
@@ -116,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hole_is_a_mistake() {
+    fn an_empty_key_is_an_error() {
         let missing = ["", "a..b", ".a", "a."].map(round_trip);
         assert_eq!(missing, ["a key is missing in the path"; 4].map(str::to_owned));
     }

@@ -1,31 +1,31 @@
-//! Readings: what is wrong with many readings of one document, each mistake once.
+//! Decodes one document with many combinations of settings, as in a sweep, and reports each distinct error once.
 
 use super::decode;
 use super::document::Document;
-use super::faults::MISTAKES_MAX;
-use super::mistake::{Mistake, Mistakes, Place};
+use super::error::{Mistake, Mistakes, Place};
+use super::recovery::ERRORS_MAX;
 use super::setting::Setting;
 
-/// Reads a document with one setting after the other, and remembers what was wrong.
+/// Decodes a document repeatedly with different settings, and collects the errors.
 #[derive(Debug)]
 pub struct Readings<'d> {
     document: &'d Document,
     without: &'d [&'d str],
     reading_count: usize,
-    found: Vec<Found>,
+    found: Vec<Occurrences>,
 }
 
-/// A mistake, and with which settings it came up.
+/// An error, how often it occurred, and with which settings.
 #[derive(Debug)]
-struct Found {
-    mistake: Mistake,
+struct Occurrences {
+    error: Mistake,
     count: usize,
-    /// The settings of the first time, and whether each was the same every time.
+    /// The settings of the first occurrence, each with a flag that is set if all occurrences had the same value.
     settings: Vec<(Setting, bool)>,
 }
 
-impl Found {
-    /// What led to it: what was the same every time, or else all of the first time.
+impl Occurrences {
+    /// The likely cause: the settings common to all occurrences, or else all settings of the first occurrence.
     fn culprits(&self) -> impl Iterator<Item = &Setting> {
         let is_any_same = self.settings.iter().any(|(_, is_same)| *is_same);
         self.settings.iter().filter(move |(_, is_same)| *is_same || !is_any_same).map(|(setting, _)| setting)
@@ -33,12 +33,12 @@ impl Found {
 }
 
 impl<'d> Readings<'d> {
-    /// None so far. `without` names what of the document is not read.
+    /// Starts with no errors. `without` lists the top-level keys that [`Readings::read`] omits.
     pub fn of(document: &'d Document, without: &'d [&'d str]) -> Self {
         Readings { document, without, reading_count: 0, found: Vec::new() }
     }
 
-    /// Reads the document with some settings; nothing comes of a reading with mistakes.
+    /// Decodes the document with `settings` applied. On failure, records the errors and returns `None`.
     pub fn read<U>(
         &mut self,
         settings: &[Setting],
@@ -47,42 +47,42 @@ impl<'d> Readings<'d> {
         self.reading_count += 1;
         match read(self.document.with(settings, self.without)) {
             Ok(result) => Some(result),
-            Err(mistakes) => {
-                mistakes.iter().for_each(|mistake| self.note(mistake, settings));
+            Err(errors) => {
+                errors.iter().for_each(|error| self.note(error, settings));
                 None
             }
         }
     }
 
-    /// Reads the whole document with some settings, for what of it is not read each time: of its mistakes, those that
-    /// no reading had are new.
+    /// Like [`Readings::read`], but includes the keys in `without`. Records only errors that have not occurred yet, and
+    /// attributes them to no setting.
     pub fn read_whole<U>(
         &mut self,
         settings: &[Setting],
         read: impl FnOnce(Document) -> Result<U, Mistakes>,
     ) -> Option<U> {
-        let mistakes = match read(self.document.with(settings, &[])) {
+        let errors = match read(self.document.with(settings, &[])) {
             Ok(result) => return Some(result),
-            Err(mistakes) => mistakes,
+            Err(errors) => errors,
         };
-        for mistake in mistakes.iter() {
-            if !self.found.iter().any(|known| known.mistake == *mistake) {
-                let (mistake, count) = (mistake.clone(), self.reading_count);
-                self.found.push(Found { mistake, count, settings: Vec::new() });
+        for error in errors.iter() {
+            if !self.found.iter().any(|known| known.error == *error) {
+                let (error, count) = (error.clone(), self.reading_count);
+                self.found.push(Occurrences { error, count, settings: Vec::new() });
             }
         }
         None
     }
 
-    /// After so many mistakes the rest can wait.
+    /// Returns `true` if there are more errors than a report shows.
     pub fn is_full(&self) -> bool {
-        self.found.len() > MISTAKES_MAX
+        self.found.len() > ERRORS_MAX
     }
 
-    fn note(&mut self, mistake: &Mistake, settings: &[Setting]) {
-        let Some(known) = self.found.iter_mut().find(|known| known.mistake == *mistake) else {
+    fn note(&mut self, error: &Mistake, settings: &[Setting]) {
+        let Some(known) = self.found.iter_mut().find(|known| known.error == *error) else {
             let settings = settings.iter().map(|setting| (setting.clone(), true)).collect();
-            self.found.push(Found { mistake: mistake.clone(), count: 1, settings });
+            self.found.push(Occurrences { error: error.clone(), count: 1, settings });
             return;
         };
         known.count += 1;
@@ -91,27 +91,27 @@ impl<'d> Readings<'d> {
         }
     }
 
-    /// All mistakes, each with the values that led to it, unless it speaks of them or comes up with any.
+    /// Returns all errors. An error that occurs only with some settings also points at the values of those settings.
     pub fn into_mistakes(self) -> Option<Mistakes> {
         let Readings { document, reading_count, found, .. } = self;
-        let told = found.into_iter().map(|found| {
+        let annotated = found.into_iter().map(|found| {
             let culprits = found.culprits().filter(|_| found.count < reading_count);
-            culprits.fold(found.mistake.clone(), |mistake, setting| blamed(document, mistake, setting))
+            culprits.fold(found.error.clone(), |error, setting| with_cause(document, error, setting))
         });
-        let mut list = told.collect();
+        let mut list = annotated.collect();
         decode::limit(&mut list);
         Mistakes::sorted(document.sources.clone(), list)
     }
 }
 
-/// The mistake with the value that leads to it, unless it lies in it.
-fn blamed(document: &Document, mistake: Mistake, setting: &Setting) -> Mistake {
-    let value = document.place(setting.value.path());
-    let is_of_value = mistake.places().any(|place| lies_in(place, &value));
-    if is_of_value { mistake } else { mistake.also(value, setting.value.words()) }
+/// Adds the setting's value as a related location, unless the error already points into it.
+fn with_cause(document: &Document, error: Mistake, setting: &Setting) -> Mistake {
+    let value = document.location(setting.value.path());
+    let is_of_value = error.locations().any(|location| is_within(location, &value));
+    if is_of_value { error } else { error.also(value, setting.value.label()) }
 }
 
-fn lies_in(inner: &Place, outer: &Place) -> bool {
+fn is_within(inner: &Place, outer: &Place) -> bool {
     match (inner, outer) {
         (Place::Span(inner), Place::Span(outer)) => outer.start <= inner.start && inner.end <= outer.end,
         _ => false,

@@ -1,35 +1,34 @@
-//! Setting: a value that takes the place of others in a reading of a document.
+//! Substitutes values into a document, as a sweep does for each of its cells.
 //!
-//! A document that is read many times is not copied: readings share what is written, and each holds only what
-//! is different in it.
+//! The document is not copied in full: all copies share the parsed tree, and each stores only its changed nodes.
 
 use std::ops::Range;
 
 use super::assignment;
 use super::document::Document;
-use super::mistake::{Mistake, Place};
+use super::error::{Mistake, Place};
 use super::overrides;
 use super::path::{self, Step};
 use super::syntax;
 use super::tree::{Content, NodeId, Tree};
 
-/// A value, and the keys that take it.
+/// A value, and the keys to assign it to.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Setting {
-    /// The paths of the texts in the document that name the keys, as overrides name them.
+    /// The paths of strings in the document. Each string holds the path of a target key, in override syntax.
     pub keys: Vec<String>,
     /// The value.
     pub value: SettingValue,
 }
 
-/// A value that is written in the document, or that follows from what is.
+/// A value that is written in the document, or derived from one that is.
 #[derive(Debug, Clone, PartialEq)]
 pub enum SettingValue {
     /// The value at this path.
     Written(String),
-    /// A text or a number that follows from what is written at a path.
+    /// A string or number derived from the value at a path, such as one step of a range.
     Made {
-        /// The path of what it follows from.
+        /// The path of the value that it is derived from.
         from: String,
         /// The value.
         value: toml::Value,
@@ -37,15 +36,15 @@ pub enum SettingValue {
 }
 
 impl SettingValue {
-    /// The path of what a mistake of the value is shown at.
+    /// The path at which errors about this value are shown.
     pub(super) fn path(&self) -> &str {
         match self {
             SettingValue::Written(path) | SettingValue::Made { from: path, .. } => path,
         }
     }
 
-    /// Words that say with which value a mistake came up.
-    pub(super) fn words(&self) -> String {
+    /// The label for an error that occurs with this value.
+    pub(super) fn label(&self) -> String {
         match self {
             SettingValue::Written(_) => "with this value".to_owned(),
             SettingValue::Made { value, .. } => format!("with {value}"),
@@ -54,16 +53,16 @@ impl SettingValue {
 }
 
 impl Document {
-    /// The document with each of the settings as if an override had said so, and without what stands at the key
-    /// `without` of the whole file.
+    /// Returns a copy of the document with `settings` applied like overrides, and without the top-level keys in
+    /// `without`.
     #[must_use]
     pub fn with(&self, settings: &[Setting], without: &[&str]) -> Self {
         let mut document = self.clone();
         for setting in settings {
             let Some(value) = document.node_of(&setting.value) else { continue };
             for key in setting.keys.iter().filter_map(|key| self.node(key)) {
-                if let Err(mistake) = document.assign(key, value) {
-                    document.faults.mistakes.push(mistake);
+                if let Err(error) = document.assign(key, value) {
+                    document.recovery.errors.push(error);
                 }
             }
         }
@@ -80,7 +79,7 @@ impl Document {
             toml::Value::Float(number) => Content::Float(Some(*number)),
             other => Content::String(other.as_str().map_or_else(|| other.to_string(), str::to_owned)),
         };
-        match self.place(from) {
+        match self.location(from) {
             Place::Span(span) => Some(self.tree.add_scalar(span, content)),
             _ => None,
         }
@@ -90,7 +89,7 @@ impl Document {
         let key = self.tree.node(key).clone();
         let Content::String(text) = &key.content else { return Ok(()) };
         let steps = self.steps(text, &key.span)?;
-        self.refuse_rivals(&steps, &key.span)?;
+        self.reject_conflicting_override(&steps, &key.span)?;
         overrides::put(
             &mut self.tree,
             Tree::ROOT,
@@ -100,15 +99,15 @@ impl Document {
         )
     }
 
-    /// The steps of a path that is a value of the document, with their places in it.
+    /// Parses a path that is stored as a string in the document. The spans of the steps point into that string.
     fn steps(&self, text: &str, span: &Range<usize>) -> Result<Vec<Step>, Mistake> {
-        let begin = self.begin_of(text, span);
-        let mut steps = path::parse(text).map_err(|mistake| match begin {
-            Some(begin) => assignment::moved(mistake, begin),
-            None => mistake.at(span.clone()),
+        let begin = self.content_offset(text, span);
+        let mut steps = path::parse(text).map_err(|error| match begin {
+            Some(begin) => assignment::shifted(error, begin),
+            None => error.at(span.clone()),
         })?;
         if steps.len() > syntax::DOTS_MAX {
-            return Err(Mistake::new("a path of too many steps").at(span.clone()));
+            return Err(Mistake::new("the path has too many segments").at(span.clone()));
         }
         for step in &mut steps {
             step.span = match begin {
@@ -119,8 +118,9 @@ impl Document {
         Ok(steps)
     }
 
-    /// The address of a text's first letter, if it is written as it is: behind its quote, or without one.
-    fn begin_of(&self, text: &str, span: &Range<usize>) -> Option<usize> {
+    /// The offset of the first character of a string's content, quoted or not. Returns `None` if the source spells the
+    /// content differently, for example with escapes.
+    fn content_offset(&self, text: &str, span: &Range<usize>) -> Option<usize> {
         let source = self.sources.source_at(span.start);
         let written = &source.text[source.local(span)];
         [0, 1]
@@ -129,21 +129,22 @@ impl Document {
             .map(|at| span.start + at)
     }
 
-    /// What the command line says of the same place would be lost.
-    fn refuse_rivals(&self, steps: &[Step], place: &Range<usize>) -> Result<(), Mistake> {
+    /// Rejects a swept key that the command line also sets, because the sweep would silently replace that value.
+    fn reject_conflicting_override(&self, steps: &[Step], location: &Range<usize>) -> Result<(), Mistake> {
         let is_same = |other: &[Step]| {
             other.len() == steps.len() && other.iter().zip(steps).all(|(other, step)| other.text == step.text)
         };
         let given = self.sources.assignments().filter_map(|(text, base)| assignment::parse(text, base).ok());
         match given.map(|assignment| assignment.steps).find(|other| is_same(other)) {
             None => Ok(()),
-            Some(rival) => {
-                Err(Mistake::new(format!("`{}` is given one value and several", path::join(steps)))
-                    .at(rival[0].span.start..rival[rival.len() - 1].span.end)
-                    .label("one here")
-                    .also(place.clone(), "several here")
-                    .help("leave one of the two out"))
-            }
+            Some(conflict) => Err(Mistake::new(format!(
+                "`{}` is both swept and set on the command line",
+                path::join(steps)
+            ))
+            .at(conflict[0].span.start..conflict[conflict.len() - 1].span.end)
+            .label("set here")
+            .also(location.clone(), "swept here")
+            .help("remove either the override or the sweep axis")),
         }
     }
 }

@@ -1,47 +1,47 @@
-//! Sources: the texts a scenario is read from, laid end to end in one address space.
+//! The texts that a scenario is read from: the file and its command-line overrides.
 //!
-//! A span is a range of bytes in that space, so the span alone tells whether a mistake sits in the file or
-//! in which `--set`. Between two texts one address stays free: the end of a text belongs to that text.
+//! The texts share one range of byte offsets, so a span alone identifies the file or the `--set` that contains it. One
+//! offset between texts is unused, so that the end of a text still belongs to that text.
 
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The scenario file's text and every `--set` after it.
+/// The text of a scenario file, followed by its command-line overrides.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sources {
     file: Arc<Source>,
     overrides: Vec<Source>,
 }
 
-/// One text and where it begins.
+/// One text, and its starting offset in the combined sources.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Source {
     pub(super) name: String,
     pub(super) text: String,
     pub(super) base: usize,
-    /// Lines of a file are numbered; the command line has none.
+    /// Reports show line numbers only for the file.
     pub(super) is_file: bool,
-    /// What of the text is not the user's own words: the flag before an override.
+    /// The length of the flag that precedes an override in `text`.
     flag_bytes: usize,
 }
 
-/// What an override looks like in a report: the user's own words, after this.
+/// The prefix of an override in error reports.
 const FLAG: &str = "--set ";
 
 impl Sources {
-    /// A file's text under the name that mistakes will show.
+    /// Creates sources from a file's text. Errors show `name` as the file name.
     pub fn from_text(name: impl Into<String>, text: impl Into<String>) -> Self {
         let file = Source { name: name.into(), text: text.into(), base: 0, is_file: true, flag_bytes: 0 };
         Self { file: Arc::new(file), overrides: Vec::new() }
     }
 
-    /// Adds one `path.to.key=value` from the command line; a later one wins over an earlier one.
+    /// Adds one `path.to.key=value` override. A later override takes precedence.
     #[must_use]
     pub fn with_override(self, assignment: &str) -> Self {
         self.with_flag(FLAG, assignment)
     }
 
-    /// The same for a flag of its own: after `--` for `seed=7`.
+    /// Adds an override that has a dedicated flag. Errors show `flag` before it: `--` and `seed=7` give `--seed=7`.
     #[must_use]
     pub fn with_flag(mut self, flag: &str, assignment: &str) -> Self {
         let base = self.all().last().map_or(0, |last| last.end() + 1);
@@ -56,30 +56,30 @@ impl Sources {
         assignments.into_iter().fold(self, Self::with_override)
     }
 
-    /// The name of the file, as mistakes show it.
+    /// The file name shown in errors.
     pub fn name(&self) -> &str {
         &self.file.name
     }
 
-    /// The text of the file, overrides left aside.
+    /// The text of the file, without overrides.
     pub fn text(&self) -> &str {
         &self.file.text
     }
 
-    /// Every override: what stands before it in a report, and the assignment.
+    /// Each override as a pair of its flag and its assignment.
     pub fn changes(&self) -> impl Iterator<Item = (&str, &str)> {
         self.overrides.iter().map(|source| source.text.split_at(source.flag_bytes))
     }
 
-    /// Each override as the user wrote it, with the address of its first byte.
+    /// Each assignment as the user wrote it, with its starting offset.
     pub(super) fn assignments(&self) -> impl Iterator<Item = (&str, usize)> {
         let overrides = self.overrides.iter();
         overrides.map(|source| (&source.text[source.flag_bytes..], source.base + source.flag_bytes))
     }
 
-    /// The text that an address lies in. Addresses beyond the end belong to the last text.
-    pub(super) fn source_at(&self, address: usize) -> &Source {
-        self.all().take_while(|source| source.base <= address).last().unwrap_or(&self.file)
+    /// The text that contains an offset. Offsets past the end belong to the last text.
+    pub(super) fn source_at(&self, offset: usize) -> &Source {
+        self.all().take_while(|source| source.base <= offset).last().unwrap_or(&self.file)
     }
 
     fn all(&self) -> impl Iterator<Item = &Source> {
@@ -92,7 +92,7 @@ impl Source {
         self.base + self.text.len()
     }
 
-    /// The part of `span` inside this text, relative to its beginning, on character boundaries.
+    /// Clips `span` to this text, makes it relative to the text's start, and widens it to character boundaries.
     pub(super) fn local(&self, span: &Range<usize>) -> Range<usize> {
         let start = self.text.floor_char_boundary(span.start.saturating_sub(self.base));
         let end = self.text.ceil_char_boundary(span.end.saturating_sub(self.base));
@@ -105,14 +105,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_belongs_to_one_source() {
+    fn each_offset_belongs_to_one_source() {
         let sources = Sources::from_text("a.toml", "x = 1").with_overrides(["x=2", "y=3"]);
         let texts: Vec<&str> = [0, 5, 6, 15, 16, 99].map(|at| sources.source_at(at).text.as_str()).into();
         assert_eq!(texts, ["x = 1", "x = 1", "--set x=2", "--set x=2", "--set y=3", "--set y=3"]);
     }
 
     #[test]
-    fn a_span_is_cut_to_whole_characters_of_its_source() {
+    fn a_span_is_clipped_to_its_source_at_character_boundaries() {
         let sources = Sources::from_text("a.toml", "é");
         assert_eq!(sources.source_at(0).local(&(1..77)), 0..2);
     }

@@ -1,26 +1,26 @@
-//! Statements: where each line of a text that is not TOML begins and ends, so that one slip of the pen is told once.
+//! Splits invalid TOML into statements, so that one syntax error is reported only once.
 //!
-//! The TOML parser takes a list without its end for the beginning of one that holds the rest of the file. Here a new
-//! line that can only be a key or a header ends whatever is open.
+//! To the TOML parser, an unclosed list extends to the end of the file. Here, a line that can only be an assignment or
+//! a table header ends any open list or inline table.
 
 use std::ops::Range;
 
 use toml_parser::lexer::{Token, TokenKind};
 
-/// A header, or a key with its value; comments and empty lines belong to none.
+/// A table header or an assignment, without surrounding comments and blank lines.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Statement {
-    /// From its first letter to its last.
+    /// The byte range from the first token to the last.
     pub(super) span: Range<usize>,
-    /// The `=` between key and value.
+    /// The offset of the `=` between key and value.
     pub(super) equals: Option<usize>,
-    /// The bracket or brace that is never closed.
+    /// The offset of an unclosed bracket or brace.
     pub(super) unclosed: Option<usize>,
-    /// Texts, numbers and words within the value, one for each place where there can be one.
+    /// The spans of the scalars in the value. Adjacent tokens without a separator count as one scalar.
     pub(super) scalars: Vec<Range<usize>>,
 }
 
-/// Takes a text apart.
+/// Splits a text into statements.
 pub(super) fn statements(text: &str) -> Vec<Statement> {
     let tokens = toml_parser::Source::new(text).lex().into_vec();
     let mut reader = Reader { text, tokens: &tokens, at: 0 };
@@ -38,7 +38,7 @@ struct Reader<'t> {
 }
 
 impl Reader<'_> {
-    /// The statement that begins here; none if it is an empty line.
+    /// Reads the next statement. Returns `None` for a blank or comment line.
     fn statement(&mut self) -> Option<Statement> {
         let mut statement = Statement { span: 0..0, equals: None, unclosed: None, scalars: Vec::new() };
         let mut open: Vec<(TokenKind, usize)> = Vec::new();
@@ -63,7 +63,7 @@ impl Reader<'_> {
             }
             statement.span.end = span.end;
             last = kind;
-            // Outside of brackets a comma is no more than a letter that does not belong there.
+            // Outside brackets, a comma is not a separator but part of an invalid scalar.
             let is_comma = kind == TokenKind::Comma && !open.is_empty();
             let is_in_table = open.last().is_some_and(|(kind, _)| *kind == TokenKind::LeftCurlyBracket);
             match kind {
@@ -74,18 +74,18 @@ impl Reader<'_> {
                 {
                     open.pop();
                 }
-                // What stood before it is a key of the table.
+                // The preceding token was a key of an inline table, not a scalar.
                 TokenKind::Equals => {
                     statement.scalars.pop();
                 }
                 _ if is_comma || statement.equals.is_none() => {}
                 _ if is_scalar_open => {
-                    let scalar = statement.scalars.last_mut().expect("one was opened");
+                    let scalar = statement.scalars.last_mut().expect("an open scalar has been pushed");
                     scalar.end = span.end;
                     continue;
                 }
-                _ if is_in_table && self.is_decimal_behind_comma(&statement, &span) => {
-                    statement.scalars.last_mut().expect("one stands before the comma").end = span.end;
+                _ if is_in_table && self.is_decimal_after_comma(&statement, &span) => {
+                    statement.scalars.last_mut().expect("a scalar precedes the comma").end = span.end;
                     is_scalar_open = true;
                     continue;
                 }
@@ -97,20 +97,20 @@ impl Reader<'_> {
             }
             is_scalar_open = false;
         }
-        // The line end itself.
+        // Consume the line ending.
         self.at +=
             usize::from(self.tokens.get(self.at).is_some_and(|token| token.kind() == TokenKind::Newline));
         statement.unclosed = open.last().map(|(_, at)| *at).filter(|_| statement.equals.is_some());
         is_begun.then_some(statement)
     }
 
-    /// Whether digits go on behind a comma: in a table a key would follow, so `0,97` is one number.
-    fn is_decimal_behind_comma(&self, statement: &Statement, span: &Range<usize>) -> bool {
+    /// Returns `true` if digits directly follow a comma. An inline table needs a key there, so `0,97` is one number.
+    fn is_decimal_after_comma(&self, statement: &Statement, span: &Range<usize>) -> bool {
         let is_digits = self.text[span.clone()].bytes().all(|byte| byte.is_ascii_digit());
         is_digits && statement.scalars.last().is_some_and(|before| &self.text[before.end..span.start] == ",")
     }
 
-    /// Whether the line at a token can only be a new statement inside of what is open.
+    /// Returns `true` if the line starting at token `at` must be a new statement, although a bracket is still open.
     fn begins_statement(&self, at: usize, open: Option<TokenKind>, last: TokenKind) -> bool {
         let tokens = self.tokens[at.min(self.tokens.len())..].iter();
         let mut line = tokens.filter(|token| token.kind() != TokenKind::Whitespace).peekable();
@@ -118,12 +118,12 @@ impl Reader<'_> {
         while line.next_if(|token| token.kind() == TokenKind::LeftSquareBracket).is_some() {
             bracket_count += 1;
         }
-        let is_word = |token: &&Token| match token.kind() {
+        let is_key_start = |token: &&Token| match token.kind() {
             TokenKind::Atom => bracket_count == 0 || !self.is_value(token),
             TokenKind::BasicString | TokenKind::LiteralString => bracket_count == 0,
             _ => false,
         };
-        if line.next().filter(is_word).is_none() {
+        if line.next().filter(is_key_start).is_none() {
             return false;
         }
         let is_in_key = |token: &&Token| {
@@ -136,18 +136,19 @@ impl Reader<'_> {
         let next = line.next().map(Token::kind);
         match bracket_count {
             0 => {
-                let may_go_on = matches!(last, TokenKind::Comma | TokenKind::LeftCurlyBracket);
-                next == Some(TokenKind::Equals) && (open == Some(TokenKind::LeftSquareBracket) || !may_go_on)
+                let may_continue = matches!(last, TokenKind::Comma | TokenKind::LeftCurlyBracket);
+                next == Some(TokenKind::Equals)
+                    && (open == Some(TokenKind::LeftSquareBracket) || !may_continue)
             }
             _ => next == Some(TokenKind::RightSquareBracket),
         }
     }
 
-    /// Whether a word is a value by itself, so that it may stand in a list within a list.
+    /// Returns `true` if a token looks like a number or boolean, so that `[token]` is a nested list and not a header.
     fn is_value(&self, token: &Token) -> bool {
-        let word = &self.text[token.span().start()..token.span().end()];
-        matches!(word, "true" | "false")
-            || word.starts_with(|letter: char| letter.is_ascii_digit() || "+-".contains(letter))
+        let atom = &self.text[token.span().start()..token.span().end()];
+        matches!(atom, "true" | "false")
+            || atom.starts_with(|character: char| character.is_ascii_digit() || "+-".contains(character))
     }
 }
 
@@ -155,38 +156,38 @@ impl Reader<'_> {
 mod tests {
     use super::*;
 
-    fn told(text: &str) -> Vec<(&str, Vec<&str>, bool)> {
+    fn split(text: &str) -> Vec<(&str, Vec<&str>, bool)> {
         let statements = statements(text).into_iter();
-        let told = |statement: Statement| {
+        let summarize = |statement: Statement| {
             let scalars = statement.scalars.into_iter().map(|span| &text[span]).collect();
             (&text[statement.span], scalars, statement.unclosed.is_some())
         };
-        statements.map(told).collect()
+        statements.map(summarize).collect()
     }
 
     #[test]
-    fn lists_and_tables_go_on_over_lines() {
+    fn lists_and_inline_tables_can_span_lines() {
         let text = "[a.b] # c\n\nx = [1,\n  2 3]\ny = { a = 5 s,\n b = [[4]] }";
         let expected = [
             ("[a.b]", vec![], false),
             ("x = [1,\n  2 3]", vec!["1", "2 3"], false),
             ("y = { a = 5 s,\n b = [[4]] }", vec!["5 s", "4"], false),
         ];
-        assert_eq!(told(text), expected);
+        assert_eq!(split(text), expected);
     }
 
     #[test]
-    fn a_key_or_a_header_ends_what_was_never_closed() {
+    fn an_assignment_or_header_ends_an_unclosed_bracket() {
         for (text, first) in [
             ("x = [1, 2\ny = 3", "x = [1, 2"),
             ("x = [1, 2,\n\n[[a]]\ny = 3", "x = [1, 2,"),
             ("x = { a = { b = 1 }\n[a.b]\ny = 3", "x = { a = { b = 1 }"),
             ("x = { a = 1\ny = 3", "x = { a = 1"),
         ] {
-            let told = told(text);
-            assert_eq!((told[0].0, told[0].2), (first, true), "{text}");
+            let found = split(text);
+            assert_eq!((found[0].0, found[0].2), (first, true), "{text}");
             assert!(
-                told.last().is_some_and(|(last, _, is_unclosed)| *last == "y = 3" && !is_unclosed),
+                found.last().is_some_and(|(last, _, is_unclosed)| *last == "y = 3" && !is_unclosed),
                 "{text}"
             );
         }

@@ -1,34 +1,33 @@
-//! Suggest: what to do about an unknown word, be it a key, a variant, the name of a topology or of a metric.
+//! "Did you mean" hints for unknown names of keys, variants, topologies and metrics.
 
 use ceiling_core::quantities::{closest, listed};
 
-use super::blanks::is_odd_blank;
+use super::whitespace::is_unicode_space;
 
-/// No key is longer than this, and comparing costs the product of the lengths.
+/// Longer input is not compared: no key is this long, and edit distance takes quadratic time.
 const LENGTH_MAX: usize = 64;
 
-/// The known word that a mistyped one most likely stands for. A dash or a space is as good as an
-/// underscore.
+/// Returns the known name closest to `typed`, if any is close. Dashes and spaces in `typed` count as underscores.
 pub fn nearest<'a>(typed: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     if typed.len() > LENGTH_MAX { None } else { closest(&typed.replace(['-', ' '], "_"), known) }
 }
 
-/// Whether two names differ in nothing but their blanks, which nobody sees.
+/// Returns `true` if two names differ only in spacing or invisible characters.
 pub fn looks_like(one: &str, other: &str) -> bool {
     let words = |text: &str| {
-        let words = text.split(|letter: char| letter == ' ' || is_odd_blank(letter));
+        let words = text.split(|character: char| character == ' ' || is_unicode_space(character));
         words.filter(|word| !word.is_empty()).map(str::to_owned).collect::<Vec<String>>()
     };
     words(one) == words(other)
 }
 
-/// A remedy for an unknown word: the nearest known one, or else the whole list.
+/// A hint for an unknown name: the closest known name, or else all known names.
 pub fn remedy(typed: &str, known: &[&str]) -> String {
     match (nearest(typed, known.iter().copied()), known) {
         (Some(word), _) => format!("did you mean `{word}`?"),
-        (None, []) => "nothing fits here: leave it out".to_owned(),
-        (None, [only]) => format!("only `{only}` fits here"),
-        (None, _) => format!("what fits here: {}", listed(known, "and")),
+        (None, []) => "nothing is allowed here: remove it".to_owned(),
+        (None, [only]) => format!("expected `{only}`"),
+        (None, _) => format!("expected one of {}", listed(known, "or")),
     }
 }
 
@@ -39,24 +38,24 @@ mod tests {
     const KNOWN: [&str; 5] = ["cores", "service", "hub", "event_spine", "seed"];
 
     #[test]
-    fn a_slip_finds_its_word() {
+    fn a_typo_matches_the_closest_name() {
         let found = ["core", "sevrice", "hubb", "Event-Spine", "sede"].map(|typed| nearest(typed, KNOWN));
         assert_eq!(found, ["cores", "service", "hub", "event_spine", "seed"].map(Some));
     }
 
     #[test]
-    fn another_word_finds_nothing() {
+    fn an_unrelated_name_has_no_match() {
         let found = ["latency", "x", "", "zzz", "service_time_of_hub"].map(|typed| nearest(typed, KNOWN));
         assert_eq!(found, [None; 5]);
     }
 
     #[test]
-    fn a_huge_word_is_not_compared() {
+    fn very_long_input_is_not_compared() {
         assert_eq!(nearest(&"x".repeat(1_000_000), KNOWN), None);
     }
 
     #[test]
-    fn a_remedy_lists_what_fits_when_nothing_is_near() {
-        assert_eq!(remedy("latency", &["hub", "seed"]), "what fits here: `hub` and `seed`");
+    fn the_hint_lists_all_names_when_none_is_close() {
+        assert_eq!(remedy("latency", &["hub", "seed"]), "expected one of `hub` or `seed`");
     }
 }

@@ -1,8 +1,7 @@
-//! Syntax: from TOML text to a tree. What is not TOML becomes mistakes.
+//! Parses TOML text into a tree, and reports syntax errors.
 //!
-//! A mistake inside one value (`think = 1s`, without quotes) spoils that value alone, and so does a key given
-//! twice; decoding goes on. Any other mistake of syntax leaves open which table the following lines
-//! belong to, and decoding would only add noise.
+//! A duplicate key, or an error inside one value (`think = 1s`), affects only that value, and decoding continues. After
+//! other syntax errors it is unclear which table the following lines belong to, so the document is not decoded.
 
 use std::ops::Range;
 
@@ -11,143 +10,144 @@ use toml::de::{DeTable, DeValue, Error};
 use toml_parser::lexer::TokenKind;
 
 use super::bare;
-use super::blanks;
-use super::faults::{Duplicate, Faults, MISTAKES_MAX};
-use super::mistake::Mistake;
-use super::slips::{self, Mended};
+use super::error::Mistake;
+use super::recovery::{Duplicate, ERRORS_MAX, Recovery};
+use super::repair::{self, Repaired};
 use super::tree::{Content, NodeId, Tree};
+use super::whitespace;
 
-/// More dots in one key would nest deeper than the parser's stack bears.
+/// The maximum number of dots in a key. Deeper nesting could overflow the parser's stack.
 pub(super) const DOTS_MAX: usize = 32;
-/// What the TOML parser says of a key given twice.
+/// The TOML parser's message for a duplicate key.
 const DUPLICATE: &str = "duplicate key";
-/// What it says of a value it cannot read, or that is not there.
+/// The TOML parser's message for an unquoted or missing value.
 const UNQUOTED: &str = "string values must be quoted";
 
-/// Reads a document.
-pub(super) fn read(text: &str) -> (Tree, Faults) {
-    if let Some(mistake) = endless_key(text) {
-        let faults = Faults::of_text(vec![mistake], true);
-        return (Tree::from_toml(&DeTable::new(), text.len()), faults);
+/// Parses a document.
+pub(super) fn read(text: &str) -> (Tree, Recovery) {
+    if let Some(error) = too_deep_key(text) {
+        let recovery = Recovery::from_syntax_errors(vec![error], true);
+        return (Tree::from_toml(&DeTable::new(), text.len()), recovery);
     }
-    let text = blanks::plain(text);
-    let (table, errors) = DeTable::parse_recoverable(&text);
-    let (duplicates, errors) = parted(errors);
-    if errors.is_empty() {
-        let mut faults = Faults::default();
-        faults.duplicates = duplicates_in(&text, &duplicates);
-        return (Tree::from_toml(table.get_ref(), text.len()), faults);
+    let text = whitespace::plain(text);
+    let (table, parse_errors) = DeTable::parse_recoverable(&text);
+    let (duplicates, parse_errors) = split_duplicates(parse_errors);
+    if parse_errors.is_empty() {
+        let mut recovery = Recovery::default();
+        recovery.duplicates = duplicates_in(&text, &duplicates);
+        return (Tree::from_toml(table.get_ref(), text.len()), recovery);
     }
-    read_mended(&text, slips::mend(&text, &errors))
+    read_repaired(&text, repair::repair(&text, &parse_errors))
 }
 
-/// Reads what is left of a document when its known slips are mended.
-fn read_mended(text: &str, mended: Mended) -> (Tree, Faults) {
-    let (table, errors) = DeTable::parse_recoverable(&mended.text);
-    let (duplicates, errors) = parted(errors);
+/// Parses the repaired copy of a document, and reports the errors that remain.
+fn read_repaired(text: &str, repaired: Repaired) -> (Tree, Recovery) {
+    let (table, parse_errors) = DeTable::parse_recoverable(&repaired.text);
+    let (duplicates, parse_errors) = split_duplicates(parse_errors);
     let mut tree = Tree::from_toml(table.get_ref(), text.len());
-    let mut faults = Faults::of_text(mended.mistakes, mended.is_unreadable);
-    for id in mended.told.iter().filter_map(|span| tree.scalar_at(span)) {
-        faults.set_aside(id);
+    let mut recovery = Recovery::from_syntax_errors(repaired.errors, repaired.is_unreadable);
+    for id in repaired.reported.iter().filter_map(|span| tree.scalar_at(span)) {
+        recovery.skip(id);
     }
-    for error in first_of_lines(text, &errors).take(MISTAKES_MAX + 1) {
-        note(text, error, &tree, &mut faults);
+    for parse_error in first_per_line(text, &parse_errors).take(ERRORS_MAX + 1) {
+        note(text, parse_error, &tree, &mut recovery);
     }
-    for span in mended.bare {
-        match tree.scalar_at(&span).filter(|_| !faults.is_unreadable) {
+    for span in repaired.bare {
+        match tree.scalar_at(&span).filter(|_| !recovery.is_unreadable) {
             Some(id) => tree.set_bare(id, &text[span]),
-            None => faults.mistakes.push(bare::unquoted(&text[span.clone()]).at(span)),
+            None => recovery.errors.push(bare::unquoted(&text[span.clone()]).at(span)),
         }
     }
-    if !faults.is_unreadable {
-        faults.duplicates = duplicates_in(text, &duplicates);
+    if !recovery.is_unreadable {
+        recovery.duplicates = duplicates_in(text, &duplicates);
     }
-    (tree, faults)
+    (tree, recovery)
 }
 
-/// Keys that are given twice, and the other errors.
-fn parted(errors: Vec<Error>) -> (Vec<Error>, Vec<Error>) {
-    errors.into_iter().partition(|error| error.message() == DUPLICATE)
+/// Separates duplicate-key errors from the others.
+fn split_duplicates(parse_errors: Vec<Error>) -> (Vec<Error>, Vec<Error>) {
+    parse_errors.into_iter().partition(|parse_error| parse_error.message() == DUPLICATE)
 }
 
-/// Of several errors in one line the later ones follow from the first.
-fn first_of_lines<'e>(text: &str, errors: &'e [Error]) -> impl Iterator<Item = &'e Error> {
+/// Keeps the first error of each line, since the later ones follow from it.
+fn first_per_line<'e>(text: &str, parse_errors: &'e [Error]) -> impl Iterator<Item = &'e Error> {
     let line_ends: Vec<usize> = text.match_indices('\n').map(|(at, _)| at).collect();
     let mut last_line = None;
-    errors.iter().filter(move |error| {
-        let line = error.span().map(|span| line_ends.partition_point(|end| *end < span.start));
+    parse_errors.iter().filter(move |parse_error| {
+        let line = parse_error.span().map(|span| line_ends.partition_point(|end| *end < span.start));
         last_line.replace(line) != Some(line)
     })
 }
 
-fn duplicates_in(text: &str, errors: &[Error]) -> Vec<Duplicate> {
-    let spans = errors.iter().take(MISTAKES_MAX + 1).filter_map(Error::span);
+fn duplicates_in(text: &str, parse_errors: &[Error]) -> Vec<Duplicate> {
+    let spans = parse_errors.iter().take(ERRORS_MAX + 1).filter_map(Error::span);
     let duplicate = |span: Range<usize>| {
         let line_end = text[span.end..].find('\n').map_or(text.len(), |end| span.end + end);
         let header = text[..line_end].lines().rev().find(|line| line.trim_start().starts_with('['));
         let table = header.map_or("", |line| line.trim().trim_matches(['[', ']']));
-        Duplicate { table: table.to_owned(), mistake: duplicate(text, span) }
+        Duplicate { table: table.to_owned(), error: duplicate(text, span) }
     };
     spans.map(duplicate).collect()
 }
 
-/// Notes an error, and whether it spoils one value or all that follows.
-fn note(text: &str, error: &Error, tree: &Tree, faults: &mut Faults) {
-    let mistake = mistake(text, error);
-    let Some(id) = value_around(tree, error) else {
-        faults.mistakes.push(mistake);
-        faults.is_unreadable = true;
+/// Records a parser error. Skips the value that contains it, or else marks the whole document as unreadable.
+fn note(text: &str, parse_error: &Error, tree: &Tree, recovery: &mut Recovery) {
+    let error = convert_error(text, parse_error);
+    let Some(id) = value_around(tree, parse_error) else {
+        recovery.errors.push(error);
+        recovery.is_unreadable = true;
         return;
     };
     let span = tree.node(id).span.clone();
     if text.get(span.clone()).is_none_or(|value| value.contains('\n')) {
-        faults.mistakes.push(mistake.also(span.start..span.start + 1, "it begins here"));
-        faults.is_unreadable = true;
+        recovery.errors.push(error.also(span.start..span.start + 1, "the value starts here"));
+        recovery.is_unreadable = true;
     } else {
-        faults.mistakes.push(mistake);
-        faults.set_aside(id);
+        recovery.errors.push(error);
+        recovery.skip(id);
     }
 }
 
-/// Reads a value alone, such as the right side of an override.
+/// Parses a single value, such as the right side of an override.
 pub(super) fn read_value(text: &str) -> Result<Spanned<DeValue<'_>>, Mistake> {
-    match endless_key(text) {
-        Some(mistake) => Err(mistake),
-        None => DeValue::parse(text).map_err(|error| mistake(text, &error)),
+    match too_deep_key(text) {
+        Some(error) => Err(error),
+        None => DeValue::parse(text).map_err(|parse_error| convert_error(text, &parse_error)),
     }
 }
 
-fn mistake(text: &str, error: &Error) -> Mistake {
-    let span = error.span().unwrap_or(0..0);
-    let is_value_absent = span.is_empty() && error.message().starts_with(UNQUOTED);
+fn convert_error(text: &str, parse_error: &Error) -> Mistake {
+    let span = parse_error.span().unwrap_or(0..0);
+    let is_value_absent = span.is_empty() && parse_error.message().starts_with(UNQUOTED);
     if is_value_absent && !text.is_empty() {
         return Mistake::new("a value is missing").at(span).label("expected a value after `=`");
     }
-    let (message, expected) = error.message().split_once(", expected ").unwrap_or((error.message(), ""));
-    let mut mistake = Mistake::new(message).at(span);
+    let (message, expected) =
+        parse_error.message().split_once(", expected ").unwrap_or((parse_error.message(), ""));
+    let mut error = Mistake::new(message).at(span);
     if !matches!(expected, "" | "nothing" | "literal string") {
-        mistake = mistake.label(format!("expected {expected}"));
+        error = error.label(format!("expected {expected}"));
     }
     match remedy(message) {
-        _ if message == UNQUOTED => mistake.help(quoted(text, error)),
-        Some(help) => mistake.help(help),
-        None => mistake,
+        _ if message == UNQUOTED => error.help(quoted(text, parse_error)),
+        Some(help) => error.help(help),
+        None => error,
     }
 }
 
-fn quoted(text: &str, error: &Error) -> String {
-    let value = error.span().and_then(|span| text.get(span)).unwrap_or("250 ms");
-    format!("a text or a quantity stands in quotes: `\"{value}\"`")
+fn quoted(text: &str, parse_error: &Error) -> String {
+    let value = parse_error.span().and_then(|span| text.get(span)).unwrap_or("250 ms");
+    format!("put strings and quantities in quotes: `\"{value}\"`")
 }
 
 fn remedy(message: &str) -> Option<&'static str> {
     Some(match message {
-        "extra comma in array" => "leave one comma out",
+        "extra comma in array" => "remove the extra comma",
         "missing comma between key-value pairs" => "write `,` before the next key",
-        "key with no value" => "a line reads `key = value`, a table begins with `[name]`",
-        "unquoted keys cannot be empty" => "a line reads `key = value`, a path `table.key`",
+        "key with no value" => "write `key = value`, or `[name]` to start a table",
+        "unquoted keys cannot be empty" => "write `key = value`, or `table.key = value` for a nested key",
         "unclosed table" | "unclosed array table" => "close the brackets: `[name]`, `[[name]]`",
-        "unexpected leading zero" => "write the number without it",
+        "unexpected leading zero" => "remove the leading zero",
         "invalid basic string" | "invalid literal string" => "close the quotes on the same line",
         _ => return None,
     })
@@ -155,14 +155,15 @@ fn remedy(message: &str) -> Option<&'static str> {
 
 fn duplicate(text: &str, span: Range<usize>) -> Mistake {
     let key = text.get(span.clone()).unwrap_or_default();
-    let mistake = Mistake::new(format!("`{key}` is given twice")).at(span.clone()).label("again here");
+    let error =
+        Mistake::new(format!("`{key}` is defined twice")).at(span.clone()).label("defined again here");
     match earlier(text, &span) {
-        Some(first) => mistake.also(first, "first here").help("keep one of the two"),
-        None => mistake.help("keep one of the two"),
+        Some(first) => error.also(first, "first defined here").help("remove one of them"),
+        None => error.help("remove one of them"),
     }
 }
 
-/// Where the same key, or the same header, stands before: in the same table, if it is a plain key.
+/// Finds the first definition of a duplicate header, or of a duplicate key in the same table.
 fn earlier(text: &str, span: &Range<usize>) -> Option<Range<usize>> {
     let key = text.get(span.clone())?;
     let line_start = text[..span.start].rfind('\n').map_or(0, |newline| newline + 1);
@@ -185,9 +186,9 @@ fn earlier(text: &str, span: &Range<usize>) -> Option<Range<usize>> {
     None
 }
 
-/// The value, neither list nor table, in which an error lies.
-fn value_around(tree: &Tree, error: &Error) -> Option<NodeId> {
-    let span = error.span()?;
+/// The scalar value that contains a parser error.
+fn value_around(tree: &Tree, parse_error: &Error) -> Option<NodeId> {
+    let span = parse_error.span()?;
     tree.ids().find(|id| {
         let node = tree.node(*id);
         let is_inside = node.span.start <= span.start && span.end <= node.span.end;
@@ -195,8 +196,8 @@ fn value_around(tree: &Tree, error: &Error) -> Option<NodeId> {
     })
 }
 
-/// A key of so many parts that reading it would overflow the stack.
-fn endless_key(text: &str) -> Option<Mistake> {
+/// Returns an error if a key has more than `DOTS_MAX` dots.
+fn too_deep_key(text: &str) -> Option<Mistake> {
     let mut dot_count = 0;
     for token in toml_parser::Source::new(text).lex() {
         match token.kind() {
@@ -206,7 +207,7 @@ fn endless_key(text: &str) -> Option<Mistake> {
         }
         if dot_count > DOTS_MAX {
             let span = token.span().start()..token.span().end();
-            return Some(Mistake::new(format!("a key of more than {DOTS_MAX} parts")).at(span));
+            return Some(Mistake::new(format!("the key has more than {DOTS_MAX} segments")).at(span));
         }
     }
     None

@@ -1,8 +1,7 @@
-//! Tree: a TOML document with the place of every key and value, in one flat vector.
+//! A TOML document as a flat vector of nodes, with the span of every key and value.
 //!
-//! Nodes are only ever added and rewired, so an id stays valid, and what is known about a node (that it is
-//! set aside, for instance) can be kept elsewhere under its id. What was written is shared by the copies of a
-//! frozen tree: each holds only what is different in it.
+//! Nodes are added and relinked but never removed, so IDs stay valid and other modules can store per-node state by ID.
+//! Copies of a frozen tree share its nodes, and each stores only its own changes.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -11,27 +10,27 @@ use std::sync::Arc;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::mistake::Place;
+use super::error::Place;
 use super::path::Step;
 
 /// A document: the root table and everything below it.
 #[derive(Debug, Clone)]
 pub(super) struct Tree {
-    /// The nodes that copies share: those before the tree was frozen.
+    /// The nodes that existed when the tree was frozen. All copies share them.
     shared: Arc<Vec<Node>>,
-    /// Shared nodes that are different in this copy.
+    /// This copy's modified versions of shared nodes.
     changed: BTreeMap<NodeId, Node>,
-    /// The nodes behind the shared ones.
+    /// The nodes added after the shared ones.
     nodes: Vec<Node>,
-    /// Spans beyond lie in overrides.
+    /// The length of the file. Larger offsets are in overrides.
     file_end: usize,
 }
 
-/// The number of a node in its tree.
+/// The index of a node in its tree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct NodeId(usize);
 
-/// A value and where it stands. The place of a table is its header, or else the key that implies it.
+/// A value and its span. The span of a table is its header, or the key that implicitly creates it.
 #[derive(Debug, Clone)]
 pub(super) struct Node {
     pub(super) span: Range<usize>,
@@ -42,11 +41,11 @@ pub(super) struct Node {
 #[derive(Debug, Clone)]
 pub(super) enum Content {
     String(String),
-    /// Words without quotes, where there may only be a value.
+    /// An unquoted value that is not valid TOML.
     Bare(String),
-    /// `None`: beyond 128 bits.
+    /// `None` if the value overflows an `i128`.
     Integer(Option<i128>),
-    /// `None`: beyond what a float can hold.
+    /// `None` if the value overflows an `f64`.
     Float(Option<f64>),
     Boolean(bool),
     Date,
@@ -65,7 +64,7 @@ pub(super) struct Entry {
 impl Tree {
     pub(super) const ROOT: NodeId = NodeId(0);
 
-    /// A document as the TOML parser read it from a text of some length.
+    /// Builds a tree from the TOML parser's output for a file of `file_end` bytes.
     pub(super) fn from_toml(root: &DeTable<'_>, file_end: usize) -> Self {
         let content = Content::Table(Vec::new());
         let nodes = vec![Node { span: 0..0, parent: None, content }];
@@ -74,7 +73,7 @@ impl Tree {
         tree
     }
 
-    /// Adds a value below `parent`, its spans moved by `base`. It is not wired to a key yet.
+    /// Adds a value below `parent`, shifting its spans by `base`. No key refers to it yet.
     pub(super) fn add(&mut self, parent: NodeId, value: &Spanned<DeValue<'_>>, base: usize) -> NodeId {
         let span = value.span();
         let id = self.push(parent, span.start + base..span.end + base, scalar(value.get_ref()));
@@ -89,7 +88,7 @@ impl Tree {
         id
     }
 
-    /// Adds a copy of a node and all below it.
+    /// Adds a deep copy of a node.
     pub(super) fn add_copy(&mut self, parent: NodeId, original: NodeId) -> NodeId {
         let Node { span, content, .. } = self.node(original).clone();
         let id = self.push(parent, span, content.clone());
@@ -107,7 +106,7 @@ impl Tree {
         id
     }
 
-    /// Adds a key with an empty table to a table; both are placed at the key.
+    /// Adds `key` to `table`, with an empty table as its value. Both get the span of the key.
     pub(super) fn add_entry(&mut self, table: NodeId, key: &str, key_span: &Range<usize>) -> NodeId {
         let node = self.push(table, key_span.clone(), Content::Table(Vec::new()));
         if let Content::Table(entries) = &mut self.node_mut(table).content {
@@ -116,7 +115,7 @@ impl Tree {
         node
     }
 
-    /// Puts a copy of another node in a node's place; the key that leads there stays where it is written.
+    /// Replaces the node `id` with a copy of `original`. The span of its key is unchanged.
     pub(super) fn replace(&mut self, id: NodeId, original: NodeId) {
         let copy = self.add_copy(id, original);
         let Node { span, content, .. } = self.node(copy).clone();
@@ -132,33 +131,33 @@ impl Tree {
         (node.span, node.content) = (span, content);
     }
 
-    /// The same tree, cheap to copy: copies share what is in it now.
+    /// Moves the nodes into shared storage, which makes the tree cheap to clone.
     pub(super) fn frozen(mut self) -> Self {
-        assert!(self.shared.is_empty(), "a tree is frozen once");
+        assert!(self.shared.is_empty(), "a tree can be frozen only once");
         Self { shared: Arc::new(std::mem::take(&mut self.nodes)), ..self }
     }
 
-    /// Adds a value that is not written anywhere; `span` is what stands for it. It is not wired to a key yet.
+    /// Adds a derived value, whose errors are shown at `span`. No key refers to it yet.
     pub(super) fn add_scalar(&mut self, span: Range<usize>, content: Content) -> NodeId {
         self.push(Self::ROOT, span, content)
     }
 
-    /// Takes a key out of a table, with all that it leads to.
+    /// Removes a key and its value from a table.
     pub(super) fn remove_entry(&mut self, table: NodeId, key: &str) {
         if let Content::Table(entries) = &mut self.node_mut(table).content {
             entries.retain(|entry| entry.key != key);
         }
     }
 
-    /// The text or number that stands at a place.
+    /// The string or integer node with exactly this span.
     pub(super) fn scalar_at(&self, span: &Range<usize>) -> Option<NodeId> {
         let is_scalar = |node: &Node| matches!(node.content, Content::String(_) | Content::Integer(_));
         self.ids().find(|id| self.node(*id).span == *span && is_scalar(self.node(*id)))
     }
 
-    /// Says that words without quotes stand there.
-    pub(super) fn set_bare(&mut self, id: NodeId, words: &str) {
-        let words: Vec<&str> = words.split_whitespace().collect();
+    /// Marks a node as an unquoted value, and collapses the whitespace in it.
+    pub(super) fn set_bare(&mut self, id: NodeId, raw: &str) {
+        let words: Vec<&str> = raw.split_whitespace().collect();
         self.node_mut(id).content = Content::Bare(words.join(" "));
     }
 
@@ -209,7 +208,7 @@ impl Tree {
         (0..self.node_count()).map(NodeId)
     }
 
-    /// The entries of a table; none if the node is something else.
+    /// The entries of a table. Empty for other nodes.
     pub(super) fn entries(&self, id: NodeId) -> &[Entry] {
         match &self.node(id).content {
             Content::Table(entries) => entries,
@@ -221,17 +220,17 @@ impl Tree {
         self.entries(table).iter().find(|entry| entry.key == key)
     }
 
-    /// The entry of its table that leads to a node; elements of arrays have none.
+    /// The table entry whose value is this node. Array elements have none.
     pub(super) fn entry_of(&self, id: NodeId) -> Option<&Entry> {
         self.entries(self.node(id).parent?).iter().find(|entry| entry.node == id)
     }
 
-    /// The node itself and all that it is in, up to the root.
+    /// The node and its ancestors, up to the root.
     pub(super) fn ancestors(&self, id: NodeId) -> impl Iterator<Item = NodeId> {
         std::iter::successors(Some(id), |id| self.node(*id).parent)
     }
 
-    /// The value of an element's `name`, by which paths may speak of it.
+    /// The `name` of an array element, which paths can use instead of its index.
     pub(super) fn element_name(&self, element: NodeId) -> Option<&str> {
         match &self.node(self.entry(element, "name")?.node).content {
             Content::String(name) => Some(name),
@@ -239,7 +238,7 @@ impl Tree {
         }
     }
 
-    /// One step down: a key of a table; the index or the name of an element.
+    /// Follows one step: a key of a table, or the index or name of an array element.
     pub(super) fn child(&self, id: NodeId, step: &Step) -> Option<NodeId> {
         match &self.node(id).content {
             Content::Table(_) if !step.is_bracketed => self.entry(id, &step.text).map(|entry| entry.node),
@@ -251,12 +250,12 @@ impl Tree {
         }
     }
 
-    /// Where a node is shown. The root is the whole file.
-    pub(super) fn place(&self, id: NodeId) -> Place {
+    /// The location at which errors about a node are shown. For the root, this is the whole file.
+    pub(super) fn location(&self, id: NodeId) -> Place {
         if id == Self::ROOT { Place::WholeFile } else { Place::Span(self.node(id).span.clone()) }
     }
 
-    /// A table as its header names it, between its brackets: `topology.coordination.hub`.
+    /// The header of a table without its brackets, such as `topology.coordination.hub`.
     pub(super) fn header(&self, id: NodeId) -> String {
         let mut keys: Vec<&str> =
             self.ancestors(id).filter_map(|id| self.entry_of(id)).map(|entry| entry.key.as_str()).collect();
@@ -264,19 +263,19 @@ impl Tree {
         keys.join(".")
     }
 
-    /// The ways to a key from the root, below tables of the file.
+    /// The full paths of all occurrences of `key` in nested tables.
     pub(super) fn paths_to(&self, key: &str) -> Vec<String> {
-        let is_there = |id: &NodeId| *id != Self::ROOT && self.entry(*id, key).is_some();
-        self.ids().filter(is_there).map(|id| format!("{}.{key}", self.header(id))).collect()
+        let has_key = |id: &NodeId| *id != Self::ROOT && self.entry(*id, key).is_some();
+        self.ids().filter(has_key).map(|id| format!("{}.{key}", self.header(id))).collect()
     }
 
-    /// Whether a place lies within a text of the document, such as a path that names a key.
+    /// Returns `true` if `span` is inside a string value, such as the key path of a sweep axis.
     pub(super) fn is_in_text(&self, span: &Range<usize>) -> bool {
         let is_around = |node: &Node| node.span.start <= span.start && span.end <= node.span.end;
         self.ids().any(|id| matches!(self.node(id).content, Content::String(_)) && is_around(self.node(id)))
     }
 
-    /// What a node is called in a message: its key, or its array's key with the index.
+    /// The name of a node in messages: its key, or its array's key and its index.
     pub(super) fn label(&self, id: NodeId) -> String {
         let Some(parent) = self.node(id).parent else { return "the file".to_owned() };
         match &self.node(parent).content {
@@ -295,16 +294,16 @@ fn scalar(value: &DeValue<'_>) -> Content {
         DeValue::Integer(integer) => {
             Content::Integer(i128::from_str_radix(integer.as_str(), integer.radix()).ok())
         }
-        DeValue::Float(float) => Content::Float(finite_or_spelled(float.as_str())),
-        DeValue::Boolean(truth) => Content::Boolean(*truth),
+        DeValue::Float(float) => Content::Float(parse_float(float.as_str())),
+        DeValue::Boolean(boolean) => Content::Boolean(*boolean),
         DeValue::Datetime(_) => Content::Date,
         DeValue::Array(_) => Content::Array(Vec::new()),
         DeValue::Table(_) => Content::Table(Vec::new()),
     }
 }
 
-/// `1e999` is a slip, `inf` is meant.
-fn finite_or_spelled(text: &str) -> Option<f64> {
+/// Parses a float. Accepts an explicit `inf`, but not an overflow such as `1e999`.
+fn parse_float(text: &str) -> Option<f64> {
     let float: f64 = text.parse().ok()?;
     if float.is_infinite() && !text.contains("inf") { None } else { Some(float) }
 }

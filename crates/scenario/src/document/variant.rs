@@ -1,7 +1,7 @@
-//! Variant: reading a choice between several kinds.
+//! Deserializes enums.
 //!
-//! A kind with settings is a table with one table in it, `coordination = { hub = { cores = 4 } }`; a kind
-//! without may also be its bare name.
+//! A variant with settings is a table with a single entry: `coordination = { hub = { cores = 4 } }`. A variant without
+//! settings may also be written as a string.
 
 use serde::de::Visitor;
 use serde::de::{
@@ -9,42 +9,42 @@ use serde::de::{
 };
 
 use super::cursor::{Cursor, text};
-use super::refusal::Refusal;
+use super::messages;
+use super::rejection::Rejection;
 use super::tree::{Content, Entry};
-use super::wording;
 
-/// A kind given by its name alone.
-pub(super) struct WordReader<'t> {
+/// Reads a variant that is written as a string.
+pub(super) struct NameReader<'t> {
     pub(super) variant: &'t str,
 }
 
-impl<'de> EnumAccess<'de> for WordReader<'_> {
-    type Error = Refusal;
+impl<'de> EnumAccess<'de> for NameReader<'_> {
+    type Error = Rejection;
     type Variant = Self;
 
-    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Self), Refusal> {
+    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Self), Rejection> {
         Ok((seed.deserialize(text(self.variant))?, self))
     }
 }
 
-impl WordReader<'_> {
-    fn lacks_settings<T>(self) -> Result<T, Refusal> {
-        Err(Refusal::BareVariant { variant: self.variant.to_owned() })
+impl NameReader<'_> {
+    fn lacks_settings<T>(self) -> Result<T, Rejection> {
+        Err(Rejection::BareVariant { variant: self.variant.to_owned() })
     }
 }
 
-impl<'de> VariantAccess<'de> for WordReader<'_> {
-    type Error = Refusal;
+impl<'de> VariantAccess<'de> for NameReader<'_> {
+    type Error = Rejection;
 
-    fn unit_variant(self) -> Result<(), Refusal> {
+    fn unit_variant(self) -> Result<(), Rejection> {
         Ok(())
     }
 
-    fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, _seed: T) -> Result<T::Value, Refusal> {
+    fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, _seed: T) -> Result<T::Value, Rejection> {
         self.lacks_settings()
     }
 
-    fn tuple_variant<V: Visitor<'de>>(self, _length: usize, _visitor: V) -> Result<V::Value, Refusal> {
+    fn tuple_variant<V: Visitor<'de>>(self, _length: usize, _visitor: V) -> Result<V::Value, Rejection> {
         self.lacks_settings()
     }
 
@@ -52,83 +52,83 @@ impl<'de> VariantAccess<'de> for WordReader<'_> {
         self,
         _fields: &'static [&'static str],
         _visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, Rejection> {
         self.lacks_settings()
     }
 }
 
-/// A kind given as a table of its settings.
+/// Reads a variant that is written as a table of settings.
 pub(super) struct VariantReader<'t> {
     cursor: Cursor<'t>,
     entry: &'t Entry,
 }
 
 impl<'t> VariantReader<'t> {
-    /// The table at the cursor, if it names exactly one of the kinds. Unknown kinds are noted first.
-    pub(super) fn of(cursor: Cursor<'t>, variants: &'static [&'static str]) -> Result<Self, Refusal> {
-        for entry in cursor.sound_entries() {
+    /// Reports the unknown variants in the table at `cursor`, and succeeds if exactly one known variant remains.
+    pub(super) fn of(cursor: Cursor<'t>, variants: &'static [&'static str]) -> Result<Self, Rejection> {
+        for entry in cursor.valid_entries() {
             if !variants.contains(&entry.key.as_str()) {
-                refuse_variant(cursor, entry, variants);
+                reject_variant(cursor, entry, variants);
             }
         }
-        match cursor.sound_entries()[..] {
+        match cursor.valid_entries()[..] {
             [entry] => Ok(Self { cursor, entry }),
-            [] if cursor.tree.entries(cursor.id).is_empty() => Err(Refusal::NoVariant { known: variants }),
-            [] => Err(Refusal::Consequence),
-            [first, second, ..] => Err(refuse_second(cursor, first, second)),
+            [] if cursor.tree.entries(cursor.id).is_empty() => Err(Rejection::NoVariant { known: variants }),
+            [] => Err(Rejection::Consequence),
+            [first, second, ..] => Err(reject_second_variant(cursor, first, second)),
         }
     }
 }
 
-fn refuse_variant(cursor: Cursor<'_>, entry: &Entry, known: &'static [&'static str]) {
-    let refusal = Refusal::UnknownVariant { found: entry.key.clone(), known };
-    let mistake = refusal.into_mistake(cursor.tree, cursor.id);
-    let mut faults = cursor.faults.borrow_mut();
-    faults.mistakes.extend(mistake.map(|mistake| mistake.at(entry.key_span.clone())));
-    faults.set_aside(entry.node);
+fn reject_variant(cursor: Cursor<'_>, entry: &Entry, known: &'static [&'static str]) {
+    let rejection = Rejection::UnknownVariant { found: entry.key.clone(), known };
+    let error = rejection.into_error(cursor.tree, cursor.id);
+    let mut recovery = cursor.recovery.borrow_mut();
+    recovery.errors.extend(error.map(|error| error.at(entry.key_span.clone())));
+    recovery.skip(entry.node);
 }
 
-fn refuse_second(cursor: Cursor<'_>, first: &Entry, second: &Entry) -> Refusal {
-    let mistake = wording::several_variants(cursor.tree, cursor.id, first, second);
-    let mut faults = cursor.faults.borrow_mut();
-    faults.mistakes.push(mistake);
-    faults.set_aside(second.node);
-    Refusal::Recorded
+fn reject_second_variant(cursor: Cursor<'_>, first: &Entry, second: &Entry) -> Rejection {
+    let error = messages::several_variants(cursor.tree, cursor.id, first, second);
+    let mut recovery = cursor.recovery.borrow_mut();
+    recovery.errors.push(error);
+    recovery.skip(second.node);
+    Rejection::Recorded
 }
 
 impl<'de, 't> EnumAccess<'de> for VariantReader<'t> {
-    type Error = Refusal;
+    type Error = Rejection;
     type Variant = Cursor<'t>;
 
-    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Cursor<'t>), Refusal> {
+    fn variant_seed<V: DeserializeSeed<'de>>(self, seed: V) -> Result<(V::Value, Cursor<'t>), Rejection> {
         Ok((seed.deserialize(text(&self.entry.key))?, self.cursor.to(self.entry.node)))
     }
 }
 
 impl<'de> VariantAccess<'de> for Cursor<'_> {
-    type Error = Refusal;
+    type Error = Rejection;
 
-    /// A kind without settings may be written as an empty table.
-    fn unit_variant(self) -> Result<(), Refusal> {
+    /// A variant without settings may be written as an empty table.
+    fn unit_variant(self) -> Result<(), Rejection> {
         match self.content() {
             Content::Table(_) => self.struct_variant(&[], IgnoredAny).map(|_| ()),
-            _ => Err(self.refuse(Refusal::invalid_type(Unexpected::Other("a value"), &"an empty table"))),
+            _ => Err(self.reject(Rejection::invalid_type(Unexpected::Other("a value"), &"an empty table"))),
         }
     }
 
-    fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, seed: T) -> Result<T::Value, Refusal> {
+    fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, seed: T) -> Result<T::Value, Rejection> {
         self.read(seed)
     }
 
-    fn tuple_variant<V: Visitor<'de>>(self, length: usize, visitor: V) -> Result<V::Value, Refusal> {
-        self.deserialize_tuple(length, visitor).map_err(|refusal| self.refuse(refusal))
+    fn tuple_variant<V: Visitor<'de>>(self, length: usize, visitor: V) -> Result<V::Value, Rejection> {
+        self.deserialize_tuple(length, visitor).map_err(|rejection| self.reject(rejection))
     }
 
     fn struct_variant<V: Visitor<'de>>(
         self,
         fields: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
-        self.deserialize_struct("", fields, visitor).map_err(|refusal| self.refuse(refusal))
+    ) -> Result<V::Value, Rejection> {
+        self.deserialize_struct("", fields, visitor).map_err(|rejection| self.reject(rejection))
     }
 }

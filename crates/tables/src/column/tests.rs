@@ -1,4 +1,4 @@
-//! Tests of `column.rs`.
+//! Tests of reading a column from a CSV file.
 
 use super::*;
 use crate::internal::mutations;
@@ -10,18 +10,18 @@ fn read(text: &str, column: &str) -> Result<Vec<f64>, ColumnError> {
 }
 
 #[track_caller]
-fn refusal(text: &str, column: &str) -> String {
+fn error_for(text: &str, column: &str) -> String {
     let error = read(text, column).unwrap_err();
     format!("{error} | {}", error.help())
 }
 
 #[test]
-fn numbers_come_in_the_order_of_the_rows() {
+fn numbers_are_returned_in_row_order() {
     assert_eq!(read(STEPS, "api_time").unwrap(), [7.34, 25.0]);
 }
 
 #[test]
-fn line_ends_marks_and_quotes_change_nothing() {
+fn line_endings_bom_and_quotes_do_not_change_the_values() {
     let expected = read(STEPS, "api_time").unwrap();
     for text in
         [STEPS.replace('\n', "\r\n"), format!("\u{feff}{STEPS}\n\r\n"), STEPS.replace("7.34", "\"7.34\"")]
@@ -32,47 +32,47 @@ fn line_ends_marks_and_quotes_change_nothing() {
 }
 
 #[test]
-fn an_empty_cell_keeps_its_place() {
+fn an_empty_cell_is_returned_as_none() {
     let cells = read_cells("steps.csv", STEPS.as_bytes(), "api_time").unwrap();
     assert_eq!(cells, [Some(7.34), None, Some(25.0)]);
 }
 
 #[test]
-fn a_missing_column_names_the_nearest_and_all() {
+fn a_missing_column_suggests_the_closest_name_and_lists_all() {
     let expected = "steps.csv, line 1: there is no column `api-time` | \
                     did you mean `api_time`? the columns are model, api_time, note";
-    assert_eq!(refusal(STEPS, "api-time"), expected);
+    assert_eq!(error_for(STEPS, "api-time"), expected);
 }
 
 #[test]
 fn lines_are_counted_through_quoted_line_breaks() {
     let text = format!("{STEPS}m,fast,\n");
     assert!(
-        refusal(&text, "api_time")
+        error_for(&text, "api_time")
             .starts_with("steps.csv, line 6: `fast` in column `api_time` is not a number")
     );
 }
 
 #[test]
-fn what_is_not_a_column_of_finite_numbers_is_refused() {
+fn invalid_columns_are_rejected() {
     let starts = [
         ("", "steps.csv: the file is empty"),
         ("a,a\n1,2\n", "steps.csv, line 1: the column `a` appears twice"),
-        ("a\n", "steps.csv: the column `a` holds no number"),
-        ("a,b\n,1\n", "steps.csv: the column `a` holds no number"),
+        ("a\n", "steps.csv: the column `a` contains no numbers"),
+        ("a,b\n,1\n", "steps.csv: the column `a` contains no numbers"),
         ("a\ninf\n", "steps.csv, line 2: `inf` in column `a` is not finite"),
-        ("a,b\n1,2\n\n3\n", "steps.csv, line 4: 1 field where the header has 2"),
-        ("\r\na,b\r\n1,2\r\n\r\n3", "steps.csv, line 5: 1 field where the header has 2"),
+        ("a,b\n1,2\n\n3\n", "steps.csv, line 4: expected 2 fields, found 1"),
+        ("\r\na,b\r\n1,2\r\n\r\n3", "steps.csv, line 5: expected 2 fields, found 1"),
         ("b,a\n1,2\n\"open,2\n3,4\n5,6\n", "steps.csv, line 3: a double quote is opened"),
         ("a,b\n1,\"open\n2,3\n", "steps.csv, line 2: a double quote is opened"),
     ];
     for (text, start) in starts {
-        assert!(refusal(text, "a").starts_with(start), "{text:?}: {}", refusal(text, "a"));
+        assert!(error_for(text, "a").starts_with(start), "{text:?}: {}", error_for(text, "a"));
     }
 }
 
 #[test]
-fn bytes_that_are_not_utf8_spoil_only_their_own_field() {
+fn non_utf8_bytes_affect_only_their_own_field() {
     let bytes: &[u8] = b"a,b\n\xff,1\n";
     let read = |column| read_cells("steps.csv", bytes, column);
     assert_eq!(read("b").unwrap(), [Some(1.0)]);
@@ -80,44 +80,45 @@ fn bytes_that_are_not_utf8_spoil_only_their_own_field() {
 }
 
 #[test]
-fn columns_are_found_whatever_their_capitals_unless_one_is_written_so() {
+fn column_names_ignore_case_unless_one_matches_exactly() {
     assert_eq!(read("Seconds;note\n6,25;a\n", "seconds").unwrap(), [6.25]);
     assert_eq!(read("Seconds,seconds\n1,2\n", "seconds").unwrap(), [2.0]);
-    assert!(refusal("Seconds,SECONDS\n1,2\n", "seconds").contains("appears twice"));
+    assert!(error_for("Seconds,SECONDS\n1,2\n", "seconds").contains("appears twice"));
 }
 
 #[test]
-fn a_column_alone_has_decimal_commas() {
+fn a_comma_in_a_single_column_file_is_not_a_field_separator() {
     assert_eq!(read("seconds\n6,25\n1,234\n", "seconds").unwrap(), [6.25, 1.234]);
-    let doubt = "steps.csv, line 2: `1,234` in column `seconds` may be 1234 or 1.234 | write 1234 or 1.234: ";
-    assert!(refusal("seconds\n1,234\n", "seconds").starts_with(doubt));
+    let expected = "steps.csv, line 2: `1,234` in column `seconds` is ambiguous: \
+                    it could be 1234 or 1.234 | write 1234 or 1.234: ";
+    assert!(error_for("seconds\n1,234\n", "seconds").starts_with(expected));
 }
 
 #[test]
-fn a_row_of_totals_is_no_observation() {
-    let doubt =
-        "steps.csv, line 5: the row is no observation: its number is the sum of all above it | remove";
-    assert!(refusal("step,s\na,1.5\nb,2.5\nc,3\nTotal,7\n", "s").starts_with(doubt));
+fn a_row_of_totals_is_rejected() {
+    let expected =
+        "steps.csv, line 5: the row looks like a total: its value is the sum of the rows above it | remove";
+    assert!(error_for("step,s\na,1.5\nb,2.5\nc,3\nTotal,7\n", "s").starts_with(expected));
     assert_eq!(read("step,s\na,1\nb,2\nc,3\n", "s").unwrap(), [1.0, 2.0, 3.0]);
     assert_eq!(read("step,s\ntotal,1\ntotal,2\ntotal,4\n", "s").unwrap(), [1.0, 2.0, 4.0]);
 }
 
 #[test]
-fn names_in_another_code_page_are_called_so() {
+fn headers_fall_back_to_windows_1252_and_other_code_pages_are_reported() {
     let error = read_cells("t", &b"\xf1\xe5\xea,b\n1,2\n"[..], "сек").unwrap_err();
     assert!(matches!(error.defect, ColumnDefect::ForeignLetters { .. }), "{error}");
     assert_eq!(read_cells("t", &b"Gr\xf6\xdfe,b\n1,2\n"[..], "Größe").unwrap(), [Some(1.0)]);
 }
 
 #[test]
-fn more_rows_than_are_held_are_refused_with_the_limit() {
+fn exceeding_the_row_limit_is_an_error() {
     let cells = |count| cells(&mut Lines::new(Box::new(&b"a\n1\n2\n3\n"[..])), "a", count);
     assert_eq!(cells(3).unwrap().len(), 3);
     assert_eq!(cells(2).unwrap_err().to_string(), "the column has more than 2 rows");
 }
 
 #[test]
-fn no_bytes_that_are_changed_make_the_reader_panic() {
+fn mutated_files_do_not_panic() {
     for sample in [STEPS, &STEPS.replace(',', ";").replace('.', ",")] {
         mutations(sample.as_bytes(), 7, 500).for_each(|bytes| drop(read_cells("t", &*bytes, "api_time")));
     }
@@ -125,7 +126,7 @@ fn no_bytes_that_are_changed_make_the_reader_panic() {
 
 #[test]
 #[ignore = "needs public data in ../shared/traces"]
-fn measured_steps_of_coding_agents_read_as_their_description_says_with_public_data() {
+fn the_coding_agent_steps_have_the_expected_count_and_mean_with_public_data() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/traces/claude_code_agent_steps.csv.gz");
     let file = crate::source::open_file(path.as_ref()).unwrap_or_else(|error| panic!("{path}: {error}"));
     let cells = read_cells(path, file, "api_time").unwrap();

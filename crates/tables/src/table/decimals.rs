@@ -1,8 +1,8 @@
-//! Decimals: parses numbers with decimal commas and thousands separators: `1.234,5` is 1234.5.
+//! Parses numbers with decimal commas and thousands separators: `1.234,5` is 1234.5.
 //!
-//! `1,234` is ambiguous: it may have a thousands separator or a decimal comma. Other numbers of the file may decide it,
-//! such as `6,25`, which has a decimal comma. If none does, the number is refused, since a wrong guess is off by a
-//! factor of 1000.
+//! `1,234` is ambiguous: it may have a thousands separator or a decimal comma. Another number in the file may resolve
+//! this, such as `6,25`, which has a decimal comma. If none does, the number is rejected, because a wrong guess is off
+//! by a factor of 1,000.
 
 use std::borrow::Cow;
 
@@ -17,7 +17,7 @@ pub enum DecimalMark {
     Comma,
 }
 
-/// The decimal marks that the unambiguous numbers of a file or a column have.
+/// The decimal marks seen in the unambiguous numbers of a file or column.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SeenMarks {
     has_point: bool,
@@ -27,49 +27,48 @@ pub struct SeenMarks {
 /// The number format of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decimals {
-    /// The decimal mark; `None` if no number shows it, or if there are both.
+    /// The decimal mark. `None` if it is unknown, or if the file uses both.
     mark: Option<DecimalMark>,
-    /// Whether a number of the file shows it. Otherwise it is inferred from the separator of the fields.
+    /// Whether `mark` was seen in a number. Otherwise it was inferred from the field separator.
     is_shown: bool,
 }
 
-/// Why a number is ambiguous. Texts are safe to print: they contain only digits and marks.
+/// The reason why a number is ambiguous. Its text is safe to print, because it has only digits and separators.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum NumberDoubt {
     /// The mark may be a thousands separator or a decimal mark.
-    #[error("may be {readings}")]
+    #[error("is ambiguous: it could be {readings}")]
     Thousands {
-        /// Both readings: `1234 or 1.234`.
+        /// Both interpretations: `1234 or 1.234`.
         readings: String,
     },
     /// The decimal mark differs from that of the other numbers.
-    #[error("has another decimal mark than other numbers of the file")]
+    #[error("uses a different decimal mark than the rest of the file")]
     OtherMark,
 }
 
 impl NumberDoubt {
-    /// How to fix it.
+    /// A hint on how to fix the error.
     pub fn help(&self) -> String {
         match self {
             NumberDoubt::Thousands { readings } => {
-                format!("write {readings}: without marks between thousands, and with a decimal point")
+                format!("write {readings}: use a decimal point and no thousands separators")
             }
             NumberDoubt::OtherMark => {
-                "write all numbers alike: without marks between thousands, and with a decimal point"
-                    .to_owned()
+                "write all numbers with a decimal point and no thousands separators".to_owned()
             }
         }
     }
 }
 
-/// What can be inferred from a number alone.
+/// The notation of a single number, judged without the rest of the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Notation {
-    /// It has no marks, or is not a number.
+    /// The text has no separators, or is not a number.
     Plain,
-    /// It is unambiguous, with this decimal mark if it has one.
+    /// The number is unambiguous, and has this decimal mark, if any.
     Sure(Option<DecimalMark>),
-    /// It is ambiguous: its only mark is followed by three digits.
+    /// The number is ambiguous: its only mark is followed by three digits.
     Doubtful(DecimalMark),
 }
 
@@ -83,7 +82,7 @@ impl Decimals {
         Decimals { mark: seen.only().or(default), is_shown: seen.only().is_some() }
     }
 
-    /// How an ambiguous `mark` is read in this file: returns the decimal mark, or `None` if the file does not decide it.
+    /// The decimal mark to assume for a number with an ambiguous `mark`, or `None` if the file does not resolve it.
     pub fn resolve(&self, mark: DecimalMark) -> Option<DecimalMark> {
         self.mark.filter(|own| self.is_shown || *own == mark)
     }
@@ -152,7 +151,7 @@ impl Notation {
             (0, 0) => Notation::Plain,
             // A mark that occurs several times is the thousands separator, so the other one is the decimal mark.
             (2.., 0) | (0, 2..) => Notation::Sure(Some(last.other())),
-            (1, 0) | (0, 1) if number.split_once(last.letter()).is_some_and(is_doubtful) => {
+            (1, 0) | (0, 1) if number.split_once(last.character()).is_some_and(is_doubtful) => {
                 Notation::Doubtful(last)
             }
             _ => Notation::Sure(Some(last)),
@@ -160,20 +159,20 @@ impl Notation {
     }
 }
 
-/// Classifies a whole field, which may have a sign and an exponent. A field with irregular digit groups is not a number.
+/// Classifies a whole field, which may have a sign and an exponent. Irregular digit groups make it `Plain`.
 fn notation(text: &str) -> Notation {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Notation::Plain;
     }
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     let number = unsigned.split_once(['e', 'E']).map_or(unsigned, |(number, _)| number);
-    if !number.chars().all(|letter| letter.is_ascii_digit() || is_mark(letter)) {
+    if !number.chars().all(|character| character.is_ascii_digit() || is_mark(character)) {
         return Notation::Plain;
     }
     let notation = Notation::from_marks(number);
     let whole = match notation {
         Notation::Sure(Some(mark)) | Notation::Doubtful(mark) => {
-            number.rsplit_once(mark.letter()).map_or(number, |(whole, _)| whole)
+            number.rsplit_once(mark.character()).map_or(number, |(whole, _)| whole)
         }
         _ => number,
     };
@@ -186,10 +185,10 @@ fn notation(text: &str) -> Notation {
 
 /// Whether `whole` consists of groups of three digits after a first one of up to three, all with the same separator.
 fn are_thousands(whole: &str) -> bool {
-    let mut letters = whole.chars().filter(|letter| !letter.is_ascii_digit());
-    let first = letters.next();
-    let mut groups = whole.split(|letter: char| !letter.is_ascii_digit());
-    letters.all(|letter| Some(letter) == first)
+    let mut characters = whole.chars().filter(|character| !character.is_ascii_digit());
+    let first = characters.next();
+    let mut groups = whole.split(|character: char| !character.is_ascii_digit());
+    characters.all(|character| Some(character) == first)
         && groups.next().is_some_and(is_first_group)
         && groups.all(|group| group.len() == 3)
 }
@@ -200,12 +199,12 @@ fn is_first_group(digits: &str) -> bool {
 }
 
 /// Spaces and apostrophes, which are always thousands separators.
-fn is_gap(letter: char) -> bool {
-    matches!(letter, ' ' | '\u{a0}' | '\u{2009}' | '\u{202f}' | '\'' | '’')
+fn is_gap(character: char) -> bool {
+    matches!(character, ' ' | '\u{a0}' | '\u{2009}' | '\u{202f}' | '\'' | '’')
 }
 
-fn is_mark(letter: char) -> bool {
-    letter == '.' || letter == ',' || is_gap(letter)
+fn is_mark(character: char) -> bool {
+    character == '.' || character == ',' || is_gap(character)
 }
 
 /// `text` with a point as decimal mark and without thousands separators.
@@ -213,15 +212,15 @@ fn plain(text: &str, mark: Option<DecimalMark>) -> Cow<'_, str> {
     if mark == Some(DecimalMark::Point) && text.matches(is_mark).count() == 1 {
         return Cow::Borrowed(text);
     }
-    Cow::Owned(text.chars().filter_map(|letter| plain_letter(letter, mark)).collect())
+    Cow::Owned(text.chars().filter_map(|character| plain_character(character, mark)).collect())
 }
 
 /// Maps the decimal mark to a point, and a thousands separator to `None`.
-fn plain_letter(letter: char, mark: Option<DecimalMark>) -> Option<char> {
-    if mark.map(DecimalMark::letter) == Some(letter) {
+fn plain_character(character: char, mark: Option<DecimalMark>) -> Option<char> {
+    if mark.map(DecimalMark::character) == Some(character) {
         Some('.')
     } else {
-        (!is_mark(letter)).then_some(letter)
+        (!is_mark(character)).then_some(character)
     }
 }
 
@@ -233,20 +232,20 @@ impl DecimalMark {
 
     /// Rewrites all numbers inside `text` from this decimal mark to plain form: `1.234,5 ms` becomes `1234.5 ms`.
     pub fn plain_numbers(self, text: &str) -> String {
-        let is_digit = |letter: char| letter.is_ascii_digit();
-        let rewritten = text.char_indices().filter_map(|(at, letter)| {
-            let is_inside = text[at + letter.len_utf8()..].starts_with(is_digit)
-                && (text[..at].ends_with(is_digit) || letter == self.letter());
+        let is_digit = |character: char| character.is_ascii_digit();
+        let rewritten = text.char_indices().filter_map(|(at, character)| {
+            let is_inside = text[at + character.len_utf8()..].starts_with(is_digit)
+                && (text[..at].ends_with(is_digit) || character == self.character());
             if is_inside {
-                plain_letter(letter, Some(self)).filter(|_| !letter.is_whitespace())
+                plain_character(character, Some(self)).filter(|_| !character.is_whitespace())
             } else {
-                Some(letter)
+                Some(character)
             }
         });
         rewritten.collect()
     }
 
-    fn letter(self) -> char {
+    fn character(self) -> char {
         if self == DecimalMark::Point { '.' } else { ',' }
     }
 }
@@ -255,14 +254,14 @@ impl DecimalMark {
 mod tests {
     use super::*;
 
-    /// `text` in a file that has `others` as well, its fields parted by `separator`.
+    /// Parses `text` in a file that also contains the numbers `others` and has the field separator `separator`.
     fn read(separator: u8, others: &[&str], text: &str) -> String {
         let decimals = Decimals::of(separator, others.iter().copied());
         decimals.number(text).map_or_else(|doubt| doubt.to_string(), Cow::into_owned)
     }
 
     #[test]
-    fn numbers_that_can_mean_one_thing_only_are_read_wherever_they_stand() {
+    fn unambiguous_numbers_are_parsed_without_context() {
         let cases = [
             ("6,25", "6.25"),
             ("-0,125", "-0.125"),
@@ -287,32 +286,32 @@ mod tests {
     }
 
     #[test]
-    fn three_digits_behind_a_mark_are_what_other_numbers_show() {
+    fn ambiguous_numbers_are_resolved_by_other_numbers_in_the_file() {
         for text in ["1,234", "12.345"] {
-            assert!(read(b';', &[], text).starts_with("may be 1"), "{text}");
+            assert!(read(b';', &[], text).starts_with("is ambiguous: it could be 1"), "{text}");
         }
         assert_eq!(read(b';', &["7", "6,25"], "1,234"), "1.234");
         assert_eq!(read(b';', &["7", "6,25"], "1.234"), "1234");
         assert_eq!(read(b'\t', &["0.5"], "1,234"), "1234");
-        assert_eq!(read(b'\t', &["0.5", "6,25"], "1,234"), "may be 1234 or 1.234");
+        assert_eq!(read(b'\t', &["0.5", "6,25"], "1,234"), "is ambiguous: it could be 1234 or 1.234");
     }
 
     #[test]
-    fn between_commas_a_point_is_decimal_and_a_comma_needs_proof() {
+    fn comma_separated_files_default_to_a_decimal_point() {
         assert_eq!(read(b',', &[], "1.234"), "1.234");
-        assert_eq!(read(b',', &[], "1,234"), "may be 1234 or 1.234");
+        assert_eq!(read(b',', &[], "1,234"), "is ambiguous: it could be 1234 or 1.234");
         assert_eq!(read(b',', &["0.5"], "1,234"), "1234");
         assert_eq!(read(b',', &["6,25"], "1,234"), "1.234");
     }
 
     #[test]
-    fn another_mark_than_that_of_the_others_is_refused() {
-        assert!(read(b';', &["6,25"], "6.25").starts_with("has another decimal mark"));
-        assert!(read(b',', &[], "6,25").starts_with("has another decimal mark"));
+    fn an_inconsistent_decimal_mark_is_rejected() {
+        assert!(read(b';', &["6,25"], "6.25").starts_with("uses a different decimal mark"));
+        assert!(read(b',', &[], "6,25").starts_with("uses a different decimal mark"));
     }
 
     #[test]
-    fn whole_numbers_have_thousands_or_are_doubtful() {
+    fn an_ambiguous_mark_in_an_integer_is_a_thousands_separator_or_an_error() {
         let whole =
             |others: &[&str], text| Decimals::of(b',', others.iter().copied()).whole_number(text).ok();
         assert_eq!(whole(&["0.5"], "4,808").as_deref(), Some("4808"));
@@ -322,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_number_stays_as_it_is() {
+    fn text_that_is_not_a_number_is_unchanged() {
         for text in ["", "12 s", "31.01.2026", "1,23,456", "0,123,456", "1.2.3", "n/a", "-", "é,5", "1e5,5e"]
         {
             assert_eq!(read(b';', &[], text), text);
@@ -330,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_written_plainly_wherever_they_stand() {
+    fn numbers_inside_text_are_normalized() {
         for (text, mark, expected) in [
             ("109,798 ms", DecimalMark::Point, "109798 ms"),
             ("109 798,25", DecimalMark::Comma, "109798.25"),

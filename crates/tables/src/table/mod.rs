@@ -1,8 +1,7 @@
-//! Table: reads CSV files of programs and spreadsheets.
+//! Reads CSV files exported by programs and spreadsheets.
 //!
-//! Fields are separated by commas, semicolons, tabs or bars, and may be quoted. There may be a title above the header
-//! and empty rows below the others. The layout is detected from the beginning of the file before the first row is read.
-//! Rows are read one by one.
+//! Fields are separated by commas, semicolons, tabs or vertical bars, and may be quoted. Title rows above the header
+//! and empty rows are skipped. The layout is detected from the start of the file, and the rows are then streamed.
 
 mod decimals;
 mod rows;
@@ -17,7 +16,7 @@ use super::lines::{LineError, Lines};
 /// Separators between fields, the most likely first.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 
-/// Largest number of rows above the header: titles, or notes of the program that exported the file.
+/// The maximum number of rows above the header, such as titles or notes from the exporting program.
 const ROWS_ABOVE_MAX: usize = 10;
 
 /// A table with a header, read row by row.
@@ -34,20 +33,20 @@ pub struct Table {
 pub enum TableDefect {
     /// The next line could not be read.
     Line(LineError),
-    /// There is no row.
+    /// The file has no rows.
     Empty,
-    /// No row at the top has the column names that are needed.
+    /// None of the first rows has the required column names.
     NoHeader {
-        /// The first row with the most fields.
+        /// The fields of the likely header: the first row with the most fields.
         names: Vec<String>,
     },
     /// A quoted field is never closed.
     OpenQuote,
-    /// A row has another number of fields than there are columns.
+    /// A row and the header have different numbers of fields.
     WrongFieldCount {
         /// Fields in this row.
         found: usize,
-        /// Columns.
+        /// Fields in the header.
         expected: usize,
         /// Whether the file ends in the middle of this row.
         is_cut: bool,
@@ -97,12 +96,12 @@ impl Table {
         &self.names
     }
 
-    /// The format of its numbers.
+    /// The number format of the table.
     pub fn decimals(&self) -> Decimals {
         self.decimals
     }
 
-    /// Goes to the next row that is not empty; false at the end.
+    /// Advances to the next non-empty row. Returns `false` at the end of the file.
     pub fn advance(&mut self, lines: &mut Lines<'_>) -> Result<bool, TableDefect> {
         if !self.rows.advance(lines)? {
             return Ok(false);
@@ -128,7 +127,7 @@ pub fn is_same_name(written: &str, known: &str) -> bool {
     written == known || folded(written) == folded(known)
 }
 
-/// The fields of `line` with each of the separators.
+/// Splits `line` into fields once for each possible separator.
 pub fn readings(line: &str) -> impl Iterator<Item = Vec<String>> {
     SEPARATORS.into_iter().filter_map(move |separator| {
         let mut rows = Rows::new(separator);
@@ -177,7 +176,7 @@ fn widest_row(head: &[u8]) -> Vec<String> {
             if !matches!(rows.advance(&mut lines), Ok(true)) {
                 break;
             }
-            // A title stands alone, however many separators follow it.
+            // Count only non-empty fields, because a title row may be padded with separators.
             let row = names(&rows);
             if filled_count(&row) > filled_count(&widest) {
                 widest = row;

@@ -1,4 +1,4 @@
-//! Rows: splits lines into fields at separators outside of double quotes.
+//! Splits lines into fields at separators outside double quotes.
 
 use csv_core::{ReadRecordResult, Reader, ReaderBuilder, Terminator};
 
@@ -25,7 +25,7 @@ impl Rows {
         Rows { reader, text: vec![0; 256], text_size: 0, ends: vec![0; 16], field_count: 0 }
     }
 
-    /// Goes to the next row that has text in any field; false at the end.
+    /// Advances to the next row that has a non-empty field. Returns `false` at the end of the file.
     pub(super) fn advance(&mut self, lines: &mut Lines<'_>) -> Result<bool, TableDefect> {
         while lines.advance()? {
             (self.text_size, self.field_count) = (0, 0);
@@ -63,14 +63,14 @@ impl Rows {
     /// Parses a line, and returns whether the row ends with it.
     fn take(&mut self, line: &[u8]) -> bool {
         // The parser would take an empty line for the end of the text.
-        (!line.is_empty() && self.take_piece(line)) || self.take_piece(b"\n")
+        (!line.is_empty() && self.take_chunk(line)) || self.take_chunk(b"\n")
     }
 
-    fn take_piece(&mut self, mut piece: &[u8]) -> bool {
+    fn take_chunk(&mut self, mut chunk: &[u8]) -> bool {
         loop {
             let (text, ends) = (&mut self.text[self.text_size..], &mut self.ends[self.field_count..]);
-            let (result, taken, text_size, field_count) = self.reader.read_record(piece, text, ends);
-            piece = &piece[taken..];
+            let (result, taken, text_size, field_count) = self.reader.read_record(chunk, text, ends);
+            chunk = &chunk[taken..];
             self.text_size += text_size;
             self.field_count += field_count;
             match result {
@@ -83,7 +83,7 @@ impl Rows {
     }
 }
 
-/// `field` trimmed, and without quotes that follow a space.
+/// Trims `field` and removes its quotes, which the CSV parser keeps if a space precedes them.
 fn unquoted(field: &str) -> &str {
     let field = field.trim();
     field.strip_prefix('"').and_then(|inside| inside.strip_suffix('"')).unwrap_or(field)
@@ -93,7 +93,7 @@ fn unquoted(field: &str) -> &str {
 mod tests {
     use super::*;
 
-    /// The rows of `text`, their fields joined by bars, each behind the line on which it begins.
+    /// Formats each row of `text` as its starting line number and its fields joined by `|`.
     fn rows(separator: u8, text: &str) -> Result<Vec<String>, TableDefect> {
         let mut lines = Lines::new(Box::new(text.as_bytes()));
         let mut rows = Rows::new(separator);
@@ -105,29 +105,29 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_parted_at_separators_outside_of_quotes() {
+    fn fields_are_split_at_separators_outside_quotes() {
         assert_eq!(rows(b';', "a; b ;\"c;\"\"d\"\"\"\n1,5;;2").unwrap(), ["1: a|b|c;\"d\"", "2: 1,5||2"]);
         assert_eq!(rows(b',', "1, \"2\" ,3\r\n").unwrap(), ["1: 1|2|3"]);
     }
 
     #[test]
-    fn a_quoted_field_goes_on_over_lines() {
+    fn a_quoted_field_can_span_lines() {
         let text = "a,\"one\n\ntwo\",b\nc,d,e\n";
         assert_eq!(rows(b',', text).unwrap(), ["1: a|one\n\ntwo|b", "4: c|d|e"]);
     }
 
     #[test]
-    fn rows_without_text_are_passed_over() {
+    fn empty_rows_are_skipped() {
         assert_eq!(rows(b';', "\n;;;\n \"\" ; \na;b\n;;\n\n").unwrap(), ["4: a|b"]);
     }
 
     #[test]
-    fn a_quote_that_nobody_closes_is_an_error() {
+    fn an_unclosed_quote_is_an_error() {
         assert!(matches!(rows(b',', "a,b\n1,\"2\n3,4\n"), Err(TableDefect::OpenQuote)));
     }
 
     #[test]
-    fn long_rows_make_room() {
+    fn buffers_grow_for_long_rows() {
         let text = format!("{}\n{}", "x,".repeat(500), "y".repeat(5_000));
         let found = rows(b',', &text).unwrap();
         assert_eq!((found[0].len(), found[1].len()), (3 + 1_000, 3 + 5_000));

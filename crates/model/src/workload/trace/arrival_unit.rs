@@ -1,27 +1,26 @@
-//! Arrival unit: detects the unit of the arrivals in traces of the format `csv`.
+//! Detects the unit of arrival times in `csv` traces.
 //!
-//! Logs have seconds or smaller units since 1970, or dates. None has to be converted, since a trace is replayed from
-//! its first row. The unit is detected from the first arrival and applies to all.
+//! Logs have dates, or Unix timestamps in seconds or a smaller unit. Users need not convert them, because a trace is
+//! replayed from its first row. The unit is detected from the first arrival and applies to all rows.
 
 use ceiling_tables::internal::Date;
 
 use super::columns::Field;
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::number::time_ns;
 
 /// The unit of arrivals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ArrivalUnit {
-    /// A unit that is so many decimals of a second: 0 for seconds, 3 for milliseconds.
+    /// Numbers in units of 10^-`decimals` seconds: 0 for seconds, 3 for milliseconds.
     Unit { decimals: u8 },
-    /// Dates, of which the first is this long after 1970.
+    /// Dates. `first_ns` is the first one, in nanoseconds since 1970.
     Dates { first_ns: i128 },
 }
 
 impl ArrivalUnit {
-    /// Detects the unit from the first arrival. Simulated time ends after 292 years, which are 10 digits of seconds.
-    /// Longer numbers are times since 1970 in smaller units: these have 13 digits in milliseconds, 16 in microseconds,
-    /// 19 in nanoseconds.
+    /// Detects the unit from the first arrival. Simulated time ends after 292 years, so seconds have at most 10 digits.
+    /// Longer numbers are Unix timestamps: 13 digits in milliseconds, 16 in microseconds and 19 in nanoseconds.
     pub(super) fn of(first: &str) -> ArrivalUnit {
         if let Some(date) = Date::parse_exact(first) {
             return ArrivalUnit::Dates { first_ns: date.ns };
@@ -54,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_arrival_says_what_is_counted() {
+    fn the_unit_is_detected_from_the_first_arrival() {
         let unit = |decimals| ArrivalUnit::Unit { decimals };
         let cases = [
             ("0.5", unit(0)),
@@ -66,8 +65,8 @@ mod tests {
             ("2023-11-16 18:17:03", ArrivalUnit::Dates { first_ns: 1_700_158_623_000_000_000 }),
             ("1e13", unit(0)),
         ];
-        for (text, clock) in cases {
-            assert_eq!(ArrivalUnit::of(text), clock, "{text}");
+        for (text, expected) in cases {
+            assert_eq!(ArrivalUnit::of(text), expected, "{text}");
         }
     }
 }

@@ -1,18 +1,18 @@
-//! AzureLlm: the Azure LLM inference traces of 2023 and 2024, read as published.
+//! Reads the Azure LLM inference traces of 2023 and 2024, as published.
 //!
 //! ```text
 //! TIMESTAMP,ContextTokens,GeneratedTokens
 //! 2023-11-16 18:17:03.9799600,4808,10
 //! ```
 //!
-//! Stamps are dates in UTC, of seven decimals in 2023, of six and an offset in 2024. The first row
-//! arrives at zero. Source: Azure Public Dataset, `AzureLLMInferenceTrace_*.csv`, CC BY 4.0.
+//! Timestamps are dates in UTC. They have seven decimals in 2023, and six decimals and an offset in 2024. The first row
+//! arrives at time zero. Source: Azure Public Dataset, `AzureLLMInferenceTrace_*.csv`, CC BY 4.0.
 
 use ceiling_tables::internal::Date;
 use ceiling_tables::internal::Lines;
 
 use super::columns::Columns;
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::format::{Fields, Origin, RowSyntax};
 
 const COLUMNS: [&str; 3] = ["TIMESTAMP", "ContextTokens", "GeneratedTokens"];
@@ -25,7 +25,7 @@ impl RowSyntax for AzureLlm {
     const FIRST_LINE: &'static str = "TIMESTAMP,ContextTokens,GeneratedTokens";
     const ORIGIN: Origin = Origin::FirstRow;
 
-    fn is_meant_by(first_line: &str) -> bool {
+    fn matches_first_line(first_line: &str) -> bool {
         Columns::are_in(first_line, COLUMNS)
     }
 

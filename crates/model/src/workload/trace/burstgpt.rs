@@ -1,18 +1,18 @@
-//! Burstgpt: the BurstGPT traces of ChatGPT and GPT-4 in a university, read as published.
+//! Reads the BurstGPT traces of ChatGPT and GPT-4 use at a university, as published.
 //!
 //! ```text
 //! Timestamp,Model,Request tokens,Response tokens,Total tokens,Log Type
 //! 5,ChatGPT,472,18,490,Conversation log
 //! ```
 //!
-//! `Timestamp` is whole seconds since the first midnight; the first row arrives at zero. Many rows share a second:
-//! `quantum = "1 s"` spreads them over it. The longer form has `Session ID` and `Elapsed time` as well. A call
-//! without response tokens has failed: it is counted and left out. Source: HPMLL/BurstGPT on GitHub, CC BY 4.0.
+//! `Timestamp` is in whole seconds since the first midnight, and the first row arrives at time zero. Many rows have the
+//! same second; `quantum = "1 s"` spreads them over it. The extended format also has `Session ID` and `Elapsed time`. A
+//! call without response tokens has failed, and is counted and skipped. Source: HPMLL/BurstGPT on GitHub, CC BY 4.0.
 
 use ceiling_tables::internal::Lines;
 
 use super::columns::Columns;
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::format::{Fields, Origin, RowSyntax};
 
 const COLUMNS: [&str; 3] = ["Timestamp", "Request tokens", "Response tokens"];
@@ -28,7 +28,7 @@ impl RowSyntax for Burstgpt {
     const FIRST_LINE: &'static str = "Timestamp,Model,Request tokens,Response tokens,Total tokens,Log Type";
     const ORIGIN: Origin = Origin::FirstRow;
 
-    fn is_meant_by(first_line: &str) -> bool {
+    fn matches_first_line(first_line: &str) -> bool {
         Columns::are_in(first_line, COLUMNS)
     }
 

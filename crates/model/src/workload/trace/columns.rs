@@ -1,4 +1,4 @@
-//! Columns: reads the fields of trace formats that are tables. Each field knows its column for error messages.
+//! Reads the fields of tabular trace formats. Each field carries its column name for error messages.
 
 use std::borrow::Cow;
 
@@ -11,7 +11,7 @@ use ceiling_tables::internal::excerpt;
 use ceiling_tables::internal::is_same_name;
 use ceiling_tables::internal::readings;
 
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::number::{digits_of, seconds_ns, tokens, whole};
 
 /// A table with required columns, in any order and possibly among others.
@@ -38,7 +38,7 @@ impl<const COUNT: usize> Columns<COUNT> {
         Ok(positions.map(|positions| Columns { table, names, positions }))
     }
 
-    /// Goes to the next row; false at the end.
+    /// Advances to the next row. Returns `false` at the end of the file.
     pub(super) fn advance(&mut self, lines: &mut Lines<'static>) -> Result<bool, TraceDefect> {
         Ok(self.table.advance(lines)?)
     }
@@ -49,7 +49,7 @@ impl<const COUNT: usize> Columns<COUNT> {
     }
 }
 
-/// The positions of the `known` columns among the names `found`; `None` unless each is there exactly once.
+/// The positions of the `known` columns in `found`. Returns `None` unless each occurs exactly once.
 fn positions<const COUNT: usize>(found: &[String], known: [&str; COUNT]) -> Option<[usize; COUNT]> {
     let mut positions = [0; COUNT];
     for (position, known) in positions.iter_mut().zip(known) {
@@ -98,7 +98,7 @@ impl<'row> Field<'row> {
         if self.text.is_empty() { Ok(None) } else { read(self).map(Some) }
     }
 
-    /// Seconds as nanoseconds.
+    /// Parses seconds, and returns nanoseconds.
     pub(super) fn seconds_ns(self) -> Result<u64, TraceDefect> {
         seconds_ns(self.column, &self.number()?)
     }

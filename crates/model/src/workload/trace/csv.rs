@@ -1,14 +1,16 @@
-//! Csv: the project's own trace, for workloads that people write or export themselves.
+//! Reads the native `csv` trace format, for workloads that users write or export themselves.
 //!
 //! ```text
 //! arrival_s,problem,work_s
 //! 0.25,17,6.08
 //! ```
 //!
-//! `arrival_s` is seconds since the start of the run, or since 1970, or a date and time. A row has `work_s` (or
-//! `work`), in seconds, or `input_tokens` and `output_tokens`, or all three, unless the scenario says what work is; `problem`
-//! and `kind` may be left out. Columns come in any order. An unknown column is refused, as in a scenario: otherwise a mistyped `problem` would be read as a trace
-//! without problems. Columns without a name are ignored.
+//! `arrival_s` is in seconds since the start of the run, or is a Unix timestamp or a date and time. Unless the scenario
+//! defines the work, a row needs `work_s` (or `work`) in seconds, or `input_tokens` and `output_tokens`, or all three.
+//! `problem` and `kind` are optional.
+//!
+//! Columns may come in any order, and unnamed columns are ignored. An unknown column is an error, because a misspelled
+//! `problem` would otherwise be silently ignored.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::closest;
@@ -20,7 +22,7 @@ use ceiling_tables::internal::readings;
 
 use super::arrival_unit::ArrivalUnit;
 use super::columns::{Field, open_table};
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::format::{Expected, Fields, Origin, RowSyntax};
 
 /// The meaning of a column.
@@ -45,18 +47,18 @@ const COLUMNS: [(&str, Column); 7] = [
     ("kind", Column::Kind),
 ];
 
-/// The largest ID of a problem: the one above it means "no problem".
+/// The largest problem ID. `u64::MAX` is reserved for "no problem".
 const PROBLEM_MAX: u64 = u64::MAX - 1;
 
 /// The positions of the columns, and the unit of arrivals.
 pub(super) struct Csv {
     table: Table,
-    /// By [`Column`].
+    /// Indexed by [`Column`].
     positions: [Option<usize>; 6],
     /// Unknown before the first row.
     arrival_unit: Option<ArrivalUnit>,
     expected: Expected,
-    /// Of the last row.
+    /// The kind of work in the most recent row.
     kind: Option<u8>,
 }
 
@@ -65,7 +67,7 @@ impl RowSyntax for Csv {
     const FIRST_LINE: &'static str = "arrival_s,work_s[,problem][,input_tokens,output_tokens]";
     const ORIGIN: Origin = Origin::RunStart;
 
-    fn is_meant_by(first_line: &str) -> bool {
+    fn matches_first_line(first_line: &str) -> bool {
         readings(first_line).any(|names| has_arrivals(&names))
     }
 

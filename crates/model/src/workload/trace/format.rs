@@ -1,4 +1,4 @@
-//! Format: the registry of trace formats. A new one is a module beside this, and one line below.
+//! The registry of trace formats. To add a format, write a sibling module and add a line to `formats!` below.
 
 use std::sync::Arc;
 
@@ -9,13 +9,13 @@ use ceiling_tables::internal::excerpt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::{azure_llm, burstgpt, csv, mooncake};
 
 /// Generates [`TraceFormat`] and the enum of their readers from one line per format.
 macro_rules! formats {
     ($($(#[$doc:meta])* $format:ident => $syntax:ty,)+) => {
-        /// How a trace file is written.
+        /// The file format of a trace.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
         pub enum TraceFormat {
@@ -36,7 +36,7 @@ macro_rules! formats {
                 match self { $(TraceFormat::$format => <$syntax>::NAME,)+ }
             }
 
-            /// How a file of this format begins.
+            /// The header or an example first line of this format.
             pub const fn first_line(self) -> &'static str {
                 match self { $(TraceFormat::$format => <$syntax>::FIRST_LINE,)+ }
             }
@@ -45,8 +45,8 @@ macro_rules! formats {
                 match self { $(TraceFormat::$format => <$syntax>::ORIGIN,)+ }
             }
 
-            fn is_meant_by(self, first_line: &str) -> bool {
-                match self { $(TraceFormat::$format => <$syntax>::is_meant_by(first_line),)+ }
+            fn matches_first_line(self, first_line: &str) -> bool {
+                match self { $(TraceFormat::$format => <$syntax>::matches_first_line(first_line),)+ }
             }
         }
 
@@ -65,7 +65,7 @@ macro_rules! formats {
                 match self { $(Syntax::$format(syntax) => syntax.read(lines),)+ }
             }
 
-            /// Number of failed calls among the rows so far, which were left out.
+            /// The number of failed calls skipped so far.
             pub(super) fn failed_count(&self) -> u64 {
                 match self { $(Syntax::$format(syntax) => syntax.failed_count(),)+ }
             }
@@ -74,7 +74,7 @@ macro_rules! formats {
                 match self { $(Syntax::$format(syntax) => syntax.expect(expected),)+ }
             }
 
-            /// The kind of work of the last row, if it names one.
+            /// The index of the most recent row's kind of work, if it has one.
             pub(super) fn kind(&self) -> Option<u8> {
                 match self { $(Syntax::$format(syntax) => syntax.kind(),)+ }
             }
@@ -83,33 +83,33 @@ macro_rules! formats {
 }
 
 formats! {
-    /// The Azure LLM inference traces, as published: calendar stamps and token counts.
+    /// The Azure LLM inference traces, as published: dates and token counts.
     AzureLlm => azure_llm::AzureLlm,
-    /// The BurstGPT traces, as published (HPMLL/BurstGPT on GitHub, CC BY 4.0): seconds and token counts. Calls that
-    /// failed are left out.
+    /// The BurstGPT traces, as published (HPMLL/BurstGPT on GitHub, CC BY 4.0): seconds and token counts. Failed calls
+    /// are skipped.
     Burstgpt => burstgpt::Burstgpt,
-    /// Our own CSV: seconds since the start, and work in seconds or tokens.
+    /// The native CSV format: arrival times in seconds since the start, and work in seconds or tokens.
     Csv => csv::Csv,
-    /// The Mooncake request traces, as published: token counts and the blocks of each prompt. Input tokens are those
-    /// that a cache shared by all does not hold.
+    /// The Mooncake request traces, as published: token counts and the blocks of each prompt. Input tokens exclude
+    /// those that a shared prefix cache would hold.
     Mooncake => mooncake::Mooncake,
 }
 
-/// The zero of a format's timestamps.
+/// The instant that a format's timestamps are measured from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    /// Timestamps are dates: the first row arrives at zero.
+    /// The first row arrives at time zero.
     FirstRow,
     /// Timestamps are times since the start of the run, and are used as written.
     RunStart,
 }
 
-/// What a scenario expects of its trace.
+/// A scenario's requirements for the rows of its trace.
 #[derive(Clone, Debug)]
 pub(super) struct Expected {
-    /// The kinds of work that it tells apart.
+    /// The names of the scenario's kinds of work.
     pub(super) kinds: Arc<[String]>,
-    /// Whether rows have to say how long their work takes.
+    /// Whether each row must give a work duration or token counts.
     pub(super) needs_work: bool,
 }
 
@@ -120,25 +120,25 @@ impl Default for Expected {
 }
 
 impl Expected {
-    /// The kind of work that a row names. None where it is empty, or the scenario tells no kinds apart.
+    /// The index of the kind named `text`. Returns `None` if `text` is empty or the scenario has no kinds.
     pub(super) fn kind_named(&self, text: &str) -> Result<Option<u8>, TraceDefect> {
         if text.is_empty() || self.kinds.is_empty() {
             return Ok(None);
         }
-        let place = self.kinds.iter().position(|kind| kind.eq_ignore_ascii_case(text));
-        let wanted = "a `[[workload.kind]]` of the scenario";
+        let index = self.kinds.iter().position(|kind| kind.eq_ignore_ascii_case(text));
+        let wanted = "the name of a `[[workload.kind]]` in the scenario";
         let defect = || TraceDefect::BrokenField { column: "kind", text: excerpt(text), wanted };
-        place.map(|place| Some(place as u8)).ok_or_else(defect)
+        index.map(|index| Some(index as u8)).ok_or_else(defect)
     }
 }
 
 /// The values of one row.
 pub(super) struct Fields<'row> {
-    /// The line on which it begins.
+    /// The line on which the row begins.
     pub(super) line: u64,
     /// The arrival as written, for messages.
     pub(super) stamp: &'row str,
-    /// The arrival in nanoseconds since the zero of the format.
+    /// The arrival in nanoseconds since the format's epoch.
     pub(super) instant_ns: i128,
     pub(super) tokens: Option<(u32, u32)>,
     pub(super) work: Option<SimDuration>,
@@ -152,45 +152,45 @@ pub(super) trait RowSyntax: Sized {
     const NAME: &'static str;
     /// The first line of files in this format, as shown to users.
     const FIRST_LINE: &'static str;
-    /// The zero of timestamps.
+    /// The instant that timestamps are measured from.
     const ORIGIN: Origin;
 
     /// Whether a file with this first line seems to be in this format.
-    fn is_meant_by(first_line: &str) -> bool;
+    fn matches_first_line(first_line: &str) -> bool;
 
     /// Reads the header and stops before the first row. `None` if the file does not begin like this format.
     fn open(lines: &mut Lines<'static>) -> Result<Option<Self>, TraceDefect>;
 
-    /// Reads the next row; `None` at the end. Called once per arrival: it should not allocate for rows as the format's
-    /// own programs write them.
+    /// Reads the next row, or returns `None` at the end. This runs once per arrival, so it should not allocate for
+    /// typical rows.
     fn read<'row>(
         &'row mut self,
         lines: &'row mut Lines<'static>,
     ) -> Result<Option<Fields<'row>>, TraceDefect>;
 
-    /// Number of failed calls among the rows so far, which were left out.
+    /// The number of failed calls skipped so far.
     fn failed_count(&self) -> u64 {
         0
     }
 
-    /// What the scenario expects of its rows.
+    /// Sets the scenario's requirements for rows.
     fn expect(&mut self, _expected: Expected) {}
 
-    /// The kind of work of the last row, if it names one.
+    /// The index of the most recent row's kind of work, if it has one.
     fn kind(&self) -> Option<u8> {
         None
     }
 }
 
 impl TraceFormat {
-    /// The format of this name.
+    /// Looks up a format by its name in scenario files.
     pub fn from_name(name: &str) -> Option<TraceFormat> {
         Self::ALL.into_iter().find(|format| format.name() == name)
     }
 
-    /// The format that a file with this first line seems to be in.
+    /// Detects the format from the first line of a file.
     pub fn from_first_line(first_line: &str) -> Option<TraceFormat> {
-        Self::ALL.into_iter().find(|format| format.is_meant_by(first_line))
+        Self::ALL.into_iter().find(|format| format.matches_first_line(first_line))
     }
 }
 

@@ -1,15 +1,16 @@
-//! Trace: a recorded workload, read row by row in constant memory.
+//! Reads recorded workloads row by row, in constant memory.
 //!
-//! A row has the arrival and the cost of a task, in seconds or in tokens. Rows are never collected: a week of arrivals
-//! is replayed from one reused line. Each [`TraceFormat`] has one file beside this one, and one line in `format.rs`.
-//! What is common to all formats is here: the order of arrivals, and errors that name the line.
+//! A row has a task's arrival time and its cost in seconds or tokens. Rows are streamed through one reused line buffer,
+//! so even a week of arrivals is never held in memory. Each [`TraceFormat`] has its own module and one line in
+//! `format.rs`. This module has the parts that all formats share: the check of the arrival order, and errors with line
+//! numbers.
 
 mod arrival_unit;
 mod azure_llm;
 mod burstgpt;
 mod columns;
 mod csv;
-mod defect;
+mod error;
 mod format;
 mod mooncake;
 mod number;
@@ -29,7 +30,7 @@ use ceiling_outcome::Signature;
 use ceiling_tables::internal::Lines;
 use ceiling_tables::internal::reopen;
 use ceiling_tables::source::decompressed;
-pub use defect::{TraceDefect, TraceError};
+pub use error::{TraceDefect, TraceError};
 pub use format::TraceFormat;
 pub use spread::Spread;
 pub use summary::TraceSummary;
@@ -37,18 +38,18 @@ pub use summary::TraceSummary;
 use self::format::{Expected, Fields, Origin, Syntax};
 use self::order::Order;
 
-/// One recorded task. Where the scenario does not say what work is, at least one of `tokens` and `work` is there.
+/// One recorded task. Unless the scenario defines the work, at least one of `tokens` and `work` is set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TraceRow {
-    /// When it arrives, in the time of the trace. For formats with dates, the first row is at zero.
+    /// The arrival time within the trace. For formats with dates, the first row is at zero.
     pub arrival: SimTime,
     /// Input and output tokens.
     pub tokens: Option<(u32, u32)>,
-    /// How long it takes to solve.
+    /// The step duration of the task.
     pub work: Option<SimDuration>,
-    /// The ID of its problem, if the trace has one: equal numbers are the same problem.
+    /// The ID of the task's problem, if the trace has one. Tasks with equal IDs solve the same problem.
     pub problem: Option<u64>,
-    /// The signature of its problem, if the trace has one: near signatures are similar problems.
+    /// The signature of the task's problem, if the trace has one. Similar problems have similar signatures.
     pub signature: Option<Signature>,
     /// The line of the file, counted from 1.
     pub line: u64,
@@ -106,7 +107,7 @@ impl TraceReader {
         &self.name
     }
 
-    /// The format it is read as.
+    /// The format of the trace.
     pub fn format(&self) -> TraceFormat {
         self.format
     }
@@ -116,18 +117,19 @@ impl TraceReader {
         TraceReader { order: Order::new(Origin::FirstRow), ..self }
     }
 
-    /// Its rows may name one of these kinds of work, and need no work of their own if the scenario says what it is.
+    /// Sets the names that the `kind` column may contain, and whether each row must give a work duration or token
+    /// counts.
     pub fn expecting(mut self, kinds: Arc<[String]>, needs_work: bool) -> Self {
         self.syntax.expect(Expected { kinds, needs_work });
         self
     }
 
-    /// The kind of work that the last row names, as a place among those that are expected.
+    /// The most recent row's kind of work, as an index into the `kinds` passed to [`TraceReader::expecting`].
     pub fn kind(&self) -> Option<u8> {
         self.syntax.kind()
     }
 
-    /// Number of failed calls among the rows so far. They are left out and make no tasks.
+    /// The number of failed calls so far. They are skipped and create no tasks.
     pub fn failed_count(&self) -> u64 {
         self.syntax.failed_count()
     }

@@ -1,28 +1,28 @@
-//! Mooncake: the request traces of Mooncake (FAST 2025), read as published.
+//! Reads the Mooncake request traces (FAST 2025), as published.
 //!
 //! ```text
 //! {"timestamp": 0, "input_length": 6758, "output_length": 500, "hash_ids": [0, 1, 2]}
 //! ```
 //!
-//! One JSON object a line, its keys in any order and others among them. `timestamp` is milliseconds since
-//! the start, the lengths are tokens, and `hash_ids` are the blocks of 512 tokens that the prompt consists
-//! of: an id stands for a block and everything before it. Rows with the same list of blocks are the same
-//! problem, whose number is the kernel's digest of the ids in their order; the SimHash of the ids is its
-//! signature, so that rows that share a prefix are similar. Source: kvcache-ai/Mooncake on GitHub,
-//! `FAST25-release/traces`, Apache 2.0.
+//! Each line is a JSON object. Keys may come in any order, and unknown keys are ignored. `timestamp` is in milliseconds
+//! since the start, and the lengths are in tokens. `hash_ids` lists the 512-token blocks of the prompt; an ID
+//! identifies a block together with its prefix. Source: kvcache-ai/Mooncake on GitHub, `FAST25-release/traces`, Apache
+//! 2.0.
 //!
-//! `input_length` counts all of a prompt, but a model reads only what no cache holds, and that is what a task costs. So
-//! the blocks at the beginning of a prompt that an earlier row had as well are subtracted. This models the prefix cache
-//! of the recorded service, which its machines share. The cache is assumed to be unlimited, since the trace does not
-//! say what was evicted.
+//! Rows with the same list of blocks are the same problem. The problem ID is the kernel's digest of the block IDs in
+//! order. The signature is their SimHash, so rows with a common prefix are similar.
 //!
-//! The problem and its signature are computed while the ids are read, so that no row takes memory; only the set of ids
-//! seen so far is stored. Keys are compared as written: a key with an escape sequence is not recognised.
+//! `input_length` counts the whole prompt, but a task only costs the tokens that are not cached. The reader therefore
+//! subtracts the leading blocks that occurred in an earlier row. This models the shared prefix cache of the recorded
+//! service. The cache is assumed to be unlimited, because the trace does not record evictions.
+//!
+//! The problem ID and signature are computed while the block IDs are parsed, so rows need no allocation; only the set
+//! of IDs seen so far is stored. Keys are compared as written, so a key with an escape sequence is not recognized.
 
 mod blocks;
-mod counted;
 #[cfg(test)]
 mod tests;
+mod whole_number;
 
 use std::fmt;
 use std::iter;
@@ -30,17 +30,17 @@ use std::iter;
 use blocks::{BlockList, BlockSummary, Cache};
 use ceiling_tables::internal::Lines;
 use ceiling_tables::internal::excerpt;
-use counted::Counted;
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, Visitor};
+use whole_number::WholeNumber;
 
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::format::{Fields, Origin, RowSyntax};
 use super::number::{digits_of, whole};
 
 /// The reader, with the prefix cache of all rows so far.
 pub(super) struct Mooncake(Cache);
 
-/// The keys with a number, and the largest that fits.
+/// The numeric keys, each with its maximum value.
 const NUMBERS: [(&str, u64); 3] =
     [("timestamp", u64::MAX), ("input_length", u32::MAX as u64), ("output_length", u32::MAX as u64)];
 /// The key with the list of blocks.
@@ -54,7 +54,7 @@ impl RowSyntax for Mooncake {
         r#"{"timestamp": 0, "input_length": 6758, "output_length": 500, "hash_ids": [0, 1, 2]}"#;
     const ORIGIN: Origin = Origin::RunStart;
 
-    fn is_meant_by(first_line: &str) -> bool {
+    fn matches_first_line(first_line: &str) -> bool {
         let has = |key: &str| first_line.contains(&format!("\"{key}\""));
         let is_object = first_line.trim_start().starts_with('{');
         is_object && has(BLOCKS) && NUMBERS.iter().all(|(key, _)| has(key))
@@ -62,9 +62,9 @@ impl RowSyntax for Mooncake {
 
     fn open(lines: &mut Lines<'static>) -> Result<Option<Self>, TraceDefect> {
         lines.advance()?;
-        let is_meant = Self::is_meant_by(text(lines)?);
+        let is_match = Self::matches_first_line(text(lines)?);
         lines.unread();
-        Ok(is_meant.then(|| Mooncake(Cache::default())))
+        Ok(is_match.then(|| Mooncake(Cache::default())))
     }
 
     fn read<'row>(
@@ -79,7 +79,7 @@ impl RowSyntax for Mooncake {
         match json.deserialize_map(&mut row).and_then(|()| json.end()) {
             Ok(()) => row.fields(lines.line()).map(Some),
             Err(error) => Err(match row.defect(&error) {
-                // If the last line has no line end, the file was cut.
+                // A last line without a line ending means that the file is truncated.
                 TraceDefect::OpenObject { text } if !lines.is_terminated() => TraceDefect::ObjectCut { text },
                 defect => defect,
             }),
@@ -96,10 +96,10 @@ fn text<'row>(lines: &'row Lines<'static>) -> Result<&'row str, TraceDefect> {
 struct Row<'line> {
     line: &'line str,
     stamp: &'line str,
-    /// By [`NUMBERS`].
+    /// In the order of [`NUMBERS`].
     numbers: [Option<u64>; 3],
     blocks: Option<BlockSummary>,
-    /// The key whose value is being read, and the line from that value on.
+    /// The key whose value is being parsed, and the rest of the line from the start of that value.
     reading: Option<(&'static str, &'line str)>,
     /// How many blocks have been read.
     block_count: usize,
@@ -131,7 +131,7 @@ impl<'line> Row<'line> {
         let instant_ns = i128::from(number(0)?) * NS_PER_MS;
         let (input_length, output_length) = (number(1)?, number(2)?);
         let blocks = self.blocks.ok_or_else(|| missing(BLOCKS))?;
-        // Both fit: their limits were checked when they were read.
+        // The casts are safe, because `read_value` checked the limits.
         let tokens = Some((input_length.saturating_sub(blocks.cached_tokens) as u32, output_length as u32));
         let (problem, signature) = (Some(blocks.problem), Some(blocks.signature));
         Ok(Fields { line, stamp: self.stamp, instant_ns, tokens, work: None, problem, signature })
@@ -142,7 +142,7 @@ impl<'line> Row<'line> {
         if let Some(index) = NUMBERS.iter().position(|(known, _)| *known == name) {
             let (known, max) = NUMBERS[index];
             let value = self.begin(known, name, self.numbers[index].is_some())?;
-            let Counted(number) = map.next_value()?;
+            let WholeNumber(number) = map.next_value()?;
             if number > max {
                 return Err(A::Error::custom(known));
             }
@@ -155,7 +155,7 @@ impl<'line> Row<'line> {
             let list = BlockList { count: &mut self.block_count, cache: self.cache };
             self.blocks = Some(map.next_value_seed(list)?);
             if self.block_count == 0 {
-                return Err(self.refuse(TraceDefect::EmptyList { column: BLOCKS }));
+                return Err(self.reject(TraceDefect::EmptyList { column: BLOCKS }));
             }
         } else {
             map.next_value::<IgnoredAny>()?;
@@ -172,7 +172,7 @@ impl<'line> Row<'line> {
         is_repeated: bool,
     ) -> Result<&'line str, E> {
         if is_repeated {
-            return Err(self.refuse(TraceDefect::RepeatedKey { key }));
+            return Err(self.reject(TraceDefect::RepeatedKey { key }));
         }
         let end = written.as_ptr().addr() - self.line.as_ptr().addr() + written.len();
         // Skips the closing quote of the key; the value may begin with a quote of its own.
@@ -182,9 +182,9 @@ impl<'line> Row<'line> {
     }
 
     /// Stops reading because of `defect`.
-    fn refuse<E: Error>(&mut self, defect: TraceDefect) -> E {
+    fn reject<E: Error>(&mut self, defect: TraceDefect) -> E {
         self.defect = Some(defect);
-        E::custom("refused")
+        E::custom("rejected")
     }
 
     /// Converts an error of the JSON parser.
@@ -195,8 +195,8 @@ impl<'line> Row<'line> {
         if error.is_eof() {
             return TraceDefect::OpenObject { text: tail(self.line) };
         }
-        let of_value = self.reading.and_then(|(key, value)| value_defect(key, value, self.block_count));
-        of_value.unwrap_or_else(|| {
+        let in_value = self.reading.and_then(|(key, value)| value_defect(key, value, self.block_count));
+        in_value.unwrap_or_else(|| {
             let byte = error.column().clamp(1, self.line.len());
             let text = excerpt(&self.line[self.line.floor_char_boundary(byte - 1)..]);
             TraceDefect::BrokenJson { byte, text }
@@ -204,8 +204,8 @@ impl<'line> Row<'line> {
     }
 }
 
-/// The error in the value of `key`, with which `value` begins; for a list, in the element after the first
-/// `block_count`. `None` if the value is valid and the error comes after it.
+/// Diagnoses the value of `key`, which is at the start of `value`. For a list, checks the element at index
+/// `block_count`. Returns `None` if the value is valid and the error comes after it.
 fn value_defect(key: &'static str, value: &str, block_count: usize) -> Option<TraceDefect> {
     let Some((_, max)) = NUMBERS.iter().find(|(known, _)| *known == key) else {
         let Some(list) = value.strip_prefix('[') else {
@@ -250,7 +250,7 @@ impl<'line> Visitor<'line> for &mut Row<'line> {
 
     fn visit_map<A: MapAccess<'line>>(self, mut map: A) -> Result<(), A::Error> {
         while let Some(Key(name)) = map.next_key_seed(Key(None))? {
-            // A key with escapes is none that is known.
+            // A key with escapes is treated as unknown.
             self.read_value(name.unwrap_or_default(), &mut map)?;
         }
         Ok(())

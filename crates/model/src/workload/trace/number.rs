@@ -1,4 +1,4 @@
-//! Number: parses numbers exactly.
+//! Parses the numbers in a trace exactly.
 //!
 //! Seconds are converted to whole nanoseconds digit by digit, not through floating point: `1.1` is 1,100,000,000 ns on
 //! every machine.
@@ -8,15 +8,15 @@ use std::borrow::Cow;
 use ceiling_core::kernel::SimTime;
 use ceiling_tables::internal::excerpt;
 
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 
 /// One nanosecond is the ninth decimal of a second.
 const NS_DECIMALS: i64 = 9;
 
-/// Digits worth more than 10¹⁸ ns are beyond the clock, which ends at 9.2 × 10¹⁸.
+/// A digit with a higher power of ten overflows simulated time, which ends at 9.2 × 10¹⁸ ns.
 const NS_POWER_MAX: i64 = 18;
 
-/// Exponents are limited to this, which is more than any line has digits.
+/// Exponents are clamped to this value, which exceeds the number of digits in any line.
 const EXPONENT_MAX: i64 = 1_000_000_000;
 
 /// Spreadsheets write whole numbers with more digits than this as `1.23457E+11`, which loses digits.
@@ -48,8 +48,8 @@ pub(super) fn digits_of(text: &str) -> Cow<'_, str> {
         let (decimal, exponent) = split_exponent(text)?;
         let (before, after) = decimal.split_once('.').unwrap_or((decimal, ""));
         let size = before.len() as i64 + exponent;
-        let is_whole_in_sight = exponent == 0 || (1..=SPREADSHEET_DIGITS_MAX).contains(&size);
-        if before.is_empty() || !is_whole_in_sight {
+        let has_all_digits = exponent == 0 || (1..=SPREADSHEET_DIGITS_MAX).contains(&size);
+        if before.is_empty() || !has_all_digits {
             return None;
         }
         let mut digits = [before, after].concat();
@@ -63,7 +63,7 @@ pub(super) fn digits_of(text: &str) -> Cow<'_, str> {
     digits().map_or(Cow::Borrowed(text), Cow::Owned)
 }
 
-/// Seconds as nanoseconds, rounded to the nearest; a half rounds up.
+/// Converts seconds to nanoseconds, rounding half up.
 pub(super) fn seconds_ns(column: &'static str, text: &str) -> Result<u64, TraceDefect> {
     time_ns(column, text, NS_DECIMALS)
 }
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn the_clock_ends_where_it_ends() {
+    fn times_above_the_clock_limit_are_rejected() {
         assert_eq!(ns("9223372036.854775807"), SimTime::MAX.as_ns());
         for text in ["9223372036.854775808", "1e11", "1e999999999999999999999"] {
             assert!(matches!(seconds_ns("arrival_s", text), Err(TraceDefect::BeyondClock { .. })), "{text}");
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn each_wrong_number_is_called_what_it_is() {
+    fn each_invalid_number_gets_the_matching_error_kind() {
         assert!(matches!(seconds_ns("work_s", "-1.5"), Err(TraceDefect::NegativeNumber { .. })));
         assert!(matches!(seconds_ns("work_s", "NaN"), Err(TraceDefect::NotFinite { .. })));
         assert!(matches!(seconds_ns("work_s", "-inf"), Err(TraceDefect::NotFinite { .. })));
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn whole_numbers_that_programs_write_with_points_or_exponents_are_whole() {
+    fn integers_may_have_a_decimal_point_or_an_exponent() {
         let cases =
             [("4808", "4808"), ("3.0", "3"), ("4.808E+03", "4808"), ("2E+03", "2000"), ("12e-1", "12e-1")];
         for (text, digits) in cases {
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn units_differ_in_their_decimals() {
+    fn milliseconds_are_converted_exactly() {
         assert_eq!(time_ns("arrival_s", "1700158623970.5", 6).unwrap(), 1_700_158_623_970_500_000);
     }
 

@@ -1,14 +1,14 @@
-//! Order: checks that arrivals never decrease, and converts them to simulated time.
+//! Checks that arrival times never decrease, and converts them to simulated time.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_tables::internal::excerpt;
 
-use super::defect::TraceDefect;
+use super::error::TraceDefect;
 use super::format::{Fields, Origin};
 
-/// The previous row, with which the next one is compared.
+/// The previous row's arrival, for checking the next row.
 pub(super) struct Order {
-    /// Subtracted from every arrival. `None` before the first row, if that defines it.
+    /// The origin, which is subtracted from every arrival. With `Origin::FirstRow`, it is `None` until a row is read.
     zero_ns: Option<i128>,
     instant_ns: i128,
     line: u64,

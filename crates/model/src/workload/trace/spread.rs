@@ -1,9 +1,9 @@
-//! Spread: spreads the arrivals of a trace with coarse timestamps over the resolution of these (the quantum).
+//! Spreads arrivals with coarse timestamps randomly over the timestamp resolution (the quantum).
 //!
-//! The timestamps of the published Mooncake conversation trace are quantised to about 3 s: nine of ten gaps are zero,
-//! the others 3 s. Replayed as recorded, ten tasks would arrive at once, which did not happen in reality. Nothing finer
-//! is known, so every arrival gets a uniform and independent time in the quantum that begins with its timestamp. Counts
-//! over many quanta stay as recorded; within a few quanta arrivals become those of a Poisson process.
+//! The timestamps of the published Mooncake conversation trace are quantized to about 3 s: nine of ten gaps are zero,
+//! and the others are 3 s. A literal replay would submit ten tasks at once, which did not happen in reality. Since the
+//! exact times are unknown, each arrival gets an independent, uniform time in the quantum that starts at its timestamp.
+//! Counts over many quanta stay as recorded, and arrivals within a few quanta resemble a Poisson process.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
@@ -29,7 +29,7 @@ pub struct Spread {
     /// The error that ended the reading, until it is returned.
     error: Option<TraceError>,
     is_exhausted: bool,
-    /// Of the last row.
+    /// The kind of work in the most recently returned row.
     kind: Option<u8>,
 }
 
@@ -49,7 +49,7 @@ impl Spread {
         }
     }
 
-    /// The kind of work that the last row names, as a place among those that the reader expects.
+    /// The most recent row's kind of work, as an index into the `kinds` passed to [`TraceReader::expecting`].
     pub fn kind(&self) -> Option<u8> {
         self.kind
     }
@@ -77,7 +77,8 @@ impl Spread {
         }
     }
 
-    /// The delay of the next row, in whole nanoseconds below the quantum. Floating-point numbers might round up to it.
+    /// The delay of the next row, strictly below the quantum. Uses integers, because a float could round up to the
+    /// quantum.
     fn delay(&self) -> SimDuration {
         SimDuration::from_ns(below(mixed(self.key, self.row_count), self.quantum.as_ns()))
     }
@@ -147,7 +148,7 @@ mod tests {
         Spread::new(reader(text), QUANTUM, key).map(Result::unwrap).collect()
     }
 
-    /// Ten rows at each of a hundred stamps, 3 s apart.
+    /// Ten rows at each of 100 timestamps, 3 s apart.
     fn coarse() -> String {
         let mut text = "arrival_s,work".to_string();
         (0..1_000).for_each(|row| write!(text, "\n{},1", row / 10 * 3).unwrap());
@@ -155,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn every_row_comes_once_in_order_within_its_quantum() {
+    fn each_row_is_returned_once_in_order_and_within_its_quantum() {
         let text = coarse();
         let stamps: Vec<SimTime> = reader(&text).map(|row| row.unwrap().arrival).collect();
         let rows = spread(&text, 7);
@@ -170,17 +171,17 @@ mod tests {
     }
 
     #[test]
-    fn delays_are_uniform_and_depend_on_the_key_and_the_row_alone() {
+    fn delays_are_uniform_and_determined_by_the_key() {
         let (once, again, otherwise) = (spread(&coarse(), 7), spread(&coarse(), 7), spread(&coarse(), 8));
         assert!(once == again && once != otherwise);
         let phase_ms = |row: &TraceRow| row.arrival.as_ns() / 1_000_000 % 3_000;
         let mean_ms = once.iter().map(phase_ms).sum::<u64>() as f64 / 1_000.0;
-        // 3,000 / √12 / √1000 is 27 ms.
+        // The standard error of the mean is 3,000 / √12 / √1000 = 27 ms.
         assert!((mean_ms - 1_500.0).abs() < 3.0 * 27.4, "{mean_ms}");
     }
 
     #[test]
-    fn without_a_quantum_nothing_moves() {
+    fn a_zero_quantum_leaves_arrivals_unchanged() {
         let text = "arrival_s,work\n0,1\n0,2\n0.5,3\n0.5,4\n9,5\n";
         let moved: Vec<TraceRow> =
             Spread::new(reader(text), SimDuration::ZERO, 7).map(Result::unwrap).collect();
@@ -189,14 +190,14 @@ mod tests {
     }
 
     #[test]
-    fn rows_that_meet_stand_in_the_order_of_their_lines() {
-        // One nanosecond has one place.
+    fn simultaneous_rows_keep_their_line_order() {
+        // With a quantum of 1 ns, every delay is zero.
         let moved = Spread::new(reader(&coarse()), SimDuration::from_ns(1), 7).map(Result::unwrap);
         assert!(moved.is_sorted_by_key(|row| row.line));
     }
 
     #[test]
-    fn an_error_comes_behind_the_rows_above_it_and_ends_the_trace() {
+    fn an_error_follows_the_preceding_rows_and_ends_the_trace() {
         let mut moved = Spread::new(reader("arrival_s,work\n0,1\n1,1\n2,x\n3,1\n"), QUANTUM, 7);
         assert!(moved.by_ref().take(2).all(|row| row.is_ok()));
         assert_eq!(moved.next().unwrap().unwrap_err().line, 4);
@@ -204,13 +205,13 @@ mod tests {
     }
 
     #[test]
-    fn arrivals_stay_within_the_clock() {
+    fn arrivals_are_clamped_to_the_clock_limit() {
         let rows = spread("arrival_s,work\n9223372036.854775807,1\n", 7);
         assert_eq!(rows[0].arrival, SimTime::MAX);
     }
 
     #[test]
-    fn a_trace_however_long_holds_the_rows_of_a_quantum() {
+    fn the_buffer_holds_only_about_one_quantum_of_rows() {
         let mut moved = Spread::new(reader(&coarse()), QUANTUM, 7);
         let capacity = |moved: &mut Spread| {
             assert_eq!(moved.by_ref().take(100).count(), 100);
@@ -221,10 +222,11 @@ mod tests {
         assert!((0..8).all(|_| capacity(&mut moved) == warm));
     }
 
-    /// Variance ÷ mean of the arrivals in each whole bin of so many seconds; 1 is Poisson.
+    /// The index of dispersion (variance ÷ mean) of arrival counts in bins of `bin_s` seconds. It is 1 for a Poisson
+    /// process.
     fn dispersion(arrivals: &[SimTime], bin_s: u64) -> f64 {
         let bin = |arrival: &SimTime| (arrival.as_ns() / (bin_s * ceiling_core::kernel::NS_PER_S)) as usize;
-        // The last bin is not whole.
+        // Drop the last bin, which is incomplete.
         let mut counts = vec![0_u32; arrivals.last().map_or(0, bin)];
         for arrival in arrivals {
             if let Some(count) = counts.get_mut(bin(arrival)) {
@@ -236,12 +238,11 @@ mod tests {
         counts.iter().map(square).sum::<f64>() / counts.len() as f64 / mean
     }
 
-    /// As recorded, bins of 3 s hold none, one or two stamps (index of dispersion 5.8), while bins of
-    /// minutes hold what was measured.
+    /// In the recorded trace, a 3 s bin has zero, one or two distinct timestamps (index of dispersion 5.8), which is an
+    /// artifact. The counts in bins of minutes are real, and must be preserved.
     #[test]
     #[ignore = "needs public data in ../shared/traces"]
-    fn the_published_conversations_become_poisson_like_within_quanta_and_stay_themselves_beyond_with_public_data()
-     {
+    fn spreading_gives_poisson_arrivals_in_short_bins_and_preserves_long_bins_with_public_data() {
         let path = concat!(
             env!("CARGO_MANIFEST_DIR"),
             "/../../../shared/traces/mooncake_conversation_trace.jsonl.gz"

@@ -1,4 +1,4 @@
-//! TraceSummary: statistics of a trace, in one pass and constant memory.
+//! Computes the statistics of a trace in one pass and constant memory.
 
 use std::fmt;
 
@@ -9,33 +9,33 @@ use super::{TraceError, TraceRow};
 /// Statistics of a trace.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TraceSummary {
-    /// Rows.
+    /// The number of rows.
     pub row_count: u64,
-    /// The first arrival, in the time of the trace.
+    /// The time of the first arrival within the trace.
     pub begins_at: SimTime,
-    /// From the first arrival to the last.
+    /// The time from the first arrival to the last.
     pub span: SimDuration,
     /// Arrivals per second: 1 ÷ the mean inter-arrival time. `None` if all arrive at once.
     pub rate_hz: Option<f64>,
     /// Coefficient of variation of inter-arrival times, σ / mean; 1 is Poisson. `None` if all arrive at once.
     pub interarrival_cv: Option<f64>,
-    /// Mean input tokens of the rows that count tokens.
+    /// Mean input tokens of the rows that have token counts.
     pub input_tokens_mean: Option<f64>,
-    /// Mean output tokens of the rows that count tokens.
+    /// Mean output tokens of the rows that have token counts.
     pub output_tokens_mean: Option<f64>,
     /// Mean work, in seconds, of the rows that have it.
     pub work_s_mean: Option<f64>,
-    /// Rows that name their problem.
+    /// The number of rows that have a problem ID.
     pub problem_row_count: u64,
-    /// Whether every row names its problem.
+    /// Whether every row has a problem ID.
     pub has_problems: bool,
 }
 
 impl TraceSummary {
-    /// Reads all rows once.
+    /// Computes the statistics of `rows`.
     ///
     /// # Errors
-    /// The first that the rows contain.
+    /// Returns the first error in `rows`.
     pub fn scan(
         rows: impl IntoIterator<Item = Result<TraceRow, TraceError>>,
     ) -> Result<TraceSummary, TraceError> {
@@ -53,7 +53,7 @@ struct Totals {
     row_count: u64,
     first: SimTime,
     last: SimTime,
-    /// Σ gap², in ns². Gaps add up to at most 2⁶³ ns, so their squares to at most 2¹²⁶.
+    /// Σ gap², in ns². The gaps sum to at most 2⁶³ ns, so their squares sum to at most 2¹²⁶.
     gap_squares: u128,
     token_row_count: u64,
     input_tokens: u128,
@@ -111,13 +111,13 @@ impl Totals {
     }
 }
 
-/// `total / count`, if there is any.
+/// `total / count`, or `None` if `count` is zero.
 fn mean(total: u128, count: u64) -> Option<f64> {
     (count > 0).then(|| total as f64 / count as f64)
 }
 
 impl fmt::Display for TraceSummary {
-    /// One line of text.
+    /// Writes a one-line summary.
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} rows over {:.1} s", self.row_count, self.span.as_s())?;
         if let (Some(rate_hz), Some(cv)) = (self.rate_hz, self.interarrival_cv) {
@@ -130,7 +130,7 @@ impl fmt::Display for TraceSummary {
             write!(formatter, ", mean work {work_s:.2} s")?;
         }
         if self.problem_row_count > 0 {
-            write!(formatter, ", {} rows name their problem", self.problem_row_count)?;
+            write!(formatter, ", {} rows with a problem ID", self.problem_row_count)?;
         }
         Ok(())
     }

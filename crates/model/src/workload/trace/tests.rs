@@ -1,4 +1,4 @@
-//! Tests of the trace reader as a whole; each leaf tests itself.
+//! End-to-end tests of the trace reader. Each submodule also has its own unit tests.
 
 use std::fmt::Write as _;
 use std::io::{Cursor, Write as _};
@@ -20,9 +20,9 @@ fn rows(bytes: impl AsRef<[u8]>, format: TraceFormat) -> Result<Vec<TraceRow>, T
     reader(bytes.as_ref(), format)?.collect()
 }
 
-/// The message and the help of the error that `bytes` give.
+/// The error message and hint for reading `bytes`.
 #[track_caller]
-fn refusal(bytes: impl AsRef<[u8]>, format: TraceFormat) -> String {
+fn error_for(bytes: impl AsRef<[u8]>, format: TraceFormat) -> String {
     let error = rows(bytes, format).unwrap_err();
     format!("{error} | {}", error.help())
 }
@@ -34,7 +34,7 @@ fn gzip(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn readers_move_between_threads() {
+fn readers_and_errors_are_send() {
     fn is_send<Value: Send>() {}
     is_send::<TraceReader>();
     is_send::<TraceError>();
@@ -66,7 +66,7 @@ fn dates_count_from_the_first_row() {
 }
 
 #[test]
-fn line_ends_marks_quotes_and_packing_change_nothing() {
+fn line_endings_bom_quotes_and_gzip_do_not_change_the_rows() {
     let expected = rows(AZURE, TraceFormat::AzureLlm).unwrap();
     let variants = [
         AZURE.replace("\r\n", "\n").into_bytes(),
@@ -85,7 +85,7 @@ const MOONCAKE: &str = r#"{"timestamp": 0, "input_length": 6758, "output_length"
 {"timestamp": 3001, "input_length": 6758, "output_length": 8, "hash_ids": [0, 1, 2]}"#;
 
 #[test]
-fn objects_read_alike_however_their_lines_end_and_are_packed() {
+fn line_endings_bom_and_gzip_do_not_change_json_rows() {
     let expected = rows(MOONCAKE, TraceFormat::Mooncake).unwrap();
     assert_eq!(expected.iter().map(|row| row.line).collect::<Vec<_>>(), [1, 2, 3]);
     assert_eq!(expected[2].arrival, SimTime::from_ns(3_001_000_000));
@@ -102,33 +102,41 @@ fn objects_read_alike_however_their_lines_end_and_are_packed() {
 }
 
 #[test]
-fn objects_that_do_not_fit_name_their_line() {
+fn invalid_json_rows_report_their_line() {
     let cases = [
         (MOONCAKE.replace("3001", "-1").into_bytes(), "t, line 3: `-1` in column `timestamp` is negative"),
         (
             format!("{MOONCAKE}\n{MOONCAKE}").into_bytes(),
-            "t, line 4: `0` is before `3001` of line 3 | sort the rows by arrival",
+            "t, line 4: the arrival `0` is earlier than `3001` on line 3 | sort the rows by arrival",
         ),
         (
             MOONCAKE[..MOONCAKE.len() - 1].into(),
             "t, line 3: the trace ends in the middle of this JSON object",
         ),
-        (AZURE.into(), "t, line 1: expected a trace that begins `{\"timestamp\": 0, \"input_length\": 6758,"),
-        (MOONCAKE.replace("hash_ids", "blocks").into_bytes(), "t, line 1: expected a trace that begins `{"),
+        (
+            AZURE.into(),
+            "t, line 1: expected a trace that begins with `{\"timestamp\": 0, \"input_length\": 6758,",
+        ),
+        (
+            MOONCAKE.replace("hash_ids", "blocks").into_bytes(),
+            "t, line 1: expected a trace that begins with `{",
+        ),
     ];
     for (bytes, start) in cases {
-        let found = refusal(bytes, TraceFormat::Mooncake);
+        let found = error_for(bytes, TraceFormat::Mooncake);
         assert!(found.starts_with(start), "{found}");
     }
     let cut = &gzip(MOONCAKE)[..100];
-    assert!(refusal(cut, TraceFormat::Mooncake).contains("the file ends in the middle of its gzip stream"));
-    assert!(refusal(MOONCAKE, TraceFormat::Csv).ends_with("did you mean format = \"mooncake\"?"));
+    assert!(error_for(cut, TraceFormat::Mooncake).contains("the file ends in the middle of its gzip stream"));
+    assert!(error_for(MOONCAKE, TraceFormat::Csv).ends_with("did you mean format = \"mooncake\"?"));
     let array = format!("[\n{MOONCAKE}]\n");
-    assert!(refusal(array, TraceFormat::Mooncake).contains("a JSON array has to become one object a line"));
+    assert!(
+        error_for(array, TraceFormat::Mooncake).contains("convert the JSON array to one object per line")
+    );
 }
 
 #[test]
-fn our_own_columns_come_in_any_order_and_arrivals_stay_as_written() {
+fn csv_columns_may_be_in_any_order_and_arrivals_are_not_shifted() {
     let text =
         "output_tokens,work,arrival_s,input_tokens,problem\n8,6.08,0.25,3180,17\n,1,0.25,,\n9,,1e1,0,0\n";
     let row = |arrival_ms: u64, tokens, work_ms: Option<u64>, problem, line| TraceRow {
@@ -148,99 +156,99 @@ fn our_own_columns_come_in_any_order_and_arrivals_stay_as_written() {
 }
 
 #[test]
-fn a_file_of_the_other_format_is_recognised() {
-    let message = "t, line 1: expected a trace that begins \
+fn a_wrong_format_suggests_the_detected_one() {
+    let message = "t, line 1: expected a trace that begins with \
                    `arrival_s,work_s[,problem][,input_tokens,output_tokens]`, \
                    found `TIMESTAMP,ContextTokens,GeneratedTokens` | \
-                   this is how the format `azure_llm` begins: did you mean format = \"azure_llm\"?";
-    assert_eq!(refusal(AZURE, TraceFormat::Csv), message);
+                   the file looks like the `azure_llm` format: did you mean format = \"azure_llm\"?";
+    assert_eq!(error_for(AZURE, TraceFormat::Csv), message);
 }
 
 #[test]
-fn headers_that_do_not_fit_are_refused() {
+fn invalid_headers_are_rejected() {
     let cases = [
         ("", "t: the trace is empty"),
         ("\r\n\n", "t, line 2: the trace is empty"),
-        ("arrival_s,work_s\n", "t, line 1: the trace has a header and no row"),
+        ("arrival_s,work_s\n", "t, line 1: the trace has a header but no rows"),
         ("0,1\n", "t, line 1: expected a trace that begins"),
-        ("arrival_s,wrok_s\n0,1\n", "t, line 1: the column `wrok_s` is not known | did you mean `work_s`?"),
-        ("arrival_s,colour\n0,1\n", "t, line 1: the column `colour` is not known | remove it"),
+        ("arrival_s,wrok_s\n0,1\n", "t, line 1: unknown column `wrok_s` | did you mean `work_s`?"),
+        ("arrival_s,colour\n0,1\n", "t, line 1: unknown column `colour` | remove the column"),
         ("arrival_s,work,work_s\n0,1,1\n", "t, line 1: the column `work_s` appears twice"),
         ("arrival_s,problem\n0,1\n", "t, line 1: the column `work_s` is missing"),
         ("arrival_s,input_tokens\n0,1\n", "t, line 1: the column `output_tokens` is missing"),
     ];
     for (text, start) in cases {
-        let found = refusal(text, TraceFormat::Csv);
+        let found = error_for(text, TraceFormat::Csv);
         assert!(found.starts_with(start), "{text:?} gives {found}");
     }
 }
 
 #[test]
-fn rows_that_do_not_fit_are_refused() {
+fn invalid_rows_are_rejected() {
     let cases = [
-        ("0,1\n1\n2,1\n", "t, line 3: 1 field where 2 belong"),
+        ("0,1\n1\n2,1\n", "t, line 3: expected 2 fields, found 1"),
         ("0,1\n1", "t, line 3: the trace ends in the middle of this line"),
-        ("0,1,5\n", "t, line 2: 3 fields where 2 belong"),
-        (",1\n", "t, line 2: the field of column `arrival_s` is empty"),
-        ("0,\n", "t, line 2: the row has neither work nor tokens"),
+        ("0,1,5\n", "t, line 2: expected 2 fields, found 3"),
+        (",1\n", "t, line 2: the field in column `arrival_s` is empty"),
+        ("0,\n", "t, line 2: the row has neither a work duration nor token counts"),
         ("0,6 s\n", "t, line 2: `6 s` in column `work_s` is not a number of seconds such as 12.5"),
         ("0,-6\n", "t, line 2: `-6` in column `work_s` is negative"),
         ("nan,6\n", "t, line 2: `nan` in column `arrival_s` is not finite"),
-        ("1e10,6\n", "t, line 2: `1e10` in column `arrival_s` is beyond the clock"),
+        ("1e10,6\n", "t, line 2: `1e10` in column `arrival_s` exceeds the simulated time limit"),
     ];
     for (text, start) in cases {
-        let found = refusal(format!("arrival_s,work_s\n{text}"), TraceFormat::Csv);
+        let found = error_for(format!("arrival_s,work_s\n{text}"), TraceFormat::Csv);
         assert!(found.starts_with(start), "{text:?} gives {found}");
     }
 }
 
 #[test]
-fn a_row_out_of_order_names_both_lines_and_both_stamps() {
+fn an_out_of_order_row_reports_both_lines_and_timestamps() {
     let text = "arrival_s,work\n1.5,1\n\n1.25,1\n";
-    let message = "t, line 4: `1.25` is before `1.5` of line 2 | sort the rows by arrival";
-    assert_eq!(refusal(text, TraceFormat::Csv), message);
+    let message = "t, line 4: the arrival `1.25` is earlier than `1.5` on line 2 | sort the rows by arrival";
+    assert_eq!(error_for(text, TraceFormat::Csv), message);
 }
 
 #[test]
-fn dates_further_apart_than_the_clock_reaches_are_refused() {
+fn dates_more_than_292_years_apart_are_rejected() {
     let text = AZURE.replace("2023-11-16 18:17:04", "2323-11-16 18:17:04");
-    assert!(refusal(text, TraceFormat::AzureLlm).contains("beyond the clock"));
+    assert!(error_for(text, TraceFormat::AzureLlm).contains("exceeds the simulated time limit"));
 }
 
 #[test]
-fn a_cut_gzip_stream_gives_its_whole_rows_and_then_the_line_that_is_cut() {
-    let packed = gzip(&synthetic_azure_llm());
-    let mut reader = reader(&packed[..packed.len() / 2], TraceFormat::AzureLlm).unwrap();
+fn truncated_gzip_yields_its_complete_rows_and_then_an_error() {
+    let compressed = gzip(&synthetic_azure_llm());
+    let mut reader = reader(&compressed[..compressed.len() / 2], TraceFormat::AzureLlm).unwrap();
     let whole_rows = reader.by_ref().take_while(Result::is_ok).count() as u64;
     assert!(whole_rows > 10);
     assert!(reader.next().is_none(), "a reader ends at its first error");
-    let error = rows(&packed[..packed.len() / 2], TraceFormat::AzureLlm).unwrap_err();
+    let error = rows(&compressed[..compressed.len() / 2], TraceFormat::AzureLlm).unwrap_err();
     let expected = format!("t, line {}: the file ends in the middle of its gzip stream", whole_rows + 2);
     assert_eq!(error.to_string(), expected);
 }
 
 #[test]
-fn damaged_gzip_and_foreign_bytes_are_refused() {
-    let mut packed = gzip(AZURE);
-    let checksum = packed.len() - 6;
-    packed[checksum] ^= 0xff;
-    assert!(refusal(packed, TraceFormat::AzureLlm).contains("the gzip stream is damaged"));
+fn corrupt_gzip_and_non_utf8_fields_are_rejected() {
+    let mut compressed = gzip(AZURE);
+    let checksum = compressed.len() - 6;
+    compressed[checksum] ^= 0xff;
+    assert!(error_for(compressed, TraceFormat::AzureLlm).contains("the gzip stream is damaged"));
     assert!(
-        refusal(b"arrival_s,work\n0,\xff\n", TraceFormat::Csv)
+        error_for(b"arrival_s,work\n0,\xff\n", TraceFormat::Csv)
             .starts_with("t, line 2: `ÿ` in column `work_s`")
     );
 }
 
 #[test]
-fn directories_and_missing_files_are_refused() {
-    let refusal = |path: &str| TraceReader::open(path, TraceFormat::Csv).err().unwrap().to_string();
+fn directories_and_missing_files_are_rejected() {
+    let error_for = |path: &str| TraceReader::open(path, TraceFormat::Csv).err().unwrap().to_string();
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-    assert_eq!(refusal(root), format!("{root}: is a directory, not a file"));
-    assert!(refusal("no/such/trace.csv").starts_with("no/such/trace.csv: there is no such file"));
+    assert_eq!(error_for(root), format!("{root}: is a directory, not a file"));
+    assert!(error_for("no/such/trace.csv").starts_with("no/such/trace.csv: there is no such file"));
 }
 
 #[test]
-fn no_bytes_whatever_make_the_reader_panic() {
+fn random_bytes_do_not_panic() {
     let mut state = 7;
     for size in 0..400 {
         let noise: Vec<u8> =
@@ -254,7 +262,7 @@ fn no_bytes_whatever_make_the_reader_panic() {
 }
 
 #[test]
-fn no_bytes_that_are_changed_make_the_reader_panic() {
+fn mutated_traces_do_not_panic() {
     let own = "arrival_s;work_s;problem\n0;6,5;1\n1,25;3,75;2\n10;1.234,5;\n";
     let burst = "Timestamp,Model,Request tokens,Response tokens,Total tokens,Log Type\n5,GPT-4,7,18,25,\"API, log\"\n";
     let samples = [
@@ -272,7 +280,7 @@ fn no_bytes_that_are_changed_make_the_reader_panic() {
 }
 
 #[test]
-fn a_regular_trace_has_no_variation() {
+fn evenly_spaced_arrivals_have_a_cv_of_zero() {
     let text = "arrival_s,work\n5,1\n7,2\n9,6\n";
     let summary = TraceSummary::scan(reader(text.as_bytes(), TraceFormat::Csv).unwrap()).unwrap();
     assert_eq!(summary.to_string(), "3 rows over 4.0 s, 0.50 /s, inter-arrival cv 0.000, mean work 3.00 s");
@@ -286,7 +294,7 @@ fn a_trace_of_one_row_has_no_rate() {
 
 #[test]
 #[ignore = "needs public data in ../shared/traces"]
-fn published_traces_hold_what_their_description_says_with_public_data() {
+fn published_traces_have_the_expected_statistics_with_public_data() {
     let conversation = "19366 rows over 3501.7 s, 5.53 /s, inter-arrival cv 1.094, \
                         mean 1154.7 input and 211.1 output tokens";
     let code = "8819 rows over 3435.9 s, 2.57 /s, inter-arrival cv 13.151, \
@@ -301,22 +309,22 @@ fn published_traces_hold_what_their_description_says_with_public_data() {
 }
 
 #[test]
-fn the_synthetic_trace_is_what_its_recipe_makes() {
+fn the_synthetic_trace_matches_its_generator() {
     let written = include_str!("../../../../../tests/data/azure_llm_synthetic.csv");
-    assert!(written == synthetic_azure_llm(), "the file and its recipe differ");
+    assert!(written == synthetic_azure_llm(), "the file differs from the generator's output");
     let summary = TraceSummary::scan(reader(written.as_bytes(), TraceFormat::AzureLlm).unwrap()).unwrap();
     assert_eq!(summary.row_count, 300);
 }
 
 #[test]
-fn the_small_trace_of_our_own_reads() {
+fn the_sample_csv_trace_is_valid() {
     let bytes = include_bytes!("../../../../../tests/data/own_trace.csv");
     let summary = TraceSummary::scan(reader(bytes, TraceFormat::Csv).unwrap()).unwrap();
     assert_eq!((summary.row_count, summary.problem_row_count, summary.has_problems), (12, 12, true));
 }
 
 #[test]
-fn a_trace_has_problems_if_every_row_names_one() {
+fn has_problems_requires_a_problem_id_in_every_row() {
     let has_problems = |text: &str| {
         TraceSummary::scan(reader(text.as_bytes(), TraceFormat::Csv).unwrap()).unwrap().has_problems
     };
@@ -326,10 +334,10 @@ fn a_trace_has_problems_if_every_row_names_one() {
 }
 
 #[test]
-fn the_largest_number_names_no_problem() {
+fn u64_max_is_rejected_as_a_problem_id() {
     let text = format!("arrival_s,work,problem\n0,1,{}\n", u64::MAX);
-    let message = "`18446744073709551615` in column `problem` is above 18446744073709551614";
-    assert!(refusal(text, TraceFormat::Csv).starts_with(&format!("t, line 2: {message}")));
+    let message = "`18446744073709551615` in column `problem` exceeds the maximum of 18446744073709551614";
+    assert!(error_for(text, TraceFormat::Csv).starts_with(&format!("t, line 2: {message}")));
 }
 
 /// A number below `limit` from Knuth's MMIX congruential generator, upper bits.
@@ -338,9 +346,8 @@ fn draw(state: &mut u64, limit: u64) -> u64 {
     (*state >> 33) % limit
 }
 
-/// 300 rows in the format of the Azure traces, measured nowhere: from one minute before midnight of
-/// 28 February 2024 into the leap day. Every fourth row follows the one before at once; the other
-/// gaps are evenly spread below one second, in steps of 100 ns.
+/// Generates 300 synthetic rows in the Azure format. They start one minute before the end of 28 February 2024 and
+/// continue into the leap day. Every fourth gap is zero; the others are uniform below one second, in steps of 100 ns.
 fn synthetic_azure_llm() -> String {
     let mut text = TraceFormat::AzureLlm.first_line().to_string();
     let (mut state, mut ticks) = (2024, 86_340 * 10_000_000_u64);

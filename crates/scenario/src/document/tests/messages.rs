@@ -1,16 +1,16 @@
-//! The message for each kind of mistake.
+//! Snapshots of the message for each kind of decoding error.
 
 use insta::assert_snapshot;
 
 use super::{GOOD, report, report_after};
 
 #[test]
-fn a_good_document_is_fine() {
+fn a_valid_document_has_no_errors() {
     assert_eq!(report(GOOD), "fine");
 }
 
 #[test]
-fn an_unknown_key_suggests_the_one_that_was_meant() {
+fn an_unknown_key_suggests_the_closest_key() {
     assert_snapshot!(report_after("cores = 4", "core = 4"), @"
     error: unknown key `core`
       --> hub.toml:11:1
@@ -23,7 +23,7 @@ fn an_unknown_key_suggests_the_one_that_was_meant() {
 }
 
 #[test]
-fn an_unknown_key_like_no_other_lists_what_fits() {
+fn an_unknown_key_without_a_close_match_lists_the_valid_keys() {
     assert_snapshot!(report_after("cores = 4", "cores = 4\nlatency = 3"), @"
     error: unknown key `latency`
       --> hub.toml:12:1
@@ -31,12 +31,12 @@ fn an_unknown_key_like_no_other_lists_what_fits() {
     12 | latency = 3
        | ^^^^^^^
        |
-       = help: what fits here: `cores` and `service`
+       = help: expected one of `cores` or `service`
     ");
 }
 
 #[test]
-fn an_unknown_table_is_an_unknown_key() {
+fn an_unknown_table_is_reported_as_an_unknown_key() {
     assert_snapshot!(report_after("[workload]", "[wrokload]"), @"
     error: unknown key `wrokload`
      --> hub.toml:4:2
@@ -49,7 +49,7 @@ fn an_unknown_table_is_an_unknown_key() {
 }
 
 #[test]
-fn an_unknown_variant_suggests_the_one_that_was_meant() {
+fn an_unknown_variant_suggests_the_closest_variant() {
     assert_snapshot!(report_after("coordination.hub", "coordination.hubb"), @"
     error: unknown coordination `hubb`
       --> hub.toml:10:24
@@ -62,7 +62,7 @@ fn an_unknown_variant_suggests_the_one_that_was_meant() {
 }
 
 #[test]
-fn an_unknown_word_for_a_variant_lists_what_fits() {
+fn an_unknown_variant_string_lists_the_valid_variants() {
     assert_snapshot!(report_after("learning = \"none\"", "learning = \"gossip\""), @r#"
     error: unknown learning `gossip`
       --> hub.toml:16:12
@@ -70,43 +70,43 @@ fn an_unknown_word_for_a_variant_lists_what_fits() {
     16 | learning = "gossip"
        |            ^^^^^^^^
        |
-       = help: what fits here: `none` and `memory`
+       = help: expected one of `none` or `memory`
     "#);
 }
 
 #[test]
-fn two_variants_are_one_too_many() {
+fn two_variants_in_one_table_are_rejected() {
     assert_snapshot!(report_after("lanes = 8", "lanes = 8\n[topology.coordination.hub]\ncores = 1\nservice = \"1 s\""), @"
-    error: `coordination` can be only one thing, not both `spine` and `hub`
+    error: `coordination` cannot be both `spine` and `hub`
       --> hub.toml:19:24
        |
     17 | [topology.coordination.spine]
-       |                        ----- the other one
+       |                        ----- conflicts with this
     18 | lanes = 8
     19 | [topology.coordination.hub]
        |                        ^^^
        |
-       = help: keep one of the two
+       = help: remove one of them
     ");
 }
 
 #[test]
-fn an_empty_choice_lists_what_fits() {
+fn an_empty_variant_table_lists_the_valid_variants() {
     assert_snapshot!(report_after("coordination.spine]\nlanes = 8", "coordination]"), @"
-    error: `coordination` names nothing
+    error: `coordination` is empty
       --> hub.toml:17:1
        |
     17 | [topology.coordination]
-       | ^^^^^^^^^^^^^^^^^^^^^^^ expected one table inside
+       | ^^^^^^^^^^^^^^^^^^^^^^^ expected exactly one nested table
        |
-       = help: what fits here: `hub` and `spine`
+       = help: expected one of `hub` or `spine`
     ");
 }
 
 #[test]
-fn a_variant_with_settings_is_not_a_word() {
+fn a_variant_with_settings_cannot_be_a_string() {
     assert_snapshot!(report_after("learning = \"none\"", "learning = \"memory\""), @r#"
-    error: `memory` is a table, not a word
+    error: `memory` must be a table, not a string
       --> hub.toml:16:12
        |
     16 | learning = "memory"
@@ -125,12 +125,12 @@ fn a_missing_key_shows_its_table() {
     10 | [topology.coordination.hub]
        | ^^^^^^^^^^^^^^^^^^^^^^^^^^^ in this table
        |
-       = help: add a line to it, such as `cores = 1`
+       = help: add a line to this table, such as `cores = 1`
     ");
 }
 
 #[test]
-fn a_key_missing_at_the_top_names_the_file() {
+fn a_missing_top_level_key_names_the_file() {
     assert_snapshot!(report_after("duration = \"60 s\"\n", ""), @r#"
     error: `duration` is missing
     --> hub.toml
@@ -139,7 +139,7 @@ fn a_key_missing_at_the_top_names_the_file() {
 }
 
 #[test]
-fn a_text_is_not_a_number() {
+fn a_quoted_number_is_rejected_where_a_number_is_expected() {
     assert_snapshot!(report_after("cores = 4", "cores = \"4\""), @r#"
     error: wrong type for `cores`
       --> hub.toml:11:9
@@ -152,7 +152,7 @@ fn a_text_is_not_a_number() {
 }
 
 #[test]
-fn a_number_is_not_a_text() {
+fn a_number_is_rejected_where_a_string_is_expected() {
     assert_snapshot!(report_after("name = \"hub\"", "name = 12"), @r#"
     error: wrong type for `name`
      --> hub.toml:9:8
@@ -165,7 +165,7 @@ fn a_number_is_not_a_text() {
 }
 
 #[test]
-fn a_broken_number_is_not_whole() {
+fn a_float_is_rejected_where_an_integer_is_expected() {
     assert_snapshot!(report_after("cores = 4", "cores = 4.5"), @"
     error: wrong type for `cores`
       --> hub.toml:11:9
@@ -176,7 +176,7 @@ fn a_broken_number_is_not_whole() {
 }
 
 #[test]
-fn a_value_is_not_a_table() {
+fn a_scalar_is_rejected_where_a_table_is_expected() {
     assert_snapshot!(report_after("[workload]\nseed = 7\nthink = \"1 s\"", "workload = 3"), @"
     error: wrong type for `workload`
      --> hub.toml:4:12
@@ -187,7 +187,7 @@ fn a_value_is_not_a_table() {
 }
 
 #[test]
-fn a_table_is_not_a_list_of_tables() {
+fn a_table_is_rejected_where_an_array_of_tables_is_expected() {
     let spine = GOOD.find("[[topology]]\nname = \"spine\"").unwrap_or(GOOD.len());
     let text = GOOD[..spine].replace("[[topology]]", "[topology]");
     assert_snapshot!(report(&text), @"
@@ -197,12 +197,12 @@ fn a_table_is_not_a_list_of_tables() {
     8 | [topology]
       | ^^^^^^^^^^ expected a list, found a table
       |
-      = help: each element begins with `[[topology]]`
+      = help: start each element with `[[topology]]`
     ");
 }
 
 #[test]
-fn a_list_of_tables_is_not_a_table() {
+fn an_array_of_tables_is_rejected_where_a_table_is_expected() {
     assert_snapshot!(report_after("[workload]", "[[workload]]"), @"
     error: wrong type for `workload`
      --> hub.toml:4:1
@@ -210,12 +210,12 @@ fn a_list_of_tables_is_not_a_table() {
     4 | [[workload]]
       | ^^^^^^^^^^^^ expected a table, found a list
       |
-      = help: there is only one: it begins with `[workload]`
+      = help: this table cannot be repeated: write `[workload]`
     ");
 }
 
 #[test]
-fn zero_cores_are_too_few() {
+fn zero_is_rejected_for_a_nonzero_integer() {
     assert_snapshot!(report_after("cores = 4", "cores = 0"), @"
     error: `cores` cannot be 0
       --> hub.toml:11:9
@@ -243,7 +243,7 @@ fn a_number_out_of_range_shows_the_range() {
 }
 
 #[test]
-fn a_number_beyond_all_bounds_is_refused() {
+fn a_number_that_overflows_is_rejected() {
     assert_snapshot!(report_after("seed = 7", "seed = 99999999999999999999999999999999999999999999\nshare = 1e999"), @"
     error: `seed` cannot be that large
      --> hub.toml:5:8
@@ -260,7 +260,7 @@ fn a_number_beyond_all_bounds_is_refused() {
 }
 
 #[test]
-fn a_quantity_brings_its_own_message_and_help() {
+fn a_quantity_supplies_its_own_message_and_help() {
     assert_snapshot!(report_after("\"60 s\"", "\"60\""), @r#"
     error: `60` is not a duration
      --> hub.toml:2:12
@@ -273,9 +273,9 @@ fn a_quantity_brings_its_own_message_and_help() {
 }
 
 #[test]
-fn a_type_refusing_a_number_after_the_fact_gets_its_caret() {
+fn a_try_from_error_points_at_the_value() {
     assert_snapshot!(report_after("seed = 7", "seed = 7\nshare = 1.5"), @"
-    error: a share of 1.5 is not within 0 and 1
+    error: the fraction 1.5 is not between 0 and 1
      --> hub.toml:6:9
       |
     6 | share = 1.5
@@ -284,7 +284,7 @@ fn a_type_refusing_a_number_after_the_fact_gets_its_caret() {
 }
 
 #[test]
-fn a_list_has_its_length() {
+fn a_fixed_length_list_rejects_extra_elements() {
     assert_snapshot!(report_after("seed = 7", "seed = 7\nwindow = [1, 2, 3]"), @"
     error: `window` has 3 elements
      --> hub.toml:6:10
@@ -295,7 +295,7 @@ fn a_list_has_its_length() {
 }
 
 #[test]
-fn a_date_is_no_duration() {
+fn a_date_is_rejected_where_a_duration_is_expected() {
     assert_snapshot!(report_after("\"60 s\"", "2026-01-01"), @"
     error: wrong type for `duration`
      --> hub.toml:2:12
@@ -306,7 +306,7 @@ fn a_date_is_no_duration() {
 }
 
 #[test]
-fn a_value_in_a_free_table_gets_its_caret() {
+fn an_error_in_a_map_points_at_the_value() {
     assert_snapshot!(report_after("[workload]", "[weights]\nfast = 1\nslow = \"two\"\n[workload]"), @r#"
     error: wrong type for `slow`
      --> hub.toml:6:8
@@ -317,7 +317,7 @@ fn a_value_in_a_free_table_gets_its_caret() {
 }
 
 #[test]
-fn all_mistakes_are_told_at_once_in_the_order_of_the_file() {
+fn all_errors_are_reported_at_once_in_source_order() {
     let text = GOOD
         .replace("duration = \"60 s\"", "duration = 60")
         .replace("seed = 7", "sede = 7")
@@ -362,7 +362,7 @@ fn all_mistakes_are_told_at_once_in_the_order_of_the_file() {
     12 | colour = "red"
        | ^^^^^^
        |
-       = help: what fits here: `cores` and `service`
+       = help: expected one of `cores` or `service`
 
     error: unknown learning `nothing`
       --> hub.toml:17:12
@@ -370,7 +370,7 @@ fn all_mistakes_are_told_at_once_in_the_order_of_the_file() {
     17 | learning = "nothing"
        |            ^^^^^^^^^
        |
-       = help: what fits here: `none` and `memory`
+       = help: expected one of `none` or `memory`
 
     error: `lanes` is missing
       --> hub.toml:18:1
@@ -378,6 +378,6 @@ fn all_mistakes_are_told_at_once_in_the_order_of_the_file() {
     18 | [topology.coordination.spine]
        | ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ in this table
        |
-       = help: add a line to it, such as `lanes = 1`
+       = help: add a line to this table, such as `lanes = 1`
     "#);
 }

@@ -1,4 +1,4 @@
-//! What the user sees, for a small document type with every kind of field that scenarios have.
+//! Tests of error reports. They use a small document type with every kind of field that scenarios have.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -8,15 +8,15 @@ use serde::{Deserialize, Deserializer};
 
 use super::{Sources, decode};
 
-mod consequences;
 mod files;
 mod messages;
 mod overrides;
+mod recovery;
+mod repair;
 mod robustness;
-mod slips;
-mod texts;
+mod syntax;
 
-/// A valid document; the tests change a line of it.
+/// A valid document, which the tests modify.
 const GOOD: &str = r#"name = "hub and spine"
 duration = "60 s"
 
@@ -40,7 +40,7 @@ lanes = 8
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[expect(dead_code, reason = "only decoding matters here")]
-struct Whole {
+struct Root {
     name: String,
     duration: Seconds,
     warm_up: Option<Seconds>,
@@ -103,7 +103,7 @@ struct Hub {
     service: Seconds,
 }
 
-/// A quantity: a text with a unit, refused with a message and help.
+/// A quantity: a string with a unit, whose errors have a message and a hint.
 #[derive(Debug)]
 struct Seconds(#[expect(dead_code, reason = "only decoding matters here")] u32);
 
@@ -117,7 +117,7 @@ impl<'de> Deserialize<'de> for Seconds {
     }
 }
 
-/// A number that its type refuses after reading it.
+/// A number that is validated after deserialization.
 #[derive(Debug, Default, Deserialize)]
 #[serde(try_from = "f64")]
 struct Share(#[expect(dead_code, reason = "only decoding matters here")] f64);
@@ -129,25 +129,25 @@ impl TryFrom<f64> for Share {
         if (0.0..=1.0).contains(&share) {
             Ok(Self(share))
         } else {
-            Err(format!("a share of {share} is not within 0 and 1"))
+            Err(format!("the fraction {share} is not between 0 and 1"))
         }
     }
 }
 
-/// What the user sees; "fine" if there is nothing to see.
+/// The error report for a text, or "fine" if it has no errors.
 fn report(text: &str) -> String {
     report_with(text, &[])
 }
 
 fn report_with(text: &str, overrides: &[&str]) -> String {
     let sources = Sources::from_text("hub.toml", text).with_overrides(overrides.iter().copied());
-    match decode::<Whole>(sources).into_value() {
+    match decode::<Root>(sources).into_value() {
         Ok(_) => "fine".to_owned(),
-        Err(mistakes) => mistakes.to_string(),
+        Err(errors) => errors.to_string(),
     }
 }
 
-/// The report for the good document with one part of it replaced.
+/// The report for `GOOD` with the first occurrence of `part` replaced.
 fn report_after(part: &str, replacement: &str) -> String {
     assert!(GOOD.contains(part), "the good document has no {part}");
     report(&GOOD.replacen(part, replacement, 1))

@@ -1,4 +1,4 @@
-//! `--set`: what fits, and what is told of what does not.
+//! Tests of valid and invalid `--set` overrides.
 
 use insta::assert_snapshot;
 
@@ -9,8 +9,8 @@ fn report(overrides: &[&str]) -> String {
 }
 
 #[test]
-fn overrides_that_fit_are_fine() {
-    let fitting = [
+fn valid_overrides_are_accepted() {
+    let overrides = [
         "workload.seed=8",
         "workload.think=2 s",
         "workload.think = \"2 s\"",
@@ -23,8 +23,8 @@ fn overrides_that_fit_are_fine() {
         "topology.spine.coordination={hub={cores=1,service='1 s'}}",
         "topology.learning.memory.capacity=3",
     ];
-    let refused: Vec<&str> = fitting.into_iter().filter(|text| report(&[text]) != "fine").collect();
-    assert_eq!(refused, ["topology.learning.memory.capacity=3"], "one topology has `learning = \"none\"`");
+    let rejected: Vec<&str> = overrides.into_iter().filter(|text| report(&[text]) != "fine").collect();
+    assert_eq!(rejected, ["topology.learning.memory.capacity=3"], "one topology has `learning = \"none\"`");
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn a_later_override_wins() {
 }
 
 #[test]
-fn a_value_that_does_not_fit_is_shown_in_the_override() {
+fn an_invalid_value_is_shown_in_the_override() {
     assert_snapshot!(report(&["topology.coordination.hub.cores=0"]), @"
     error: `cores` cannot be 0
      |
@@ -43,7 +43,7 @@ fn a_value_that_does_not_fit_is_shown_in_the_override() {
 }
 
 #[test]
-fn a_word_where_a_number_belongs_is_shown_in_the_override() {
+fn a_wrong_type_is_shown_in_the_override() {
     assert_snapshot!(report(&["workload.seed=seven"]), @"
     error: wrong type for `seed`
      |
@@ -72,9 +72,9 @@ fn an_unknown_key_is_shown_in_the_override() {
 }
 
 #[test]
-fn an_override_may_spoil_what_the_file_chose() {
+fn an_override_that_adds_a_second_variant_is_rejected() {
     assert_snapshot!(report(&["topology.hub.coordination.spine.lanes=8"]), @"
-    error: `coordination` can be only one thing, not both `hub` and `spine`
+    error: `coordination` cannot be both `hub` and `spine`
        |
        | --set topology.hub.coordination.spine.lanes=8
        |                                 ^^^^^
@@ -82,14 +82,14 @@ fn an_override_may_spoil_what_the_file_chose() {
       ::: hub.toml:10:24
        |
     10 | [topology.coordination.hub]
-       |                        --- the other one
+       |                        --- conflicts with this
        |
-       = help: to replace the file's choice, end the path there: `coordination={ spine = { … } }`
+       = help: to replace the file's choice, override the whole table: `coordination={ spine = { … } }`
     ");
 }
 
 #[test]
-fn no_element_concerned_suggests_a_name() {
+fn a_path_that_matches_no_element_suggests_the_closest_name() {
     assert_snapshot!(report(&["topology.hubb.coordination.hub.cores=8"]), @"
     error: no `topology` has `hubb`
      |
@@ -101,33 +101,33 @@ fn no_element_concerned_suggests_a_name() {
 }
 
 #[test]
-fn no_element_concerned_lists_the_names() {
+fn a_path_that_matches_no_element_lists_the_alternatives() {
     assert_snapshot!(report(&["topology.coordination.relay.cores=8"]), @"
     error: no `topology` has `coordination.relay`
      |
      | --set topology.coordination.relay.cores=8
      |                             ^^^^^
      |
-     = help: what fits here: `hub` and `spine`
+     = help: expected one of `hub` or `spine`
     ");
 }
 
 #[test]
-fn an_index_beyond_the_end_tells_the_length() {
+fn an_index_out_of_range_shows_the_list_length() {
     assert_snapshot!(report(&["topology[2].name=x"]), @"
     error: `topology` has no element 2
      |
      | --set topology[2].name=x
      |               ^^^
      |
-     = help: it has 2, counted from 0 to 1
+     = help: the list has length 2: use an index from 0 to 1
     ");
 }
 
 #[test]
-fn a_path_through_a_single_value_shows_it() {
+fn a_path_through_a_scalar_points_at_the_scalar() {
     assert_snapshot!(report(&["duration.length=8"]), @r#"
-    error: `duration` is not a table, it has no `length`
+    error: `duration` is not a table, so it has no key `length`
       |
       | --set duration.length=8
       |                ^^^^^^
@@ -142,16 +142,16 @@ fn a_path_through_a_single_value_shows_it() {
 }
 
 #[test]
-fn malformed_overrides_are_told_all_at_once() {
+fn malformed_overrides_are_all_reported_at_once() {
     assert_snapshot!(report(&["foo", "=3", "a..b=1", "a.b=", "a[x]=1", "workload.seed=[1", "a b\"c=1"]), @r#"
-    error: an override without a value
+    error: the override has no value
      |
      | --set foo
      |       ^^^ expected `=`
      |
      = help: write `path.to.key=value`, such as `topology.coordination.hub.cores=16`
 
-    error: an override without a key
+    error: the override has no key
      |
      | --set =3
      |       ^ expected a path before `=`
@@ -165,12 +165,12 @@ fn malformed_overrides_are_told_all_at_once() {
      |
      = help: a path looks like `topology.coordination.hub.cores` or `topology[0].name`
 
-    error: an override without a value
+    error: the override has no value
      |
      | --set a.b=
      |           ^ expected a value
      |
-     = help: for an empty text write `""`
+     = help: for an empty string, write `""`
 
     error: `x` is not an index
      |
@@ -184,7 +184,7 @@ fn malformed_overrides_are_told_all_at_once() {
      | --set workload.seed=[1
      |                       ^ expected `]`
 
-    error: an override without a value
+    error: the override has no value
      |
      | --set a b"c=1
      |       ^^^^^^^ expected `=`
@@ -194,7 +194,7 @@ fn malformed_overrides_are_told_all_at_once() {
 }
 
 #[test]
-fn mistakes_of_file_and_overrides_stand_together() {
+fn errors_in_the_file_and_in_overrides_are_reported_together() {
     let text = GOOD.replace("cores = 4", "cores = 0");
     assert_snapshot!(report_with(&text, &["workload.seed=x", "foo"]), @"
     error: `cores` cannot be 0
@@ -208,7 +208,7 @@ fn mistakes_of_file_and_overrides_stand_together() {
      | --set workload.seed=x
      |                     ^ expected a whole number, 0 or more, found a string
 
-    error: an override without a value
+    error: the override has no value
      |
      | --set foo
      |       ^^^ expected `=`
@@ -218,7 +218,7 @@ fn mistakes_of_file_and_overrides_stand_together() {
 }
 
 #[test]
-fn a_good_override_cures_a_bad_line() {
+fn a_valid_override_replaces_an_invalid_value_in_the_file() {
     let text = GOOD.replace("cores = 4", "cores = 0");
     assert_eq!(report_with(&text, &["topology.coordination.hub.cores=4"]), "fine");
 }

@@ -1,54 +1,54 @@
-//! Whatever the bytes, there is a report and no panic.
+//! Property tests: no input makes decoding or error reporting panic.
 
 use proptest::prelude::*;
 
 use super::{GOOD, report, report_with};
 
-/// Pieces that mean something in TOML, so that random texts get further than the first byte.
-const PIECES: [&str; 24] = [
+/// TOML tokens, so that random input gets past the first byte of the parser.
+const TOKENS: [&str; 24] = [
     "=", "[", "]", "[[", "]]", "{", "}", "\"", "\"\"\"", "'", "'''", ".", ",", "\n", "\r\n", "\r", "#", "\t",
     "0x", "1e999", "\u{feff}", "\u{0}", "漢", "topology",
 ];
 
 proptest! {
     #[test]
-    fn any_text_is_reported_on(text in ".*") {
+    fn arbitrary_text_does_not_panic(text in ".*") {
         report(&text);
     }
 
     #[test]
-    fn any_bytes_are_reported_on(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn arbitrary_bytes_do_not_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         report(&String::from_utf8_lossy(&bytes));
     }
 
     #[test]
-    fn any_pieces_are_reported_on(pieces in prop::collection::vec(prop::sample::select(&PIECES[..]), 0..40)) {
-        report(&pieces.concat());
+    fn arbitrary_tokens_do_not_panic(tokens in prop::collection::vec(prop::sample::select(&TOKENS[..]), 0..40)) {
+        report(&tokens.concat());
     }
 
     #[test]
-    fn any_change_of_a_good_text_is_reported_on(
-        changes in prop::collection::vec((0..GOOD.len(), 0..8_usize, prop::sample::select(&PIECES[..])), 1..6),
+    fn mutations_of_a_valid_document_do_not_panic(
+        changes in prop::collection::vec((0..GOOD.len(), 0..8_usize, prop::sample::select(&TOKENS[..])), 1..6),
     ) {
         let mut text = GOOD.to_owned();
-        for (at, length, piece) in changes {
+        for (at, length, token) in changes {
             let start = text.floor_char_boundary(at);
             let end = text.ceil_char_boundary(start + length);
-            text.replace_range(start..end, piece);
+            text.replace_range(start..end, token);
         }
         report(&text);
     }
 
     #[test]
-    fn any_override_is_reported_on(
+    fn arbitrary_overrides_do_not_panic(
         text in ".*",
-        pieces in prop::collection::vec(prop::sample::select(&PIECES[..]), 0..12),
+        tokens in prop::collection::vec(prop::sample::select(&TOKENS[..]), 0..12),
     ) {
-        report_with(GOOD, &[&text, &pieces.concat(), &format!("topology{}", pieces.concat())]);
+        report_with(GOOD, &[&text, &tokens.concat(), &format!("topology{}", tokens.concat())]);
     }
 
     #[test]
-    fn any_value_anywhere_is_reported_on(
+    fn any_value_at_any_path_is_accepted_or_gets_a_located_error(
         path in prop::sample::select(&["name", "workload", "workload.seed", "topology", "topology[0]", "topology.coordination", "topology.hub.coordination.hub", "weights.x"][..]),
         value in prop::sample::select(&["1", "-1", "nan", "true", "[]", "[1]", "{}", "{hub={}}", "{a=1,b=2}", "''", "1979-05-27", "[[[1]]]", "word"][..]),
     ) {
@@ -71,7 +71,7 @@ fn deep_nesting_does_not_overflow_the_stack() {
 }
 
 #[test]
-fn a_large_text_of_mistakes_is_reported_on() {
+fn a_file_with_thousands_of_errors_gets_a_truncated_report() {
     let text = "[[topology]]\nname = 3\n".repeat(20_000);
-    assert!(report(&text).contains("more than 100 mistakes"));
+    assert!(report(&text).contains("more than 100 errors"));
 }

@@ -1,4 +1,4 @@
-//! Blocks: computes the problem of a prompt from its blocks, and how many of these are cached.
+//! Computes a prompt's problem ID, signature and cached tokens from its list of blocks.
 
 use std::collections::BTreeMap;
 use std::{fmt, iter};
@@ -7,9 +7,9 @@ use ceiling_core::kernel::Digest;
 use ceiling_outcome::Signature;
 use serde::de::{DeserializeSeed, Deserializer, SeqAccess, Visitor};
 
-use super::counted::Counted;
+use super::whole_number::WholeNumber;
 
-/// Tokens of a block; the last of a prompt may have fewer.
+/// Tokens per block. The last block of a prompt may have fewer.
 const BLOCK_TOKENS: u64 = 512;
 
 /// The result of reading a list of blocks.
@@ -17,26 +17,26 @@ const BLOCK_TOKENS: u64 = 512;
 pub(super) struct BlockSummary {
     pub(super) problem: u64,
     pub(super) signature: Signature,
-    /// Tokens of the blocks at its beginning that earlier prompts began with.
+    /// The tokens in the leading blocks that occurred in earlier prompts.
     pub(super) cached_tokens: u64,
 }
 
-/// The set of all blocks so far, as bitmaps of 64 neighbouring IDs. Published traces number blocks in order, so most
-/// bits are used.
+/// The set of all blocks seen so far, as bitmaps of 64 consecutive IDs. Published traces number blocks sequentially, so
+/// the bitmaps are dense.
 #[derive(Default)]
 pub(super) struct Cache(BTreeMap<u64, u64>);
 
 impl Cache {
-    /// Inserts a block, and returns whether it was there before.
+    /// Inserts a block, and returns `true` if it was already present.
     fn contains_or_inserts(&mut self, block: u64) -> bool {
-        let (neighbours, bit) = (self.0.entry(block / 64).or_default(), 1 << (block % 64));
-        let was_there = *neighbours & bit != 0;
-        *neighbours |= bit;
-        was_there
+        let (bitmap, bit) = (self.0.entry(block / 64).or_default(), 1 << (block % 64));
+        let was_present = *bitmap & bit != 0;
+        *bitmap |= bit;
+        was_present
     }
 }
 
-/// Deserialises a list of blocks, and counts them.
+/// Deserializes a list of blocks, and counts them.
 pub(super) struct BlockList<'row> {
     pub(super) count: &'row mut usize,
     pub(super) cache: &'row mut Cache,
@@ -63,7 +63,7 @@ impl<'line> Visitor<'line> for BlockList<'_> {
         let (mut cached_tokens, mut is_cached) = (0, true);
         let signature = Signature::of_numbers(iter::from_fn(|| match list.next_element() {
             Ok(block) => {
-                let Counted(block) = block?;
+                let WholeNumber(block) = block?;
                 digest.absorb(block);
                 *self.count += 1;
                 is_cached &= self.cache.contains_or_inserts(block);
