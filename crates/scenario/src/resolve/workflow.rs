@@ -1,10 +1,8 @@
-//! Validates roles and steps, and builds the workflow graph.
+//! Validates the steps and builds the workflow graph.
 
-use ceiling_core::quantities::{Positive, Rate};
+use ceiling_core::quantities::Rate;
 use ceiling_core::random::Distribution;
-use ceiling_model::swarm::{
-    Blueprint, Gate, Headcount, Message, Needs, Rework, Role, STEPS_MAX, Step, StepSet,
-};
+use ceiling_model::swarm::{Blueprint, Gate, Message, Needs, Rework, STEPS_MAX, Step, StepSet};
 use ceiling_model::workload::{Reading, TaskLaw};
 
 use super::fan_out::{Expanded, expand};
@@ -14,12 +12,13 @@ use super::kinds::entries;
 use super::reads::reads;
 use super::resources::{WrittenNeeds, held, needs};
 use super::rework::unrolled;
+use super::roles::{check_roles_without_workflow, check_unused_roles};
 use super::step_configs::{StepSources, step_configs, step_configs_for_kind};
 use super::workload::WorkOverrides;
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
-use crate::file::workflow::{RoleFile, StepFile, WorkflowFile};
+use crate::file::workflow::{StepFile, WorkflowFile};
 use crate::file::workload::TaskFile;
 use crate::files::ScenarioFiles;
 
@@ -39,56 +38,6 @@ pub(super) struct Workflows {
     pub(crate) needs: Vec<Needs>,
     /// The resources that the whole workflow holds, one unit each.
     pub(crate) holds: Vec<u16>,
-}
-
-/// Validates the roles. A scenario without roles gets one role for all agents.
-pub(crate) fn roles(file: &ScenarioFile, findings: &mut Findings) -> Vec<Role> {
-    for (index, role) in file.role.iter().enumerate() {
-        let path = format!("role[{index}]");
-        if let Some(first) = file.role[..index].iter().position(|other| other.name == role.name) {
-            let error = Mistake::new(format!("two roles are named `{}`", role.name));
-            let error =
-                error.at(format!("{path}.name")).also(format!("role[{first}].name"), "first defined here");
-            findings.report(error.help("give each role a unique name"));
-        }
-        if role.count.is_some() == role.share.is_some() {
-            let message = match role.count {
-                Some(_) => "the role has both `count` and `share`",
-                None => "the role has neither `count` nor `share`",
-            };
-            let help = "set either a fixed number of agents (`count = 1`) or a weight for dividing the remaining \
-                 agents (`share = 2`)";
-            findings.report(Mistake::new(message).at(path).help(help));
-        }
-    }
-    let headcount = |role: &RoleFile| match (role.count, role.share) {
-        (Some(count), _) => Headcount::Fixed(count.get()),
-        (None, share) => Headcount::Share(share.map_or(1.0, Positive::get)),
-    };
-    let roles = file.role.iter().map(|role| Role { name: role.name.clone(), headcount: headcount(role) });
-    let roles: Vec<Role> = roles.collect();
-    check_sizes(file, &roles, findings);
-    if roles.is_empty() { vec![Role::of_all()] } else { roles }
-}
-
-/// Checks that every role gets at least one agent at every agent count.
-fn check_sizes(file: &ScenarioFile, roles: &[Role], findings: &mut Findings) {
-    for (index, count) in file.agents.iter().enumerate() {
-        let teams = Role::divide(roles, count.get());
-        let needed: u64 = teams.iter().map(|team| u64::from(team.count)).sum();
-        let fits = needed <= u64::from(count.get());
-        let empty = teams.iter().position(|team| team.count == 0);
-        let message = match empty {
-            Some(role) => {
-                format!("role `{}` gets no agent when the agent count is {count}", roles[role].name)
-            }
-            None if !fits => format!("the roles need more agents than the agent count of {count}"),
-            None => continue,
-        };
-        let error = Mistake::new(message).at(format!("agents[{index}]"));
-        findings
-            .report(error.also("role", "the roles").help("raise the agent count, or make the roles smaller"));
-    }
 }
 
 /// Builds the workflow graph and its step settings. Returns `None` if the steps are invalid.
@@ -181,30 +130,6 @@ fn check_length(workflow: &WorkflowFile, findings: &mut Findings) -> Option<()> 
         return None;
     }
     Some(())
-}
-
-/// Reports roles in a scenario that has no workflow.
-fn check_roles_without_workflow(file: &ScenarioFile, findings: &mut Findings) {
-    if !file.role.is_empty() {
-        let error = Mistake::new("roles have no effect: the scenario has no workflow");
-        findings.report(
-            error.at("role").help("add steps with `[[workload.workflow.step]]`, or remove the roles"),
-        );
-    }
-}
-
-/// Reports each role that no step uses, because its agents would always be idle.
-fn check_unused_roles(file: &ScenarioFile, workflow: &WorkflowFile, findings: &mut Findings) {
-    if file.role.len() <= 1 {
-        return;
-    }
-    for (index, role) in file.role.iter().enumerate() {
-        if !workflow.step.iter().any(|step| step.role.as_ref() == Some(&role.name)) {
-            let error = Mistake::new(format!("no step uses the role `{}`", role.name));
-            let help = "remove the role, or set `role = \"…\"` in a step";
-            findings.report(error.at(format!("role[{index}].name")).help(help));
-        }
-    }
 }
 
 /// Reports settings that cannot be combined with a workflow.
