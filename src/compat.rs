@@ -1,8 +1,8 @@
-//! The modules of version 0.1.0.
+//! The public modules of version 0.1.0.
 //!
-//! Each module re-exports a module of the workspace. Where the workspace has moved on to a type that can grow, the
-//! module replaces that type with the released one, and the functions on it with wrappers that convert their arguments.
-//! No code of the workspace calls a wrapper, except the fuzzer, whose public types are the released ones.
+//! Each module re-exports a workspace module. Where the workspace uses an extensible type instead of the released one,
+//! the module substitutes the released type, and wraps the affected functions to convert their arguments. Within the
+//! workspace, only the fuzzer calls these wrappers, because its public types are the released ones.
 
 #[cfg(feature = "search")]
 pub mod experiment;

@@ -1,7 +1,7 @@
 //! Make a scenario from traces, transcripts or job logs of a real system, as `ceiling import` does.
 //!
 //! The scenario keeps only times, token counts and the names of roles. It contains no prompt, answer, path or host. By
-//! default the import holds back the end of the recording, and compares the scenario's forecast with it.
+//! default the import holds out the end of the recording, and compares the scenario's forecast with it.
 //!
 //! ```
 //! use std::fs;
@@ -20,7 +20,7 @@
 //!     println!("{} = {}", parameter.key, parameter.mean);
 //! }
 //!
-//! // The scenario draws its durations from a table, which must lie beside it.
+//! // The scenario draws its durations from a table, which must be in the same directory.
 //! fs::write(folder.path().join("times.csv"), &imported.scenario.table)?;
 //! let study = Study::from_text(&imported.scenario.text, folder.path())?;
 //! assert!(study.run()?.summary().row_count() > 0);

@@ -5,7 +5,7 @@
 //! | --- | --- |
 //! | run a scenario, or find its ceilings, as the `ceiling` command does | [`session`] |
 //! | make a scenario from traces, transcripts or job logs | [`import`] |
-//! | simulate a coordination or learning strategy of your own | [`plane`] |
+//! | simulate a custom coordination or learning strategy | [`plane`] |
 //! | share outcomes between real agents | [`outcome`] |
 //!
 //! Each of these modules begins with an example. `docs/reference/scenarios.md` in the repository describes the scenario format.
@@ -28,7 +28,10 @@
 
 #[cfg(feature = "cli")]
 #[doc(hidden)]
-#[allow(rustdoc::invalid_html_tags, reason = "the comments of options are help texts, with placeholders")]
+#[allow(
+    rustdoc::invalid_html_tags,
+    reason = "doc comments on options are help texts that contain placeholders"
+)]
 pub mod cli;
 #[doc(hidden)]
 mod compat;

@@ -1,4 +1,4 @@
-//! The command `ceiling`: see [`coordination_ceiling::cli`].
+//! The `ceiling` binary. See [`coordination_ceiling::cli`].
 
 use std::process::ExitCode;
 

@@ -1,8 +1,8 @@
-//! Simulate a coordination or learning strategy of your own.
+//! Simulate a custom coordination or learning strategy.
 //!
-//! A *plane* is such a strategy. A [`Coordination`] plane decides which agent gets a task and which messages that
-//! takes. A [`Learning`] plane decides how the outcome of one agent reaches the others. The simulator calls the plane
-//! when something has happened, and the plane acts through the [`Fabric`]. It has no clock or queue of its own.
+//! A *plane* is such a strategy. A [`Coordination`] plane decides which agent gets a task and which messages are
+//! sent. A [`Learning`] plane decides how the outcome of one agent reaches the others. The simulator calls the plane
+//! on each event, and the plane acts through the simulation context, [`Fabric`]. A plane has no clock or event queue.
 //!
 //! A [`Simulation`] runs a plane on the workload of a scenario. The built-in topologies get the same tasks, so the
 //! results are directly comparable:

@@ -1,4 +1,4 @@
-"""Simulate how agents are coordinated: how many an architecture carries, and what breaks first.
+"""Simulate multi-agent systems: how many agents an architecture supports, and what breaks first.
 
 >>> import ceiling
 >>> study = ceiling.Study("scenario.toml")

@@ -1,4 +1,4 @@
-"""`python -m ceiling`: the command."""
+"""Entry point for `python -m ceiling`."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""The command `ceiling`."""
+"""The `ceiling` command."""
 
 import signal
 import sys
@@ -8,6 +8,6 @@ from ceiling import _dask, _native
 
 def main() -> int:
     """Execute the command line, and return its exit code."""
-    # Python only notes a signal and acts on it later: the command does not come back to it before its end.
+    # Python's handler runs only when control returns to the interpreter, which is after the command ends.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     return _native.command(["ceiling", *sys.argv[1:]], _dask)

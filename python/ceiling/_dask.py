@@ -1,7 +1,7 @@
-"""Runs of a study, spread over a Dask cluster.
+"""Run a study on a Dask cluster.
 
-Each worker does portions of the plan and returns what they leave in a run cache. The study is then run here, where it
-finds all of them: so the results are those of one machine, byte for byte.
+Workers compute portions of the plan and return run cache entries. The study then runs locally and finds
+every run in the cache, so the results are byte for byte those of a single machine.
 """
 
 from __future__ import annotations
@@ -21,27 +21,27 @@ if TYPE_CHECKING:
 
     from ceiling._native import Progress, Records
 
-# A cell, the first of its replicates, the one behind the last, and the cost.
+# Cell index, first replicate, end replicate (exclusive), and cost.
 _Portion = tuple[int, int, int, int]
 
-# The place of a portion, or of the first of several that were joined, how many runs are done, and what they leave.
+# The portion's index (of the first, if several were joined), its number of runs, and its cache entries.
 _Finished = tuple[int, int, "Records"]
 
-# So many blocks for each thread: large enough to be worth the way, and small enough that none is waited for long. More
-# workers may come than there are.
+# Blocks should be large enough to amortize scheduling, and small enough to avoid stragglers. The minimum
+# allows for workers that join later.
 _BLOCKS_PER_THREAD = 8
 _BLOCKS_MIN = 64
 
-# A cluster that was just started may have no workers yet, and one that adapts has none without work.
+# How long to wait for a worker. A new cluster may have none yet, and an idle adaptive one has none.
 _WORKERS_AWAITED_S = 20
 
-# Larger parcels are sent to each worker once, and not with each block.
+# Larger parcels are sent to each worker once instead of with every block.
 _INLINE_BYTES = 1 << 20
 
 _clients: dict[str, Client] = {}
 
 
-# What a worker is to do: the study, which topologies, and whether decisions are recorded.
+# A worker's input: the study, the topology names, and whether to record decisions.
 _Work = tuple[Parcel, tuple[str, ...], bool]
 
 _opened: dict[str, Opened] = {}
@@ -59,44 +59,44 @@ def _open(parcel: Parcel) -> _native.Study:
 
 
 def joined(block: Sequence[tuple[int, _Portion]]) -> list[tuple[int, _Portion]]:
-    """Join the runs of a cell that follow each other: what they need is then prepared once."""
+    """Join consecutive replicates of a cell, so that their setup is done only once."""
     parts: list[tuple[int, _Portion]] = []
-    for place, (cell, first, end, cost) in block:
+    for index, (cell, first, end, cost) in block:
         if parts and parts[-1][1][0] == cell and parts[-1][1][2] == first:
             before, (_, start, _, cost_before) = parts[-1]
             parts[-1] = (before, (cell, start, end, cost_before + cost))
         else:
-            parts.append((place, (cell, first, end, cost)))
+            parts.append((index, (cell, first, end, cost)))
     return parts
 
 
 def compute(work: _Work, program: bytes, block: Sequence[tuple[int, _Portion]]) -> list[_Finished]:
-    """Do a block of portions: what a worker is asked for."""
+    """Compute a block of portions on a worker."""
     if _native.program() != program:
         raise RuntimeError(
-            "a worker has another version of coordination-ceiling, or computes other figures: "
-            "install the same one everywhere"
+            "a worker has a different version of coordination-ceiling, or computes different results; "
+            "install the same version on every machine"
         )
     parcel, topologies, decisions = work
     parts = [(cell, first, end) for _, (cell, first, end, _) in block]
     computed = _open(parcel).compute(topologies, decisions, parts)
     return [
-        (place, end - first, records)
-        for (place, (_, first, end, _)), records in zip(block, computed, strict=True)
+        (index, end - first, records)
+        for (index, (_, first, end, _)), records in zip(block, computed, strict=True)
     ]
 
 
 def blocks(portions: Sequence[_Portion], thread_count: int) -> list[list[tuple[int, _Portion]]]:
-    """Divide portions into blocks of about the same cost, the dearest first."""
+    """Divide portions into blocks of about equal cost, most expensive first."""
     total = sum(cost for *_, cost in portions)
     target = total / max(thread_count * _BLOCKS_PER_THREAD, _BLOCKS_MIN)
     divided: list[list[tuple[int, _Portion]]] = []
     left = 0.0
-    for place, portion in sorted(enumerate(portions), key=lambda one: (-one[1][3], one[0])):
+    for index, portion in sorted(enumerate(portions), key=lambda one: (-one[1][3], one[0])):
         if left < portion[3] or not divided:
             divided.append([])
             left = target
-        divided[-1].append((place, portion))
+        divided[-1].append((index, portion))
         left -= portion[3]
     return divided
 
@@ -105,9 +105,9 @@ def _connected(client: Client | str) -> Client:
     try:
         from distributed import Client as DaskClient  # noqa: PLC0415
     except ImportError as error:
-        raise RuntimeError("Dask is not installed: pip install distributed") from error
+        raise RuntimeError("Dask is not installed; run `pip install distributed`") from error
     if hasattr(client, "get_client"):
-        # A cluster, which has clients.
+        # The caller passed a cluster object instead of a client.
         connected: Client = client.get_client()
         return connected
     if not isinstance(client, str):
@@ -118,7 +118,7 @@ def _connected(client: Client | str) -> Client:
 
 
 def thread_count(client: Client | str) -> int:
-    """Count the runs that a cluster does at the same time: one at least."""
+    """Return the number of runs that the cluster can execute concurrently, at least 1."""
     connected = _connected(client)
     # Dask raises asyncio's TimeoutError, which is a separate class before Python 3.11.
     with suppress(TimeoutError, asyncio.TimeoutError):
@@ -134,9 +134,9 @@ def finished(
     decisions: bool,  # noqa: FBT001
     portions: Sequence[_Portion],
 ) -> Iterator[_Finished]:
-    """Compute portions, and yield what they leave as they come.
+    """Compute portions on the cluster, and yield their cache entries as they finish.
 
-    The scheduler gives the work of a worker that is gone to another one.
+    If a worker dies, the scheduler reassigns its work.
     """
     connected = _connected(client)
     from distributed import as_completed  # noqa: PLC0415
@@ -166,7 +166,7 @@ def computed(
     decisions: bool,
     progress: Progress | None,
 ) -> _native.Cache:
-    """Return a cache with all runs of a study."""
+    """Compute all runs of a study on the cluster, and return them as a cache."""
     cache = _native.Cache()
     portions = study.missing(topologies, decisions, cache)
     total = sum(end - first for _, first, end, _ in portions)

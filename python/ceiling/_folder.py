@@ -1,4 +1,4 @@
-"""Folders that last as long as what needs them."""
+"""Temporary directories that live as long as the objects that use them."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from tempfile import mkdtemp
 
 
 class Folder:
-    """A new folder, which is removed when nobody holds this any more, or when Python ends."""
+    """A temporary directory that is removed when this object is garbage-collected, or at exit."""
 
     def __init__(self) -> None:
-        """Make the folder."""
+        """Create the directory."""
         self.path = Path(mkdtemp(prefix="ceiling-"))
         weakref.finalize(self, shutil.rmtree, self.path, ignore_errors=True)

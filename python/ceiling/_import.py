@@ -1,4 +1,4 @@
-"""From what a system recorded to a study of it."""
+"""Build a study from a recording of a real system."""
 
 from __future__ import annotations
 
@@ -16,62 +16,62 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 
-# What scenarios call the file with their times until they are written.
+# The placeholder name of the durations table, which is replaced when the scenario is saved.
 _TABLE = "times.csv"
 
 
 class Frame(Protocol):
-    """A data frame of pandas or polars, or an Arrow table."""
+    """A pandas or polars data frame, or an Arrow table."""
 
     @property
     def columns(self) -> Any:  # noqa: ANN401
-        """Its columns, or their names."""
+        """The columns, or their names."""
 
 
 class Imported:
-    """A system as its record shows it: a scenario, and how well that forecasts what was held back."""
+    """An imported system: its scenario, and how well the scenario predicts the held-out data."""
 
     def __init__(self, imported: _native.Imported) -> None:
-        """Wrap an import of the simulator."""
+        """Wrap the native import result."""
         self._imported = imported
         folder = Folder()
         self.study = Study(self._write(folder.path / "scenario.toml"), _needs=folder)
-        """The system, ready to be run."""
+        """The imported scenario, ready to run."""
 
     @property
     def scenario(self) -> str:
-        """The scenario file: each number says how it was found, and from how many observations."""
+        """The scenario as TOML, with comments that give each value's source and sample size."""
         return self._imported.scenario()
 
     @property
     def report(self) -> dict[str, Any]:
-        """What was found, assumed and forecast: `import.json` of the command."""
+        """The measured parameters, assumptions and backtest, as in the command's `import.json`."""
         report: dict[str, Any] = json.loads(self._imported.report())
         return report
 
     def save(self, path: str | PathLike[str], *, force: bool = False) -> Study:
-        """Write the scenario to `path`, its times beside it as `.csv`, and return the study of it.
+        """Write the scenario to `path` and its durations to a `.csv` next to it, and return its study.
 
-        Files that are there already are replaced only if `force` is set.
+        Raises `FileExistsError` if either file exists, unless `force` is set.
         """
-        place = Path(path)
-        if place.suffix.lower() != ".toml":
-            raise ValueError(f"{place} is no name of a scenario: end it in .toml")
-        for file in (place, place.with_suffix(".csv")):
+        target = Path(path)
+        if target.suffix.lower() != ".toml":
+            raise ValueError(f"{target} is not a valid name for a scenario file; use the extension .toml")
+        for file in (target, target.with_suffix(".csv")):
             if file.exists() and not force:
-                raise FileExistsError(f"{file} is there already: choose another name, or set `force`")
-        return Study(self._write(place))
+                raise FileExistsError(f"{file} already exists; choose another name, or pass `force=True`")
+        return Study(self._write(target))
 
-    def _write(self, place: Path) -> Path:
-        table = place.with_suffix(".csv")
+    def _write(self, target: Path) -> Path:
+        table = target.with_suffix(".csv")
         text = self._imported.scenario().replace(f'"{_TABLE}"', json.dumps(table.name, ensure_ascii=False))
-        place.write_text(text, encoding="utf-8")
+        target.write_text(text, encoding="utf-8")
         if times := self._imported.times():
             table.write_text(times, encoding="utf-8")
-        return place
+        return target
 
     def __str__(self) -> str:
-        """Return what the command prints."""
+        """Return the summary that `ceiling import` prints."""
         return self._imported.text()
 
     __repr__ = __str__
@@ -93,25 +93,28 @@ def import_traces(
     holdout: float = 1 / 3,
     anonymous: bool = False,
 ) -> Imported:
-    """Make a scenario of files, or of a data frame with a row for each job, as `ceiling import` does.
+    """Build a scenario from files, or from a data frame with one row per job, as `ceiling import` does.
 
-    `columns` says what a job log calls its columns: `{"started": "began_at"}`.
+    `columns` maps standard column names to those of the job log, such as `{"started": "began_at"}`.
+    `zone` is the time zone of timestamps that have none. `holdout` is the fraction at the end of the
+    recording that is used to test the forecast. `anonymous` replaces role and step names with numbers.
     """
-    found = list((columns or {}).items())
+    renames = list((columns or {}).items())
     if not hasattr(traces, "columns"):
         files = [fspath(traces)] if isinstance(traces, str | PathLike) else [fspath(one) for one in traces]
         for name in files:
             if not Path(name).exists():
-                raise FileNotFoundError(f"{name}: there is no such file")
-        return _imported(files, format, found, zone, holdout, anonymous=anonymous)
+                raise FileNotFoundError(f"{name}: no such file")
+        return _imported(files, format, renames, zone, holdout, anonymous=anonymous)
     with TemporaryDirectory(prefix="ceiling-") as folder:
         file = Path(folder) / "jobs.csv"
         _write(traces, file)
         try:
-            return _imported([fspath(file)], format or "jobs", found, zone, holdout, anonymous=anonymous)
+            return _imported([fspath(file)], format or "jobs", renames, zone, holdout, anonymous=anonymous)
         except ValueError as error:
-            told = str(error).replace(fspath(file), "the data frame")
-            raise ValueError(told.replace("--column started=BEGAN", 'columns={"started": "BEGAN"}')) from None
+            message = str(error).replace(fspath(file), "the data frame")
+            message = message.replace("--column started=BEGAN", 'columns={"started": "BEGAN"}')
+            raise ValueError(message) from None
 
 
 def _imported(
@@ -127,11 +130,11 @@ def _imported(
 
 
 def _write(frame: Any, file: Path) -> None:  # noqa: ANN401
-    """Write a frame as a job log, durations in seconds."""
+    """Write a data frame as a job log, with durations in seconds."""
     if hasattr(frame, "to_csv"):
         frame = frame.copy()
         if frame.index.names == [None] and hasattr(frame.index, "tz"):
-            # Times that nobody has named are when jobs came, or began if nothing else says so.
+            # Treat an unnamed time index as start times, or as queue times if there is a `started` column.
             frame.index.name = "queued" if "started" in frame.columns else "started"
         for name, kind in frame.dtypes.items():
             if kind.kind == "m":
@@ -145,9 +148,9 @@ def _write(frame: Any, file: Path) -> None:  # noqa: ANN401
         import pyarrow as pa  # noqa: PLC0415
         from pyarrow import csv  # noqa: PLC0415
 
-        for place, column in enumerate(frame.schema):
+        for index, column in enumerate(frame.schema):
             if pa.types.is_duration(column.type):
                 ns = frame[column.name].cast(pa.duration("ns")).cast(pa.int64())
                 seconds = pa.compute.divide(ns.cast(pa.float64()), 1e9)
-                frame = frame.set_column(place, column.name, seconds)
+                frame = frame.set_column(index, column.name, seconds)
         csv.write_csv(frame, file)

@@ -1,4 +1,4 @@
-"""A study with all that it takes to open it in another process, which may share no disk with this one."""
+"""Pack a study with its input files, for a process that may not share this one's file system."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ceiling._folder import Folder
 
 @dataclass(frozen=True)
 class Parcel:
-    """The text of a scenario, what was changed on top of it, and the files that it reads."""
+    """A scenario's text, its overrides, and the files that it reads."""
 
     name: str
     text: str
@@ -23,8 +23,8 @@ class Parcel:
     @classmethod
     def of(cls, study: _native.Study) -> Parcel:
         """Pack a study."""
-        path, text, changes, places = study.parts()
-        files = tuple((name, Path(place).read_bytes()) for name, place in places)
+        path, text, changes, locations = study.parts()
+        files = tuple((name, Path(location).read_bytes()) for name, location in locations)
         digest = hashlib.sha256(repr((path, text, changes, [name for name, _ in files])).encode())
         for _, content in files:
             digest.update(len(content).to_bytes(8, "little"))
@@ -33,28 +33,28 @@ class Parcel:
 
     @property
     def size(self) -> int:
-        """About how many bytes travel."""
+        """The approximate size in bytes."""
         return len(self.text) + sum(len(content) for _, content in self.files)
 
 
 class Opened:
-    """A study that was opened from a parcel, and the folder with its files."""
+    """A study that was unpacked from a parcel, and the temporary directory with its files."""
 
     def __init__(self, parcel: Parcel) -> None:
-        """Lay down the files, and open the study."""
+        """Write the files, and load the study."""
         self._folder = Folder()
         root = self._folder.path
-        # Files may be named from above the scenario's folder.
+        # Nest the scenario deeply enough that paths with `..` stay inside the temporary directory.
         depth = max((name.count("..") for name, _ in parcel.files), default=0)
         folder = root.joinpath(*["d"] * depth)
         folder.mkdir(parents=True, exist_ok=True)
         for name, content in parcel.files:
-            place = _below(root, name) if Path(name).is_absolute() else folder / name
-            place.parent.mkdir(parents=True, exist_ok=True)
-            place.write_bytes(content)
+            location = _below(root, name) if Path(name).is_absolute() else folder / name
+            location.parent.mkdir(parents=True, exist_ok=True)
+            location.write_bytes(content)
         self.study = _native.Study(folder / parcel.name, parcel.text, parcel.changes, root)
 
 
 def _below(root: Path, name: str) -> Path:
-    """Find the place for the copy of a file that is named from the root: the simulator looks for it there."""
+    """Map an absolute file name to a path under `root`, where the simulator looks for it."""
     return root.joinpath(*(part for part in Path(name).parts[1:] if part != ".."))

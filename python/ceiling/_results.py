@@ -1,4 +1,4 @@
-"""What a study has found."""
+"""The results of a study."""
 
 from __future__ import annotations
 
@@ -17,51 +17,51 @@ if TYPE_CHECKING:
 
     from ceiling import _native
 
-# The first of them that there is says most.
+# Candidates for the main table and the main chart. The first one that exists is used.
 _MAIN = ("summary.csv", "ceilings.csv", "explain.csv")
 _CHARTS = ("answer.svg", "ceilings.svg", "time_parts.svg")
 
 
 class Results:
-    """What `run`, `find` or `explain` has found: an answer, tables, charts, and the files of the command.
+    """The results of `run`, `find` or `explain`: an answer, tables, charts and result files.
 
-    It shows itself as the answer's sentences, a table and a chart.
+    In a notebook, it displays as the answer, a table and a chart.
     """
 
     def __init__(self, results: _native.Results) -> None:
-        """Wrap results of the simulator."""
+        """Wrap the native results."""
         self._results = results
 
     @property
     def answer(self) -> str:
-        """A sentence for each topology."""
+        """The answer, with one sentence per topology."""
         return self._results.answer().rstrip("\n")
 
     @cached_property
     def tables(self) -> dict[str, Table]:
-        """All tables, by the names of their files without `.csv`."""
+        """All tables, by file name without `.csv`."""
         tables = self._results.tables()
         return {name.removesuffix(".csv"): Table(table) for name, table in tables.items()}
 
     @property
     def table(self) -> Table:
-        """The table that says most: a row for each cell, topology or part of a task's time."""
+        """The main table: `summary` for `run`, `ceilings` for `find`, and `explain` for `explain`."""
         return next(self.tables[name] for name in map(_stem, _MAIN) if name in self.tables)
 
     @cached_property
     def files(self) -> dict[str, bytes]:
-        """All files that the command would have left, by name: tables, charts and the manifest."""
+        """The files that the corresponding command writes, by name: tables, charts and the manifest."""
         return self._results.files()
 
     @property
     def chart(self) -> str:
-        """The chart of the answer, as SVG; empty if nothing is to be drawn."""
+        """The main chart as SVG; empty if there is none."""
         charts = [name for name in self.files if name.endswith(".svg")]
         first = next((name for name in _CHARTS if name in charts), None) or next(iter(charts), None)
         return self.files[first].decode() if first else ""
 
     def save(self, folder: str | PathLike[str]) -> None:
-        """Write the files of the command into a folder."""
+        """Write the result files to the directory `folder`."""
         self._results.save(folder)
 
     def to_arrow(self) -> pa.Table:
@@ -69,26 +69,26 @@ class Results:
         return self.table.to_arrow()
 
     def to_pandas(self) -> pd.DataFrame:
-        """Return `table` as a data frame of pandas."""
+        """Return `table` as a pandas data frame."""
         return self.table.to_pandas()
 
     def to_polars(self) -> pl.DataFrame:
-        """Return `table` as a data frame of polars."""
+        """Return `table` as a polars data frame."""
         return self.table.to_polars()
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:
-        """Hand `table` to whatever reads Arrow."""
+        """Export `table` through the Arrow PyCapsule interface."""
         return self.table.__arrow_c_stream__(requested_schema)
 
     def __str__(self) -> str:
-        """Return what the command prints."""
+        """Return the text that the corresponding command prints."""
         return self._results.text()
 
     __repr__ = __str__
 
     def _repr_html_(self) -> str:
-        told = f'<pre style="overflow-x: auto">{escape(str(self))}</pre>'
-        return told + self.chart
+        text = f'<pre style="overflow-x: auto">{escape(str(self))}</pre>'
+        return text + self.chart
 
 
 def _stem(name: str) -> str:

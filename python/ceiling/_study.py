@@ -1,4 +1,4 @@
-"""A scenario, and the questions that can be asked about it."""
+"""Load a scenario, and run, search or explain it."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ if TYPE_CHECKING:
 
 
 class Study:
-    """A scenario, ready to be run.
+    """A validated scenario, ready to run.
 
-    It comes from a file, or from its tables as a dictionary or as keywords:
+    Create it from a file, a dictionary or keyword arguments:
 
     >>> Study("scenario.toml")
     >>> Study({"agents": [10, 100], "topology": [{"coordination": {"hub": {"cores": 4}}}]})
     >>> Study(agents=[10, 100], topology=[{"coordination": {"hub": {"cores": 4}}}])
 
-    With a file, keywords replace its values, and `changes` those of single keys, as `--set` does:
+    With a file, keywords override top-level keys, and `changes` overrides dotted keys, as `--set` does:
 
     >>> Study("scenario.toml", seed=7, changes={"topology.coordination.hub.cores": 16})
     """
@@ -42,58 +42,58 @@ class Study:
         _needs: object = None,
         **tables: Any,  # noqa: ANN401
     ) -> None:
-        """Read a scenario; `ScenarioError` names every mistake in it."""
-        # What has to last as long as this: the folder with its files, if nobody else keeps that.
+        """Load a scenario. If it is invalid, raise a `ScenarioError` that lists every error."""
+        # Keeps the temporary directory with the scenario's files alive, if there is one.
         self._needs = _needs
         self._study: _native.Study
         assignments = [assignment(key, value) for key, value in (changes or {}).items()]
-        own = [assignment(key, value) for key, value in tables.items()]
+        keywords = [assignment(key, value) for key, value in tables.items()]
         if isinstance(scenario, Study):
             self._needs = scenario._needs  # noqa: SLF001
-            self._study = scenario._study.changed([*own, *assignments])  # noqa: SLF001
+            self._study = scenario._study.changed([*keywords, *assignments])  # noqa: SLF001
         elif isinstance(scenario, _native.Study):
             self._study = scenario
         elif scenario is None or isinstance(scenario, Mapping):
-            whole = _native.toml_text(text({**(scenario or {}), **tables}))
-            self._study = _native.Study("scenario", whole, assignments)
+            toml = _native.toml_text(text({**(scenario or {}), **tables}))
+            self._study = _native.Study("scenario", toml, assignments)
         else:
-            self._study = _native.Study(fspath(scenario), None, [*own, *assignments])
+            self._study = _native.Study(fspath(scenario), None, [*keywords, *assignments])
 
     def __reduce__(self) -> tuple[Callable[[Parcel], Study], tuple[Parcel]]:
-        """Travel to other processes, with the files that it reads."""
+        """Pickle the study together with the files that it reads."""
         return _again, (Parcel.of(self._study),)
 
     @property
     def name(self) -> str:
-        """Its name."""
+        """The scenario's name."""
         return self._study.name
 
     @property
     def question(self) -> str:
-        """The question that it asks; empty if it does not say."""
+        """The scenario's question; empty if it has none."""
         return self._study.question
 
     @property
     def topologies(self) -> list[str]:
-        """The names of its topologies."""
+        """The topology names."""
         return self._study.topologies
 
     @property
     def agents(self) -> list[int]:
-        """The sizes of its swarm."""
+        """The agent counts."""
         return self._study.agents
 
     def changed(self, changes: Mapping[str, Any]) -> Study:
-        """Return the same scenario with other values for some keys, such as `provider.concurrency`."""
+        """Return a copy with some keys overridden, such as `{"provider.concurrency": 16}`."""
         changed = self._study.changed([assignment(key, value) for key, value in changes.items()])
         return Study(changed, _needs=self._needs)
 
     def combinations(self) -> dict[str, Study]:
-        """Return the scenario at each combination of what it sweeps, by the values in words."""
-        return {words: Study(study, _needs=self._needs) for words, study in self._study.combinations()}
+        """Return a study for each combination of swept values, keyed by labels such as `key = value`."""
+        return {label: Study(study, _needs=self._needs) for label, study in self._study.combinations()}
 
     def to_toml(self) -> str:
-        """Return the scenario as it is run, with every default."""
+        """Return the scenario as TOML, with all defaults filled in."""
         return self._study.to_toml()
 
     def run(
@@ -110,25 +110,24 @@ class Study:
         client: Client | str | None = None,
         progress: Progress | None = None,
     ) -> Results:
-        """Simulate every topology and size, as `ceiling run` does.
+        """Simulate every topology at every agent count, as `ceiling run` does.
 
-        `progress` is called with the numbers of finished and of all runs. With a Dask `client`, or the address of a
-        scheduler, the runs are spread over its workers; the results are the same bytes.
+        `precision`, such as 0.02, adds replicates (up to `replicates_max`) until the confidence intervals
+        are within that fraction of their means. `progress(done, total)` is called as runs finish.
+        `client` is a Dask client or a scheduler address; the results are identical with and without it.
         """
         study = self._sized(agents, replicates, seed)
         names = _names(topologies)
         cache = None
         if client is not None:
             if precision is not None:
-                raise ValueError(
-                    "how many runs a precision takes is known only on the way: leave out `client`"
-                )
+                raise ValueError("`precision` cannot be combined with `client`; pass `replicates` instead")
             from ceiling import _dask  # noqa: PLC0415
 
             cache = _dask.computed(client, study, names, decisions=decisions, progress=progress)
             progress = None
         if precision is not None and not 0 < precision <= 1:
-            raise ValueError("`precision` is a share above 0 and up to 1, such as 0.02")
+            raise ValueError("`precision` must be a fraction above 0 and at most 1, such as 0.02")
         wanted = None if precision is None else (precision, replicates_max)
         return Results(study.run(names, _threads(jobs), decisions, wanted, cache, progress))
 
@@ -142,18 +141,18 @@ class Study:
         jobs: int | None = None,
         progress: Progress | None = None,
     ) -> Results:
-        """Search how many agents each topology carries, and what is full first, as `ceiling find` does.
+        """Find how many agents each topology supports, and its bottleneck, as `ceiling find` does.
 
-        `limits` such as "p99 latency < 30 s" replace those of the scenario.
+        `limits`, such as "p99 latency < 30 s", replace the scenario's limits.
         """
-        asked = {"limits": _names(limits) or None, "precision": precision, "agents_max": agents_max}
-        changes = [assignment(f"ceiling.{key}", value) for key, value in asked.items() if value is not None]
+        given = {"limits": _names(limits) or None, "precision": precision, "agents_max": agents_max}
+        changes = [assignment(f"ceiling.{key}", value) for key, value in given.items() if value is not None]
         study = self._study.changed(changes) if changes else self._study
         count = len(study.combinations())
         if count > 1:
             raise ValueError(
-                f"the scenario sweeps {count} combinations, and each has ceilings of its own: "
-                "{words: one.find() for words, one in study.combinations().items()}"
+                f"the scenario sweeps {count} combinations; search each one separately with "
+                "{label: one.find() for label, one in study.combinations().items()}"
             )
         return Results(study.find(_names(topologies), _threads(jobs), progress))
 
@@ -166,9 +165,10 @@ class Study:
         jobs: int | None = None,
         progress: Progress | None = None,
     ) -> Results:
-        """Say where a task's time goes in a swarm of so many agents, and what would move the ceilings.
+        """Break down task latency at the given agent count, as `ceiling explain` does.
 
-        Of a sweep the first value is explained.
+        With `sensitivity`, also measure how each parameter moves the ceilings. If the scenario has a
+        sweep, only the first combination is explained.
         """
         study = self._sized(agents, None, None)
         return Results(study.explain(_names(topologies), sensitivity, _threads(jobs), progress))
@@ -176,12 +176,12 @@ class Study:
     def _sized(
         self, agents: int | Iterable[int] | None, replicates: int | None, seed: int | None
     ) -> _native.Study:
-        asked = {"agents": agents, "seed": seed, "replicates": replicates}
-        changes = [assignment(key, value, "--") for key, value in asked.items() if value is not None]
+        overrides = {"agents": agents, "seed": seed, "replicates": replicates}
+        changes = [assignment(key, value, "--") for key, value in overrides.items() if value is not None]
         return self._study.changed(changes) if changes else self._study
 
     def __repr__(self) -> str:
-        """Tell its name, topologies and sizes."""
+        """Return the name, topologies and agent counts."""
         return f"<Study {self.name}: {', '.join(self.topologies)}; {', '.join(map(str, self.agents))} agents>"
 
 
@@ -191,11 +191,11 @@ def _names(names: str | Sequence[str] | None) -> list[str]:
 
 def _threads(jobs: int | None) -> int | None:
     if jobs is not None and jobs < 1:
-        raise ValueError("`jobs` is a number of threads, 1 or more; without it all cores work")
+        raise ValueError("`jobs` must be 1 or more; omit it to use all cores")
     return jobs
 
 
 def _again(parcel: Parcel) -> Study:
-    """Open a study that has travelled."""
+    """Restore a pickled study."""
     opened = Opened(parcel)
     return Study(opened.study, _needs=opened)

@@ -17,35 +17,35 @@ _TYPES = {"text": "string", "number": "float64", "count": "Int64", "truth": "boo
 
 
 class Table:
-    """A table of results, which pandas, polars and Arrow take over with its types."""
+    """A result table that converts to pandas, polars and Arrow with its column types."""
 
     def __init__(self, table: _native.Table) -> None:
-        """Take over a table of the simulator."""
+        """Copy the data of a native table."""
         self._columns = table.columns()
         self._legend = table.legend()
         self._csv = table.to_csv()
 
     @property
     def columns(self) -> list[str]:
-        """The names of its columns: words, then the unit."""
+        """The column names. The name of a numeric column includes its unit."""
         return [name for name, *_ in self._legend]
 
     @property
     def units(self) -> dict[str, str]:
-        """The unit of each column of numbers; `1` for plain ones."""
+        """The unit of each numeric column; `1` for dimensionless ones."""
         return {name: unit for name, _, unit, _ in self._legend if unit}
 
     @property
     def meanings(self) -> dict[str, str]:
-        """What each column says, in a sentence."""
+        """A one-sentence description of each column."""
         return {name: meaning for name, _, _, meaning in self._legend}
 
     def to_dict(self) -> dict[str, list[Any]]:
-        """Return the columns as lists; what has no value is `None`."""
+        """Return the columns as lists. Missing values are `None`."""
         return {name: list(values) for name, values in self._columns.items()}
 
     def to_arrow(self) -> pa.Table:
-        """Return it as an Arrow table."""
+        """Convert to an Arrow table."""
         import pyarrow as pa  # noqa: PLC0415
 
         columns = self._columns
@@ -54,7 +54,7 @@ class Table:
         return pa.table(arrays)
 
     def to_pandas(self) -> pd.DataFrame:
-        """Return it as a data frame of pandas."""
+        """Convert to a pandas data frame."""
         import pandas as pd  # noqa: PLC0415
 
         columns = self._columns
@@ -62,7 +62,7 @@ class Table:
         return pd.DataFrame(series)
 
     def to_polars(self) -> pl.DataFrame:
-        """Return it as a data frame of polars."""
+        """Convert to a polars data frame."""
         import polars as pl  # noqa: PLC0415
 
         types = {"text": pl.String, "number": pl.Float64, "count": pl.Int64, "truth": pl.Boolean}
@@ -70,19 +70,19 @@ class Table:
         return pl.DataFrame(self._columns, schema=schema)
 
     def to_csv(self) -> bytes:
-        """Return the file that the command writes of it."""
+        """Return the table as CSV, exactly as the command writes it."""
         return self._csv
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:
-        """Hand it to whatever reads Arrow."""
+        """Export the table through the Arrow PyCapsule interface."""
         return self.to_arrow().__arrow_c_stream__(requested_schema)
 
     def __len__(self) -> int:
-        """Count its rows."""
+        """Return the number of rows."""
         return len(next(iter(self._columns.values()), []))
 
     def __repr__(self) -> str:
-        """Tell its size."""
+        """Return the numbers of rows and columns."""
         return f"<Table: {len(self)} rows, {len(self.columns)} columns>"
 
     def _repr_html_(self) -> str:

@@ -1,4 +1,4 @@
-"""Python's values as those of a scenario file."""
+"""Convert Python values to scenario values."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from os import PathLike, fspath
 
 
 def plain(value: object, key: str = "") -> object:
-    """Turn into text, numbers, lists and tables what a program has at hand; `key` says where it belongs."""
+    """Convert a value to strings, numbers, lists and dictionaries. `key` locates it in error messages."""
     if isinstance(value, Mapping):
         return {str(name): plain(one, f"{key}.{name}".lstrip(".")) for name, one in value.items()}
     if isinstance(value, timedelta):
@@ -18,17 +18,17 @@ def plain(value: object, key: str = "") -> object:
     if isinstance(value, PathLike):
         return fspath(value)
     # Arrays, series and numbers of numpy, pandas and polars.
-    for way in ("tolist", "to_list", "item"):
-        if hasattr(value, way):
-            return plain(getattr(value, way)(), key)
+    for method in ("tolist", "to_list", "item"):
+        if hasattr(value, method):
+            return plain(getattr(value, method)(), key)
     if isinstance(value, list | tuple | range | set | frozenset):
-        return [plain(one, f"{key}[{place}]") for place, one in enumerate(value)]
+        return [plain(one, f"{key}[{index}]") for index, one in enumerate(value)]
     if value is None:
-        raise ValueError(f"`{key}` is None: leave the key out")
+        raise ValueError(f"`{key}` is None; omit the key to use its default")
     if isinstance(value, float) and not math.isfinite(value):
-        raise ValueError(f"`{key}` is {value}, and has to be a number")
+        raise ValueError(f"`{key}` is {value}, but must be a finite number")
     if not isinstance(value, str | int | float):
-        raise TypeError(f"`{key}` cannot be {value!r}")
+        raise TypeError(f"`{key}` cannot be {value!r}; use a string, number, list or dictionary")
     return value
 
 
@@ -38,12 +38,12 @@ def text(value: object) -> str:
 
 
 def assignment(key: str, value: object, flag: str = "--set ") -> tuple[str, str]:
-    """Write a value as a change of a scenario, after the flag of the command line that makes it."""
+    """Format an override as a pair of a command-line flag and `key=value`."""
     return flag, f"{key}={_inline(plain(value, key))}"
 
 
 def _inline(value: object) -> str:
-    """Write a value as TOML on one line. A string is one in JSON, too."""
+    """Format a value as inline TOML. JSON strings are also valid TOML strings."""
     if isinstance(value, dict):
         return "{ " + ", ".join(f"{json.dumps(key)} = {_inline(one)}" for key, one in value.items()) + " }"
     if isinstance(value, list):

@@ -1,7 +1,7 @@
-"""AutoGen agents that learn from each other: an outcome router as their memory.
+"""AutoGen agents that learn from each other, with an outcome router as their memory.
 
-Before an agent's model is called, the memory adds what others have found out about problems like this. A model that
-replays given answers stands in for a real one.
+Before each model call, the memory adds other agents' outcomes for similar problems to the context. A client
+that replays fixed answers stands in for a real model.
 """
 
 import asyncio
@@ -23,20 +23,20 @@ import ceiling
 
 
 class OutcomeMemory(Memory):
-    """What an agent remembers, and what others have told."""
+    """An AutoGen memory that is backed by a shared outcome router."""
 
     def __init__(self, agent: str, router: ceiling.OutcomeRouter) -> None:
-        """Share `router` with the memories of others."""
+        """Create the memory of `agent`. All agents share `router`."""
         self.agent = agent
         self.router = router
 
     async def update_context(self, model_context: ChatCompletionContext) -> UpdateContextResult:
-        """Add to the model's context what applies to its last question."""
+        """Add the outcomes that match the last user message to the model's context."""
         messages = await model_context.get_messages()
-        asked = next((one.content for one in reversed(messages) if isinstance(one, UserMessage)), "")
-        found = await self.query(str(asked))
-        for told in (one.content for one in found.results if isinstance(one.content, str)):
-            await model_context.add_message(SystemMessage(content=f"Peers have found out: {told}"))
+        question = next((one.content for one in reversed(messages) if isinstance(one, UserMessage)), "")
+        found = await self.query(str(question))
+        for outcome in (one.content for one in found.results if isinstance(one.content, str)):
+            await model_context.add_message(SystemMessage(content=f"Peers have found out: {outcome}"))
         return UpdateContextResult(memories=found)
 
     async def query(
@@ -45,11 +45,11 @@ class OutcomeMemory(Memory):
         cancellation_token: CancellationToken | None = None,  # noqa: ARG002
         **_kwargs: object,
     ) -> MemoryQueryResult:
-        """Return what the best outcomes say together."""
-        asked = query if isinstance(query, str) else query.content
-        known = self.router.synthesize(asked) if isinstance(asked, str) else {}
-        told = [f"{name}: {value}" for name, value in known.get("synthesis", {}).items()]
-        results = [MemoryContent(content=", ".join(told), mime_type=MemoryMimeType.TEXT)] if told else []
+        """Return the merged adjustments of the best matching outcomes."""
+        question = query if isinstance(query, str) else query.content
+        known = self.router.synthesize(question) if isinstance(question, str) else {}
+        lines = [f"{name}: {value}" for name, value in known.get("synthesis", {}).items()]
+        results = [MemoryContent(content=", ".join(lines), mime_type=MemoryMimeType.TEXT)] if lines else []
         return MemoryQueryResult(results=results)
 
     async def add(
@@ -57,21 +57,21 @@ class OutcomeMemory(Memory):
         content: MemoryContent,
         cancellation_token: CancellationToken | None = None,  # noqa: ARG002
     ) -> None:
-        """Tell the others how a problem was decided."""
+        """Publish the answer to a problem."""
         problem = str((content.metadata or {})["problem"])
         self.router.emit(self.agent, problem, "answered", 0.9, {"answer": str(content.content)})
 
     async def clear(self) -> None:
-        """Outcomes belong to all agents: none clears them."""
+        """Do nothing, because the outcomes are shared with other agents."""
 
     async def close(self) -> None:
         """There is nothing to close."""
 
 
 async def answers(problem: str) -> list[str]:
-    """Ask two agents the same, and return what the model of the second one was told."""
+    """Ask two agents the same question, and return the messages that the second agent's model got."""
     router = ceiling.OutcomeRouter()
-    told: list[str] = []
+    prompts: list[str] = []
     for name, reply in (("analyst", "invoice 4711"), ("auditor", "invoice 4711, as the analyst says")):
         memory = OutcomeMemory(name, router)
         model = ReplayChatCompletionClient([reply])
@@ -81,12 +81,12 @@ async def answers(problem: str) -> list[str]:
         await memory.add(
             MemoryContent(content=answer, mime_type=MemoryMimeType.TEXT, metadata={"problem": problem})
         )
-        told = [str(message.content) for call in model.create_calls for message in call["messages"]]
-    return told
+        prompts = [str(message.content) for call in model.create_calls for message in call["messages"]]
+    return prompts
 
 
 def main() -> None:
-    """Print what the second agent's model was told."""
+    """Print the messages that the second agent's model got."""
     for line in asyncio.run(answers("Which invoice of the last quarter was paid twice?")):
         print(line)
 

@@ -1,7 +1,7 @@
 """LangGraph agents that learn from each other through an outcome router.
 
-Every agent is the same small graph: it asks what others have found out, decides only if that does not help, and tells.
-A counting loop stands in for the model, so that the example shows what is saved.
+Every agent runs the same small graph: it looks for a shared outcome, solves the problem only if there is
+none, and publishes its answer. A counting loop stands in for the model, to show the steps that reuse saves.
 """
 
 from typing import TypedDict
@@ -17,7 +17,7 @@ PROBLEMS = {
 
 
 class State(TypedDict, total=False):
-    """What a workflow knows."""
+    """The state of one workflow."""
 
     agent: str
     problem: str
@@ -26,7 +26,7 @@ class State(TypedDict, total=False):
 
 
 class Agents:
-    """Agents of one team: the same graph, and one router for all."""
+    """A team of agents that share one graph and one router."""
 
     def __init__(self) -> None:
         """Build the graph."""
@@ -40,16 +40,16 @@ class Agents:
         self.graph = graph.compile()
 
     def consult(self, state: State) -> State:
-        """Ask what others have found out about problems like this."""
+        """Look up other agents' outcomes for similar problems."""
         known = self.router.synthesize(state["problem"])
         return {"answer": known["synthesis"]["answer"], "steps": 1} if known else {"steps": 1}
 
     def is_known(self, state: State) -> bool:
-        """Tell whether there is anything left to decide."""
+        """Return whether the lookup found an answer."""
         return "answer" in state
 
     def decide(self, state: State) -> State:
-        """Search for the answer, and tell the others."""
+        """Search for the answer, and publish it."""
         answer = next(
             number for number in range(100) if number == PROBLEMS[state["problem"].rstrip("!").lower()]
         )
@@ -63,7 +63,7 @@ class Agents:
 
 
 def main() -> None:
-    """Give two problems to two agents; the second one words them in its own way."""
+    """Give two problems to two agents. The second agent gets a slightly different wording."""
     agents = Agents()
     for problem in PROBLEMS:
         for agent, words in (("agent 1", problem), ("agent 2", problem.capitalize() + "!")):

@@ -1,6 +1,6 @@
-"""Agents that find each other's outcomes by what a problem means, in whatever words.
+"""Agents that find each other's outcomes by the meaning of a problem, regardless of its wording.
 
-A small language model makes an embedding of each problem. It is downloaded once (23 MB).
+A small language model computes an embedding of each problem. The model is downloaded once (23 MB).
 """
 
 import numpy as np
@@ -22,7 +22,7 @@ ASKED = [
 
 
 class Embedder:
-    """The mean of what the model makes of each word."""
+    """Embeds a text as the mean of its token embeddings."""
 
     def __init__(self) -> None:
         """Load the model."""
@@ -40,12 +40,12 @@ class Embedder:
 
 
 def main() -> None:
-    """Let one agent learn something, and others ask for it."""
+    """Emit one outcome, and query it with two paraphrases and one unrelated problem."""
     router = ceiling.OutcomeRouter(embed=Embedder(), similarity=0.7)
     router.emit("agent 47", KNOWN, "joined on amount and day", 0.9, {"table": "ledger"})
     for problem in ASKED:
         known = router.synthesize(problem)
-        print(f"{problem}\n  {known['synthesis'] if known else 'nobody knows'}")
+        print(f"{problem}\n  {known['synthesis'] if known else 'no match'}")
 
 
 if __name__ == "__main__":

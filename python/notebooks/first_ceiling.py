@@ -1,13 +1,13 @@
 # %% [markdown]
 # # A first ceiling
-# An orchestrator with four cores hands work to agents and takes 200 ms of CPU for each of their results. How many
-# agents does it carry?
+# An orchestrator with four cores assigns work to agents, and spends 200 ms of CPU on each result. How many
+# agents does it support?
 
 # %%
 import ceiling
 
 study = ceiling.Study(
-    question="How many agents does our orchestrator carry?",
+    question="How many agents does our orchestrator support?",
     agents=[10, 100, 300],
     replicates=3,
     duration="5 min",
@@ -26,7 +26,7 @@ found = study.find()
 found
 
 # %% [markdown]
-# The same as a data frame, and where a task's time goes just below the ceiling:
+# The ceiling as a data frame, and a breakdown of task latency at 100 agents:
 
 # %%
 ceilings = found.to_pandas()

@@ -1,6 +1,6 @@
 # %% [markdown]
 # # From a job log to a what-if
-# All that is known of this team of agents is when its jobs were queued, started and ended.
+# The only data about this team of agents is when each job was queued, started and ended.
 
 # %%
 import numpy as np
@@ -27,7 +27,7 @@ imported = ceiling.import_traces(jobs)
 imported
 
 # %% [markdown]
-# What if there were more agents? And how many does it take?
+# What happens with more agents, and how many does the workload need?
 
 # %%
 study = imported.study

@@ -1,6 +1,6 @@
 # %% [markdown]
 # # A sweep, plotted
-# How long a task takes against the number of agents, for hubs of several sizes.
+# Task latency against the number of agents, for hubs with 2, 4 and 8 cores.
 
 # %%
 import matplotlib.pyplot as plt
@@ -25,6 +25,6 @@ latency = summary[summary["metric"] == "task_latency_s_mean"]
 figure, axes = plt.subplots(figsize=(7, 4))
 for cores, rows in latency.groupby("topology.coordination.hub.cores"):
     axes.errorbar(rows["agents"], rows["mean"], yerr=rows["half_width"], marker="o", label=f"{cores} cores")
-axes.set(xscale="log", yscale="log", xlabel="agents", ylabel="latency of a task (s)")
+axes.set(xscale="log", yscale="log", xlabel="agents", ylabel="mean task latency (s)")
 axes.legend(title="hub")
 figure.savefig("latency.png", dpi=150, bbox_inches="tight")

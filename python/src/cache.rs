@@ -1,4 +1,4 @@
-//! Cache: finished runs as bytes, which travel between processes.
+//! An in-memory run cache whose entries can be sent between processes.
 
 use ceiling_report::session::this_program;
 use ceiling_study::experiment::{Key, MemoryCache, RunCache};
@@ -6,13 +6,13 @@ use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 
-/// A finished run, or the beginning of measurement that pilot runs have found, under its key.
+/// A cache entry as key and value. The value is a finished run, or the warm-up that pilot runs detected.
 pub(crate) type Record<'py> = (Bound<'py, PyBytes>, Bound<'py, PyBytes>);
 
-/// The same on its way back.
+/// A cache entry as received from Python.
 pub(crate) type SentRecord = (Vec<u8>, Vec<u8>);
 
-/// Finished runs that a study finds instead of doing them again.
+/// Finished runs that a study reuses instead of recomputing them.
 #[pyclass(frozen, module = "ceiling._native")]
 #[derive(Debug, Default)]
 pub(crate) struct Cache(pub(crate) MemoryCache);
@@ -24,7 +24,7 @@ impl Cache {
         Cache::default()
     }
 
-    /// Adds what another process has finished.
+    /// Adds cache entries that another process computed.
     fn keep(&self, records: Vec<SentRecord>) -> PyResult<()> {
         for (key, bytes) in records {
             self.0.keep(&read_key(&key)?, &bytes);
@@ -33,18 +33,18 @@ impl Cache {
     }
 }
 
-/// Reads a key that travelled as bytes.
+/// Converts bytes from Python to a cache key.
 pub(crate) fn read_key(bytes: &[u8]) -> PyResult<Key> {
-    bytes.try_into().map(Key).map_err(|_| PyValueError::new_err("a key has 32 bytes"))
+    bytes.try_into().map(Key).map_err(|_| PyValueError::new_err("a cache key must be 32 bytes long"))
 }
 
-/// What a process hands over of its finished work.
+/// Converts cache entries to Python bytes.
 pub(crate) fn records(py: Python<'_>, kept: Vec<(Key, Vec<u8>)>) -> Vec<Record<'_>> {
     let record = |(key, bytes): (Key, Vec<u8>)| (PyBytes::new(py, &key.0), PyBytes::new(py, &bytes));
     kept.into_iter().map(record).collect()
 }
 
-/// Identifies this version of the program and how this machine computes: only runs of the same are used.
+/// Identifies this program version and this machine's arithmetic. Runs are reused only if both match.
 #[pyfunction]
 pub(crate) fn program(py: Python<'_>) -> PyResult<Bound<'_, PyBytes>> {
     let program = py.detach(this_program).map_err(PyRuntimeError::new_err)?;

@@ -1,4 +1,4 @@
-//! Import: from what a system recorded to a scenario of it.
+//! Builds a scenario from a recording of a real system.
 
 use std::path::PathBuf;
 
@@ -8,39 +8,39 @@ use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
 
-use crate::attended::attended;
+use crate::background::run_in_background;
 
-/// What came of a record.
+/// The result of an import.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Imported(ceiling_import::Imported);
 
 #[pymethods]
 impl Imported {
-    /// What the command prints.
+    /// The summary that `ceiling import` prints.
     fn text(&self) -> String {
         told(&self.0)
     }
 
-    /// The same for programs, as JSON.
+    /// The summary as JSON.
     fn report(&self) -> String {
         told_to_programs(&self.0).to_string()
     }
 
-    /// The scenario file.
+    /// The scenario, as TOML.
     fn scenario(&self) -> &str {
         &self.0.scenario.text
     }
 
-    /// The file with its times; empty if it needs none.
+    /// The CSV table of measured durations; empty if the scenario needs none.
     fn times(&self) -> &str {
         &self.0.scenario.table
     }
 
-    /// The chart of the forecast, by the names of its files; empty if nothing was forecast.
+    /// The backtest chart files, by name; empty if there was no backtest.
     fn chart<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let files = PyDict::new(py);
         if let Some(backtest) = &self.0.backtest {
-            let drawn = backtest_picture(backtest, "the record");
+            let drawn = backtest_picture(backtest, "imported recording");
             for file in drawn.map_err(|error| PyRuntimeError::new_err(error.to_string()))? {
                 files.set_item(file.name, PyBytes::new(py, &file.bytes))?;
             }
@@ -49,7 +49,7 @@ impl Imported {
     }
 }
 
-/// Reads records, and makes a scenario of them.
+/// Builds a scenario from recordings.
 #[pyfunction]
 pub(crate) fn import_files(
     py: Python<'_>,
@@ -62,7 +62,7 @@ pub(crate) fn import_files(
     table_name: String,
 ) -> PyResult<Imported> {
     if !(0.0..=HOLDOUT_MAX).contains(&holdout) {
-        return Err(PyValueError::new_err(format!("`holdout` is a share from 0 to {HOLDOUT_MAX}")));
+        return Err(PyValueError::new_err(format!("`holdout` must be between 0 and {HOLDOUT_MAX}")));
     }
     let mut import = Import::default().with_holdout(holdout);
     if let Some(name) = format {
@@ -76,7 +76,7 @@ pub(crate) fn import_files(
     }
     let import = if anonymous { import.anonymous() } else { import };
     let files = files_below(&files).map_err(|(_, error)| PyErr::from(error))?;
-    let done = attended(py, None, move |_| import.run(&files, &[], &table_name))?;
+    let done = run_in_background(py, None, move |_| import.run(&files, &[], &table_name))?;
     let imported = done.map_err(|error| {
         let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
         PyValueError::new_err(format!("{error}{help}"))

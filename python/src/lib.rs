@@ -1,10 +1,10 @@
-//! The simulator as a Python module, on which the package `ceiling` is built.
+//! The native module behind the Python package `ceiling`.
 //!
-//! Everything that takes long leaves the interpreter to other threads.
-#![expect(clippy::needless_pass_by_value, reason = "what Python hands over is the function's own")]
-#![expect(clippy::too_many_arguments, reason = "in Python they have names")]
+//! Long-running calls release the GIL.
+#![expect(clippy::needless_pass_by_value, reason = "PyO3 passes extracted arguments by value")]
+#![expect(clippy::too_many_arguments, reason = "Python callers can pass them by keyword")]
 
-mod attended;
+mod background;
 mod cache;
 mod command;
 mod import;
@@ -17,7 +17,7 @@ pyo3::create_exception!(
     ceiling,
     ScenarioError,
     pyo3::exceptions::PyValueError,
-    "A scenario has mistakes: the text names each of them, its place, and a remedy."
+    "The scenario is invalid. The message lists each error with its location and a hint."
 );
 
 /// The simulator, for the package `ceiling`.
@@ -42,6 +42,6 @@ mod native {
 
     /// The version of the program.
     #[pymodule_export]
-    #[expect(non_upper_case_globals, reason = "so it is called in Python")]
+    #[expect(non_upper_case_globals, reason = "Python's convention for the version")]
     const __version__: &str = env!("CARGO_PKG_VERSION");
 }

@@ -1,4 +1,4 @@
-//! Results: what a study has found: sentences, tables, charts, and the files that the command would have left.
+//! The results of a study: answers, tables, charts and result files.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -12,24 +12,24 @@ use ceiling_report::session::{
 };
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::{CellResult, Searched, Sensitivity};
-use coordination_ceiling::cli::memory_bytes_max;
+use coordination_ceiling::cli::{ceiling_summary, memory_bytes_max};
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
 
 use crate::table::Table;
 
-/// What was found, by the question.
+/// The results, by the method that produced them.
 pub(crate) enum Found {
-    /// By `run`.
+    /// From `run`.
     Runs { cells: Vec<Vec<CellResult>>, searched: Searched, precision: Option<Precision> },
-    /// By `find`.
+    /// From `find`.
     Ceilings(Vec<CeilingRow>),
-    /// By `explain`.
+    /// From `explain`.
     Explanation { cells: Vec<CellResult>, sensitivities: Option<Vec<Sensitivity>> },
 }
 
-/// What a study has found.
+/// The results of a study.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Results {
     study: Arc<Study>,
@@ -86,7 +86,7 @@ impl Results {
 
 #[pymethods]
 impl Results {
-    /// A sentence for each topology.
+    /// The answer, with one sentence per topology.
     fn answer(&self) -> String {
         match &self.found {
             Found::Runs { cells, searched, .. } => run_answers(&self.runs(cells, searched)),
@@ -96,16 +96,17 @@ impl Results {
                 sentences.map(|line| format!("{line}\n")).collect()
             }
             Found::Explanation { cells, .. } => {
-                let told = explanation_json(&self.cells(cells));
-                let field =
-                    |name| told.as_array().into_iter().flatten().filter_map(move |one| one[name].as_str());
+                let explanation = explanation_json(&self.cells(cells));
+                let field = |name| {
+                    explanation.as_array().into_iter().flatten().filter_map(move |one| one[name].as_str())
+                };
                 let sentences = field("verdict").chain(field("sentence"));
                 sentences.map(|line| format!("{line}\n")).collect()
             }
         }
     }
 
-    /// What the command prints.
+    /// The text that the corresponding command prints.
     fn text(&self) -> String {
         match &self.found {
             Found::Runs { cells, searched, .. } => {
@@ -113,7 +114,7 @@ impl Results {
                 let answers = run_answers(&runs);
                 if answers.is_empty() { runs.table() } else { format!("{answers}\n{}", runs.table()) }
             }
-            Found::Ceilings(rows) => ceiling_table(&self.ceilings(rows)),
+            Found::Ceilings(rows) => ceiling_summary(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 let study = self.cells(cells);
                 match sensitivities {
@@ -124,7 +125,7 @@ impl Results {
         }
     }
 
-    /// The tables, by the names of their files.
+    /// The tables, by file name.
     fn tables<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let tables = PyDict::new(py);
         for (name, table) in py.detach(|| self.named_tables()) {
@@ -133,7 +134,7 @@ impl Results {
         Ok(tables)
     }
 
-    /// All files that the command would have left, by name.
+    /// The files that the corresponding command writes, by name.
     fn files<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let written = py.detach(|| self.output());
         let files = PyDict::new(py);
@@ -145,7 +146,7 @@ impl Results {
         Ok(files)
     }
 
-    /// Writes those files into a folder.
+    /// Writes the result files to a directory.
     fn save(&self, py: Python<'_>, folder: PathBuf) -> PyResult<()> {
         py.detach(|| {
             let files = self.output().map_err(|error| PyRuntimeError::new_err(error.to_string()))?;

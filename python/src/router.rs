@@ -1,6 +1,7 @@
-//! Router: the outcomes that agents written in Python share.
+//! An outcome router for agents written in Python.
 //!
-//! What was learned stays the object that the agent gave. Only what travels to other processes has to fit a packet.
+//! Within a process, adjustments stay the Python objects that the agent passed. They must fit in a packet only to be
+//! sent to another process.
 
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -14,13 +15,13 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyString};
 
-/// What one agent tells the others about one decision.
+/// The outcome of one decision, as an agent shares it with others.
 #[pyclass(frozen, module = "ceiling")]
-pub(crate) struct OutcomePacket(Kept);
+pub(crate) struct OutcomePacket(StoredOutcome);
 
 /// An outcome in the index.
 #[derive(Clone)]
-struct Kept {
+struct StoredOutcome {
     content: Arc<Content>,
     record: Record,
 }
@@ -33,11 +34,11 @@ struct Content {
     confidence: f64,
     emitted_at_ns: u64,
     adjustments: Py<PyDict>,
-    /// What travels, or why nothing can.
+    /// The encoded packet, or the reason why the outcome cannot be encoded.
     packet: Result<outcome::OutcomePacket, String>,
 }
 
-impl Outcome for Kept {
+impl Outcome for StoredOutcome {
     fn number(&self) -> u64 {
         self.content.number
     }
@@ -63,43 +64,43 @@ impl Outcome for Kept {
     }
 
     fn recording(self, record: Record) -> Self {
-        Kept { record, ..self }
+        StoredOutcome { record, ..self }
     }
 }
 
 #[pymethods]
 impl OutcomePacket {
-    /// Who emitted it.
+    /// The ID of the agent that emitted the outcome.
     #[getter]
     fn agent_id(&self) -> &str {
         &self.0.content.agent
     }
 
-    /// What the problem was about: alike problems differ in few of its 64 bits.
+    /// The problem's 64-bit signature, in hexadecimal. Signatures of similar problems differ in few bits.
     #[getter]
     fn problem_signature(&self) -> String {
         format!("{:016x}", self.0.content.signature.bits())
     }
 
-    /// What was decided, and how it came out.
+    /// A summary of the decision and its result.
     #[getter]
     fn decision_summary(&self) -> &str {
         &self.0.content.summary
     }
 
-    /// How sure the agent was, from 0 to 1.
+    /// The agent's confidence, from 0 to 1.
     #[getter]
     fn confidence(&self) -> f64 {
         self.0.content.confidence
     }
 
-    /// What was learned to do differently.
+    /// The lessons learned, as a dictionary of names and values.
     #[getter]
     fn adjustments(&self, py: Python<'_>) -> PyResult<Py<PyDict>> {
         Ok(self.0.content.adjustments.bind(py).copy()?.unbind())
     }
 
-    /// What travels to other processes, which `receive` it: at most 512 bytes.
+    /// Encodes the packet in at most 512 bytes, for `OutcomeRouter.receive` in another process.
     fn __bytes__<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         match &self.0.content.packet {
             Ok(packet) => Ok(PyBytes::new(py, packet.with_record(self.0.record).encoding())),
@@ -113,37 +114,37 @@ impl OutcomePacket {
     }
 }
 
-/// The outcomes that the agents of a process share.
+/// Shares outcomes among the agents of a process.
 ///
-/// After a decision an agent emits its outcome; before the next it asks what others have found out about problems alike.
-/// Any number of threads may use one router. Every call returns at once, so that coroutines may make them.
+/// After a decision, an agent calls `emit`. Before the next one, it calls `synthesize` to learn from the outcomes of
+/// similar problems. The router is thread-safe, and its calls do no I/O, so coroutines can use it.
 ///
-/// It keeps `capacity` outcomes, and forgets the oldest first. Those apply whose problem is at least as alike as
-/// `similarity`, from 0 to 1, and which are no older than `time_to_live` seconds. Problems are alike if most of their words
-/// are the same, or with `embed`, a function from a text to its embedding, if they mean the same.
+/// The router stores up to `capacity` outcomes, and evicts the oldest first. A query matches outcomes whose problem has
+/// a similarity of at least `similarity` (0 to 1) and that are at most `time_to_live` seconds old. By default,
+/// similarity is based on shared words. To compare by meaning, pass `embed`, a function from a text to its embedding.
 #[pyclass(frozen, module = "ceiling")]
 pub(crate) struct OutcomeRouter {
     policy: Policy,
     embed: Option<Py<PyAny>>,
-    index: RwLock<OutcomeIndex<Kept>>,
+    index: RwLock<OutcomeIndex<StoredOutcome>>,
 }
 
-/// Nanoseconds since 1970: the clock that all processes share.
-#[expect(clippy::disallowed_methods, reason = "agents live in real time")]
+/// Nanoseconds since the Unix epoch, which all processes share.
+#[expect(clippy::disallowed_methods, reason = "real agents use the wall clock")]
 fn now_ns() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(now.as_nanos()).unwrap_or(u64::MAX)
 }
 
-/// A value as it travels; `None` for what only Python knows.
-fn sent<'a>(value: &'a Bound<'_, PyAny>) -> Option<AdjustmentRef<'a>> {
+/// Converts a Python value for a packet; `None` if packets do not support it.
+fn to_adjustment<'a>(value: &'a Bound<'_, PyAny>) -> Option<AdjustmentRef<'a>> {
     if let Ok(flag) = value.cast::<PyBool>() {
         Some(AdjustmentRef::Flag(flag.is_true()))
     } else if let Ok(text) = value.cast::<PyString>() {
         text.to_str().ok().map(AdjustmentRef::Text)
     } else if value.cast::<PyInt>().is_ok() {
-        // A larger one would arrive as another.
-        let whole = value.extract::<i64>().ok().filter(|whole| (*whole as f64).abs() < WHOLE_MAX);
+        // Packets store numbers as `f64`, which would round a larger integer.
+        let whole = value.extract::<i64>().ok().filter(|whole| (*whole as f64).abs() < EXACT_INTEGER_MAX);
         whole.map(|whole| AdjustmentRef::Number(whole as f64))
     } else if value.cast::<PyFloat>().is_ok() {
         value.extract().ok().map(AdjustmentRef::Number)
@@ -152,7 +153,8 @@ fn sent<'a>(value: &'a Bound<'_, PyAny>) -> Option<AdjustmentRef<'a>> {
     }
 }
 
-/// The packet of an outcome, or why it cannot travel. Confidence and author are checked in either case.
+/// Builds an outcome's packet. The inner error says why it cannot be encoded. An invalid confidence or agent ID raises
+/// an exception in either case.
 fn packet(
     parts: &PacketParts<'_>,
     adjustments: &Bound<'_, PyDict>,
@@ -166,11 +168,13 @@ fn packet(
     let pairs: Vec<(Bound<'_, PyAny>, Bound<'_, PyAny>)> = adjustments.iter().collect();
     let mut sendable = Vec::with_capacity(pairs.len());
     for (name, value) in &pairs {
-        match (name.cast::<PyString>().ok().and_then(|name| name.to_str().ok()), sent(value)) {
+        match (name.cast::<PyString>().ok().and_then(|name| name.to_str().ok()), to_adjustment(value)) {
             (Some(name), Some(value)) => sendable.push((name, value)),
             _ => {
-                let reason =
-                    format!("the adjustment {name} is no text, number or truth value: it cannot travel");
+                let reason = format!(
+                    "cannot encode the adjustment {name}: it needs a string name, and a value that is \
+                         a string, float, bool or integer below 2**53"
+                );
                 return Ok(Err(reason));
             }
         }
@@ -179,15 +183,16 @@ fn packet(
     Ok(whole.map_err(|error| error.to_string()))
 }
 
-/// Below it every whole number is told from the next.
-const WHOLE_MAX: f64 = (1_u64 << 53) as f64;
+/// Every integer below this is exactly representable as `f64`.
+const EXACT_INTEGER_MAX: f64 = (1_u64 << 53) as f64;
 
-/// The adjustments of a packet that has travelled. Whole numbers are those of Python, which count and index.
-fn received<'py>(py: Python<'py>, packet: &outcome::OutcomePacket) -> PyResult<Bound<'py, PyDict>> {
+/// Converts a received packet's adjustments to a dictionary. Whole numbers become `int`, so that they work as counts
+/// and indices.
+fn adjustments_dict<'py>(py: Python<'py>, packet: &outcome::OutcomePacket) -> PyResult<Bound<'py, PyDict>> {
     let adjustments = PyDict::new(py);
     for (name, value) in packet.adjustments() {
         match value {
-            Adjustment::Number(number) if number.fract() == 0.0 && number.abs() < WHOLE_MAX => {
+            Adjustment::Number(number) if number.fract() == 0.0 && number.abs() < EXACT_INTEGER_MAX => {
                 adjustments.set_item(name, *number as i64)?;
             }
             Adjustment::Number(number) => adjustments.set_item(name, number)?,
@@ -199,28 +204,28 @@ fn received<'py>(py: Python<'py>, packet: &outcome::OutcomePacket) -> PyResult<B
 }
 
 impl OutcomeRouter {
-    fn absorb(&self, kept: Kept) -> bool {
+    fn absorb(&self, stored: StoredOutcome) -> bool {
         let mut index = self.index.write().unwrap_or_else(PoisonError::into_inner);
-        index.update(kept.number(), kept.record);
-        let absorbed = index.absorb(kept, &self.policy);
+        index.update(stored.number(), stored.record);
+        let absorbed = index.absorb(stored, &self.policy);
         drop(index);
         !matches!(absorbed, Absorbed::Copy)
     }
 
-    /// What a problem is about, by its words or its embedding.
+    /// Computes a problem's signature from its words or its embedding.
     fn signature(&self, py: Python<'_>, context: &str) -> PyResult<Signature> {
         let Some(embed) = &self.embed else { return Ok(Signature::of_context(context)) };
         let embedding = embed.bind(py).call1((context,))?;
         let numbers = embedding.try_iter()?.map(|number| number?.extract::<f64>());
         let numbers = numbers.collect::<PyResult<Vec<f64>>>()?;
         if numbers.is_empty() || !numbers.iter().all(|number| number.is_finite()) {
-            return Err(PyValueError::new_err("`embed` returns finite numbers for a text, and at least one"));
+            return Err(PyValueError::new_err("`embed` must return a non-empty sequence of finite numbers"));
         }
         Ok(Signature::of_embedding(numbers))
     }
 
-    fn ranked(&self, py: Python<'_>, context: &str, top_k: i64) -> PyResult<Ranking<Kept>> {
-        let top_k = usize::try_from(top_k).map_err(|_| PyValueError::new_err("`top_k` is 0 or more"))?;
+    fn ranked(&self, py: Python<'_>, context: &str, top_k: i64) -> PyResult<Ranking<StoredOutcome>> {
+        let top_k = usize::try_from(top_k).map_err(|_| PyValueError::new_err("`top_k` must be 0 or more"))?;
         let policy = Policy { top_k, ..self.policy };
         let signature = self.signature(py, context)?;
         let mut ranking = Ranking::new();
@@ -241,20 +246,20 @@ impl OutcomeRouter {
         embed: Option<Py<PyAny>>,
     ) -> PyResult<Self> {
         if !(0.0..=1.0).contains(&similarity) {
-            return Err(PyValueError::new_err("`similarity` is from 0 to 1"));
+            return Err(PyValueError::new_err("`similarity` must be between 0 and 1"));
         }
         if time_to_live.is_some_and(|seconds| seconds.is_nan() || seconds <= 0.0) {
-            return Err(PyValueError::new_err("`time_to_live` is in seconds, and above 0"));
+            return Err(PyValueError::new_err("`time_to_live` must be a positive number of seconds"));
         }
         if capacity == 0 {
-            return Err(PyValueError::new_err("`capacity` is 1 or more"));
+            return Err(PyValueError::new_err("`capacity` must be 1 or more"));
         }
         let time_to_live_ns = time_to_live.map(|seconds| (seconds * 1e9) as u64);
         let policy = Policy { capacity, similarity_min: similarity, time_to_live_ns, ..Policy::default() };
         Ok(OutcomeRouter { policy, embed, index: RwLock::default() })
     }
 
-    /// After a decision: keeps its outcome, and returns it to be sent on.
+    /// Stores the outcome of a decision, and returns its packet, which can be sent to other processes.
     #[pyo3(signature = (agent_id, context, summary, confidence, adjustments=None))]
     fn emit(
         &self,
@@ -283,7 +288,7 @@ impl OutcomeRouter {
         let packet = packet(&parts, &learned)?;
         let number = match &packet {
             Ok(packet) => packet.number(),
-            // Without an encoding to hash, its place in memory and the time name it.
+            // There is no encoding to hash, so derive the ID from the dictionary's address and the time.
             Err(_) => mixed(learned.as_ptr() as u64, parts.emitted_at_ns),
         };
         let content = Content {
@@ -296,51 +301,52 @@ impl OutcomeRouter {
             adjustments: learned.unbind(),
             packet,
         };
-        let kept = Kept { content: Arc::new(content), record: Record::default() };
-        self.absorb(kept.clone());
-        Ok(OutcomePacket(kept))
+        let stored = StoredOutcome { content: Arc::new(content), record: Record::default() };
+        self.absorb(stored.clone());
+        Ok(OutcomePacket(stored))
     }
 
-    /// Before a decision: what the best outcomes for problems like this say together, as `peer_confidence` and
-    /// `synthesis`; nothing if there is none. Of those who contradict each other, the best decides.
+    /// Merges the `top_k` best outcomes of similar problems. Returns a dictionary with `peer_confidence` (their mean
+    /// confidence) and `synthesis` (their adjustments), or an empty one if nothing matches. If adjustments conflict,
+    /// the best-ranked outcome wins.
     #[pyo3(signature = (context, top_k=5))]
     fn synthesize<'py>(&self, py: Python<'py>, context: &str, top_k: i64) -> PyResult<Bound<'py, PyDict>> {
         let ranking = self.ranked(py, context, top_k)?;
-        let told = PyDict::new(py);
-        let Some(confidence) = ranking.confidence_mean() else { return Ok(told) };
+        let result = PyDict::new(py);
+        let Some(confidence) = ranking.confidence_mean() else { return Ok(result) };
         let merged = PyDict::new(py);
-        for (_, kept) in ranking.iter() {
-            for (name, value) in kept.content.adjustments.bind(py).iter() {
-                // Of those who name the same thing, the best decides.
+        for (_, stored) in ranking.iter() {
+            for (name, value) in stored.content.adjustments.bind(py).iter() {
+                // Outcomes are ranked best first, so the first value for a name wins.
                 if !merged.contains(&name)? {
                     merged.set_item(name, value)?;
                 }
             }
         }
-        told.set_item("peer_confidence", confidence)?;
-        told.set_item("synthesis", merged)?;
-        Ok(told)
+        result.set_item("peer_confidence", confidence)?;
+        result.set_item("synthesis", merged)?;
+        Ok(result)
     }
 
-    /// The outcomes that `synthesize` puts together, from the best.
+    /// Returns the outcomes that `synthesize` would merge, best first.
     #[pyo3(signature = (context, top_k=5))]
     fn peers(&self, py: Python<'_>, context: &str, top_k: i64) -> PyResult<Vec<OutcomePacket>> {
         let ranking = self.ranked(py, context, top_k)?;
-        Ok(ranking.iter().map(|(_, kept)| OutcomePacket(kept.clone())).collect())
+        Ok(ranking.iter().map(|(_, stored)| OutcomePacket(stored.clone())).collect())
     }
 
-    /// After an outcome was reused: has it worked? It is worth the more, or the less, from now on. Returns it with what is
-    /// known of its reuses, to be sent on.
+    /// Records whether reusing an outcome worked, which raises or lowers its rank. Returns the packet with its updated
+    /// track record, which can be sent to other processes.
     fn feedback(&self, packet: &OutcomePacket, has_worked: bool) -> OutcomePacket {
         let number = packet.0.number();
         let mut index = self.index.write().unwrap_or_else(PoisonError::into_inner);
         let mut record = index.get(number).unwrap_or(&packet.0).record;
         record.note(has_worked);
         index.update(number, record);
-        OutcomePacket(Kept { record, ..packet.0.clone() })
+        OutcomePacket(StoredOutcome { record, ..packet.0.clone() })
     }
 
-    /// Keeps a packet of another process; false if it was here before.
+    /// Stores an encoded packet from another process. Returns `False` if the router already has it.
     fn receive(&self, py: Python<'_>, packet: Vec<u8>) -> PyResult<bool> {
         let packet = outcome::OutcomePacket::decode(&packet);
         let packet = packet.map_err(|error| PyValueError::new_err(error.to_string()))?;
@@ -351,13 +357,13 @@ impl OutcomeRouter {
             summary: packet.summary().to_owned(),
             confidence: packet.confidence(),
             emitted_at_ns: packet.emitted_at_ns(),
-            adjustments: received(py, &packet)?.unbind(),
+            adjustments: adjustments_dict(py, &packet)?.unbind(),
             packet: Ok(packet.with_record(Record::default())),
         };
-        Ok(self.absorb(Kept { content: Arc::new(content), record: packet.record() }))
+        Ok(self.absorb(StoredOutcome { content: Arc::new(content), record: packet.record() }))
     }
 
-    /// An empty router is one, too.
+    /// Always true, so that an empty router is not mistaken for `None`.
     fn __bool__(&self) -> bool {
         true
     }

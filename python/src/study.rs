@@ -1,4 +1,4 @@
-//! Study: a scenario from its text to results.
+//! Loads a scenario, and runs, searches or explains it.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -17,48 +17,48 @@ use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueEr
 use pyo3::prelude::*;
 
 use crate::ScenarioError;
-use crate::attended::{Unseen, Watch, attended};
+use crate::background::{CancelOnly, Watch, run_in_background};
 use crate::cache::{Cache, Record, records};
 use crate::results::{Found, Results};
 
-/// A portion of a plan as Python sees it: the cell, the first of its replicates, the one behind the last, and the cost.
+/// A portion of a plan, for Python: cell index, first replicate, end replicate (exclusive) and cost.
 type PortionParts = (usize, u32, u32, u64);
 
 /// A scenario, ready to be run.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Study(Arc<session::Study>);
 
-/// Why there are no results. It is made where Python is not at hand.
+/// An error that can be created without the GIL, and converted to a Python exception later.
 #[derive(Debug)]
-enum Refusal {
-    /// The caller has asked for something that does not exist.
+enum CallError {
+    /// The caller named something that does not exist.
     Usage(String),
-    /// A run has failed.
+    /// A run failed.
     Run(String),
 }
 
-impl From<Refusal> for PyErr {
-    fn from(refusal: Refusal) -> PyErr {
-        match refusal {
-            Refusal::Usage(message) => PyValueError::new_err(message),
-            Refusal::Run(message) => PyRuntimeError::new_err(message),
+impl From<CallError> for PyErr {
+    fn from(error: CallError) -> PyErr {
+        match error {
+            CallError::Usage(message) => PyValueError::new_err(message),
+            CallError::Run(message) => PyRuntimeError::new_err(message),
         }
     }
 }
 
-impl From<PlanError> for Refusal {
-    fn from(error: PlanError) -> Refusal {
+impl From<PlanError> for CallError {
+    fn from(error: PlanError) -> CallError {
         let PlanError::UnknownTopology { name, known } = &error;
         let known: Vec<&str> = known.iter().map(String::as_str).collect();
-        Refusal::Usage(format!("{error}; {}", did_you_mean(name, &known)))
+        CallError::Usage(format!("{error}; {}", did_you_mean(name, &known)))
     }
 }
 
-fn failed(error: impl std::fmt::Display) -> Refusal {
-    Refusal::Run(error.to_string())
+fn failed(error: impl std::fmt::Display) -> CallError {
+    CallError::Run(error.to_string())
 }
 
-fn opened(error: StudyError) -> PyErr {
+fn load_error(error: StudyError) -> PyErr {
     match error {
         StudyError::Mistakes(mistakes) => ScenarioError::new_err(mistakes.to_string()),
         StudyError::Trace { .. } => PyOSError::new_err(error.to_string()),
@@ -66,22 +66,22 @@ fn opened(error: StudyError) -> PyErr {
     }
 }
 
-/// A scenario file that cannot be opened, in the words of the command.
-fn refused(error: &std::io::Error, message: String) -> PyErr {
+/// The Python exception for a scenario file that cannot be opened.
+fn open_error(error: &std::io::Error, message: String) -> PyErr {
     match error.kind() {
         std::io::ErrorKind::NotFound => PyFileNotFoundError::new_err(message),
         _ => PyOSError::new_err(message),
     }
 }
 
-/// On all cores, or on `jobs` threads.
-fn attended_execution(watch: &Watch, jobs: Option<usize>) -> Execution<'_> {
-    let usual = execution();
+/// Execution on `jobs` threads, or on all cores by default.
+fn watched_execution(watch: &Watch, jobs: Option<usize>) -> Execution<'_> {
+    let default = execution();
     Execution {
-        job_count: jobs.map_or(usual.job_count, |jobs| jobs.max(1)),
+        job_count: jobs.map_or(default.job_count, |jobs| jobs.max(1)),
         clock: wall_ns,
         observer: watch,
-        ..usual
+        ..default
     }
 }
 
@@ -97,7 +97,7 @@ impl Study {
             Some(text) => Sources::from_text(name, text),
             None => Sources::read(&path).map_err(|mistakes| match std::fs::File::open(&path) {
                 Ok(_) => ScenarioError::new_err(mistakes.to_string()),
-                Err(error) => refused(&error, mistakes.to_string()),
+                Err(error) => open_error(&error, mistakes.to_string()),
             })?,
         };
         let sources = changes.iter().fold(sources, |sources, (flag, change)| sources.with_flag(flag, change));
@@ -106,21 +106,21 @@ impl Study {
             Some(root) => files.with_root(root),
             None => files,
         };
-        let study = session::Study::with_files(sources, &path, files).map_err(opened)?;
+        let study = session::Study::with_files(sources, &path, files).map_err(load_error)?;
         Ok(Study(Arc::new(study)))
     }
 
-    /// The same study, opened once more for Python.
-    pub(crate) fn again(study: &session::Study) -> PyResult<Study> {
-        let again = study.with_sources(study.sources().clone()).map_err(opened)?;
-        Ok(Study(Arc::new(again)))
+    /// Reloads `study` as a Python object.
+    pub(crate) fn reopen(study: &session::Study) -> PyResult<Study> {
+        let reloaded = study.with_sources(study.sources().clone()).map_err(load_error)?;
+        Ok(Study(Arc::new(reloaded)))
     }
 }
 
 #[pymethods]
 impl Study {
-    /// The scenario at `path`, or `text` as if it were there, with changes on top of it, each after its flag. Copies of
-    /// files that are named from the root of the file system are below `root`.
+    /// Loads the scenario at `path`, or `text` as if it were at `path`. `changes` are overrides, as pairs of a flag and
+    /// an assignment. With `root`, absolute file paths are resolved under that directory.
     #[new]
     #[pyo3(signature = (path, text=None, changes=Vec::new(), root=None))]
     fn new(
@@ -133,55 +133,55 @@ impl Study {
         py.detach(|| Study::read(path, text, &changes, root))
     }
 
-    /// The same scenario with more changes.
+    /// Returns a copy of the scenario with additional overrides.
     fn changed(&self, py: Python<'_>, changes: Vec<(String, String)>) -> PyResult<Study> {
         let with_change =
             |sources: Sources, (flag, change): &(String, String)| sources.with_flag(flag, change);
         let sources = changes.iter().fold(self.0.sources().clone(), with_change);
-        py.detach(|| self.0.with_sources(sources)).map(|study| Study(Arc::new(study))).map_err(opened)
+        py.detach(|| self.0.with_sources(sources)).map(|study| Study(Arc::new(study))).map_err(load_error)
     }
 
-    /// Its name.
+    /// The scenario's name.
     #[getter]
     fn name(&self) -> &str {
         &self.0.base().scenario.name
     }
 
-    /// The question that it asks; empty if it does not say.
+    /// The scenario's question; empty if it has none.
     #[getter]
     fn question(&self) -> &str {
         &self.0.base().scenario.question
     }
 
-    /// The names of its topologies.
+    /// The topology names.
     #[getter]
     fn topologies(&self) -> Vec<&str> {
         self.0.base().scenario.topologies.iter().map(|topology| topology.name.as_str()).collect()
     }
 
-    /// The sizes of its swarm.
+    /// The agent counts.
     #[getter]
     fn agents(&self) -> Vec<u32> {
         self.0.base().scenario.agent_counts.clone()
     }
 
-    /// The scenario as it is run, with every default.
+    /// The scenario as TOML, with all defaults filled in.
     fn to_toml(&self) -> String {
         self.0.base().as_toml()
     }
 
-    /// The studies of all combinations of what it sweeps, each with its values in words.
+    /// Returns a label and a study for each combination of swept values.
     fn combinations(&self, py: Python<'_>) -> PyResult<Vec<(String, Study)>> {
         let (study, loaded) = (&self.0, self.0.loaded());
-        let of_one = |combination: usize| {
-            let alone = study.at(combination).map_err(opened)?;
-            Ok((loaded.words(combination), Study(Arc::new(alone))))
+        let for_one = |combination: usize| {
+            let single = study.at(combination).map_err(load_error)?;
+            Ok((loaded.words(combination), Study(Arc::new(single))))
         };
-        py.detach(|| (0..loaded.combination_count()).map(of_one).collect())
+        py.detach(|| (0..loaded.combination_count()).map(for_one).collect())
     }
 
-    /// Its text, the changes on top of it, and the names of the files that it reads, each with its place.
-    #[expect(clippy::type_complexity, reason = "a tuple that Python takes apart at once")]
+    /// Returns the scenario's path, text and overrides, and the name and path of each file that it reads.
+    #[expect(clippy::type_complexity, reason = "Python unpacks the tuple immediately")]
     fn parts(&self) -> (&std::path::Path, &str, Vec<(&str, &str)>, Vec<(&str, PathBuf)>) {
         let files = self.0.files().iter();
         let files = files.map(|file| (file.name.as_str(), self.0.place(&file.name)));
@@ -189,7 +189,7 @@ impl Study {
         (self.0.path(), sources.text(), sources.changes().collect(), files.collect())
     }
 
-    /// Runs every topology and size.
+    /// Runs every topology at every agent count.
     #[pyo3(signature = (topologies, jobs=None, decisions=false, precision=None, cache=None, progress=None))]
     fn run(
         &self,
@@ -206,22 +206,22 @@ impl Study {
             half_width_ratio_max,
             replicate_count_max,
         });
-        let found = attended(py, progress.as_ref(), move |watch| -> Result<Found, Refusal> {
+        let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let keeping =
                 cache.as_ref().map(|cache| Keeping { keeper: &cache.get().0, files: study.files() });
             let execution =
-                Execution { logs_decisions: decisions, keeping, ..attended_execution(watch, jobs) };
+                Execution { logs_decisions: decisions, keeping, ..watched_execution(watch, jobs) };
             let loaded = study.loaded();
             let plan = SweepPlan::new(loaded, &topologies)?;
             let cells = execute_sweep(loaded, &plan, &execution, precision.as_ref()).map_err(failed)?;
-            let unseen = Execution { observer: &Unseen(watch), keeping: None, ..execution };
-            let searched = Searched::for_statements(loaded, &plan, &unseen).map_err(failed)?;
+            let uncounted = Execution { observer: &CancelOnly(watch), keeping: None, ..execution };
+            let searched = Searched::for_statements(loaded, &plan, &uncounted).map_err(failed)?;
             Ok(Found::Runs { cells, searched, precision })
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }
 
-    /// Searches how many agents each topology carries.
+    /// Finds how many agents each topology supports.
     #[pyo3(signature = (topologies, jobs=None, progress=None))]
     fn find(
         &self,
@@ -231,17 +231,18 @@ impl Study {
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
-        let found = attended(py, progress.as_ref(), move |watch| -> Result<Found, Refusal> {
+        let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let plan = Plan::new(&study.base().scenario, &topologies)?;
             let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
             indices.dedup();
-            let found = study.search_topologies(indices, &attended_execution(watch, jobs)).map_err(failed)?;
+            let found = study.search_topologies(indices, &watched_execution(watch, jobs)).map_err(failed)?;
             Ok(Found::Ceilings(found.ceilings))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }
 
-    /// Says where a task's time goes at the scenario's first size, and what would move the ceilings if asked to.
+    /// Breaks down task latency at the scenario's first agent count. With `sensitivities`, also measures how each
+    /// parameter moves the ceilings.
     #[pyo3(signature = (topologies, sensitivities, jobs=None, progress=None))]
     fn explain(
         &self,
@@ -252,27 +253,27 @@ impl Study {
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
-        let found = attended(py, progress.as_ref(), move |watch| -> Result<Found, Refusal> {
+        let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let base = study.base();
             let plan = Plan::new(&base.scenario, &topologies)?;
-            let execution = attended_execution(watch, jobs);
+            let execution = watched_execution(watch, jobs);
             let cells = execute(&plan, &execution).map_err(failed)?;
             let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
             indices.dedup();
-            let of_topology = |topology: usize| {
+            let for_topology = |topology: usize| {
                 let parameters = base.file.parameters(topology);
                 let read = |variation: &ceiling_scenario::Variation| {
                     study.with_assignment(base, &variation.assignment)
                 };
                 sensitivity(&base.scenario, topology, parameters, read, &execution).map_err(failed)
             };
-            let sensitivities = sensitivities.then(|| indices.into_iter().map(of_topology).collect());
+            let sensitivities = sensitivities.then(|| indices.into_iter().map(for_topology).collect());
             Ok(Found::Explanation { cells, sensitivities: sensitivities.transpose()? })
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }
 
-    /// What a cache lacks of the plan.
+    /// Returns the portions of the plan that are not in `cache`.
     fn missing(
         &self,
         py: Python<'_>,
@@ -281,7 +282,7 @@ impl Study {
         cache: Py<Cache>,
     ) -> PyResult<Vec<PortionParts>> {
         let study = &self.0;
-        let missing = py.detach(|| -> Result<Vec<PortionParts>, Refusal> {
+        let missing = py.detach(|| -> Result<Vec<PortionParts>, CallError> {
             let plan = SweepPlan::new(study.loaded(), &topologies)?;
             let keeping = Keeping { keeper: &cache.get().0, files: study.files() };
             let execution = Execution { logs_decisions: decisions, keeping: Some(keeping), ..execution() };
@@ -294,7 +295,7 @@ impl Study {
         Ok(missing)
     }
 
-    /// Does portions of the plan on one thread, and returns what each of them leaves in a cache.
+    /// Runs portions of the plan on one thread, and returns the cache entries of each.
     fn compute<'py>(
         &self,
         py: Python<'py>,
@@ -303,9 +304,9 @@ impl Study {
         portions: Vec<(usize, u32, u32)>,
     ) -> PyResult<Vec<Vec<Record<'py>>>> {
         let study = &self.0;
-        let kept = py.detach(|| -> Result<_, Refusal> {
+        let entries = py.detach(|| -> Result<_, CallError> {
             let plan = SweepPlan::new(study.loaded(), &topologies)?;
-            let of_one = |(cell, first, end): (usize, u32, u32)| {
+            let for_one = |(cell, first, end): (usize, u32, u32)| {
                 let cache = Cache::default();
                 let keeping = Keeping { keeper: &cache.0, files: study.files() };
                 let execution = Execution {
@@ -319,16 +320,17 @@ impl Study {
                 execute_portion(study.loaded(), &plan, &portion, &execution).map_err(failed)?;
                 Ok(cache.0.take())
             };
-            portions.into_iter().map(of_one).collect::<Result<Vec<_>, Refusal>>()
+            portions.into_iter().map(for_one).collect::<Result<Vec<_>, CallError>>()
         })?;
-        Ok(kept.into_iter().map(|kept| records(py, kept)).collect())
+        Ok(entries.into_iter().map(|entries| records(py, entries)).collect())
     }
 }
 
-/// A scenario that was given as JSON, in the form of a scenario file.
+/// Converts a scenario from JSON to TOML.
 #[pyfunction]
 pub(crate) fn toml_text(json: &str) -> PyResult<String> {
-    let refused = |error: String| PyValueError::new_err(format!("this is no scenario: {error}"));
-    let value: serde_json::Value = serde_json::from_str(json).map_err(|error| refused(error.to_string()))?;
-    toml::to_string(&value).map_err(|error| refused(error.to_string()))
+    let invalid =
+        |error: String| PyValueError::new_err(format!("cannot convert the scenario to TOML: {error}"));
+    let value: serde_json::Value = serde_json::from_str(json).map_err(|error| invalid(error.to_string()))?;
+    toml::to_string(&value).map_err(|error| invalid(error.to_string()))
 }

@@ -1,4 +1,4 @@
-//! Table: a table of results, column by column.
+//! Exposes a result table to Python, column by column.
 
 use ceiling_report::report::{Column, Dataset, Sort, Values};
 use pyo3::prelude::*;
@@ -14,14 +14,14 @@ impl From<Dataset> for Table {
     }
 }
 
-/// The values of an axis, if all are plain numbers.
+/// The values of a swept column, if all are plain numbers.
 fn swept_numbers(column: &Column) -> Option<Vec<f64>> {
     let Values::Texts(all) = column.values() else { return None };
     let number = |text: &std::sync::Arc<str>| text.parse::<f64>().ok().filter(|number| number.is_finite());
     all.iter().map(number).collect::<Option<Vec<f64>>>().filter(|_| column.sort() == Sort::Swept)
 }
 
-/// What a column holds, and its values; what has no value is `None`.
+/// Returns a column's type name and its values. Missing values are `None`.
 fn typed<'py>(py: Python<'py>, column: &Column) -> PyResult<(&'static str, Bound<'py, PyList>)> {
     if let Some(numbers) = swept_numbers(column) {
         let are_whole = numbers.iter().all(|number| number.fract() == 0.0);
@@ -49,7 +49,7 @@ fn typed<'py>(py: Python<'py>, column: &Column) -> PyResult<(&'static str, Bound
 
 #[pymethods]
 impl Table {
-    /// Its columns by name, each a list; what has no value is `None`.
+    /// The columns as lists, by name. Missing values are `None`.
     fn columns<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let columns = PyDict::new(py);
         for column in self.0.columns() {
@@ -58,15 +58,15 @@ impl Table {
         Ok(columns)
     }
 
-    /// Of each column its name, what it holds (`text`, `number`, `count` or `truth`), its unit, and its meaning.
+    /// The name, type (`text`, `number`, `count` or `truth`), unit and description of each column.
     fn legend(&self, py: Python<'_>) -> PyResult<Vec<(String, &'static str, &'static str, &'static str)>> {
-        let told = |column: &Column| {
+        let describe = |column: &Column| {
             Ok((column.name().to_owned(), typed(py, column)?.0, column.unit(), column.meaning()))
         };
-        self.0.columns().map(told).collect()
+        self.0.columns().map(describe).collect()
     }
 
-    /// The file that the command writes of it.
+    /// The table as CSV, exactly as the command writes it.
     fn to_csv<'py>(&self, py: Python<'py>) -> Bound<'py, PyBytes> {
         PyBytes::new(py, &py.detach(|| self.0.to_csv()))
     }

@@ -1,4 +1,4 @@
-"""What several tests share."""
+"""Shared fixtures."""
 
 from pathlib import Path
 
@@ -9,5 +9,5 @@ ROOT = Path(__file__).parents[2]
 
 @pytest.fixture
 def starter() -> Path:
-    """Name the scenario that `ceiling init` writes."""
+    """Return the path of the scenario that `ceiling init` writes."""
     return ROOT / "crates/report/src/session/starter.toml"

@@ -1,4 +1,4 @@
-"""Runs that are spread over a cluster give the same bytes, whatever becomes of its workers."""
+"""Runs on a Dask cluster give the same bytes as local runs, even if a worker dies."""
 
 import asyncio
 import os
@@ -29,24 +29,24 @@ def without_timing(files: dict[str, bytes]) -> dict[str, bytes]:
 
 
 @pytest.mark.filterwarnings("ignore")
-def test_a_worker_that_is_killed_changes_nothing(client: Client, starter: Path) -> None:
+def test_killing_a_worker_does_not_change_the_results(client: Client, starter: Path) -> None:
     sweep = {"axis": [{"key": "topology.coordination.hub.cores", "values": [1, 2, 4]}]}
     study = ceiling.Study(starter, sweep=sweep, duration="200 s", warm_up="50 s")
     process = next(iter(client.run(os.getpid).values()))
-    told: list[tuple[int, int]] = []
+    reported: list[tuple[int, int]] = []
 
     def kill_one(done: int, total: int) -> None:
-        if not told:
+        if not reported:
             os.kill(process, signal.SIGKILL)
-        told.append((done, total))
+        reported.append((done, total))
 
     spread = study.run(client=client, progress=kill_one)
-    assert told[-1] == (72, 72)
+    assert reported[-1] == (72, 72)
     assert without_timing(spread.files) == without_timing(study.run().files)
 
 
 @pytest.mark.filterwarnings("ignore")
-def test_files_travel_with_the_scenario_and_warm_ups_are_found_there(client: Client, tmp_path: Path) -> None:
+def test_workers_get_the_input_files_and_detect_the_warm_up(client: Client, tmp_path: Path) -> None:
     (tmp_path / "tables").mkdir()
     (tmp_path / "scenarios").mkdir()
     (tmp_path / "tables/times.csv").write_text("seconds\n1\n2\n3\n9\n")
@@ -58,17 +58,17 @@ def test_files_travel_with_the_scenario_and_warm_ups_are_found_there(client: Cli
     )
     study = ceiling.Study(scenario)
     assert without_timing(study.run(client=client).files) == without_timing(study.run().files)
-    # Named from the root, and back up again.
+    # An absolute path that contains `..`.
     absolute = f"{tmp_path}/scenarios/../tables/times.csv"
     study = study.changed({"workload.task.solve.empirical.file": absolute})
     assert without_timing(study.run(client=client).files) == without_timing(study.run().files)
 
 
 @pytest.mark.filterwarnings("ignore")
-def test_the_command_reaches_a_cluster(client: Client, starter: Path, tmp_path: Path) -> None:
-    words = [sys.executable, "-m", "ceiling", "run", str(starter), "--agents", "10,20", "--quiet", "--out"]
+def test_the_command_runs_on_a_cluster(client: Client, starter: Path, tmp_path: Path) -> None:
+    args = [sys.executable, "-m", "ceiling", "run", str(starter), "--agents", "10,20", "--quiet", "--out"]
     for name, more in (("alone", []), ("spread", ["--dask", str(client.scheduler_info()["address"])])):
-        subprocess.run([*words, str(tmp_path / name), *more], check=True, capture_output=True)
+        subprocess.run([*args, str(tmp_path / name), *more], check=True, capture_output=True)
     files = {name: list((tmp_path / name).iterdir()) for name in ("alone", "spread")}
     contents = {name: {file.name: file.read_bytes() for file in all_of} for name, all_of in files.items()}
     assert without_timing(contents["alone"]) == without_timing(contents["spread"])
@@ -91,13 +91,13 @@ def test_a_cluster_without_workers_is_not_an_error(client: Client, monkeypatch: 
 def test_blocks_cost_about_the_same() -> None:
     portions = [(cell, 0, 1, cost) for cell, cost in enumerate([1000, 10, 10, 10, 500, 1, 1, 1] * 50)]
     divided = blocks(portions, thread_count=4)
-    assert sorted(place for block in divided for place, _ in block) == list(range(400))
+    assert sorted(index for block in divided for index, _ in block) == list(range(400))
     costs = [sum(cost for _, (*_, cost) in block) for block in divided]
     assert max(costs) <= 2 * sum(costs) / 64
     assert 50 <= len(divided) <= 128
 
 
-def test_runs_that_follow_each_other_are_joined() -> None:
+def test_consecutive_replicates_are_joined() -> None:
     runs = [(cell, run, run + 1, 5) for cell in (0, 1) for run in (0, 1, 2, 5)]
     parts = joined(list(enumerate(runs)))
     assert parts == [(0, (0, 0, 3, 15)), (3, (0, 5, 6, 5)), (4, (1, 0, 3, 15)), (7, (1, 5, 6, 5))]

@@ -1,4 +1,4 @@
-"""What docs/how-to/use-python.md shows works as it stands there, from its first block to its last."""
+"""The code blocks of docs/how-to/use-python.md run unchanged, in order."""
 
 import re
 import subprocess
@@ -15,7 +15,7 @@ def test_every_block_runs(starter: Path, tmp_path: Path) -> None:
     lines = "".join(blocks).splitlines(keepends=True)
     body = "".join(f"    {line}" for line in lines)
     script = tmp_path / "page.py"
-    # Workers of Dask start by importing the script.
+    # Dask workers import the script when they start.
     script.write_text(f'if __name__ == "__main__":\n{body}')
     (tmp_path / "scenario.toml").write_text(starter.read_text())
     run = subprocess.run(

@@ -1,4 +1,4 @@
-"""Records become studies, whether they are files or data frames."""
+"""Recordings can be imported from files and from data frames."""
 
 from pathlib import Path
 
@@ -41,11 +41,11 @@ def test_durations_are_read_in_any_kind_of_frame() -> None:
         assert solve["mean"] == pytest.approx(7)
 
 
-def test_a_study_keeps_the_files_that_it_reads() -> None:
+def test_a_study_keeps_its_temporary_files_alive() -> None:
     assert ceiling.import_traces(jobs()).study.run([1, 2], replicates=2).answer
 
 
-def test_columns_are_found_by_the_names_that_are_given() -> None:
+def test_columns_can_be_mapped_to_custom_names() -> None:
     frame = jobs().rename(columns={"started": "went off"})
     assert ceiling.import_traces(frame, columns={"started": "went off"}).report
     with pytest.raises(ValueError, match="no column `begun`"):

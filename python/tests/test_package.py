@@ -1,4 +1,4 @@
-"""The package installs what it promises."""
+"""The package's entry point and exports."""
 
 from importlib import import_module
 from pathlib import Path
@@ -8,7 +8,7 @@ import ceiling
 PROJECT = (Path(__file__).parents[2] / "pyproject.toml").read_text()
 
 
-def test_the_command_is_where_the_project_says() -> None:
+def test_the_entry_point_in_pyproject_exists() -> None:
     script = next(line for line in PROJECT.splitlines() if line.startswith("ceiling = "))
     module, function = script.split('"')[1].split(":")
     assert callable(getattr(import_module(module), function))

@@ -1,4 +1,4 @@
-"""The router does what the class does that it replaces, and what that cannot."""
+"""`OutcomeRouter`: emitting, ranking, encoding and concurrent use."""
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
@@ -10,7 +10,7 @@ import ceiling
 INVOICES = "find every invoice of the last quarter that was paid twice and say which customer to repay"
 
 
-def test_it_has_the_calls_and_keys_of_the_class_that_it_replaces() -> None:
+def test_emit_and_synthesize_have_the_documented_fields() -> None:
     router = ceiling.OutcomeRouter()
     assert router.synthesize(INVOICES) == {}
     packet = router.emit("agent_47", INVOICES, "joined on amount", 0.9, {"depth": 3, "tools": ["ledger"]})
@@ -27,14 +27,14 @@ def test_it_has_the_calls_and_keys_of_the_class_that_it_replaces() -> None:
     assert router.synthesize(INVOICES, top_k=1)["peer_confidence"] == 0.9
 
 
-def test_problems_alike_are_found_and_others_are_not() -> None:
+def test_only_similar_problems_match() -> None:
     router = ceiling.OutcomeRouter()
     router.emit("agent", INVOICES, "", 0.9, {"depth": 3})
     assert router.synthesize(INVOICES.upper() + "!")["synthesis"] == {"depth": 3}
     assert router.synthesize("translate the manual of the pump into Finnish") == {}
 
 
-def test_of_those_who_contradict_each_other_the_surest_is_believed_until_it_fails() -> None:
+def test_the_most_confident_outcome_wins_a_conflict_until_it_fails() -> None:
     router = ceiling.OutcomeRouter()
     sure = router.emit("one", INVOICES, "", 0.9, {"table": "orders"})
     router.emit("other", INVOICES, "", 0.7, {"table": "payments"})
@@ -49,7 +49,7 @@ def test_of_those_who_contradict_each_other_the_surest_is_believed_until_it_fail
         assert one.synthesize(INVOICES)["synthesis"] == {"table": "payments"}
 
 
-def test_a_packet_travels_and_arrives_once() -> None:
+def test_packets_round_trip_and_duplicates_are_ignored() -> None:
     here, there = ceiling.OutcomeRouter(), ceiling.OutcomeRouter()
     packet = bytes(
         here.emit("agent", INVOICES, "done", 0.9, {"depth": 3, "ratio": 0.5, "on": True, "by": "x"})
@@ -58,56 +58,56 @@ def test_a_packet_travels_and_arrives_once() -> None:
     assert there.receive(packet)
     assert not there.receive(packet)
     assert there.synthesize(INVOICES) == here.synthesize(INVOICES)
-    with pytest.raises(ValueError, match="cannot travel"):
+    with pytest.raises(ValueError, match="cannot encode"):
         bytes(here.emit("agent", INVOICES, "done", 0.9, {"tools": ["ledger"]}))
-    with pytest.raises(ValueError, match="cannot travel"):
+    with pytest.raises(ValueError, match="cannot encode"):
         bytes(here.emit("agent", INVOICES, "done", 0.9, {"order": 2**60 + 1}))
     with pytest.raises(ValueError, match="512"):
         bytes(here.emit("agent", INVOICES, "x" * 600, 0.9))
 
 
-def test_it_keeps_no_more_than_its_capacity_whatever_threads_emit() -> None:
+def test_capacity_is_respected_with_concurrent_emits() -> None:
     router = ceiling.OutcomeRouter(capacity=50)
 
-    def live(agent: int) -> None:
+    def run_agent(agent: int) -> None:
         for step in range(200):
             router.emit(f"agent {agent}", INVOICES, str(step), 0.5, {"step": step})
             assert router.synthesize(INVOICES)
 
     with ThreadPoolExecutor(8) as threads:
-        list(threads.map(live, range(8)))
+        list(threads.map(run_agent, range(8)))
     assert len(router) == 50
 
 
-def test_coroutines_may_call_it() -> None:
+def test_the_router_works_in_coroutines() -> None:
     router = ceiling.OutcomeRouter()
 
-    async def live(agent: int) -> None:
+    async def run_agent(agent: int) -> None:
         router.emit(f"agent {agent}", INVOICES, "", 0.5, {"agent": agent})
         await asyncio.sleep(0)
         assert router.synthesize(INVOICES)["peer_confidence"] == 0.5
 
-    async def all_of_them() -> None:
-        await asyncio.gather(*map(live, range(20)))
+    async def run_all() -> None:
+        await asyncio.gather(*map(run_agent, range(20)))
 
-    asyncio.run(all_of_them())
+    asyncio.run(run_all())
     assert len(router) == 20
 
 
-def test_what_is_no_outcome_is_refused() -> None:
+def test_invalid_outcomes_are_rejected() -> None:
     router = ceiling.OutcomeRouter()
-    assert router, "an empty one is one, too"
+    assert router, "an empty router is truthy"
     for agent, confidence in (("agent", 1.7), ("agent", float("nan")), ("", 0.5)):
         with pytest.raises(ValueError, match=r"confidence|agent"):
             router.emit(agent, INVOICES, "", confidence)
     assert len(router) == 0
 
 
-def test_problems_are_alike_by_what_an_embedding_says() -> None:
+def test_embeddings_determine_similarity() -> None:
     meanings = {"pay": 0, "settle": 0, "bill": 1, "invoice": 1, "write": 2, "test": 3}
 
     def embed(text: str) -> list[float]:
-        return [float(sum(meanings[word] == place for word in text.split())) for place in range(4)]
+        return [float(sum(meanings[word] == index for word in text.split())) for index in range(4)]
 
     router = ceiling.OutcomeRouter(embed=embed)
     router.emit("a", "pay bill", "done", 0.9, {"by": "card"})

@@ -1,4 +1,4 @@
-"""A study answers as the command does, with the same bytes and the same words."""
+"""`Study` gives the same files and messages as the command."""
 
 import os
 import pickle
@@ -39,16 +39,16 @@ def without_timing(files: dict[str, bytes]) -> dict[str, bytes]:
         ("explain --agents 30 --no-sensitivity", lambda study: study.explain(30, sensitivity=False)),
     ],
 )
-def test_the_files_are_those_of_the_command(
+def test_files_and_text_match_the_command(
     verb: str, results: Callable[[ceiling.Study], ceiling.Results], starter: Path, tmp_path: Path
 ) -> None:
     out = tmp_path / "out"
-    words = [*COMMAND, *verb.split(), str(starter), "--out", str(out), "--quiet"]
-    told = subprocess.run(words, check=True, capture_output=True, text=True)
+    args = [*COMMAND, *verb.split(), str(starter), "--out", str(out), "--quiet"]
+    process = subprocess.run(args, check=True, capture_output=True, text=True)
     found = results(ceiling.Study(starter))
     written = {file.name: file.read_bytes() for file in out.iterdir()}
     assert without_timing(found.files) == without_timing(written)
-    assert str(found) == told.stdout
+    assert str(found) == process.stdout
     found.save(tmp_path / "saved")
     saved = {file.name: file.read_bytes() for file in (tmp_path / "saved").iterdir()}
     assert without_timing(saved) == without_timing(written)
@@ -64,38 +64,38 @@ def test_a_scenario_comes_from_a_file_a_dictionary_or_keywords(starter: Path) ->
     assert ceiling.Study(HUB, agents=np.arange(1, 4)).agents == [1, 2, 3]
 
 
-def test_values_come_as_a_program_has_them() -> None:
+def test_python_values_are_converted_and_validated() -> None:
     study = ceiling.Study(
         {**HUB, "agents": range(10, 30, 10)}, duration=timedelta(minutes=2), replicates=np.int64(3)
     )
     assert study.agents == [10, 20]
     assert ceiling.Study(study, seed=9).to_toml() == study.changed({"seed": 9}).to_toml()
-    for value, mistake in ((None, "is None"), (float("nan"), "is nan"), (object(), "cannot be")):
-        with pytest.raises((TypeError, ValueError), match=f"`topology\\[0\\].cores` {mistake}"):
+    for value, message in ((None, "is None"), (float("nan"), "is nan"), (object(), "cannot be")):
+        with pytest.raises((TypeError, ValueError), match=f"`topology\\[0\\].cores` {message}"):
             ceiling.Study(HUB, topology=[{"cores": value}])
     for agents in ("12", 10.9):
         with pytest.raises(ceiling.ScenarioError, match="agents"):
             study.run(agents)  # type: ignore[arg-type]
-    with pytest.raises(ValueError, match="`jobs` is a number of threads"):
+    with pytest.raises(ValueError, match="`jobs` must be 1 or more"):
         study.run(jobs=-1)
-    with pytest.raises(ValueError, match="`precision` is a share"):
+    with pytest.raises(ValueError, match="`precision` must be a fraction"):
         study.run(precision=2)
 
 
-def test_a_study_and_its_tables_travel(starter: Path) -> None:
+def test_studies_and_tables_can_be_pickled(starter: Path) -> None:
     study = ceiling.Study(starter, seed=7)
     assert pickle.loads(pickle.dumps(study)).to_toml() == study.to_toml()
     table = study.run(10, replicates=2).table
     assert pickle.loads(pickle.dumps(table)).to_csv() == table.to_csv()
 
 
-def test_mistakes_are_told_as_in_the_terminal(tmp_path: Path) -> None:
+def test_errors_match_those_of_the_command(tmp_path: Path) -> None:
     file = tmp_path / "broken.toml"
     file.write_text("agents = [10]\nduratoin = '1 s'\n")
     with pytest.raises(ceiling.ScenarioError, match="did you mean `duration`") as caught:
         ceiling.Study(file)
-    told = subprocess.run([*COMMAND, "check", str(file)], capture_output=True, text=True, check=False)
-    assert str(caught.value) == told.stderr.strip()
+    process = subprocess.run([*COMMAND, "check", str(file)], capture_output=True, text=True, check=False)
+    assert str(caught.value) == process.stderr.strip()
     with pytest.raises(FileNotFoundError, match=r"missing\.toml"):
         ceiling.Study(tmp_path / "missing.toml")
     with pytest.raises(ValueError, match="did you mean `hub`"):
@@ -115,7 +115,7 @@ def test_tables_keep_their_types() -> None:
     assert runs.to_csv() == results.files["runs.csv"]
 
 
-def test_results_show_themselves() -> None:
+def test_results_render_as_html() -> None:
     results = ceiling.Study(HUB).run()
     shown = results._repr_html_()
     assert results.answer in shown
@@ -123,7 +123,7 @@ def test_results_show_themselves() -> None:
     assert "<table>" in results.table._repr_html_()
 
 
-def test_a_sweep_is_never_searched_at_its_first_value_alone() -> None:
+def test_find_rejects_a_sweep_but_accepts_each_combination() -> None:
     key = "topology.coordination.hub.result"
     claim = {
         "metric": "throughput_hz",
@@ -139,13 +139,13 @@ def test_a_sweep_is_never_searched_at_its_first_value_alone() -> None:
         study = ceiling.Study(HUB, sweep={"axis": [{"key": key, **axis}]}, expect=[claim])
         with pytest.raises(ValueError, match="sweeps 2 combinations"):
             study.find()
-        found = {words: one.find(agents_max=100) for words, one in study.combinations().items()}
+        found = {label: one.find(agents_max=100) for label, one in study.combinations().items()}
         assert list(found) == [f"{key} = 10 ms", f"{key} = 20 ms"]
     assert len({result.files["ceilings.csv"] for result in found.values()}) == 2
 
 
-def test_progress_is_told_and_other_threads_go_on() -> None:
-    told: list[tuple[int, int]] = []
+def test_progress_is_reported_and_other_threads_keep_running() -> None:
+    reported: list[tuple[int, int]] = []
     ticks = 0
     is_done = threading.Event()
 
@@ -156,16 +156,16 @@ def test_progress_is_told_and_other_threads_go_on() -> None:
 
     thread = threading.Thread(target=tick)
     thread.start()
-    ceiling.Study(HUB).run([100, 200], replicates=10, progress=lambda *counts: told.append(counts))
+    ceiling.Study(HUB).run([100, 200], replicates=10, progress=lambda *counts: reported.append(counts))
     is_done.set()
     thread.join()
-    assert told[-1] == (20, 20)
+    assert reported[-1] == (20, 20)
     assert ticks > 0
 
 
-def test_ctrl_c_ends_the_wait() -> None:
+def test_ctrl_c_interrupts_a_run() -> None:
     study = ceiling.Study(HUB, duration="10 h")
-    # Where tests run in the background, signals from the keyboard are ignored.
+    # A background process ignores SIGINT, so install the default handler.
     before = signal.signal(signal.SIGINT, signal.default_int_handler)
     # Without the interrupt this takes hours.
     threading.Timer(0.5, os.kill, (os.getpid(), signal.SIGINT)).start()
@@ -176,9 +176,9 @@ def test_ctrl_c_ends_the_wait() -> None:
         signal.signal(signal.SIGINT, before)
 
 
-def test_what_the_callback_raises_ends_the_run() -> None:
-    def refuse(_done: int, _total: int) -> None:
+def test_an_exception_in_the_progress_callback_ends_the_run() -> None:
+    def fail(_done: int, _total: int) -> None:
         raise LookupError
 
     with pytest.raises(LookupError):
-        ceiling.Study(HUB).run(replicates=50, progress=refuse)
+        ceiling.Study(HUB).run(replicates=50, progress=fail)

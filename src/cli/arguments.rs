@@ -1,4 +1,4 @@
-//! Arguments: the verbs and options of the command line. The help of each verb has one worked example.
+//! The commands and options of the command line. Doc comments on clap items become `--help`.
 
 use std::num::{IntErrorKind, NonZeroUsize};
 use std::path::PathBuf;
@@ -11,187 +11,213 @@ use clap_complete::Shell;
 use super::cell::CellOptions;
 use super::merge::MergeOptions;
 
-/// How many agents can this architecture carry, and what breaks first?
+/// Find out how many agents an architecture supports, and what breaks first.
 ///
-/// Simulates swarms of agents under several topologies from a scenario file, and leaves latency, hub
-/// CPU, throughput and where the time goes against the number of agents: tables, CSV files, charts.
+/// Simulates a multi-agent system under each topology in a scenario file. Reports latency, throughput
+/// and utilization by number of agents, as tables, CSV files and charts.
 #[derive(Debug, Parser)]
 #[command(
     name = "ceiling",
     version,
-    after_help = "Start here:\n  ceiling init                 writes scenario.toml\n  ceiling run scenario.toml    simulates it, \
-                  results go to results/scenario/\n\nExit codes: ceiling help exit-codes"
+    after_help = "Start here:\n  ceiling init                 write scenario.toml\n  \
+        ceiling run scenario.toml    simulate it, and write results/scenario/\n\n\
+        Run `ceiling help <COMMAND>` for a command's options and an example."
 )]
 pub(super) struct Arguments {
     #[command(subcommand)]
-    pub(super) verb: Verb,
+    pub(super) command: CliCommand,
 }
 
-/// What to do.
+// The first line of each doc comment is the summary in `ceiling --help`. Add new commands to `help::GROUPS`.
 #[derive(Debug, Subcommand)]
-pub(super) enum Verb {
-    /// Simulate scenarios and leave tables, CSV files and charts.
-    #[command(
-        after_help = "Example:\n  ceiling run scenarios/hub_ceiling.toml --agents 10,100,1000 --replicates 3\n\
-                            simulates three sizes, three runs of each, prints a table\nand leaves the files in results/hub_ceiling/.\n\n\
-                      Then:\n  ceiling find scenarios/hub_ceiling.toml\nsearches how many agents each topology carries."
-    )]
-    Run(RunOptions),
-    /// Find how many agents each topology carries, and what breaks first.
-    #[command(
-        after_help = "Example:\n  ceiling find scenarios/hub_ceiling.toml --limit \"hub CPU <= 80 %\" --precision 2%\nsearches the largest swarm of each topology, prints it with its 95 % interval and leaves\nthe files in results/hub_ceiling_ceilings/."
-    )]
-    Find(super::find::FindOptions),
-    /// Find ceilings with many seeds, and tell how often the interval holds what theory says.
-    #[command(
-        after_help = "Example:\n  ceiling coverage scenarios/oracles/ceiling.toml --seeds 200\nprints in how many of 200 searches the 95 % interval holds the exact ceiling, and leaves\na row for each in results/ceiling_coverage/."
-    )]
-    Coverage(super::coverage::CoverageOptions),
-    /// Validate scenarios without running them: every mistake at once, with its line.
-    #[command(
-        after_help = "Example:\n  ceiling check scenarios/*.toml\nprints a line for each, or every mistake with its place and a remedy."
-    )]
-    Check(CheckOptions),
-    /// Say where a task's time goes in a swarm of N agents, and what would move the ceiling.
-    #[command(
-        mut_arg("agents", super::explain::one_size),
-        after_help = "Example:\n  ceiling explain scenarios/hub_ceiling.toml --agents 200\nprints the parts of a task's time for each topology, and what a tenth more or less\nof each parameter does to the number of agents that it carries; both are drawn."
-    )]
-    Explain(super::explain::ExplainOptions),
-    /// Follow one task through a run: who did what when, and what it waited for.
-    #[command(
-        mut_arg("agents", super::trace::one_size),
-        after_help = "Example:\n  ceiling trace scenarios/hub_ceiling.toml --topology hub --agents 250 --perfetto hub.json\nprints what the slowest task spent its time on, and writes what all stations did\nmeanwhile; open that file in ui.perfetto.dev.\n\nThen:\n  ceiling find scenarios/hub_ceiling.toml\nsearches how many agents each topology carries."
-    )]
-    Trace(super::trace::TraceOptions),
-    /// Write results as one page for a browser, with the simulator in it
-    #[command(
-        after_help = "Example:\n  ceiling report results/hub_ceiling --open\nwrites report.html: one file that needs no network. Without a folder simulator.html has the simulator alone.\n\nThen:\n  ceiling report results --site public\nputs all results into a folder for a web server."
-    )]
-    Report(super::report::ReportOptions),
-    /// Make all results of a folder again, or check that they would be the same.
-    #[command(
-        after_help = "Example:\n  ceiling reproduce results --check\nruns a part of what each folder in results/ is from, and fails with exit code 70 if a figure\ndiffers. Without --check everything is run and written, with a list of all claims."
-    )]
-    Reproduce(super::reproduce::ReproduceOptions),
-    /// Show a scenario's results in the browser, and again whenever it is saved
-    #[command(
-        after_help = "Example:\n  ceiling watch scenario.toml --open\nshows the page to this machine alone, until Ctrl-C.\n\nThen:\n  ceiling report results/scenario\nwrites a page that you can send."
-    )]
-    Watch(super::watch::WatchOptions),
-    /// List planes, distributions, formats of traces and metrics, with units and defaults.
-    #[command(
-        after_help = "Example:\n  ceiling list planes\nshows every parameter of every plane with its default."
-    )]
-    List {
-        /// What to list; everything if left out.
-        what: Option<ListTopic>,
-    },
-    /// Print the resolved scenario, every default filled in.
-    #[command(
-        after_help = "Example:\n  ceiling show scenarios/hub_ceiling.toml --set topology.coordination.hub.cores=16\nprints what would be run, as a scenario file."
-    )]
-    Show(ShowOptions),
-    /// Write a commented scenario that runs in two seconds.
-    #[command(
-        after_help = "Example:\n  ceiling init && ceiling run scenario.toml\nwrites scenario.toml and simulates it.\n  \
-                      ceiling init --example\nlists the questions that come with the program."
-    )]
+pub(super) enum CliCommand {
+    /// Write a commented starter scenario, or a bundled example.
+    #[command(after_help = "Example:\n  ceiling init && ceiling run scenario.toml\n\
+            Writes scenario.toml and simulates it, which takes about two seconds.\n\n  ceiling init --example\n\
+            Lists the bundled templates and examples.")]
     Init {
-        /// Where to write it. [default: scenario.toml, or the example's name]
+        /// Scenario file to write. [default: scenario.toml, or NAME.toml with --example]
         file: Option<PathBuf>,
-        /// One of the scenarios that come with the program, in place of a new one; without a name, lists them.
+        /// Write the bundled example NAME instead of the starter scenario. Omit NAME to list the examples.
         #[arg(long, value_name = "NAME", num_args = 0..=1, default_missing_value = "")]
         example: Option<String>,
-        /// Replace a file that is there already.
+        /// Overwrite FILE if it exists.
         #[arg(long)]
         force: bool,
     },
-    /// Make a scenario of what a system recorded: traces, transcripts, job logs, load tests.
+    /// Simulate scenarios, and write tables, CSV files and charts.
     #[command(
-        after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\nwrites mine.toml with the times of mine.csv, and says how well it forecasts the last third\nof the record.\n\nThen:\n  ceiling find mine.toml\nsearches how many agents that system carries. More: docs/how-to/import-your-system.md"
+        after_help = "Example:\n  ceiling run scenarios/hub_ceiling.toml --agents 10,100,1000 --replicates 3\n\
+            Simulates 10, 100 and 1,000 agents, three times each. Prints a table, and writes\n\
+            the result files to results/hub_ceiling/.\n\n\
+            Next:\n  ceiling find scenarios/hub_ceiling.toml\n\
+            Finds how many agents each topology supports."
     )]
+    Run(RunOptions),
+    /// Find how many agents each topology supports, and its bottleneck.
+    ///
+    /// Searches for the ceiling: the largest number of agents that stays within all limits. Use --over to search for a
+    /// load instead, or --knob to find the setting that a given load needs.
+    #[command(
+        after_help = "Example:\n  ceiling find scenarios/hub_ceiling.toml --limit \"hub CPU <= 80 %\" --precision 2%\n\
+            Prints the ceiling of each topology with its 95 % confidence interval, and writes\n\
+            the result files to results/hub_ceiling_ceilings/."
+    )]
+    Find(super::find::FindOptions),
+    /// Break down task latency, and show what would move the ceiling.
+    #[command(
+        mut_arg("agents", super::explain::single_agent_count),
+        after_help = "Example:\n  ceiling explain scenarios/hub_ceiling.toml --agents 200\n\
+            Prints and charts the components of task latency in each topology, and how the\n\
+            ceiling responds to a 10 % change in each parameter."
+    )]
+    Explain(super::explain::ExplainOptions),
+    /// Build a scenario from traces, transcripts, job logs or load tests.
+    #[command(after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\n\
+            Writes the scenario to mine.toml and the measured durations to mine.csv, and reports\n\
+            how well the scenario predicts the last third of the recording.\n\n\
+            Next:\n  ceiling find mine.toml\n\
+            Finds how many agents that system supports. See docs/how-to/import-your-system.md.")]
     Import(super::import::ImportOptions),
-    /// Run twice, on one and on several threads and with cells in the opposite order, and compare.
+    /// Write results as an HTML page with an interactive simulator.
+    #[command(after_help = "Example:\n  ceiling report results/hub_ceiling --open\n\
+            Writes and opens report.html, a single file that works offline.\n\n\
+            Next:\n  ceiling report results --site public\n\
+            Writes all results to public/index.html, for a web server.")]
+    Report(super::report::ReportOptions),
+    /// Validate scenarios without running them.
+    #[command(after_help = "Example:\n  ceiling check scenarios/*.toml\n\
+            Prints one line for each valid scenario, and every error with its location and a hint.")]
+    Check(CheckOptions),
+    /// Print a scenario with all defaults and overrides applied.
     #[command(
-        after_help = "Example:\n  ceiling verify scenarios/hub_ceiling.toml --agents 10,100\nprints the hash that both had, or names the first event that differs (exit code 70)."
+        after_help = "Example:\n  ceiling show scenarios/hub_ceiling.toml --set topology.coordination.hub.cores=16\n\
+            Prints the scenario that `ceiling run` would simulate, as TOML."
     )]
-    Verify(VerifyOptions),
-    /// Run scenarios at random, and look for one in which the books do not close, or any other property fails.
+    Show(ShowOptions),
+    /// List scenario keys and metrics, with units and defaults.
+    #[command(after_help = "Example:\n  ceiling list planes\n\
+            Lists the coordination and learning strategies, with their parameters and defaults.")]
+    List {
+        /// Topic to list. [default: all]
+        #[arg(value_name = "TOPIC")]
+        topic: Option<ListTopic>,
+    },
+    /// Print the timeline of one task: its steps and its waits.
     #[command(
-        after_help = "Example:\n  ceiling fuzz --seed 7 --count 1000 > found.toml\nruns a thousand scenarios; if anything is wrong with one, its smallest form is printed\n(exit code 1), and `ceiling run` repeats it."
+        mut_arg("agents", super::trace::single_agent_count),
+        after_help = "Example:\n  ceiling trace scenarios/hub_ceiling.toml --topology hub --agents 250 --perfetto hub.json\n\
+            Prints the timeline of the slowest task, and writes the activity of all stations during\n\
+            that task to hub.json. Open the file in ui.perfetto.dev.\n\n\
+            Next:\n  ceiling find scenarios/hub_ceiling.toml\n\
+            Finds how many agents each topology supports."
     )]
-    Fuzz(super::fuzz::FuzzOptions),
-    /// Hold results against a baseline, run by run, and fail if something got worse.
-    #[command(
-        after_help = "Example:\n  ceiling compare baseline results/hub_ceiling --max-increase 3%\nfails with exit code 98 if a metric got worse by more than 3 %, and 97 if there is\nnothing to compare with. What it does in CI: docs/how-to/compare-in-ci.md"
-    )]
+    Trace(super::trace::TraceOptions),
+    /// Rerun a scenario on every save, and show the results in a browser.
+    #[command(after_help = "Example:\n  ceiling watch scenario.toml --open\n\
+            Serves the results on 127.0.0.1 until you press Ctrl-C.\n\n\
+            Next:\n  ceiling run scenario.toml && ceiling report results/scenario\n\
+            Writes the results as an HTML file that you can share.")]
+    Watch(super::watch::WatchOptions),
+    /// Compare results with a baseline, and fail on a regression.
+    #[command(after_help = "Example:\n  ceiling compare baseline results/hub_ceiling --max-increase 3%\n\
+            Exits with code 98 if a metric got worse by more than 3 %, and with 97 if there is\n\
+            no comparable baseline. See docs/how-to/compare-in-ci.md.")]
     Compare(super::compare::CompareOptions),
-    /// Compute one cell of a scenario, for batch systems: `merge` puts cells together.
+    /// Regenerate saved results, or check that they are up to date.
+    #[command(after_help = "Example:\n  ceiling reproduce results --check\n\
+            Reruns a sample of each directory in results/, and exits with code 70 if a value differs.\n\
+            Without --check, reruns everything and rewrites the results and claims.md.")]
+    Reproduce(super::reproduce::ReproduceOptions),
+    /// Print the exit codes and their meanings.
+    #[command(name = "exit-codes", after_help = super::exit::CODES, after_long_help = super::exit::CODES)]
+    ExitCodes,
+    /// Run one cell of a scenario, as a job in a batch system.
+    ///
+    /// A cell is one topology at one agent count and one combination of swept values. Combine finished cells with
+    /// `ceiling merge`.
     #[command(after_help = super::cell::EXAMPLE)]
     Cell(CellOptions),
-    /// Make the result files of a scenario from cells that were computed one by one.
+    /// Combine the output of `ceiling cell` into result files.
     #[command(after_help = super::merge::EXAMPLE)]
     Merge(MergeOptions),
-    /// Print the completion script of a shell.
+    /// Check that a scenario gives identical results when run twice.
+    ///
+    /// The first pass uses one thread. The second uses several, and runs the cells in reverse order.
+    #[command(after_help = "Example:\n  ceiling verify scenarios/hub_ceiling.toml --agents 10,100\n\
+            Prints the hash of the results if both passes agree. Otherwise prints the first event\n\
+            that differs, and exits with code 70.")]
+    Verify(VerifyOptions),
+    /// Run random scenarios to find bugs in the simulator.
+    ///
+    /// Tests each scenario for properties that must always hold, such as conservation of tasks and determinism.
+    #[command(after_help = "Example:\n  ceiling fuzz --seed 7 --count 1000 > found.toml\n\
+            Runs 1,000 random scenarios. If one violates a property, prints a minimized version\n\
+            that you can pass to `ceiling run`, and exits with code 1.")]
+    Fuzz(super::fuzz::FuzzOptions),
+    /// Test the confidence intervals of `find` against exact ceilings.
+    ///
+    /// Repeats the search with many seeds, and counts how often the interval contains the closed-form ceiling.
+    #[command(after_help = "Example:\n  ceiling coverage scenarios/oracles/ceiling.toml --seeds 200\n\
+            Prints how many of 200 searches have a 95 % interval that contains the exact ceiling,\n\
+            and writes one row per search to results/ceiling_coverage/.")]
+    Coverage(super::coverage::CoverageOptions),
+    /// Print a shell completion script.
     #[command(
         after_help = "Example:\n  ceiling completions bash > ~/.local/share/bash-completion/completions/ceiling"
     )]
     Completions {
-        /// Which shell.
+        /// Shell to generate the script for.
         shell: Shell,
     },
-    /// Print the manual page.
+    /// Print the man page.
     #[command(after_help = "Example:\n  ceiling man > ceiling.1 && man ./ceiling.1")]
     Man,
     /// Print the JSON Schema of scenario files, for editors.
-    #[command(
-        after_help = "Example:\n  ceiling schema > ceiling.schema.json\nthen `#:schema ./ceiling.schema.json` as the first line of a scenario lets\nTOML-aware editors complete and check it."
-    )]
+    #[command(after_help = "Example:\n  ceiling schema > ceiling.schema.json\n\
+            With `#:schema ./ceiling.schema.json` as the first line of a scenario, an editor that\n\
+            supports TOML schemas completes and validates its keys.")]
     Schema,
-    /// Print the exit codes and what they mean.
-    #[command(name = "exit-codes", after_help = super::exit::CODES, after_long_help = super::exit::CODES)]
-    ExitCodes,
 }
 
-/// What to list.
+/// A topic of `ceiling list`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum ListTopic {
-    /// Coordination and learning planes with their parameters.
+    /// Coordination and learning strategies, and their parameters.
     Planes,
-    /// Families of distributions with their parameters.
+    /// Probability distributions and their parameters.
     Distributions,
-    /// When tasks are released.
+    /// Arrival processes.
     Arrivals,
-    /// Formats of traces, and how their files begin.
+    /// Trace formats, with the first line of each.
     Traces,
-    /// Workflows: their steps and gates.
+    /// Workflow steps and gates.
     Workflows,
-    /// What some of the agents do.
+    /// Agent roles.
     Roles,
-    /// The model service that all minds call.
+    /// The model provider that all agents call.
     Provider,
-    /// What is measured.
+    /// Metrics and their units.
     Metrics,
 }
 
-/// Changes to a scenario.
+/// Command-line overrides of scenario values.
 #[derive(Args, Clone, Debug, Default)]
 pub(super) struct Changes {
-    /// Sizes of the swarm, in place of the scenario's.
-    #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = size, allow_negative_numbers = true)]
+    /// Numbers of agents to simulate, such as 10,100,1000. Overrides the scenario.
+    #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = agent_count, allow_negative_numbers = true)]
     pub(super) agents: Vec<u64>,
-    /// Seed, in place of the scenario's.
-    #[arg(long, value_name = "S", value_parser = whole, allow_negative_numbers = true)]
+    /// Random seed. Overrides the scenario.
+    #[arg(long, value_name = "SEED", value_parser = whole, allow_negative_numbers = true)]
     pub(super) seed: Option<u64>,
-    /// Independent runs of each cell, in place of the scenario's.
-    #[arg(long, value_name = "R", value_parser = one_or_more, allow_negative_numbers = true)]
+    /// Number of independent runs per topology and agent count. Overrides the scenario.
+    #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
     pub(super) replicates: Option<u64>,
-    /// Trace to replay, plain or gzip.
+    /// Replay the arrivals in the trace FILE, which may be gzipped.
     #[arg(long, value_name = "FILE")]
     pub(super) trace: Option<PathBuf>,
-    /// Any other value of the scenario, such as topology.coordination.hub.cores=16.
-    #[arg(long, value_name = "PATH=VALUE")]
+    /// Override any scenario key, such as topology.coordination.hub.cores=16. Can be repeated.
+    #[arg(long, value_name = "KEY=VALUE")]
     pub(super) set: Vec<String>,
 }
 
@@ -201,68 +227,69 @@ pub(super) struct RunOptions {
     /// Scenario files.
     #[arg(required = true, value_name = "SCENARIO")]
     pub(super) scenarios: Vec<PathBuf>,
-    /// Where the files go. With several scenarios, each gets a folder of its own in it. [default: results/<scenario
-    /// name>]
+    /// Write the result files to DIR. With several scenarios, each gets a subdirectory.
+    /// [default: results/<scenario name>]
     #[arg(long, value_name = "DIR")]
     pub(super) out: Option<PathBuf>,
-    /// Topologies to run, by name; all if left out.
+    /// Run only the named topologies. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     pub(super) topology: Vec<String>,
     #[command(flatten)]
     pub(super) changes: Changes,
-    /// Threads; the results are the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     pub(super) jobs: Option<NonZeroUsize>,
-    /// What is printed at the end.
+    /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(super) format: Format,
-    /// Print every size and metric, and the verdict on each expectation and claim, in place of a short comparison.
+    /// Print every agent count and metric, and the verdict on each expectation and claim, instead of a summary.
     #[arg(long)]
     pub(super) verbose: bool,
-    /// Have the runs computed on the Dask cluster with this scheduler, such as tcp://10.0.0.5:8786. It takes the Python
-    /// package: docs/how-to/use-python.md
+    /// Run on the Dask cluster whose scheduler is at ADDRESS, such as tcp://10.0.0.5:8786. Requires the Python
+    /// package; see docs/how-to/use-python.md.
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["precision", "list_cells", "dry_run"])]
     pub(super) dask: Option<String>,
-    /// Print the cells that would be run, in their order, and end.
+    /// List the cells (combinations of topology, agent count and swept values) in order, without running them.
     #[arg(long)]
     pub(super) list_cells: bool,
-    /// Leave decisions.csv as well: a row for every decision about a problem. Large for large swarms.
+    /// Also write decisions.csv, with one row each time an agent solves a problem or reuses an outcome. The file
+    /// can be very large.
     #[arg(long)]
     pub(super) decisions: bool,
-    /// Add replicates until the 95 % intervals of throughput, mean latencies and the hottest station are within this
-    /// share of their means, such as 2%.
-    #[arg(long, value_name = "SHARE", value_parser = positive_share)]
+    /// Add replicates until the 95 % confidence intervals of throughput, mean latencies and station utilization are
+    /// within FRACTION of their means, such as 2%.
+    #[arg(long, value_name = "FRACTION", value_parser = positive_fraction)]
     pub(super) precision: Option<f64>,
-    /// Replicates of a cell after which --precision gives it up.
-    #[arg(long, value_name = "R", value_parser = one_or_more, default_value_t = 100, requires = "precision", allow_negative_numbers = true)]
+    /// With --precision, stop at N replicates per cell even if the intervals are still too wide.
+    #[arg(long, value_name = "N", value_parser = one_or_more, default_value_t = 100, requires = "precision", allow_negative_numbers = true)]
     pub(super) replicates_max: u64,
-    /// Tell how much would be run and about how long it would take, from short trial runs; write nothing.
+    /// Estimate the time and memory needed from short trial runs, without writing any files.
     #[arg(long)]
     pub(super) dry_run: bool,
-    /// Run everything again, whatever is kept of earlier runs.
+    /// Ignore cached runs, and simulate everything again.
     #[arg(long)]
     pub(super) fresh: bool,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     pub(super) quiet: bool,
 }
 
 impl RunOptions {
-    /// How narrow intervals must be, if `--precision` is given.
+    /// The target width of confidence intervals, if `--precision` is given.
     pub(super) fn precision(&self) -> Option<Precision> {
         let replicate_count_max = u32::try_from(self.replicates_max).unwrap_or(u32::MAX);
         self.precision.map(|half_width_ratio_max| Precision { half_width_ratio_max, replicate_count_max })
     }
 }
 
-/// What is printed at the end of a run.
+/// The format of the results on stdout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
-    /// A table for people; its layout may change.
+    /// A human-readable table. Its layout may change between versions.
     Table,
-    /// The figures as CSV, with columns that stay; of `run` and `merge` what summary.csv holds.
+    /// CSV with stable columns. For `run` and `merge`, the contents of summary.csv.
     Csv,
-    /// The same as JSON.
+    /// JSON with stable fields.
     Json,
 }
 
@@ -290,21 +317,21 @@ pub(super) struct ShowOptions {
 pub(super) struct VerifyOptions {
     /// Scenario file.
     pub(super) scenario: PathBuf,
-    /// Topologies to run, by name; all if left out.
+    /// Run only the named topologies. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     pub(super) topology: Vec<String>,
     #[command(flatten)]
     pub(super) changes: Changes,
-    /// No progress.
+    /// Do not print progress.
     #[arg(long, short)]
     pub(super) quiet: bool,
 }
 
-/// Parses a whole number. Its error messages are for users; those of the standard library are not.
+/// Parses a non-negative integer, with clearer error messages than the standard library's.
 pub(super) fn whole(text: &str) -> Result<u64, String> {
     text.trim().replace('_', "").parse().map_err(|error: std::num::ParseIntError| match error.kind() {
-        IntErrorKind::PosOverflow => format!("the largest is {}", u64::MAX),
-        _ => "a whole number, 0 or more, is needed".to_owned(),
+        IntErrorKind::PosOverflow => format!("the maximum is {}", u64::MAX),
+        _ => "expected a whole number, 0 or more".to_owned(),
     })
 }
 
@@ -312,21 +339,21 @@ pub(super) fn one_or_more(text: &str) -> Result<u64, String> {
     whole(text)
         .ok()
         .filter(|number| *number > 0)
-        .ok_or_else(|| "a whole number, 1 or more, is needed".to_owned())
+        .ok_or_else(|| "expected a whole number, 1 or more".to_owned())
 }
 
-/// Parses a size of the swarm: one part of a list between commas. `000` is no size: it is left to `thousands`, which
-/// knows the whole list.
-fn size(text: &str) -> Result<u64, String> {
+/// Parses one item of `--agents`. Lets `000` pass, so that `thousands::check_agents`, which sees the whole list, can
+/// reject `1,000` with a better message.
+fn agent_count(text: &str) -> Result<u64, String> {
     if text == "000" { Ok(0) } else { one_or_more(text) }
 }
 
-/// Parses a share above zero: `2%`, `0.02`.
-fn positive_share(text: &str) -> Result<f64, String> {
+/// Parses a fraction in (0, 1], such as `2%` or `0.02`.
+fn positive_fraction(text: &str) -> Result<f64, String> {
     let share: Result<Share, QuantityError> = text.trim().parse();
     match share.map(Share::get).or_else(|error| text.trim().parse().map_err(|_| error)) {
         Ok(share) if share > 0.0 && share <= 1.0 => Ok(share),
-        _ => Err("a share above 0 and up to 1 is needed, such as 2%".to_owned()),
+        _ => Err("expected a fraction above 0 and at most 1, such as 2%".to_owned()),
     }
 }
 
@@ -334,9 +361,9 @@ pub(super) fn job_count(text: &str) -> Result<NonZeroUsize, String> {
     let number = one_or_more(text)?;
     let fitting = usize::try_from(number).ok().and_then(NonZeroUsize::new);
     fitting.filter(|number| number.get() <= JOB_COUNT_MAX).ok_or_else(|| {
-        format!("{JOB_COUNT_MAX} threads are the most; more than there are cores gain nothing")
+        format!("the maximum is {JOB_COUNT_MAX} threads; more than one per core does not help")
     })
 }
 
-/// The largest number of threads that `--jobs` accepts: any system can start as many.
+/// The largest number of threads that `--jobs` accepts. Any system can start this many.
 const JOB_COUNT_MAX: usize = 1024;

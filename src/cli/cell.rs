@@ -1,4 +1,4 @@
-//! `ceiling cell`: computes one cell of a scenario, so that a batch system can distribute the cells.
+//! `ceiling cell`: runs one cell of a scenario, so that a batch system can distribute the cells.
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -16,12 +16,12 @@ use super::exit::{Failure, Outcome};
 use super::input::{Input, load_text, overrides_from, read, relative_path};
 use super::interrupt::Interrupt;
 use super::memory::Capacity;
-use super::output::tell;
+use super::output::eprint;
 use super::progress::Progress;
 use super::run_cache;
 
 pub(super) const EXAMPLE: &str = "Example:\n  ceiling cell --plan scenarios/hub_ceiling.toml --index 3 --out parts\n  \
-     ceiling merge parts\ncomputes the fourth cell; when all are there, merge leaves the files that run would have left.";
+     ceiling merge parts\nRuns the fourth cell. Once all cells are done, `merge` writes the same files as `run`.";
 
 /// Options of `cell`.
 #[derive(Args, Debug)]
@@ -29,29 +29,30 @@ pub(super) struct CellOptions {
     /// Scenario file.
     #[arg(long, value_name = "SCENARIO")]
     plan: PathBuf,
-    /// Which cell, counted from 0: by the values that are swept, then by topology, then by size.
-    #[arg(long, value_name = "I", value_parser = whole, allow_negative_numbers = true)]
+    /// Index of the cell to run, from 0. `ceiling run --list-cells` lists the cells, ordered by swept values, then
+    /// topology, then agent count.
+    #[arg(long, value_name = "INDEX", value_parser = whole, allow_negative_numbers = true)]
     index: u64,
-    /// Folder for finished cells; any number of processes may use it at the same time.
+    /// Write the finished cell to DIR. Any number of processes can share this directory.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Topologies of the plan, by name; all if left out.
+    /// Include only the named topologies. Use the same list for every cell. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     topology: Vec<String>,
     #[command(flatten)]
     changes: Changes,
-    /// Threads; the results are the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
-    /// Keep what decisions.csv needs as well.
+    /// Also record the data that `merge` needs to write decisions.csv.
     #[arg(long)]
     decisions: bool,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// Computes all replicates of one cell, unless they are there already.
+/// Runs all replicates of one cell, except those that are already cached.
 pub(super) fn cell(options: &CellOptions) -> Outcome {
     let sources = read(&options.plan)?;
     let folder = folder_of(&options.plan)?;
@@ -60,7 +61,7 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
     let input = load_text(sources, &changes, &options.plan)?;
     let plan = plan(&input.loaded, &options.topology)?;
     let index = usize::try_from(options.index).unwrap_or(usize::MAX);
-    // An index outside of the plan is reported when the cell is executed.
+    // An out-of-range index is reported when the cell is executed.
     let mut job_count = 1;
     if index < plan.cell_count() {
         let SweepCell { combination, cell } = plan.cell(index);
@@ -106,15 +107,16 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
     if !options.quiet {
         let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
         let (count, agents, runs) = (plan.cell_count(), cell.cell.agent_count, cell.runs.len());
+        let runs = super::check::counted(runs, "run", "runs");
         let folder = options.out.display();
-        tell(format_args!(
-            "cell {index} of {count}, {topology} with {agents} agents: {runs} runs are in {folder}"
+        eprint(format_args!(
+            "cell {index} of {count} ({topology}, {agents} agents): {runs} saved in {folder}"
         ));
     }
     Ok(())
 }
 
-/// Hash of everything that decides which cells a plan has and what their results are.
+/// Hashes all inputs that determine a plan's cells and their results.
 pub(super) fn plan_hash(input: &Input, topologies: &[String], logs_decisions: bool) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new();
     let mut add = |field: &[u8]| {
@@ -129,7 +131,7 @@ pub(super) fn plan_hash(input: &Input, topologies: &[String], logs_decisions: bo
     *hasher.finalize().as_bytes()
 }
 
-/// The folder that a file is in, as an absolute path without symbolic links.
+/// The directory that contains `path`, as an absolute path without symbolic links.
 fn folder_of(path: &Path) -> Result<PathBuf, Failure> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     folder.canonicalize().map_err(|error| Failure::input_output(format!("{}: {error}", folder.display())))

@@ -1,4 +1,4 @@
-//! Cells: plans and executes the cells of a scenario: every topology and size at every combination of its axes.
+//! Plans and runs the cells of a scenario: every topology and agent count, at every combination of swept values.
 
 use ceiling_scenario::LoadedSweep;
 use ceiling_study::analysis::Precision;
@@ -9,13 +9,13 @@ use ceiling_study::experiment::{
 use super::exit::Failure;
 use super::failures::{failed, unknown_topology};
 
-/// The cells of a scenario.
+/// Plans the cells of the named topologies, or of all if `topologies` is empty.
 pub(super) fn plan(loaded: &LoadedSweep, topologies: &[String]) -> Result<SweepPlan, Failure> {
     SweepPlan::new(loaded, topologies).map_err(|error| unknown_topology(&error))
 }
 
-/// Executes the plan and returns the results of each combination. With a `precision`, cells get as many replicates as
-/// it takes.
+/// Executes the plan and returns the results of each combination. With a `precision`, adds replicates until it is
+/// reached.
 pub(super) fn execute(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
@@ -25,7 +25,7 @@ pub(super) fn execute(
     execute_sweep(loaded, plan, execution, precision).map_err(|error| failure_at(loaded, &error))
 }
 
-/// Searches for the ceilings and crossovers that the scenario's expectations and claims speak of.
+/// Searches for the ceilings and crossovers that the scenario's expectations and claims refer to.
 pub(super) fn search(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
@@ -46,12 +46,12 @@ pub(super) fn execute_one(
     cell.ok_or_else(|| {
         let count = plan.cell_count();
         Failure::usage(format!("there is no cell {index}"))
-            .help(format!("the plan has {count} cells, counted from 0 to {}", count - 1))
+            .help(format!("the plan has {count} cells, numbered from 0 to {}", count - 1))
     })
 }
 
 fn failure_at(loaded: &LoadedSweep, error: &SweepError) -> Failure {
     let SweepError { combination, error } = error;
-    let place = combination.map(|combination| loaded.words(combination)).unwrap_or_default();
-    failed(error, &if place.is_empty() { place } else { format!("{place}: ") })
+    let label = combination.map(|combination| loaded.words(combination)).unwrap_or_default();
+    failed(error, &if label.is_empty() { label } else { format!("{label}: ") })
 }

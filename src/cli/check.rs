@@ -6,19 +6,19 @@ use super::arguments::CheckOptions;
 use super::cells::plan;
 use super::exit::{Failure, Outcome};
 use super::input::{Input, load_each};
-use super::notes::tell_of_traces;
+use super::notes::note_trace_issues;
 use super::output::print;
 
-/// Validates every scenario, and reports the mistakes of all.
+/// Validates every scenario, and reports the errors in all of them.
 pub(super) fn check(options: &CheckOptions) -> Outcome {
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
-        tell_of_traces(&input);
-        print(&format!("{}: valid, {}\n", path.display(), extent(&input)?))
+        note_trace_issues(&input);
+        print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))
     })
 }
 
 /// The number of cells, replicates and runs of a scenario, as text.
-fn extent(input: &Input) -> Result<String, Failure> {
+fn run_count_text(input: &Input) -> Result<String, Failure> {
     let loaded = &input.loaded;
     let plan = plan(loaded, &[])?;
     let scenario = &loaded.base().scenario;
@@ -31,23 +31,23 @@ fn extent(input: &Input) -> Result<String, Failure> {
     };
     let count = loaded.combination_count_unfiltered();
     let mut parts: Vec<String> =
-        combinations.map(|(one, several)| counted(count, one, several)).into_iter().collect();
+        combinations.map(|(singular, plural)| counted(count, singular, plural)).into_iter().collect();
     parts.push(counted(topologies, "topology", "topologies"));
-    parts.push(counted(sizes, "size", "sizes"));
-    let left_out = match plan.left_out_count() {
+    parts.push(counted(sizes, "agent count", "agent counts"));
+    let skipped = match plan.left_out_count() {
         0 => String::new(),
-        count => format!(" less {} left out", counted(count, "cell", "cells")),
+        count => format!(" − {}", counted(count, "skipped cell", "skipped cells")),
     };
     let runs = counted(plan.cell_count() * replicates, "run", "runs");
     let (cells, replicates) = (parts.join(" × "), counted(replicates, "replicate", "replicates"));
-    Ok(match left_out.as_str() {
-        "" => format!("{cells} × {replicates} = {runs}{}", statements(input)),
-        left_out => format!("({cells}{left_out}) × {replicates} = {runs}{}", statements(input)),
+    Ok(match skipped.as_str() {
+        "" => format!("{cells} × {replicates} = {runs}{}", check_counts_text(input)),
+        skipped => format!("({cells}{skipped}) × {replicates} = {runs}{}", check_counts_text(input)),
     })
 }
 
 /// The number of expectations and claims, as text; empty if there are none.
-fn statements(input: &Input) -> String {
+fn check_counts_text(input: &Input) -> String {
     let statements = &input.loaded.base().statements;
     let count = |kind| statements.iter().filter(|statement| statement.kind == kind).count();
     let expectations = Some(count(StatementKind::Expectation)).filter(|count| *count > 0);
@@ -59,6 +59,6 @@ fn statements(input: &Input) -> String {
     parts.into_iter().flatten().map(|part| format!(", {part}")).collect()
 }
 
-pub(super) fn counted(count: usize, one: &str, several: &str) -> String {
-    format!("{count} {}", if count == 1 { one } else { several })
+pub(super) fn counted(count: usize, singular: &str, plural: &str) -> String {
+    format!("{count} {}", if count == 1 { singular } else { plural })
 }

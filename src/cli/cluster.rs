@@ -1,4 +1,4 @@
-//! Cluster: has the runs of a scenario computed by other machines, before `ceiling run` makes its results of them.
+//! Runs a scenario on other machines and fills the run cache, from which `ceiling run` then builds its results.
 
 use std::path::Path;
 
@@ -12,18 +12,18 @@ use super::input::Input;
 use super::interrupt::Interrupt;
 use super::progress::Progress;
 
-/// Computes portions of a study on other machines. The Python package brings one for Dask.
+/// Computes portions of a study on other machines. The Python package implements it for Dask.
 pub trait Cluster: Sync {
-    /// How many runs the cluster at this address does at the same time.
+    /// Returns the number of runs that the cluster at `address` can execute concurrently.
     ///
     /// # Errors
-    /// If it cannot be reached.
+    /// Fails if the cluster is unreachable.
     fn thread_count(&self, address: &str) -> Result<usize, String>;
 
-    /// Computes the portions, and hands over what each of them leaves in a run cache as soon as it is there.
+    /// Computes the portions. As each one finishes, calls `done` with its index and its run cache entries.
     ///
     /// # Errors
-    /// If one of them cannot be computed.
+    /// Fails if a portion cannot be computed.
     fn compute(
         &self,
         address: &str,
@@ -32,22 +32,22 @@ pub trait Cluster: Sync {
     ) -> Result<(), String>;
 }
 
-/// What a cluster is to compute.
+/// The work to send to a cluster.
 #[derive(Clone, Copy)]
 pub struct ClusterWork<'a> {
     /// The scenario.
     pub study: &'a Study,
-    /// The topologies of its plan, by name; all if there is none.
+    /// The names of the topologies to run; empty for all.
     pub topologies: &'a [String],
     /// Whether decisions are recorded.
     pub logs_decisions: bool,
-    /// What is missing, each by its place.
+    /// The portions that are not cached yet.
     pub portions: &'a [Portion],
-    /// What each of them costs, in proportion.
+    /// The relative cost of each portion.
     pub costs: &'a [u64],
 }
 
-/// How a command reaches a cluster.
+/// The cluster of a `--dask` run, and the context for reporting its progress.
 pub(super) struct Remote<'a> {
     pub(super) cluster: Option<&'a dyn Cluster>,
     pub(super) address: &'a str,
@@ -56,7 +56,7 @@ pub(super) struct Remote<'a> {
     pub(super) is_quiet: bool,
 }
 
-/// Has everything computed that `keeping` lacks of a plan.
+/// Computes on the cluster all runs of `plan` that are not yet in `keeping`.
 pub(super) fn compute(
     input: &Input,
     plan: &SweepPlan,
@@ -67,12 +67,14 @@ pub(super) fn compute(
 ) -> Outcome {
     let Remote { cluster, address, interrupt, folder, is_quiet } = *remote;
     let cluster = cluster.ok_or_else(|| {
-        Failure::usage("this `ceiling` cannot reach a Dask cluster: that takes the one of the Python package")
-            .help("`pip install '.[dask]'`, or compute cells one by one: docs/how-to/run-on-a-cluster.md")
+        Failure::usage("`--dask` requires the `ceiling` command from the Python package").help(
+            "install it with `pip install '.[dask]'`, or use `ceiling cell`; see \
+                 docs/how-to/run-on-a-cluster.md",
+        )
     })?;
     let failed = |message: String| {
         Failure::input_output(format!("{address}: {message}"))
-            .help("what is finished is kept: the same command goes on from there, with or without `--dask`")
+            .help("finished runs are cached; repeat the command to resume, with or without `--dask`")
     };
     let lookup = Execution { logs_decisions, keeping: Some(keeping), ..execution() };
     let portions = missing_portions(&input.loaded, plan, &lookup);
@@ -87,11 +89,11 @@ pub(super) fn compute(
     progress.on_started(&pieces.collect::<Vec<_>>());
     let costs: Vec<u64> = portions.iter().map(|one| one.cost(&input.loaded, plan)).collect();
     let work = ClusterWork { study: input, topologies, logs_decisions, portions: &portions, costs: &costs };
-    let outcome = cluster.compute(address, &work, &mut |place, records| {
-        for (key, bytes) in records {
+    let outcome = cluster.compute(address, &work, &mut |index, entries| {
+        for (key, bytes) in entries {
             keeping.keeper.keep(&key, &bytes);
             if let Some(run) = decoded_run(&bytes) {
-                progress.on_piece_done(piece(&portions[place]), run.wall_ns, run.summary.counts.events);
+                progress.on_piece_done(piece(&portions[index]), run.wall_ns, run.summary.counts.events);
             }
         }
     });

@@ -1,6 +1,6 @@
-//! `ceiling compare`: compares results with a baseline, and fails if something got worse.
+//! `ceiling compare`: compares results with a baseline, and fails on a regression.
 
-mod delivery;
+mod ci_output;
 mod options;
 
 use std::collections::BTreeMap;
@@ -14,26 +14,28 @@ use ceiling_study::analysis::{Comparison, ComparisonVerdict, Pair, RecordedStudy
 pub(super) use options::CompareOptions;
 
 use super::exit::{Failure, Outcome};
-use super::output::{print, tell};
-use super::suggested;
+use super::output::{eprint, print};
+use super::shell_quote;
 
-/// Compares two sets of results and prints the comparison. Fails if something got worse or nothing could be compared.
+/// Compares two sets of results and prints the comparison. Fails on a regression, or if there is no comparable
+/// baseline.
 pub(super) fn compare(options: &CompareOptions) -> Outcome {
-    let scenarios = delivery::topology_lines(options)?;
+    let scenarios = ci_output::topology_lines(options)?;
     let new = recorded_studies(&options.new).map_err(|error| unreadable(&error, &options.new))?;
     let base = match recorded_studies(&options.base) {
         Err(ResultsError::Missing { .. }) => Vec::new(),
         read => read.map_err(|error| unreadable(&error, &options.base))?,
     };
     for metric in options.metric.iter().filter(|metric| metric.better().is_none()) {
-        tell(format_args!(
-            "note: `{}` is shown and fails nothing: neither more nor less of it is worse",
+        eprint(format_args!(
+            "note: `{}` is shown but cannot fail the comparison, because neither direction counts as \
+                 worse",
             metric.name()
         ));
     }
     let comparison = Comparison::of(&pairs(base, new), options.gate());
     print(&if options.json { comparison_json(&comparison) } else { comparison_table(&comparison) })?;
-    delivery::deliver(&comparison, options, &scenarios)?;
+    ci_output::deliver(&comparison, options, &scenarios)?;
     outcome(&comparison, options)
 }
 
@@ -44,22 +46,22 @@ fn outcome(comparison: &Comparison, options: &CompareOptions) -> Outcome {
             match newer_than_baseline(comparison, options) {
                 None => Ok(()),
                 Some(metric) => {
-                    Err(Failure::no_baseline(format!("{base} has no values of `{}`", metric.name())).help(
-                        "an older version wrote the baseline: run its scenario again with this version",
-                    ))
+                    Err(Failure::no_baseline(format!("{base} has no values of `{}`", metric.name()))
+                        .help("an older version wrote the baseline; rerun its scenario with this version"))
                 }
             }
         }
         ComparisonVerdict::Regressed => Err(Failure::regression(format!("{new} regressed against {base}"))
-            .help(format!("if that is wanted, make it the new baseline: put {new} in the place of {base}"))),
+            .help(format!("if the change is intended, update the baseline by replacing {base} with {new}"))),
         ComparisonVerdict::Incomplete => {
-            let help = "if they are not wanted any more, make these results the new baseline, or give `--allow-missing`";
+            let help = "if you removed them on purpose, make these results the new baseline, or pass \
+                 `--allow-missing`";
             Err(Failure::no_baseline(comparison_lacking(comparison)).help(help))
         }
         ComparisonVerdict::NoBaseline => {
             let reasons = comparison.studies.iter().filter_map(|study| study.outcome.as_ref().err());
             let reason = reasons.into_iter().next();
-            let message = format!("{base} is no baseline for {new}");
+            let message = format!("{base} is not a comparable baseline for {new}");
             let message = reason.map_or(message.clone(), |reason| format!("{message}: {reason}"));
             let failure = Failure::no_baseline(message);
             Err(match reason {
@@ -70,7 +72,7 @@ fn outcome(comparison: &Comparison, options: &CompareOptions) -> Outcome {
     }
 }
 
-/// A metric that `--metric` names, that version 0.1.0 did not write, and that only the new results have.
+/// Finds a `--metric` that was added after version 0.1.0 and has values only in the new results.
 fn newer_than_baseline(comparison: &Comparison, options: &CompareOptions) -> Option<MetricKey> {
     let is_only_new = |metric: &MetricKey| {
         let mut one_sided = comparison.cells().flat_map(|cell| &cell.one_sided);
@@ -80,7 +82,7 @@ fn newer_than_baseline(comparison: &Comparison, options: &CompareOptions) -> Opt
     options.metric.iter().copied().filter(|metric| metric.released().is_none()).find(is_only_new)
 }
 
-/// Pairs the studies of both sides by name. If each side has a single one, they are paired whatever their names.
+/// Pairs baseline and new studies by name. If each side has exactly one study, pairs them regardless of name.
 fn pairs(base: Vec<(String, RecordedStudy)>, new: Vec<(String, RecordedStudy)>) -> Vec<Pair> {
     if let ([_], [(name, _)]) = (base.as_slice(), new.as_slice()) {
         let name = name.clone();
@@ -99,7 +101,7 @@ fn pairs(base: Vec<(String, RecordedStudy)>, new: Vec<(String, RecordedStudy)>) 
 }
 
 fn unreadable(error: &ResultsError, folder: &Path) -> Failure {
-    let help = format!("give the folder that `ceiling run … --out {}` leaves", suggested::path(folder));
+    let help = format!("pass the directory that `ceiling run … --out {}` writes", shell_quote::path(folder));
     match error {
         ResultsError::Missing { .. } | ResultsError::Unreadable { .. } => {
             Failure::input_output(error).help(help)

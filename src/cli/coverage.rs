@@ -19,7 +19,7 @@ use super::failures::{failed, unwritable};
 use super::find::{QuestionOptions, execution, topologies};
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
-use super::output::{print, tell};
+use super::output::{eprint, print};
 use super::progress::Progress;
 use super::run_cache;
 
@@ -28,28 +28,28 @@ use super::run_cache;
 pub(super) struct CoverageOptions {
     /// Scenario file.
     scenario: PathBuf,
-    /// Searches of each topology, each with a seed of its own: that of the scenario and those that follow it.
-    #[arg(long, value_name = "S", value_parser = one_or_more, default_value = "200")]
+    /// Number of searches per topology. They use consecutive seeds, starting with the scenario's.
+    #[arg(long, value_name = "N", value_parser = one_or_more, default_value = "200")]
     seeds: u64,
     #[command(flatten)]
     question: QuestionOptions,
     #[command(flatten)]
     changes: Changes,
-    /// Threads; the results are the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
-    /// Where the files go. [default: results/<scenario name>_coverage]
+    /// Write the result files to DIR. [default: results/<scenario name>_coverage]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Run everything again, whatever is kept of earlier searches.
+    /// Ignore cached runs, and simulate everything again.
     #[arg(long)]
     fresh: bool,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// Runs the search with one seed after the other and writes how often its interval covers the exact ceiling.
+/// Repeats the search with consecutive seeds, and reports how often its interval contains the exact ceiling.
 pub(super) fn coverage(options: &CoverageOptions) -> Outcome {
     let input = load(&options.scenario, &options.question.added_to(&options.changes))?;
     let loaded = input.loaded.base();
@@ -60,7 +60,7 @@ pub(super) fn coverage(options: &CoverageOptions) -> Outcome {
     });
     super::overwrite::check_folder(&input, folder.path())?;
     let interrupt = Interrupt::listen()?;
-    interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
     interrupt.set_work(&progress, folder.path());
     let store =
@@ -79,12 +79,12 @@ pub(super) fn coverage(options: &CoverageOptions) -> Outcome {
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&coverage_table(&coverages))?;
     if !options.quiet {
-        tell(format_args!("{} files in {}", files.len(), folder.path().display()));
+        eprint(format_args!("wrote {} files to {}", files.len(), folder.path().display()));
     }
     Ok(())
 }
 
-/// So many searches for the ceiling of each topology.
+/// Searches for the ceiling of each topology `seed_count` times.
 pub(super) fn searches(
     scenario: &Model,
     topologies: &[usize],
@@ -96,10 +96,10 @@ pub(super) fn searches(
         topologies.iter().map(|topology| truth(scenario, *topology)).collect::<Result<Vec<f64>, _>>()?;
     let coverages = topologies.iter().zip(truths).map(|(topology, truth)| {
         progress.begin_search(&scenario.topologies[*topology].name);
-        // One search has too few runs at a time to keep all threads busy.
+        // Searches run in parallel, because a single search has too few concurrent runs to use all threads.
         let each =
             Execution { job_count: (execution.job_count / seed_count.max(1) as usize).max(1), ..*execution };
-        let trial = |number| searched(scenario, *topology, number as u64, &each);
+        let trial = |number| run_trial(scenario, *topology, number as u64, &each);
         let trials = each_on_threads(execution.job_count, seed_count as usize, trial)
             .map_err(|error| Failure::input_output(error).help("use fewer threads with `--jobs`"))?;
         let topology = scenario.topologies[*topology].name.clone();
@@ -108,15 +108,15 @@ pub(super) fn searches(
     coverages.collect()
 }
 
-/// The result files.
+/// Builds `coverage.csv` and its manifest.
 pub(super) fn coverage_files(coverages: &[Coverage], input: &Input) -> Vec<OutputFile> {
     let records = OutputFile { name: "coverage.csv".to_owned(), bytes: coverage_csv(coverages) };
     let without_cells = Study { loaded: input.loaded.base(), cells: &[] };
     with_manifest(&without_cells, &input.traces, None, vec![records])
 }
 
-/// One search: its seed is the scenario's plus `trial`.
-fn searched(
+/// Runs one search, with the scenario's seed plus `trial`.
+fn run_trial(
     scenario: &Model,
     topology: usize,
     trial: u64,
@@ -128,13 +128,13 @@ fn searched(
     Ok((scenario.seed, Trial::from_search(&found)))
 }
 
-/// The exact ceiling of a topology by its closed form. Fails for topologies without one.
+/// The closed-form ceiling of a topology. Fails if it has none.
 fn truth(scenario: &Model, topology: usize) -> Result<f64, Failure> {
     let topology = &scenario.topologies[topology];
     closed_form_ceiling(&scenario.as_searched(&scenario.ceiling), topology, &scenario.ceiling).ok_or_else(|| {
-        let message = format!("theory has no ceiling of topology `{}`", topology.name);
-        let help = "it needs a limit on how busy the hub or the hottest station is, and a plane with a closed form; \
-                    choose topologies with `--topology`";
+        let message = format!("topology `{}` has no closed-form ceiling", topology.name);
+        let help = "coverage needs a limit on hub CPU or station utilization, and a coordination strategy with a \
+             closed form; select topologies with `--topology`";
         Failure::usage(message).help(help)
     })
 }

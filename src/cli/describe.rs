@@ -1,4 +1,4 @@
-//! Describe: completions, the manual page and the exit codes of the command.
+//! Commands that describe the program: `completions`, `man` and `exit-codes`.
 
 use std::io;
 
@@ -17,9 +17,9 @@ pub(super) fn completions(shell: Shell) -> Outcome {
     print(&String::from_utf8_lossy(&script))
 }
 
-/// `ceiling man`: the command and its verbs on one page.
+/// `ceiling man`: one page that covers all commands.
 pub(super) fn man() -> Outcome {
-    print(&page().map_err(|error| Failure::internal(format!("the manual page: {error}")))?)
+    print(&page().map_err(|error| Failure::internal(format!("cannot render the man page: {error}")))?)
 }
 
 fn page() -> io::Result<String> {
@@ -27,32 +27,33 @@ fn page() -> io::Result<String> {
     command.build();
     let mut page = Vec::new();
     Man::new(command.clone()).render(&mut page)?;
-    for verb in command.get_subcommands().filter(|verb| verb.get_name() != "help") {
-        page.extend(chapter(verb)?);
+    for subcommand in command.get_subcommands().filter(|subcommand| subcommand.get_name() != "help") {
+        page.extend(chapter(subcommand)?);
     }
     let page = String::from_utf8_lossy(&page).replace(".SH EXTRA", ".SH EXAMPLE");
     Ok(without_other_pages(&page.replace(".SS EXTRA", ".SS EXAMPLE")))
 }
 
-/// The page without references such as `ceiling-run(1)`: verbs have no pages of their own, but sections of this one.
+/// Rewrites references such as `ceiling-run(1)`, because commands are sections of this page and have no pages of their
+/// own.
 fn without_other_pages(page: &str) -> String {
     let line = |line: &str| match line.strip_prefix("ceiling\\-").and_then(|rest| rest.strip_suffix("(1)")) {
-        Some(verb) => format!("ceiling {verb}\n"),
+        Some(subcommand) => format!("ceiling {subcommand}\n"),
         None => format!("{line}\n"),
     };
     page.lines().map(line).collect()
 }
 
-/// The section of a verb. The sections of the page that it would have alone become subsections.
-fn chapter(verb: &Command) -> io::Result<Vec<u8>> {
-    let page = Man::new(verb.clone());
+/// Renders a command as one section. The sections of its standalone page become subsections.
+fn chapter(subcommand: &Command) -> io::Result<Vec<u8>> {
+    let page = Man::new(subcommand.clone());
     let mut sections = Vec::new();
     page.render_synopsis_section(&mut sections)?;
     page.render_description_section(&mut sections)?;
     page.render_options_section(&mut sections)?;
     page.render_extra_section(&mut sections)?;
     let sections = String::from_utf8_lossy(&sections).replace("\n.SH ", "\n.SS ");
-    Ok(format!(".SH \"CEILING {}\"\n{sections}", verb.get_name().to_uppercase()).into_bytes())
+    Ok(format!(".SH \"CEILING {}\"\n{sections}", subcommand.get_name().to_uppercase()).into_bytes())
 }
 
 /// `ceiling exit-codes`.

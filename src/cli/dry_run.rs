@@ -1,4 +1,4 @@
-//! Dry run: estimates runs, time and memory of a scenario. Nothing is written.
+//! `ceiling run --dry-run`: estimates the run count, time and memory of a scenario without writing files.
 
 use std::time::Duration;
 
@@ -13,8 +13,8 @@ use super::input::Input;
 use super::memory::{BYTES_PER_RUN, Capacity};
 use super::output::print;
 
-/// Overhead of a run besides its simulation: reading its scenario, storing it in the run cache, writing its rows.
-/// Measured: 27.8 s of one core with 100,000 runs of almost no events.
+/// Overhead of a run in addition to the simulation: reading the scenario, caching the run, and writing its rows.
+/// Measured as 27.8 s on one core for 100,000 runs with almost no events.
 const NS_PER_RUN: f64 = 278_000.0;
 
 /// Prints how much time and memory `input` would take on `job_count` threads.
@@ -22,7 +22,7 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
     let plan = plan(&input.loaded, topologies)?;
     let scenario = &input.loaded.base().scenario;
     let pilot_count = if scenario.horizon.warm_up.is_none() { scenario.replicate_count } else { 0 };
-    // The trial runs have the full size.
+    // Trial runs use the full agent count, so they must fit in memory.
     for cell in largest(plan.cells().map(|cell| cell.cell)) {
         Capacity::for_size(input.base(), &[cell.topology], cell.agent_count)?;
     }
@@ -49,32 +49,33 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
         counted(runs, "run", "runs")
     );
     if pilot_count > 0 {
-        text += "and as many pilot runs, which find the warm-up\n";
+        text += "plus the same number of pilot runs, to detect the warm-up\n";
     }
     if is_precise {
-        text += "and more replicates wherever --precision takes them, which nobody knows beforehand\n";
+        text += "plus any replicates that --precision adds, which the estimate does not include\n";
     }
     let statements = &input.loaded.base().statements;
     let searches = statements.iter().filter(|statement| statement.measure.is_searched()).count();
     if searches > 0 {
-        let searches = counted(searches, "ceiling or crossover", "ceilings or crossovers");
-        text += &format!("and {searches} searched for, which the estimate leaves out\n");
+        let searches = counted(searches, "ceiling or crossover search", "ceiling or crossover searches");
+        text += &format!("plus {searches}, which the estimate does not include\n");
     }
+    let threads = counted(job_count, "thread", "threads");
     let time = if total < Duration::from_secs(1) {
         "less than a second".to_owned()
     } else {
         format!("about {}", HumanDuration(total))
     };
-    text += &format!("estimate: {time} on {job_count} threads if nothing is kept from before");
+    text += &format!("estimate: {time} on {threads} without cached runs");
     if let (Some(before), Some(after)) = (before, memory_bytes_max()) {
         let bytes = before + (after - before) * job_count as u64 + BYTES_PER_RUN * runs as u64;
-        text += &format!(", with at least {} of memory", HumanBytes(bytes));
+        text += &format!(", using at least {} of memory", HumanBytes(bytes));
     }
-    text += "\n\nIt is an estimate: from trial runs, in proportion to agents and simulated time.\n";
+    text += "\n\nThe estimate scales these trial runs by agent count and simulated time:\n";
     for trial in trials.iter().map(|trials| trials.longer) {
         let name = &scenario.topologies[trial.cell.topology].name;
         text += &format!(
-            "  {name} with {} agents: {:.3} % of a run took {:.0} ms\n",
+            "  {name}, {} agents: {:.3} % of a run took {:.0} ms\n",
             trial.cell.agent_count,
             trial.ratio * 100.0,
             trial.wall_ns as f64 / 1e6
@@ -83,7 +84,7 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
     print(&text)
 }
 
-/// The largest cell of each topology, in which most of the time is spent: trial runs measure these.
+/// The largest cell of each topology. These cells dominate the total time, so the trial runs measure them.
 fn largest(cells: impl Iterator<Item = Cell>) -> Vec<Cell> {
     let mut largest: Vec<Cell> = Vec::new();
     for cell in cells {

@@ -1,4 +1,4 @@
-//! Examples: the scenarios that come with the program.
+//! The example scenarios that are bundled with the program.
 
 use std::fmt::Write;
 
@@ -6,12 +6,12 @@ use ceiling_core::quantities::closest;
 
 use super::exit::Failure;
 
-/// A scenario of the repository's folder `scenarios/`, or of the templates in it.
+/// A scenario from `scenarios/` or `scenarios/templates/`.
 #[derive(Clone, Copy)]
 pub(super) struct Example {
     pub(super) name: &'static str,
     pub(super) text: &'static str,
-    /// Another file that it reads, with its name.
+    /// The name and contents of the data file that the scenario reads, if any.
     pub(super) table: Option<(&'static str, &'static str)>,
 }
 
@@ -25,14 +25,14 @@ macro_rules! examples {
     };
 }
 
-/// The usual systems, with numbers to replace. Each runs in two seconds.
+/// Templates of common systems, with placeholder numbers. Each runs in about two seconds.
 const TEMPLATES: [Example; 6] = examples![
     "scenarios/templates":
     "orchestrator" "task_queue" "debate" "merge_queue" "model_supervisor" "log_pipeline"
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const ALONE: [Example; 40] = examples![
+const SELF_CONTAINED: [Example; 40] = examples![
     "scenarios":
     "coordination_ceiling" "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
     "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees"
@@ -44,7 +44,7 @@ const ALONE: [Example; 40] = examples![
     "poisoned_outcomes" "election_of_outcomes" "election_of_similarity" "election_of_networks"
 ];
 
-/// Examples that draw from a table of their name.
+/// Examples that sample from a CSV file of the same name.
 const WITH_TABLE: [Example; 2] = [
     Example {
         name: "identical_problem",
@@ -64,19 +64,19 @@ const WITH_TABLE: [Example; 2] = [
 const LAST: [Example; 1] = examples!["scenarios": "mooncake_replay"];
 
 pub(super) fn all() -> impl Iterator<Item = Example> {
-    TEMPLATES.into_iter().chain(ALONE).chain(WITH_TABLE).chain(LAST)
+    TEMPLATES.into_iter().chain(SELF_CONTAINED).chain(WITH_TABLE).chain(LAST)
 }
 
 /// The example with this name.
 pub(super) fn named(name: &str) -> Result<Example, Failure> {
-    // People type what they saw in the folder.
+    // Accept the file name as well as the example's name.
     let wanted = name.trim_end_matches(".toml");
     all().find(|example| example.name == wanted).ok_or_else(|| {
         let help = match closest(wanted, all().map(|example| example.name)) {
-            Some(meant) => format!("did you mean `{meant}`?"),
-            None => "`ceiling init --example` lists them".to_owned(),
+            Some(suggestion) => format!("did you mean `{suggestion}`?"),
+            None => "run `ceiling init --example` to list the examples".to_owned(),
         };
-        Failure::usage(format!("there is no example `{name}`")).help(help)
+        Failure::usage(format!("unknown example `{name}`")).help(help)
     })
 }
 
@@ -87,14 +87,14 @@ pub(super) fn is_named(name: &str) -> bool {
 
 /// A line for each example: its name and its question.
 pub(super) fn listed() -> String {
-    let mut text = String::from("Templates of usual systems, with numbers to replace:\n");
-    for (place, example) in all().enumerate() {
-        if place == TEMPLATES.len() {
-            text += "\nQuestions with their answers:\n";
+    let mut text = String::from("Templates of common systems (replace the numbers with your own):\n");
+    for (index, example) in all().enumerate() {
+        if index == TEMPLATES.len() {
+            text += "\nWorked examples:\n";
         }
         let _ = writeln!(text, "{:<28} {}", example.name, question(example.text));
     }
-    text + "\nceiling init --example NAME writes NAME.toml\n"
+    text + "\nRun `ceiling init --example NAME` to write NAME.toml.\n"
 }
 
 fn question(text: &str) -> &str {
@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_scenario_of_the_folder_is_an_example_with_a_question() {
+    fn every_shipped_scenario_is_an_example_with_a_question() {
         let folders = ["scenarios", "scenarios/templates"].map(std::fs::read_dir);
         let entries = folders.into_iter().flat_map(|folder| folder.expect("the repository has it"));
         let names = entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());

@@ -4,24 +4,24 @@ use std::fmt::Display;
 
 use anstyle::{AnsiColor, Style};
 
-use super::output::tell;
+use super::output::eprint;
 
-/// What each code means, as `ceiling help exit-codes` prints it.
+/// The meaning of each code, as `ceiling exit-codes` prints it.
 pub(super) const CODES: &str = concat!(
-    "   0  fine\n",
-    "   1  `ceiling fuzz` has found a scenario in which a property does not hold: a bug of ceiling\n",
-    "   2  the command line is wrong\n",
-    "  65  a scenario or its data is invalid\n",
-    "  70  not reproducible, or books that do not close\n",
-    "  74  input or output failed\n",
-    "  75  interrupted while finished runs are kept: running again resumes\n",
-    "  97  no comparable baseline, or cells of it that the new results lack\n",
-    "  98  a regression against a baseline\n",
-    "  99  an expectation of a scenario does not hold, or has no data\n",
-    " 130  interrupted by Ctrl-C when nothing is kept; 143 by SIGTERM",
+    "   0  success\n",
+    "   1  `ceiling fuzz` found a scenario that violates a property (a bug in ceiling)\n",
+    "   2  invalid command line\n",
+    "  65  invalid scenario or data\n",
+    "  70  results are not reproducible, or an internal check failed\n",
+    "  74  I/O error\n",
+    "  75  interrupted with finished runs cached; repeat the command to resume\n",
+    "  97  no comparable baseline, or the new results lack some of its cells\n",
+    "  98  regression against the baseline\n",
+    "  99  an expectation in the scenario failed or has no data\n",
+    " 130  interrupted by Ctrl-C with no runs cached (143 for SIGTERM)",
 );
 
-/// The code of an interrupted command that resumes when it is started again.
+/// The exit code of an interrupted command that can resume from cached runs.
 pub(super) const RESUMABLE: i32 = 75;
 
 /// An error that ends the command, with its exit code.
@@ -30,13 +30,13 @@ pub(super) struct Failure {
     kind: FailureKind,
     message: String,
     help: Option<String>,
-    /// Whether the message already includes locations, carets and remedies.
+    /// Whether the message already includes locations, carets and hints.
     is_rendered: bool,
-    /// Whether the user may have caused it, though its exit code is that of a bug.
-    is_of_user: bool,
+    /// Whether a user's change may be the cause. Suppresses the note about a bug that this exit code normally gets.
+    may_be_intended: bool,
 }
 
-/// What kind of failure it is, by its exit code.
+/// The kinds of failure. Each discriminant is an exit code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum FailureKind {
     Property = 1,
@@ -49,16 +49,16 @@ enum FailureKind {
     Expectation = 99,
 }
 
-/// How a verb ends.
+/// The result of a command.
 pub(super) type Outcome = Result<(), Failure>;
 
 impl Failure {
-    /// A property does not hold of some run: a bug of this program.
+    /// A run violated a property, which is a bug in this program.
     pub(super) fn property(message: impl Display) -> Self {
         Self::new(FailureKind::Property, message)
     }
 
-    /// The command line is wrong, or names something that does not exist.
+    /// The command line is invalid, or names something that does not exist.
     pub(super) fn usage(message: impl Display) -> Self {
         Self::new(FailureKind::Usage, message)
     }
@@ -68,14 +68,14 @@ impl Failure {
         Self::new(FailureKind::Invalid, message)
     }
 
-    /// A bug of this program.
+    /// A bug in this program.
     pub(super) fn internal(message: impl Display) -> Self {
         Self::new(FailureKind::Internal, message)
     }
 
-    /// Results are not what they were. That may be meant.
+    /// Results differ from the saved ones. The change may be intended, so it is not reported as a bug.
     pub(super) fn not_reproduced(message: impl Display) -> Self {
-        Failure { is_of_user: true, ..Self::new(FailureKind::Internal, message) }
+        Failure { may_be_intended: true, ..Self::new(FailureKind::Internal, message) }
     }
 
     /// Input or output failed.
@@ -83,64 +83,63 @@ impl Failure {
         Self::new(FailureKind::InputOutput, message)
     }
 
-    /// There is nothing to compare with.
+    /// There is no comparable baseline.
     pub(super) fn no_baseline(message: impl Display) -> Self {
         Self::new(FailureKind::NoBaseline, message)
     }
 
-    /// Something got worse than its baseline.
+    /// A metric regressed against its baseline.
     pub(super) fn regression(message: impl Display) -> Self {
         Self::new(FailureKind::Regression, message)
     }
 
-    /// An expectation of a scenario does not hold, or has no data.
+    /// An expectation in a scenario failed or has no data.
     pub(super) fn expectation(message: impl Display) -> Self {
         Self::new(FailureKind::Expectation, message)
     }
 
-    /// Marks the message as complete: it already includes locations, carets and remedies.
+    /// Marks the message as complete: it already includes locations, carets and hints.
     pub(super) fn rendered(self) -> Self {
         Failure { is_rendered: true, ..self }
     }
 
-    /// Adds a remedy.
+    /// Adds a hint that says what to do.
     pub(super) fn help(self, help: impl Display) -> Self {
         Failure { help: Some(help.to_string()), ..self }
     }
 
-    /// What has failed.
+    /// The error message, without the hint.
     pub(super) fn message(&self) -> &str {
         &self.message
     }
 
     fn new(kind: FailureKind, message: impl Display) -> Self {
-        Failure { kind, message: message.to_string(), help: None, is_rendered: false, is_of_user: false }
+        Failure { kind, message: message.to_string(), help: None, is_rendered: false, may_be_intended: false }
     }
 
     /// Prints the message on stderr and returns the exit code.
     pub(super) fn report(&self) -> u8 {
         if self.is_rendered {
-            tell(self.message.trim_end());
+            eprint(self.message.trim_end());
         } else {
             let style = Style::new().bold().fg_color(Some(AnsiColor::BrightRed.into()));
-            tell(format_args!("{style}error:{style:#} {}", self.message));
+            eprint(format_args!("{style}error:{style:#} {}", self.message));
         }
         if let Some(help) = &self.help {
-            tell(format_args!("  = help: {help}"));
+            eprint(format_args!("  = help: {help}"));
         }
-        if matches!(self.kind, FailureKind::Internal | FailureKind::Property) && !self.is_of_user {
-            tell(BUG);
+        if matches!(self.kind, FailureKind::Internal | FailureKind::Property) && !self.may_be_intended {
+            eprint(BUG);
         }
         self.kind as u8
     }
 }
 
-/// Printed with every bug of this program.
-const BUG: &str =
-    "  = note: this is a bug of ceiling: the scenario and this message are all it takes to find it";
+/// The note that follows every internal error.
+const BUG: &str = "  = note: this is a bug in ceiling; please report it with the scenario and this message";
 
-/// The exit code after a panic, whose message is printed already.
+/// Reports a panic as a bug, and returns the exit code. The panic hook has already printed the message.
 pub(super) fn report_panic() -> u8 {
-    tell(BUG);
+    eprint(BUG);
     FailureKind::Internal as u8
 }

@@ -1,4 +1,4 @@
-//! Expectations: counts their verdicts over all scenarios of a command, which decide its exit code.
+//! Counts the verdicts on expectations across all scenarios of a command, and derives the exit code.
 
 use std::path::Path;
 
@@ -8,7 +8,7 @@ use ceiling_study::analysis::Verdict;
 
 use super::exit::{Failure, Outcome};
 use super::github;
-use super::output::{tell, tell_annotation};
+use super::output::{eprint, eprint_annotation};
 
 /// The verdicts on the expectations of the scenarios so far.
 #[derive(Debug, Default)]
@@ -17,14 +17,14 @@ pub(super) struct Expectations {
     count: usize,
     /// Location and text of each failed expectation.
     failures: Vec<String>,
-    /// The failures as annotations for GitHub Actions, up to the number that it shows.
+    /// The failures as GitHub Actions annotations, up to GitHub's display limit.
     annotations: Vec<Annotation>,
-    /// Number of expectations without verdict, because the cells they need were not run.
+    /// Number of expectations that were not evaluated, because their cells were not run.
     not_run_count: usize,
     undecided_count: usize,
-    /// Number of undecided expectations about a ceiling or crossover, which more replicates do not decide.
+    /// Number of undecided expectations about a ceiling or crossover. More replicates do not help with these.
     undecided_search_count: usize,
-    /// The number of replicates that would decide the undecided ones; `None` if none would.
+    /// The replicate count that might settle the undecided expectations; `None` if no count would.
     deciding_count: Option<u32>,
 }
 
@@ -36,7 +36,7 @@ impl Expectations {
             self.count += 1;
             self.not_run_count += usize::from(judged.judgement.verdict == Verdict::NotRun);
             if judged.is_failure() {
-                self.failures.push(place(path, judged));
+                self.failures.push(failure_line(path, judged));
                 if self.annotations.len() < Annotation::COUNT_MAX {
                     self.annotations.push(annotation(path, judged));
                 }
@@ -52,20 +52,21 @@ impl Expectations {
     /// Reports undecided expectations unless `is_quiet`, and fails if any expectation failed.
     pub(super) fn outcome(&self, is_quiet: bool) -> Outcome {
         if self.undecided_count > 0 && !is_quiet {
-            tell(self.undecided());
+            eprint(self.undecided());
         }
         if self.not_run_count > 0 && !is_quiet {
             let verb = if self.not_run_count == 1 { "was" } else { "were" };
             let (count, of) = (self.not_run_count, expectations(self.count));
-            tell(format_args!(
-                "note: {count} of {of} {verb} not judged: `--agents` and `--topology` leave out what is needed"
+            eprint(format_args!(
+                "note: {count} of {of} {verb} not evaluated, because `--agents` or `--topology` \
+                     excludes the required runs"
             ));
         }
         if self.failures.is_empty() {
             return Ok(());
         }
         if github::is_active() {
-            self.annotations.iter().for_each(tell_annotation);
+            self.annotations.iter().for_each(eprint_annotation);
         }
         let verb = if self.failures.len() == 1 { "does not" } else { "do not" };
         let head = format!("{} of {} {verb} hold", self.failures.len(), expectations(self.count));
@@ -75,15 +76,15 @@ impl Expectations {
 
     fn undecided(&self) -> String {
         let verb = if self.undecided_count == 1 { "is" } else { "are" };
-        let remedy = match self.deciding_count {
+        let hint = match self.deciding_count {
             _ if self.undecided_search_count == self.undecided_count => {
-                "a lower `ceiling.precision` might decide".to_owned()
+                "a lower `ceiling.precision` may give a verdict".to_owned()
             }
-            Some(count) => format!("`--replicates {count}` might decide"),
-            None => "no number of replicates would decide".to_owned(),
+            Some(count) => format!("`--replicates {count}` may give a verdict"),
+            None => "more replicates would not give a verdict".to_owned(),
         };
         let count = expectations(self.count);
-        format!("{} of {count} {verb} undecided, which fails nothing: {remedy}", self.undecided_count)
+        format!("{} of {count} {verb} undecided, which is not a failure; {hint}", self.undecided_count)
     }
 }
 
@@ -93,7 +94,7 @@ fn expectations(count: usize) -> String {
 
 fn annotation(path: &Path, judged: &Judged<'_>) -> Annotation {
     let title = match judged.judgement.verdict {
-        Verdict::NoData => "expectation without data",
+        Verdict::NoData => "expectation has no data",
         _ => "expectation does not hold",
     };
     Annotation {
@@ -105,7 +106,7 @@ fn annotation(path: &Path, judged: &Judged<'_>) -> Annotation {
 }
 
 /// `scenarios/hub.toml:41: text of the expectation`, followed by `: no data` if that is why it fails.
-fn place(path: &Path, judged: &Judged<'_>) -> String {
+fn failure_line(path: &Path, judged: &Judged<'_>) -> String {
     let line = judged.statement.line.map(|line| format!(":{line}")).unwrap_or_default();
     let reason = if judged.judgement.verdict == Verdict::NoData { ": no data" } else { "" };
     format!("{}{line}: {}{reason}", path.display(), judged.statement.says)

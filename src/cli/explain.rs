@@ -1,4 +1,4 @@
-//! `ceiling explain`: breaks down a task's time, and measures how sensitive the ceiling is to each parameter.
+//! `ceiling explain`: breaks down task latency, and measures how sensitive the ceiling is to each parameter.
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
@@ -21,54 +21,54 @@ use super::failures::{failed, unknown_topology, unwritable};
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
 use super::memory::Capacity;
-use super::notes::tell_of_traces;
-use super::output::{print, tell};
+use super::notes::note_trace_issues;
+use super::output::{eprint, print};
 use super::overwrite::check_folder;
 use super::progress::Progress;
-use super::replaced::warn_of_replacement;
+use super::replacement_warning::warn_of_replacement;
 use super::run_cache;
 
 /// Options of `explain`.
 #[derive(Args, Debug)]
 pub(super) struct ExplainOptions {
-    /// Scenario file; of a swept one the first value is explained.
+    /// Scenario file. If it has a sweep, only the first combination is explained.
     #[arg(value_name = "SCENARIO")]
     scenario: PathBuf,
-    /// Where the files go. [default: results/<scenario name>_explain]
+    /// Write the result files to DIR. [default: results/<scenario name>_explain]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Topologies to explain, by name; all if left out.
+    /// Explain only the named topologies. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     topology: Vec<String>,
     #[command(flatten)]
     changes: Changes,
-    /// Only where the time goes: what moves the ceiling takes two searches for each parameter.
+    /// Print only the latency breakdown. Skips the sensitivity analysis, which runs two searches per parameter.
     #[arg(long)]
     no_sensitivity: bool,
-    /// Threads; the results are the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
-    /// What is printed at the end; as CSV that is explain.csv.
+    /// Format of the results on stdout. `csv` prints the contents of explain.csv.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     format: Format,
-    /// Run everything again, whatever is kept of earlier searches.
+    /// Ignore cached runs, and simulate everything again.
     #[arg(long)]
     fresh: bool,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// Makes `--agents` required, and describes it as a single size.
-pub(super) fn one_size(sizes: Arg) -> Arg {
-    sizes.required(true).value_name("N").help("Size of the swarm whose time is explained")
+/// Makes `--agents` required, and documents it as a single number.
+pub(super) fn single_agent_count(agents: Arg) -> Arg {
+    agents.required(true).value_name("N").help("Number of agents to simulate for the latency breakdown")
 }
 
-/// Runs the scenario at one size, searches for the sensitivity of its ceilings, and writes both.
+/// Runs the scenario at one agent count, measures the sensitivity of its ceilings, and writes both results.
 pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     if options.changes.agents.len() != 1 {
-        let message = "one size is explained at a time";
-        return Err(Failure::usage(message).help("give one number, such as `--agents 200`"));
+        let message = "`explain` takes a single agent count";
+        return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
     let input = load(&options.scenario, &options.changes)?;
     let mut loaded = input.loaded.combination(0);
@@ -76,11 +76,11 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let folder = folder(&input, options);
     check_folder(&input, folder.path())?;
     if !options.quiet {
-        tell_of_traces(&input);
+        note_trace_issues(&input);
     }
     let interrupt = Interrupt::listen()?;
     let plan = Plan::new(&loaded.scenario, &options.topology).map_err(|error| unknown_topology(&error))?;
-    interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
     warn_of_replacement(&folder, &input, &loaded, &options.topology);
     let store =
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
@@ -118,12 +118,13 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         store.clear_away();
     }
     if !options.quiet {
-        tell(format_args!("{} files in {}", files.len(), folder.path().display()));
+        eprint(format_args!("wrote {} files to {}", files.len(), folder.path().display()));
     }
     Ok(())
 }
 
-/// Refuses a size that does not fit into memory, limits the searches to sizes that do, and returns the number of threads.
+/// Rejects an agent count that does not fit in memory, caps the searches at counts that do, and returns the number of
+/// threads.
 fn fit_into_memory(loaded: &mut Loaded, options: &ExplainOptions) -> Result<usize, Failure> {
     let topologies = super::find::topologies(&loaded.scenario, &options.topology)?;
     let mut capacity = Capacity::for_size(loaded, &topologies, loaded.scenario.agent_counts[0])?;
@@ -147,16 +148,19 @@ fn sensitivities(
         progress.begin_search(&base.scenario.topologies[topology].name);
         if !options.quiet {
             let name = &base.scenario.topologies[topology].name;
-            tell(format_args!("{name}: looking for its ceiling as {} parameters change", parameters.len()));
+            eprint(format_args!(
+                "{name}: measuring the sensitivity of the ceiling to {} parameters",
+                parameters.len()
+            ));
         }
         let read = |variation: &Variation| input.with_assignment(base, &variation.assignment);
         sensitivity(&base.scenario, topology, parameters, read, execution)
-            .map_err(|error| failed(&error, "what moves the ceiling: "))
+            .map_err(|error| failed(&error, "sensitivity analysis: "))
     };
     study.topologies().into_iter().map(of_topology).collect()
 }
 
-/// The text that is printed at the end.
+/// Formats the results for stdout.
 fn printed_text(study: &Study<'_>, sensitivities: &[Sensitivity], options: &ExplainOptions) -> String {
     match options.format {
         Format::Table if options.no_sensitivity => explanation_table(study),
@@ -169,9 +173,9 @@ fn printed_text(study: &Study<'_>, sensitivities: &[Sensitivity], options: &Expl
     }
 }
 
-/// The folder for the results: not that of `run`, whose charts have the same names and show every size.
+/// The output directory. It differs from that of `run`, which writes charts with the same file names.
 fn folder(input: &Input, options: &ExplainOptions) -> OutputFolder {
     let name = &input.loaded.base().scenario.name;
-    let usual = || PathBuf::from("results").join(format!("{name}_explain"));
-    OutputFolder::new(options.out.clone().unwrap_or_else(usual))
+    let default = || PathBuf::from("results").join(format!("{name}_explain"));
+    OutputFolder::new(options.out.clone().unwrap_or_else(default))
 }

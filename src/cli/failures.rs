@@ -1,4 +1,4 @@
-//! Failures: the errors of the library, each with its exit code and its help.
+//! Maps library errors to exit codes and hints.
 
 use ceiling_core::quantities::did_you_mean;
 use ceiling_report::report::OutputError;
@@ -13,7 +13,7 @@ pub(super) fn unknown_topology(error: &PlanError) -> Failure {
     Failure::usage(error).help(did_you_mean(name, &known))
 }
 
-/// The failure for an error of a run.
+/// Gives a run's error the exit code for invalid input or for a bug.
 pub(super) fn failed_run(error: &RunError, message: String) -> Failure {
     match error {
         RunError::Workload(_) => Failure::invalid(message),
@@ -21,12 +21,12 @@ pub(super) fn failed_run(error: &RunError, message: String) -> Failure {
     }
 }
 
-/// The failure for an error of an experiment. `place` says where it happened and precedes the message.
-pub(super) fn failed(error: &ExperimentError, place: &str) -> Failure {
-    let message = format!("{place}{error}");
+/// Converts an experiment's error. `prefix` says where it happened, and precedes the message.
+pub(super) fn failed(error: &ExperimentError, prefix: &str) -> Failure {
+    let message = format!("{prefix}{error}");
     match error {
         ExperimentError::Run { error, .. } => failed_run(error, message),
-        ExperimentError::Threads(_) => Failure::input_output(message).help("use fewer with `--jobs`"),
+        ExperimentError::Threads(_) => Failure::input_output(message).help("use fewer threads with `--jobs`"),
     }
 }
 

@@ -1,4 +1,4 @@
-//! `ceiling find`: searches how many agents each topology carries, and what breaks first.
+//! `ceiling find`: finds how many agents each topology supports, and its bottleneck.
 
 mod cheapest;
 mod files;
@@ -20,6 +20,7 @@ use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::experiment::{Execution, Keeping, Plan};
 use clap::Args;
 
+pub use self::files::ceiling_summary;
 use self::files::write_results;
 use super::arguments::{Changes, Format, job_count, whole};
 use super::clock::{default_job_count, wall_ns};
@@ -27,10 +28,10 @@ use super::exit::{Failure, Outcome};
 use super::failures::{failed, unknown_topology, unwritable};
 use super::input::{Input, load_text, overrides, read};
 use super::interrupt::Interrupt;
-use super::notes::{tell_of_no_effect, tell_of_traces};
-use super::output::tell;
+use super::notes::{note_ignored_options, note_trace_issues};
+use super::output::eprint;
 use super::progress::Progress;
-use super::replaced::warn_of_replacement;
+use super::replacement_warning::warn_of_replacement;
 use super::run_cache;
 
 /// Options of `find`.
@@ -40,55 +41,64 @@ pub(super) struct FindOptions {
     pub(super) scenario: PathBuf,
     #[command(flatten)]
     pub(super) question: QuestionOptions,
-    /// Search for a load instead of a size: the value of this key up to which the scenario's one size is carried;
-    /// `workload.arrivals.rate` is that of whatever process brings the work.
+    /// Search for the largest value of the scenario key KEY that stays within the limits, at a fixed agent count.
+    ///
+    /// For example, `--over workload.arrivals.rate --agents 50` finds the highest arrival rate that 50 agents support.
+    /// This key works with any arrival process that has a rate.
     #[arg(long, value_name = "KEY", conflicts_with = "knob")]
     over: Option<String>,
-    /// Search for what it takes to carry the scenario's one size: a value of this key between two, such as
-    /// topology.coordination.hub.cores=1..256. Of several, each with the price of one more behind it, such as
-    /// agents=10..200@5, the cheapest is told.
-    #[arg(long, value_name = "KEY=FROM..TO")]
+    /// Find the value of KEY in FROM..TO that is needed to meet the limits, such as
+    /// topology.coordination.hub.cores=1..256.
+    ///
+    /// The agent count stays fixed unless KEY is `agents`. To compare options, repeat the flag and add a price per
+    /// unit, as in `--knob agents=10..200@5`. The cheapest option is reported first.
+    #[arg(long, value_name = "KEY=FROM..TO[@PRICE]")]
     knob: Vec<String>,
-    /// Search also for the sizes at which each two topologies change places in this metric.
+    /// Also find the agent count at which each pair of topologies swaps rank in METRIC, such as "p99 task latency". Can
+    /// be repeated.
     #[arg(long, value_name = "METRIC")]
     crossover: Vec<String>,
     #[command(flatten)]
     pub(super) changes: Changes,
-    /// Threads; the results are the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     pub(super) jobs: Option<NonZeroUsize>,
-    /// Where the files go. [default: results/<scenario name>_ceilings; with `--over` <scenario name>_over, with `--knob`
-    /// <scenario name>_knob]
+    /// Write the result files to DIR. [default: results/<scenario name>_ceilings, or _over with --over, or _knob with
+    /// --knob]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// What is printed at the end.
+    /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(super) format: Format,
-    /// Run everything again, whatever is kept of earlier searches.
+    /// Also print the Universal Scalability Law fitted to each topology's throughput. CSV and JSON always include it.
+    #[arg(long)]
+    verbose: bool,
+    /// Ignore cached runs, and simulate everything again.
     #[arg(long)]
     pub(super) fresh: bool,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     pub(super) quiet: bool,
 }
 
-/// What a ceiling is held to, in place of what the scenario says.
+/// Options that define the search. They override the scenario's `[ceiling]` table.
 #[derive(Args, Clone, Debug)]
 pub(super) struct QuestionOptions {
-    /// Topologies to look at, by name; all if left out.
+    /// Search only the named topologies. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     pub(super) topology: Vec<String>,
-    /// What must hold, such as "p99 coordination latency < 30 s"; in place of the scenario's limits.
+    /// A limit that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces all
+    /// of the scenario's limits.
     #[arg(long, value_name = "LIMIT")]
     limit: Vec<String>,
-    /// Half of the width of the 95 % interval ÷ the ceiling at which it is narrow enough, such as 2%.
-    #[arg(long, value_name = "SHARE")]
+    /// Stop when the 95 % confidence interval is within FRACTION of the ceiling, such as 2%.
+    #[arg(long, value_name = "FRACTION")]
     precision: Option<String>,
-    /// The largest swarm that is tried.
+    /// Do not try more than N agents.
     #[arg(long, value_name = "N", value_parser = whole)]
     agents_max: Option<u64>,
-    /// Events that the search may spend on each topology.
-    #[arg(long, value_name = "EVENTS", value_parser = whole)]
+    /// Stop searching a topology after N simulation events.
+    #[arg(long, value_name = "N", value_parser = whole)]
     events_max: Option<u64>,
 }
 
@@ -96,7 +106,7 @@ impl QuestionOptions {
     /// `changes`, preceded by the overrides of these options.
     pub(super) fn added_to(&self, changes: &Changes) -> Changes {
         let limits = (!self.limit.is_empty()).then(|| format!("ceiling.limits={:?}", self.limit));
-        let precision = self.precision.as_ref().map(|share| format!("ceiling.precision={share:?}"));
+        let precision = self.precision.as_ref().map(|fraction| format!("ceiling.precision={fraction:?}"));
         let agents_max = self.agents_max.map(|count| format!("ceiling.agents_max={count}"));
         let events_max = self.events_max.map(|count| format!("ceiling.events_max={count}"));
         let own = [limits, precision, agents_max, events_max].into_iter().flatten();
@@ -110,16 +120,16 @@ pub(super) fn find(options: &FindOptions) -> Outcome {
     if options.knob.len() > 1 || options.knob.iter().any(|knob| knob.contains('@')) {
         return cheapest::find(options, &interrupt);
     }
-    search(options, &interrupt, |study, input, folder, words| {
-        write_results(study, input, folder, words, options, &interrupt)
+    search(options, &interrupt, |study, input, folder, label| {
+        write_results(study, input, folder, label, options, &interrupt)
     })
 }
 
-/// Does with the result of each combination what `end` says.
+/// Searches each combination of the sweep, and passes its result to `on_result`.
 fn search(
     options: &FindOptions,
     interrupt: &Interrupt,
-    mut end: impl FnMut(&CeilingStudy<'_>, &Input, &OutputFolder, &str) -> Outcome,
+    mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputFolder, &str) -> Outcome,
 ) -> Outcome {
     let changes = options.question.added_to(&options.changes);
     let text = ScenarioText { sources: read(&options.scenario)?, path: &options.scenario };
@@ -127,13 +137,14 @@ fn search(
     let loaded = input.loaded.base();
     topologies(&loaded.scenario, &options.question.topology)?;
     let metrics =
-        options.crossover.iter().map(|words| metric::named(words)).collect::<Result<Vec<_>, _>>()?;
+        options.crossover.iter().map(|label| metric::named(label)).collect::<Result<Vec<_>, _>>()?;
     let searched = searched(options, &text, &input, &changes)?;
-    refuse_tables_of_sweeps(&input, options)?;
-    refuse_endless_time(&loaded.scenario)?;
+    check_format_for_sweep(&input, options)?;
+    check_backlog_has_deadline(&loaded.scenario)?;
     if !options.quiet && loaded.scenario.of_steady_work().is_some() {
-        tell(
-            "note: searched for the work that goes on coming in; what waits at the beginning is left out, unless it has a `deadline`",
+        eprint(
+            "note: the search considers only ongoing arrivals; the initial backlog is ignored unless \
+                 it has a `deadline`",
         );
     }
     let folder = OutputFolder::new(match &options.out {
@@ -141,11 +152,11 @@ fn search(
         Some(out) => out.clone(),
     });
     if !options.quiet {
-        tell_of_traces(&input);
-        tell_of_no_effect(&options.changes, searched == Searched::Agents);
+        note_trace_issues(&input);
+        note_ignored_options(&options.changes, searched == Searched::Agents);
     }
     super::overwrite::check_folder(&input, folder.path())?;
-    interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let store =
         run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
     interrupt.add_store(store.as_ref());
@@ -161,8 +172,8 @@ fn search(
         let search = Search { input: &input, loaded: &loaded, searched: &searched, execution };
         let study = search.study(options, &metrics, &progress)?;
         progress.finish();
-        let words = input.loaded.words(combination);
-        end(&study, &input, &folder, &words)
+        let label = input.loaded.words(combination);
+        on_result(&study, &input, &folder, &label)
     });
     if let Some(store) = &store {
         run_cache::report_failure(store);
@@ -171,7 +182,7 @@ fn search(
     outcome
 }
 
-/// The end of the folder's name: searches for different things do not replace each other's results.
+/// The suffix of the default output directory, which keeps different kinds of search from overwriting each other.
 fn suffix(options: &FindOptions) -> &'static str {
     match (&options.over, options.knob.first()) {
         (Some(_), _) => "over",
@@ -180,7 +191,7 @@ fn suffix(options: &FindOptions) -> &'static str {
     }
 }
 
-/// The folder for the results of a combination: a numbered subfolder, if the scenario is a sweep.
+/// The output directory of a combination: a numbered subdirectory if the scenario has a sweep.
 fn combination_folder(input: &Input, combination: usize, folder: &OutputFolder) -> OutputFolder {
     match input.loaded.combination_count() {
         1 => OutputFolder::new(folder.path().to_owned()),
@@ -188,25 +199,28 @@ fn combination_folder(input: &Input, combination: usize, folder: &OutputFolder) 
     }
 }
 
-/// Refuses CSV and JSON on stdout for a sweep: it has a table for each combination, and programs expect a single one.
-fn refuse_tables_of_sweeps(input: &Input, options: &FindOptions) -> Outcome {
+/// Rejects CSV and JSON on stdout for a sweep, which has one table per combination. Programs expect a single table.
+fn check_format_for_sweep(input: &Input, options: &FindOptions) -> Outcome {
     let count = input.loaded.combination_count();
     if count == 1 || options.format == Format::Table {
         return Ok(());
     }
-    let message = format!("the scenario sweeps {count} combinations, and each has a table of its own");
-    Err(Failure::usage(message).help("leave out `--format`: each folder of the results has its ceilings.csv"))
+    let message =
+        format!("cannot print CSV or JSON for a sweep: each of its {count} combinations has its own table");
+    Err(Failure::usage(message).help("omit `--format`, and read ceilings.csv in each result directory"))
 }
 
-/// Refuses to search how many agents a backlog takes if it may take any time: one is enough.
-fn refuse_endless_time(scenario: &Model) -> Outcome {
+/// Rejects a search for the agents that a backlog needs if there is no time limit, since one agent is then enough.
+fn check_backlog_has_deadline(scenario: &Model) -> Outcome {
     let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
     if scenario.workload.backlog.is_none() || is_timed || scenario.of_steady_work().is_some() {
         return Ok(());
     }
-    let message = "one agent is enough for work that waits, if it may take any time";
-    Err(Failure::usage(message)
-        .help("say how long: `--set workload.backlog.deadline=1h`, or `--limit \"backlog done <= 1 h\"`"))
+    let message = "the backlog has no time limit, so one agent is always enough";
+    Err(Failure::usage(message).help(
+        "set a time limit with `--set workload.backlog.deadline=1h` or `--limit \"backlog done <= 1 \
+             h\"`",
+    ))
 }
 
 /// The text of the scenario. It is read only once, since it may come from a pipe or be edited during the search.
@@ -245,11 +259,11 @@ impl<'a> Search<'a> {
             ceilings: Vec::new(),
             crossovers: Vec::new(),
         };
-        for (place, topology) in topologies.iter().enumerate() {
+        for (index, topology) in topologies.iter().enumerate() {
             let name = &scenario.topologies[*topology].name;
             progress.begin_search(name);
             if !options.quiet && !std::io::stderr().is_terminal() {
-                tell(format_args!("{name}: searching, topology {} of {}", place + 1, topologies.len()));
+                eprint(format_args!("{name}: searching, topology {} of {}", index + 1, topologies.len()));
             }
             let row = self.input.search_topology(self.loaded, *topology, self.searched, &self.execution);
             study.ceilings.push(row.map_err(|error| failed(&error, ""))?);
@@ -262,21 +276,21 @@ impl<'a> Search<'a> {
     }
 }
 
-/// The variable of the search, as the options choose it: the number of agents, a load or another number.
+/// Determines the search variable from the options: the agent count, a load (`--over`) or a setting (`--knob`).
 fn searched(
     options: &FindOptions,
     text: &ScenarioText<'_>,
     input: &Input,
     changes: &Changes,
 ) -> Result<Searched, Failure> {
-    let sizes = &input.loaded.base().scenario.agent_counts;
+    let agent_counts = &input.loaded.base().scenario.agent_counts;
     let searched = match (&options.over, options.knob.first()) {
         (None, None) => return Ok(Searched::Agents),
         (None, Some(knob)) if VariedKey::is_size(knob.split('=').next().unwrap_or_default()) => {
             let (key, ends) = key::between(&input.loaded.base().file, knob)?;
             return Ok(Searched::Need(VariedKey { is_whole: true, ..key }, ends));
         }
-        _ if input.loaded.combination_count() > 1 => return Err(sweep_refusal(input)),
+        _ if input.loaded.combination_count() > 1 => return Err(sweep_error(input)),
         (Some(over), _) => {
             let key = key::of(&input.loaded.base().file, over)?;
             text.with(&key::with(changes, &key, key.value))?;
@@ -284,35 +298,37 @@ fn searched(
         }
         (None, Some(knob)) => {
             let (key, ends) = key::between(&input.loaded.base().file, knob)?;
-            // Loading with both ends reports a mistyped key or an invalid value with its location.
+            // Load both ends of the range, so that a mistyped key or an invalid value is reported with its location.
             for value in [ends.0, ends.1] {
                 text.with(&key::with(changes, &key, value))?;
             }
             Searched::Need(key, ends)
         }
     };
-    if sizes.len() > 1 {
-        let message =
-            format!("the swarm has one size while a value is searched, and the scenario has {}", sizes.len());
-        return Err(
-            Failure::usage(message).help(format!("say which, such as `--agents {}`", sizes[sizes.len() - 1]))
+    if agent_counts.len() > 1 {
+        let message = format!(
+            "`--over` and `--knob` need a single agent count, but the scenario has {}",
+            agent_counts.len()
         );
+        return Err(Failure::usage(message)
+            .help(format!("choose one, such as `--agents {}`", agent_counts[agent_counts.len() - 1])));
     }
     if !options.crossover.is_empty() {
-        let message = "topologies change places at a size, and what is searched is a value";
-        return Err(Failure::usage(message).help("leave out `--crossover`, or `--over` and `--knob`"));
+        let message = "`--crossover` searches over the agent count, so it cannot be combined with `--over` or \
+             `--knob`";
+        return Err(Failure::usage(message).help("remove `--crossover`, or remove `--over` and `--knob`"));
     }
     Ok(searched)
 }
 
-/// The failure of `--over` and `--knob` with a sweep: they search at a single combination.
-fn sweep_refusal(input: &Input) -> Failure {
+/// The error for `--over` or `--knob` on a sweep. Both need a single combination.
+fn sweep_error(input: &Input) -> Failure {
     let axes = input.loaded.axes().iter().enumerate();
     let settings =
         axes.map(|(index, axis)| format!("--set 'sweep.axis[{index}].values=[{}]'", axis.values[0].toml()));
     let settings: Vec<String> = settings.collect();
-    Failure::usage("the scenario sweeps other values, and a value is searched at one of them")
-        .help(format!("say at which, such as `{}`", settings.join(" ")))
+    Failure::usage("`--over` and `--knob` cannot search a scenario that has a sweep")
+        .help(format!("fix each axis to one value, such as `{}`", settings.join(" ")))
 }
 
 /// The indices of the topologies in `names`, or of all.
@@ -323,7 +339,7 @@ pub(super) fn topologies(scenario: &Model, names: &[String]) -> Result<Vec<usize
     Ok(indices)
 }
 
-/// How the runs of a search are executed, without a run cache.
+/// The execution settings of a search, without a run cache.
 pub(super) fn execution(jobs: Option<NonZeroUsize>, progress: &Progress) -> Execution<'_> {
     Execution {
         job_count: jobs.map_or_else(default_job_count, NonZeroUsize::get),

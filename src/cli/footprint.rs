@@ -1,4 +1,4 @@
-//! Footprint: estimates the peak memory of one run from its scenario, without running it.
+//! Estimates the peak memory of one run from its scenario, without running it.
 //!
 //! The constants are fitted to the peak resident memory and address space of release builds with 10,000 to 2,200,000
 //! agents. Queues that grow because the simulated system is overloaded are not included, except for standing polls.
@@ -9,13 +9,14 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, Model, TopologyFile};
 
-/// The stations and accounts of an agent.
+/// An agent's stations and counters.
 const BYTES_PER_AGENT: f64 = 180.0;
 /// A task in progress, with its job and its event.
 const BYTES_PER_TASK: f64 = 305.0;
 /// A task of a backlog or a burst, which waits in several queues.
 const BYTES_PER_WAITING_TASK: f64 = 450.0;
-/// The state of a workflow with several steps, each of its steps, and each further step that starts with the first.
+/// The state of a multi-step workflow, of each step, and of each additional step that starts in parallel with the
+/// first.
 const BYTES_PER_WORKFLOW: f64 = 300.0;
 const BYTES_PER_STEP: f64 = 25.0;
 const BYTES_PER_PARALLEL_STEP: f64 = 130.0;
@@ -68,7 +69,7 @@ impl Footprint {
     }
 }
 
-/// One topology of a scenario at one size.
+/// One topology of a scenario at one agent count.
 struct Run<'a> {
     loaded: &'a Loaded,
     scenario: &'a Model,
@@ -85,7 +86,7 @@ impl Run<'_> {
             CoordinationChoice::Independent(_) => (0.0, 0.0, 50.0),
             CoordinationChoice::PointToPoint(_) | CoordinationChoice::Peer(_) => (0.0, 160.0, 50.0),
             CoordinationChoice::EventSpine(_) => (per_idle_agent, 100.0, 100.0),
-            // Each idle agent has a request for work under way.
+            // Each idle agent has a pending request for work.
             CoordinationChoice::WorkQueue(_) => (240.0, 110.0, 200.0),
             _ => (per_idle_agent, 0.0, 100.0),
         }
@@ -126,7 +127,7 @@ impl Run<'_> {
         tasks.min(self.in_flight_max())
     }
 
-    /// Tasks that are released at the same instant: the backlog and one burst.
+    /// Tasks that arrive at the same instant: the backlog and one burst.
     fn waiting_tasks(&self) -> f64 {
         let workload = &self.scenario.workload;
         let burst = if let ArrivalPlan::Bursts { count, .. } = workload.arrivals { count } else { 0 };
@@ -134,7 +135,7 @@ impl Run<'_> {
         f64::from(burst.saturating_add(backlog)).min(self.in_flight_max())
     }
 
-    /// The steps that all agents together solve during the run.
+    /// The total number of steps that the agents execute during the run.
     fn solved_steps(&self) -> f64 {
         let capacity = f64::from(self.agent_count) * self.duration_s() / self.step_s();
         let Some(rate_hz) = self.scenario.workload.arrivals.rate_hz(self.agent_count) else {
@@ -147,7 +148,7 @@ impl Run<'_> {
     fn learning_bytes(&self) -> f64 {
         let Some(knowledge) = &self.scenario.knowledge else { return 0.0 };
         let (agents, capacity) = (f64::from(self.agent_count), knowledge.policy.capacity as f64);
-        // The agents that keep each new outcome, and the messages in flight.
+        // The number of agents that store each new outcome, and the number of messages in flight.
         let (copies, messages) = match self.topology.learning {
             LearningChoice::None(_) => (1.0, 0.0),
             LearningChoice::OutcomeRouting(_) => (32.0, 12.0 * self.active_tasks()),

@@ -1,4 +1,4 @@
-//! `ceiling fuzz`: runs scenarios at random, and prints small ones in which a property does not hold.
+//! `ceiling fuzz`: runs random scenarios, and prints a minimized version of those that violate a property.
 
 use std::num::NonZeroUsize;
 use std::panic;
@@ -15,43 +15,43 @@ use crate::fuzz::{self, Finding, Fuzzing, Property};
 /// Options of `fuzz`.
 #[derive(Args, Debug)]
 pub(super) struct FuzzOptions {
-    /// From which all scenarios follow.
-    #[arg(long, value_name = "S", value_parser = whole, default_value = "1", allow_negative_numbers = true)]
+    /// Seed for generating the scenarios. The same seed gives the same scenarios.
+    #[arg(long, value_name = "SEED", value_parser = whole, default_value = "1", allow_negative_numbers = true)]
     seed: u64,
-    /// How many scenarios are run.
-    #[arg(long, value_name = "K", value_parser = scenario_count, default_value = "200", allow_negative_numbers = true)]
+    /// Number of scenarios to run.
+    #[arg(long, value_name = "N", value_parser = scenario_count, default_value = "200", allow_negative_numbers = true)]
     count: u64,
-    /// Events that each run has at least. Shorter runs try more combinations in the same time.
-    #[arg(long, value_name = "E", value_parser = event_count, default_value_t = fuzz::EVENT_COUNT_MIN, allow_negative_numbers = true)]
+    /// Minimum number of events per run. Shorter runs test more scenarios in the same time.
+    #[arg(long, value_name = "N", value_parser = event_count, default_value_t = fuzz::EVENT_COUNT_MIN, allow_negative_numbers = true)]
     events: u64,
-    /// Threads; what is found is the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the findings. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
-    /// No progress.
+    /// Do not print progress.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// The most scenarios of one command.
+/// The largest value of `--count`.
 const COUNT_MAX: u64 = 10_000_000;
 
 fn scenario_count(text: &str) -> Result<u64, String> {
     let count = one_or_more(text)?;
-    let refusal = || format!("{COUNT_MAX} scenarios are the most; another `--seed` has others");
-    Some(count).filter(|count| *count <= COUNT_MAX).ok_or_else(refusal)
+    let error = || format!("the maximum is {COUNT_MAX} scenarios; use another `--seed` to test more");
+    Some(count).filter(|count| *count <= COUNT_MAX).ok_or_else(error)
 }
 
-/// The most events that can be asked of each run.
+/// The largest value of `--events`.
 const EVENT_COUNT_MAX: u64 = 100_000;
 
 fn event_count(text: &str) -> Result<u64, String> {
     let count = one_or_more(text)?;
     Some(count)
         .filter(|count| *count <= EVENT_COUNT_MAX)
-        .ok_or_else(|| format!("{EVENT_COUNT_MAX} events are the most"))
+        .ok_or_else(|| format!("the maximum is {EVENT_COUNT_MAX} events"))
 }
 
-/// Runs the scenarios, and fails if anything is wrong with one.
+/// Runs the scenarios, and fails if any violates a property.
 pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
     let job_count = options.jobs.map_or_else(default_job_count, NonZeroUsize::get);
     let progress = Progress::new(options.quiet, job_count);
@@ -64,7 +64,7 @@ pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
         clock: wall_ns,
         observer: &progress,
     };
-    // The search for a small scenario repeats a panic many times.
+    // Silence panics inside trials, because minimizing a scenario repeats its panic many times.
     let hook = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
         if !fuzz::is_trying() {
@@ -77,27 +77,28 @@ pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
         fuzzed.map_err(|error| Failure::input_output(format!("cannot start the threads: {error}")))?;
     if fuzzed.findings.is_empty() {
         return print(&format!(
-            "{} scenarios with {} events, {} of them with steps, resources and faults: every property holds\n",
+            "all properties hold in {} scenarios ({} events; {} scenarios had steps, resources and \
+                 faults)\n",
             options.count, fuzzed.event_count, fuzzed.full_count
         ));
     }
     let texts: Vec<String> = fuzzed.findings.iter().map(|finding| text(finding, options.seed)).collect();
     print(&texts.join("\n"))?;
     let broken: usize = fuzzed.findings.iter().map(|finding| finding.scenarios.len()).sum();
-    let message = format!("something is wrong with {broken} of {} scenarios", options.count);
+    let message = format!("{broken} of {} scenarios violated a property", options.count);
     Err(Failure::property(message)
-        .help("run what was printed: each scenario begins with what is wrong with it"))
+        .help("reproduce it with `ceiling run` on a printed scenario; its first line names the violation"))
 }
 
-/// A scenario file that tells what is wrong with it.
+/// Formats a finding as a scenario file, with a comment that describes the violation.
 fn text(finding: &Finding, seed: u64) -> String {
     let Finding { scenarios, complaint, text } = finding;
     let others = match scenarios.len() - 1 {
         0 => String::new(),
-        count => format!(", and of {count} others"),
+        count => format!("; {count} more failed the same way"),
     };
     format!(
-        "# Not so: {}. {}\n# The smallest form of scenario {} of seed {seed}{others}.\n{text}",
+        "# Violated property: {}. {}\n# Minimized from scenario {} of seed {seed}{others}.\n{text}",
         complaint.property,
         complaint.message.replace('\n', " "),
         scenarios[0]

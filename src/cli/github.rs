@@ -1,4 +1,4 @@
-//! GitHub: environment variables that GitHub Actions sets for the commands that it runs.
+//! Reads the environment variables that GitHub Actions sets.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -8,17 +8,18 @@ pub(super) fn is_active() -> bool {
     variable("GITHUB_ACTIONS").is_some_and(|value| value == Path::new("true"))
 }
 
-/// The file for the summary of the step, if there is one.
+/// The step summary file, if there is one.
 pub(super) fn step_summary() -> Option<PathBuf> {
     variable("GITHUB_STEP_SUMMARY")
 }
 
-/// The path of a file in annotations: relative to the root of the repository, if the file is in it.
+/// Formats a path for annotations: relative to the repository root if the file is inside the repository.
 pub(super) fn from_root(path: &Path) -> String {
     let root = variable("GITHUB_WORKSPACE").and_then(|root| std::path::absolute(root).ok());
-    let whole = std::path::absolute(path).ok();
-    let within = root.zip(whole).and_then(|(root, whole)| Some(whole.strip_prefix(root).ok()?.to_owned()));
-    within.as_deref().unwrap_or(path).display().to_string()
+    let absolute = std::path::absolute(path).ok();
+    let relative =
+        root.zip(absolute).and_then(|(root, absolute)| Some(absolute.strip_prefix(root).ok()?.to_owned()));
+    relative.as_deref().unwrap_or(path).display().to_string()
 }
 
 /// An environment variable that is set and not empty.

@@ -1,4 +1,4 @@
-//! `ceiling import`: makes a scenario of what a system recorded, and says how well it forecasts the rest of the record.
+//! `ceiling import`: builds a scenario from a recording of a real system, and backtests it on held-out data.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -10,94 +10,102 @@ use ceiling_tables::files_below;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};
-use super::output::{print, tell};
+use super::output::{eprint, print};
 use super::overwrite::{FileType, is_same_file};
-use super::suggested;
+use super::shell_quote;
 
 /// Options of `import`.
 #[derive(Args, Debug)]
 pub(super) struct ImportOptions {
-    /// Files of one system, plain or gzip: traces, transcripts, job logs, load tests.
+    /// Recordings of one system: traces, transcripts, job logs or load tests. Each may be a plain file, a gzipped file
+    /// or a directory.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// The format, where it is not recognised: otel, mlflow, langfuse, langsmith, phoenix, claude, codex, atif, github,
-    /// jobs, k6, locust, vllm.
+    /// Read the files as FORMAT instead of detecting it: otel, mlflow, langfuse, langsmith, phoenix, claude, codex,
+    /// atif, github, jobs, k6, locust or vllm.
     #[arg(long = "as", value_name = "FORMAT", value_parser = Format::named)]
     format: Option<Format>,
-    /// Where the scenario goes. Its times go beside it, as do NAME_import.json and the chart.
+    /// Write the scenario to FILE. The measured durations (CSV), a JSON summary and the backtest chart go in the same
+    /// directory.
     #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
     out: PathBuf,
-    /// The last part of the record, with which the forecast is compared; 0 for none.
-    #[arg(long, value_name = "SHARE", default_value = "1/3", value_parser = share)]
+    /// Hold out the last FRACTION of the recording to test the scenario's forecast, such as 1/3 or 30%. Use 0 to skip
+    /// the test.
+    #[arg(long, value_name = "FRACTION", default_value = "1/3", value_parser = holdout_fraction)]
     holdout: f64,
-    /// Another recording to compare the forecast with, in place of the last part of this one.
+    /// Test the forecast against a separate recording instead of the end of this one.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     holdout_file: Vec<PathBuf>,
-    /// What a job log calls a column: started=began_at. Columns are queued, started, ended, wait, duration, worker, kind,
-    /// parent, outcome.
+    /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,
+    /// wait, duration, worker, kind, parent or outcome. Can be repeated.
     #[arg(long, value_name = "COLUMN=NAME", value_parser = column)]
     column: Vec<(String, String)>,
-    /// The zone of times that name none, such as Europe/Berlin. [default: UTC]
+    /// Time zone for timestamps that have none, such as Europe/Berlin. [default: UTC]
     #[arg(long, value_name = "ZONE")]
     zone: Option<String>,
-    /// Numbers in place of the names of roles and steps.
+    /// Replace the names of roles and steps with numbers.
     #[arg(long)]
     anonymous: bool,
-    /// Replace a scenario that is there already.
+    /// Overwrite existing output files.
     #[arg(long)]
     force: bool,
-    /// No notes.
+    /// Do not print notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-fn share(text: &str) -> Result<f64, String> {
-    if let Some((part, whole)) = text.split_once('/')
-        && let (Ok(part), Ok(whole)) = (part.trim().parse::<f64>(), whole.trim().parse::<f64>())
-        && (0.0..=HOLDOUT_MAX * whole).contains(&part)
+fn holdout_fraction(text: &str) -> Result<f64, String> {
+    if let Some((numerator, denominator)) = text.split_once('/')
+        && let (Ok(numerator), Ok(denominator)) =
+            (numerator.trim().parse::<f64>(), denominator.trim().parse::<f64>())
+        && (0.0..=HOLDOUT_MAX * denominator).contains(&numerator)
     {
-        return Ok(part / whole);
+        return Ok(numerator / denominator);
     }
-    let told = text.parse::<Share>().map(Share::get);
-    let told = told.map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))?;
-    let refusal = "something has to be left to learn from: write 1/3, or 30%";
-    Some(told).filter(|share| *share <= HOLDOUT_MAX).ok_or_else(|| refusal.to_owned())
+    let parsed = text.parse::<Share>().map(Share::get);
+    let parsed = parsed.map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))?;
+    let message = "the holdout leaves too little data to fit the scenario; use a value such as 1/3 or 30%";
+    Some(parsed).filter(|share| *share <= HOLDOUT_MAX).ok_or_else(|| message.to_owned())
 }
 
 fn column(text: &str) -> Result<(String, String), String> {
-    let (column, name) = text.split_once('=').ok_or("write COLUMN=NAME, such as started=began_at")?;
+    let (column, name) = text.split_once('=').ok_or("expected COLUMN=NAME, such as started=began_at")?;
     Ok((column.trim().to_owned(), name.trim().to_owned()))
 }
 
-/// Imports the files, and writes the scenario with what belongs to it.
+/// Imports the files, and writes the scenario and its companion files.
 pub(super) fn import(options: &ImportOptions) -> Outcome {
     let import = settings(options)?;
     if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {
-        let refusal = format!("{} is no name of a scenario", options.out.display());
-        return Err(Failure::usage(refusal).help("end it in `.toml`: its times go beside it, as `.csv`"));
+        let message = format!("{} is not a valid name for a scenario file", options.out.display());
+        return Err(Failure::usage(message)
+            .help("use the extension `.toml`; the durations go in a `.csv` file of the same name"));
     }
-    let (files, held_back) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
-    let table = table_beside(&options.out, &[&files[..], &held_back].concat());
+    let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
+    let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
-    let summary = beside(&options.out, "import.json");
+    let summary = companion_path(&options.out, "import.json");
     for path in [&options.out, &table, &summary] {
-        if files.iter().chain(&held_back).any(|file| is_same_file(path, file)) {
-            return Err(Failure::usage(format!("{} would be written over, and is read", path.display()))
-                .help("choose another name with `--out FILE`: times go beside it, as `.csv`"));
+        if files.iter().chain(&holdout_files).any(|file| is_same_file(path, file)) {
+            return Err(Failure::usage(format!(
+                "the output would overwrite the input file {}",
+                path.display()
+            ))
+            .help("choose another name with `--out FILE`; the durations go in a `.csv` file of that name"));
         }
         if *path != summary && path.exists() && !options.force {
-            return Err(Failure::input_output(format!("{} is there already", path.display()))
-                .help("choose another place with `--out FILE`, or replace it with `--force`"));
+            return Err(Failure::input_output(format!("{} already exists", path.display()))
+                .help("choose another path with `--out FILE`, or overwrite it with `--force`"));
         }
     }
     if !options.force {
         FileType::ImportSummary.check(&summary, "--out")?;
     }
-    let imported = import.run(&files, &held_back, &table_name).map_err(|error| failure(&error))?;
+    let imported = import.run(&files, &holdout_files, &table_name).map_err(|error| failure(&error))?;
     write(options, &table, &imported)?;
     print(&(told(&imported) + &next_commands(options, &imported.system)))?;
     if !options.quiet {
-        imported.record.notes.iter().for_each(|note| tell(format_args!("note: {note}")));
+        imported.record.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
     }
     Ok(())
 }
@@ -138,19 +146,20 @@ fn failure(error: &ImportError) -> Failure {
     }
 }
 
-/// Writes the scenario, its times, what was found as JSON, and the chart.
+/// Writes the scenario, its table of durations, the JSON summary and the chart.
 fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome {
     let mut files = vec![(
-        beside(&options.out, "import.json"),
+        companion_path(&options.out, "import.json"),
         format!("{:#}\n", told_to_programs(imported)).into_bytes(),
     )];
     if !imported.scenario.table.is_empty() {
         files.push((table.to_owned(), imported.scenario.table.clone().into_bytes()));
     }
     let charts = chart(options, imported)?.into_iter();
-    files.extend(charts.map(|(name, bytes)| (beside(&options.out, &name), bytes)));
-    // The chart of an earlier import would tell of another record.
-    let mut stale = vec![beside(&options.out, "backtest.svg"), beside(&options.out, "backtest.png")];
+    files.extend(charts.map(|(name, bytes)| (companion_path(&options.out, &name), bytes)));
+    // Remove the chart of an earlier import, which shows a different recording.
+    let mut stale =
+        vec![companion_path(&options.out, "backtest.svg"), companion_path(&options.out, "backtest.png")];
     stale.retain(|old| options.force && files.iter().all(|(path, _)| path != old));
     let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let files: Vec<OutputFile> =
@@ -159,16 +168,17 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
     OutputFile::write_beside(&files, scenario.0, scenario.1, &stale).map_err(|(path, error)| {
         let help = match error.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
-                "make room, or choose a place on another disk with `--out FILE`"
+                "free up disk space, or choose a path on another disk with `--out FILE`"
             }
-            _ => "choose a place that you may write to with `--out FILE`",
+            _ => "choose a writable path with `--out FILE`",
         };
         Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error))).help(help)
     })
 }
 
-/// A file that belongs to a scenario, and is named after it unless it is called as usual: several may share a folder.
-fn beside(scenario: &Path, name: &str) -> PathBuf {
+/// The path of a scenario's companion file. Unless the scenario has the default name, its stem is a prefix, so that
+/// several scenarios can share a directory.
+fn companion_path(scenario: &Path, name: &str) -> PathBuf {
     match scenario.file_stem().unwrap_or_default().to_string_lossy() {
         stem if stem == "scenario" => scenario.with_file_name(name),
         stem => scenario.with_file_name(format!("{stem}_{name}")),
@@ -180,7 +190,7 @@ fn chart(options: &ImportOptions, imported: &Imported) -> Result<Vec<(String, Ve
     let Some(backtest) = &imported.backtest else { return Ok(Vec::new()) };
     let name = options.out.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
     let files = ceiling_import::backtest_picture(backtest, &name)
-        .map_err(|error| Failure::internal(format!("a chart: {error}")))?;
+        .map_err(|error| Failure::internal(format!("cannot draw the chart: {error}")))?;
     Ok(files.into_iter().map(|file| (file.name, file.bytes)).collect())
 }
 
@@ -190,8 +200,8 @@ fn chart(_options: &ImportOptions, _imported: &Imported) -> Result<Vec<(String, 
     Ok(Vec::new())
 }
 
-/// The file for the times beside the scenario: of its name, unless that is one of those that are read.
-fn table_beside(scenario: &Path, read: &[PathBuf]) -> PathBuf {
+/// The path of the table of durations: `NAME.csv`, or `NAME_times.csv` if that would overwrite an input file.
+fn table_path(scenario: &Path, read: &[PathBuf]) -> PathBuf {
     let table = scenario.with_extension("csv");
     if !read.iter().any(|file| is_same_file(&table, file)) {
         return table;
@@ -200,27 +210,33 @@ fn table_beside(scenario: &Path, read: &[PathBuf]) -> PathBuf {
     scenario.with_file_name(format!("{stem}_times.csv"))
 }
 
-/// What to type now: questions that this record can answer.
+/// Suggests next commands that suit the imported system.
 fn next_commands(options: &ImportOptions, system: &System) -> String {
-    let path = suggested::path(&options.out);
+    let path = shell_quote::path(&options.out);
     let size = system.agent_counts().last().copied().unwrap_or(1);
-    let from_outside = system.is_open() && !system.is_queue();
-    let over =
-        if from_outside { format!(" --over workload.arrivals.rate --agents {size}") } else { String::new() };
-    // Where nothing would ever be full, it is what the model allows.
+    let has_external_arrivals = system.is_open() && !system.is_queue();
+    let over = if has_external_arrivals {
+        format!(" --over workload.arrivals.rate --agents {size}")
+    } else {
+        String::new()
+    };
+    // If nothing in the imported system can saturate, add a provider concurrency limit so that there is a ceiling to
+    // find.
     let limit = if system.can_be_full() {
         String::new()
     } else {
         format!(" --set provider.concurrency={}", size.max(8))
     };
     let find = format!("ceiling find {path}{over}{limit}");
-    let Some(twice) = system.more_work_setting(2.0).map(suggested::word) else {
-        return format!("\nnow:\n  ceiling run {path}\n  {find}\n  ceiling explain {path} --agents {size}\n");
+    let Some(twice) = system.more_work_setting(2.0).map(shell_quote::argument) else {
+        return format!(
+            "\nnext:\n  ceiling run {path}\n  {find}\n  ceiling explain {path} --agents {size}\n"
+        );
     };
-    // More agents do not bring more work.
-    let command = if from_outside { "run" } else { "find" };
+    // With external arrivals, the load does not grow with the agent count.
+    let command = if has_external_arrivals { "run" } else { "find" };
     format!(
-        "\nnow:\n  ceiling run {path}\n  {find}\nif twice as much work comes:\n  ceiling {command} {path} --set {twice}\n"
+        "\nnext:\n  ceiling run {path}\n  {find}\nto test twice the load:\n  ceiling {command} {path} --set {twice}\n"
     )
 }
 
@@ -229,8 +245,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn scenarios_in_one_folder_keep_their_files_apart() {
-        let name = |scenario: &str| beside(Path::new(scenario), "backtest.png");
+    fn scenarios_in_one_directory_get_distinct_companion_files() {
+        let name = |scenario: &str| companion_path(Path::new(scenario), "backtest.png");
         assert_eq!(name("a/scenario.toml"), Path::new("a/backtest.png"));
         assert_eq!(name("a/mine.toml"), Path::new("a/mine_backtest.png"));
     }

@@ -1,4 +1,4 @@
-//! `ceiling init`: a commented scenario to start from, or one that comes with the program.
+//! `ceiling init`: writes a commented starter scenario, or a bundled example.
 
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
@@ -8,65 +8,68 @@ use ceiling_report::session::STARTER;
 
 use super::examples::{is_named, listed, named};
 use super::exit::{Failure, Outcome};
-use super::output::{print, tell};
-use super::suggested;
+use super::output::{eprint, print};
+use super::shell_quote;
 
-/// Writes the starter scenario, or one that comes with the program, to `file`, which must not be there yet unless it
-/// `is_forced`. An example without a name lists them.
+/// Writes the starter scenario or an example to `file`, overwriting it only if `is_forced`. An empty example name lists
+/// the examples.
 pub(super) fn init(file: Option<&Path>, example: Option<&str>, is_forced: bool) -> Outcome {
     let Some(name) = example else {
         let file = file.unwrap_or(Path::new("scenario.toml"));
         write_all(file, STARTER, None, is_forced)?;
-        tell_example(file);
+        suggest_example(file);
         return Ok(());
     };
     if name.is_empty() {
         return print(&listed());
     }
     let example = named(name)?;
-    let usual = format!("{}.toml", example.name);
-    write_all(file.unwrap_or(Path::new(&usual)), example.text, example.table, is_forced)
+    let default_name = format!("{}.toml", example.name);
+    write_all(file.unwrap_or(Path::new(&default_name)), example.text, example.table, is_forced)
 }
 
-/// Writes the table that the scenario reads, if there is one, to its place beside `file`, and then the scenario.
+/// Writes the scenario's data file, if it has one, relative to `file`, and then the scenario.
 fn write_all(file: &Path, text: &str, table: Option<(&str, &str)>, is_forced: bool) -> Outcome {
     if let Some((name, rows)) = table {
-        let place = file.with_file_name("").join(name);
-        let folder = place.parent().map_or(Ok(()), std::fs::create_dir_all);
-        let written = folder.and_then(|()| write(&place, rows, is_forced));
-        written.or_else(|error| match std::fs::read_to_string(&place) {
-            Ok(there) if there == rows => Ok(()),
-            _ => Err(refused(&place, &error)),
+        let path = file.with_file_name("").join(name);
+        let folder = path.parent().map_or(Ok(()), std::fs::create_dir_all);
+        let written = folder.and_then(|()| write(&path, rows, is_forced));
+        written.or_else(|error| match std::fs::read_to_string(&path) {
+            Ok(existing) if existing == rows => Ok(()),
+            _ => Err(write_error(&path, &error)),
         })?;
     }
-    write(file, text, is_forced).map_err(|error| refused(file, &error))?;
-    tell(format_args!("wrote {}; now: ceiling run {}", file.display(), suggested::path(file)));
+    write(file, text, is_forced).map_err(|error| write_error(file, &error))?;
+    eprint(format_args!("wrote {}; next: ceiling run {}", file.display(), shell_quote::path(file)));
     Ok(())
 }
 
-/// Whoever gives the starter scenario the name of an example may have wanted that.
-fn tell_example(file: &Path) {
+/// Suggests `--example` if `file` has the name of an example, since the user may have meant that.
+fn suggest_example(file: &Path) {
     let name = file.with_extension("");
     let Some(name) = name.to_str().filter(|name| is_named(name)) else { return };
-    let is_in_its_place = file.extension().is_some();
-    let force = if is_in_its_place { " --force" } else { "" };
-    tell("note: it is the scenario to start from, whatever it is called");
-    tell(format_args!("  = help: `ceiling init --example {name}{force}` writes the example of that name"));
+    let has_extension = file.extension().is_some();
+    let force = if has_extension { " --force" } else { "" };
+    eprint("note: this is the starter scenario; the file name does not select an example");
+    eprint(format_args!("  = help: run `ceiling init --example {name}{force}` to write the example"));
 }
 
-fn refused(file: &Path, error: &io::Error) -> Failure {
+fn write_error(file: &Path, error: &io::Error) -> Failure {
     match error.kind() {
-        ErrorKind::AlreadyExists => Failure::input_output(format!("{} is there already", file.display()))
-            .help("give another name, or replace it with `--force`"),
-        ErrorKind::IsADirectory => Failure::input_output(format!("{} is a folder", file.display())).help(
-            format!("name a file in it: `ceiling init {}`", suggested::path(&file.join("scenario.toml"))),
-        ),
+        ErrorKind::AlreadyExists => Failure::input_output(format!("{} already exists", file.display()))
+            .help("choose another name, or overwrite it with `--force`"),
+        ErrorKind::IsADirectory => {
+            Failure::input_output(format!("{} is a directory", file.display())).help(format!(
+                "pass a file name, as in `ceiling init {}`",
+                shell_quote::path(&file.join("scenario.toml"))
+            ))
+        }
         _ => Failure::input_output(format!("cannot write {}: {}", file.display(), reason(error)))
-            .help("choose a place that you may write to: `ceiling init FILE`"),
+            .help("choose a writable path with `ceiling init FILE`"),
     }
 }
 
-/// Writes to a temporary file and renames it, so that an existing file is replaced as a whole or not at all.
+/// Writes through a temporary file and a rename, so that the file is replaced atomically.
 fn write(file: &Path, text: &str, is_forced: bool) -> io::Result<()> {
     if file.is_dir() {
         return Err(ErrorKind::IsADirectory.into());

@@ -1,4 +1,4 @@
-//! Input: reads scenarios and applies the overrides of the command line.
+//! Reads scenarios and applies command-line overrides.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -9,9 +9,9 @@ use ceiling_scenario::document::{Mistakes, Sources};
 use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::memory::check_sweep;
-use super::output::tell;
+use super::output::eprint;
 
-/// The flag of overrides that are given with `--set`, as error messages show it.
+/// The prefix of `--set` overrides in error messages.
 const SET: &str = "--set ";
 
 /// A scenario from the command line.
@@ -22,7 +22,7 @@ pub(super) fn load(path: &Path, changes: &Changes) -> Result<Input, Failure> {
     load_text(read(path)?, &overrides(changes)?, path)
 }
 
-/// Like `load`, for a command that holds the results of all runs of `topologies`: refuses a sweep with too many at once.
+/// Like `load`, but first rejects a sweep whose results for `topologies` would not fit in memory.
 pub(super) fn load_to_run(path: &Path, changes: &Changes, topologies: &[String]) -> Result<Input, Failure> {
     let add = |sources: Sources, (flag, text): &(&str, String)| sources.with_flag(flag, text);
     let (sources, changes) = (read(path)?, overrides(changes)?);
@@ -32,10 +32,10 @@ pub(super) fn load_to_run(path: &Path, changes: &Changes, topologies: &[String])
 
 /// The text of the scenario at `path`.
 pub(super) fn read(path: &Path) -> Result<Sources, Failure> {
-    Sources::read(path).map_err(|mistakes| unreadable(path, &mistakes))
+    Sources::read(path).map_err(|errors| unreadable(path, &errors))
 }
 
-/// Reads a scenario from `sources` as if it were at `path`, with `changes`, each after its flag.
+/// Loads a scenario from `sources` as if it were at `path`. Each change is a pair of a flag and an assignment.
 pub(super) fn load_text(
     sources: Sources,
     changes: &[(impl AsRef<str>, String)],
@@ -47,12 +47,12 @@ pub(super) fn load_text(
     };
     let sources = changes.iter().fold(sources, with_change);
     Study::from_sources(sources, path).map_err(|error| match error {
-        StudyError::Mistakes(mistakes) => Failure::invalid(mistakes.render(true)).rendered(),
+        StudyError::Mistakes(errors) => Failure::invalid(errors.render(true)).rendered(),
         error => Failure::input_output(error),
     })
 }
 
-/// Reads all scenarios, or reports the mistakes of all.
+/// Loads all scenarios, or reports the errors in all of them.
 pub(super) fn load_all(
     paths: &[PathBuf],
     changes: &Changes,
@@ -66,8 +66,8 @@ pub(super) fn load_all(
     Ok(inputs)
 }
 
-/// Reads every scenario and calls `on_valid` with each valid one. Failures are reported at once, except for the last,
-/// which is returned.
+/// Loads every scenario and calls `on_valid` with each valid one. Returns the last failure, and prints the earlier
+/// ones.
 pub(super) fn load_each(
     paths: &[PathBuf],
     changes: &Changes,
@@ -80,18 +80,19 @@ pub(super) fn load_each(
             && let Err(earlier) = std::mem::replace(&mut outcome, Err(failure))
         {
             earlier.report();
-            tell("");
+            eprint("");
         }
     }
     outcome
 }
 
-/// The changes as overrides of the scenario, each after its flag, in the order in which they take effect.
+/// Converts `changes` to pairs of a flag and an assignment, in the order in which they apply.
 pub(super) fn overrides(changes: &Changes) -> Result<Vec<(&'static str, String)>, Failure> {
     overrides_with(changes, Path::to_owned)
 }
 
-/// Like `overrides`, with paths relative to the scenario's `folder`: they stay valid when the files are moved together.
+/// Like `overrides`, but makes paths relative to the scenario's `folder`, so that they stay valid if the files move
+/// together.
 pub(super) fn overrides_from(
     changes: &Changes,
     folder: &Path,
@@ -101,10 +102,10 @@ pub(super) fn overrides_from(
     })
 }
 
-/// The path from `folder` to `place`. Both are absolute and without symbolic links.
-pub(super) fn relative_path(folder: &Path, place: &Path) -> PathBuf {
-    // Between two drives of Windows there is no relative path.
-    pathdiff::diff_paths(place, folder).unwrap_or_else(|| place.to_owned())
+/// The path from `folder` to `target`. Both must be absolute and free of symbolic links.
+pub(super) fn relative_path(folder: &Path, target: &Path) -> PathBuf {
+    // On Windows, there is no relative path between two drives.
+    pathdiff::diff_paths(target, folder).unwrap_or_else(|| target.to_owned())
 }
 
 fn overrides_with(
@@ -118,7 +119,8 @@ fn overrides_with(
     overrides.extend(changes.seed.map(|seed| ("--", format!("seed={seed}"))));
     overrides.extend(changes.replicates.map(|count| ("--", format!("replicates={count}"))));
     if let Some(trace) = &changes.trace {
-        // Paths in a scenario are relative to its folder, those of the command line to the current one.
+        // Paths in a scenario are relative to its directory, but command-line paths are relative to the working
+        // directory.
         let path = std::path::absolute(trace)
             .map_err(|error| Failure::input_output(format!("{}: {error}", trace.display())))?;
         let path = trace_named(&path);
@@ -128,9 +130,9 @@ fn overrides_with(
     Ok(overrides)
 }
 
-/// The failure of reading a scenario: of input and output if the file cannot be opened, otherwise of its content.
-fn unreadable(path: &Path, mistakes: &Mistakes) -> Failure {
-    let text = mistakes.render(true);
+/// Reports an I/O error if the file cannot be opened, and an invalid scenario otherwise.
+fn unreadable(path: &Path, errors: &Mistakes) -> Failure {
+    let text = errors.render(true);
     let failure =
         if File::open(path).is_err() { Failure::input_output(text) } else { Failure::invalid(text) };
     failure.rendered()

@@ -1,4 +1,4 @@
-//! Interrupt: Ctrl-C and SIGTERM end the command at once, but never while result files are being written.
+//! Handles Ctrl-C and SIGTERM. They end the command immediately, unless result files are being written.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,11 +10,10 @@ use signal_hook::flag::register_conditional_shutdown;
 use signal_hook::iterator::Signals;
 
 use super::exit::{Failure, RESUMABLE};
-use super::output::tell;
+use super::output::eprint;
 use super::progress::Progress;
 
-/// The handler of signals. It holds the state that it reports from in a lock; whoever holds the lock delays the end of
-/// the process.
+/// The signal handler. It locks the shared state before it exits, so holding that lock delays the exit.
 #[derive(Clone)]
 pub(super) struct Interrupt {
     state: Arc<Mutex<State>>,
@@ -23,27 +22,26 @@ pub(super) struct Interrupt {
 #[derive(Default)]
 struct State {
     progress: Option<Arc<Progress>>,
-    /// The result folder of the scenario that is running, if it writes any.
+    /// The result directory of the running scenario, if it has one.
     folder: Option<PathBuf>,
     /// The run caches of all scenarios.
     stores: Vec<Arc<RunStore>>,
-    /// Folders whose results are complete.
+    /// Directories whose results are complete.
     written: Vec<PathBuf>,
 }
 
-/// Whether a signal ends the process without a report, as it does until `listen` is called.
-static ENDS_AT_ONCE: OnceLock<Arc<AtomicBool>> = OnceLock::new();
+/// Whether a signal ends the process without a message. This is the case until `listen` is called.
+static EXITS_SILENTLY: OnceLock<Arc<AtomicBool>> = OnceLock::new();
 
-/// Makes signals end this process if it is the first one of a container (PID 1), for which the system ignores signals
-/// without a handler.
-pub(super) fn end_as_first_process() {
+/// Makes signals end the process when it runs as PID 1 in a container. The kernel ignores unhandled signals for PID 1.
+pub(super) fn handle_signals_as_pid_1() {
     if std::process::id() != 1 {
         return;
     }
-    let ends_at_once = ENDS_AT_ONCE.get_or_init(|| Arc::new(AtomicBool::new(true)));
+    let exits_silently = EXITS_SILENTLY.get_or_init(|| Arc::new(AtomicBool::new(true)));
     for signal in [SIGINT, SIGTERM] {
-        // Without it the container is killed some seconds later.
-        let _ = register_conditional_shutdown(signal, 128 + signal, Arc::clone(ends_at_once));
+        // If registration fails, the container runtime kills the process a few seconds after the signal.
+        let _ = register_conditional_shutdown(signal, 128 + signal, Arc::clone(exits_silently));
     }
 }
 
@@ -53,22 +51,22 @@ impl Interrupt {
         let state = Arc::new(Mutex::new(State::default()));
         let mut signals = Signals::new([SIGINT, SIGTERM])
             .map_err(|error| Failure::input_output(format!("cannot listen for signals: {error}")))?;
-        if let Some(ends_at_once) = ENDS_AT_ONCE.get() {
-            ends_at_once.store(false, Ordering::Relaxed);
+        if let Some(exits_silently) = EXITS_SILENTLY.get() {
+            exits_silently.store(false, Ordering::Relaxed);
         }
         let shared = Arc::clone(&state);
         std::thread::spawn(move || {
             if let Some(signal) = signals.forever().next() {
                 // `while_writing` holds the lock until all files are written.
                 let state = shared.lock().unwrap_or_else(PoisonError::into_inner);
-                state.tell();
+                state.report();
                 std::process::exit(if state.is_resumable() { RESUMABLE } else { 128 + signal });
             }
         });
         Ok(Interrupt { state })
     }
 
-    /// Sets the scenario that is running: its progress, and its result folder if it writes one.
+    /// Records the running scenario's progress, and its result directory if it has one.
     pub(super) fn set_work<'a>(&self, progress: &Arc<Progress>, folder: impl Into<Option<&'a Path>>) {
         let mut state = self.lock();
         state.progress = Some(Arc::clone(progress));
@@ -81,7 +79,7 @@ impl Interrupt {
     }
 
     /// Delays an interrupt until `work` is done, such as a probe that creates a temporary file.
-    pub(super) fn while_held<T>(&self, work: impl FnOnce() -> T) -> T {
+    pub(super) fn while_deferred<T>(&self, work: impl FnOnce() -> T) -> T {
         let _state = self.lock();
         work()
     }
@@ -107,9 +105,9 @@ impl State {
     }
 
     /// Reports which results are complete and which runs are cached.
-    fn tell(&self) {
+    fn report(&self) {
         let Some(progress) = &self.progress else {
-            return tell("interrupted: nothing was begun, nothing is changed");
+            return eprint("interrupted before any run started; no files were changed");
         };
         progress.finish();
         let (done, total) = progress.counts();
@@ -119,22 +117,22 @@ impl State {
             format!("{done} runs")
         };
         for folder in &self.written {
-            tell(format_args!("kept: {} is complete", folder.display()));
+            eprint(format_args!("the results in {} are complete", folder.display()));
         }
         match &self.folder {
             Some(folder) if self.written.last() == Some(folder) => (),
             Some(folder) => {
-                let state = if folder.exists() { "is as it was before" } else { "was not made" };
+                let state = if folder.exists() { "is unchanged" } else { "was not created" };
                 let folder = folder.display();
-                tell(format_args!("interrupted: {done} were done; {folder} {state}"));
+                eprint(format_args!("interrupted after {done}; {folder} {state}"));
             }
-            None => tell(format_args!("interrupted: {done} were done")),
+            None => eprint(format_args!("interrupted after {done}")),
         }
         for store in &self.stores {
             store.clear_away();
         }
         if self.is_resumable() {
-            tell("  = help: finished runs are kept: the same command again goes on from here");
+            eprint("  = help: finished runs are cached; repeat the command to resume");
         }
     }
 }

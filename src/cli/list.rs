@@ -1,4 +1,4 @@
-//! `ceiling list`: the keys of scenarios and the metrics, with units and defaults.
+//! `ceiling list`: scenario keys and metrics, with units and defaults.
 
 use std::fmt::Write;
 
@@ -16,46 +16,47 @@ use serde_json::Value;
 use super::arguments::ListTopic;
 use super::exit::Outcome;
 use super::output::print;
+use super::spellings::standardized;
 
 /// Prints one topic, or all.
-pub(super) fn list(what: Option<ListTopic>) -> Outcome {
-    let is_wanted = |listed| what.is_none_or(|what| what == listed);
-    let mut parts = Vec::new();
+pub(super) fn list(topic: Option<ListTopic>) -> Outcome {
+    let is_wanted = |listed| topic.is_none_or(|topic| topic == listed);
+    let mut sections = Vec::new();
     if is_wanted(ListTopic::Planes) {
-        parts.push(planes());
+        sections.push(planes());
     }
     if is_wanted(ListTopic::Distributions) {
-        parts.push(distributions());
+        sections.push(distributions());
     }
     if is_wanted(ListTopic::Arrivals) {
-        parts.push(arrivals());
+        sections.push(arrivals());
     }
     if is_wanted(ListTopic::Traces) {
-        parts.push(traces());
+        sections.push(traces());
     }
     if is_wanted(ListTopic::Workflows) {
-        parts.push(workflows());
+        sections.push(workflows());
     }
     if is_wanted(ListTopic::Roles) {
-        parts.push(format!("Roles: [[role]]\n\n{}", table_text(&schema_for!(RoleFile))));
+        sections.push(format!("Roles: [[role]]\n\n{}", table_text(&schema_for!(RoleFile))));
     }
     if is_wanted(ListTopic::Provider) {
-        parts.push(format!("Provider: [provider]\n\n{}", table_text(&schema_for!(ProviderFile))));
+        sections.push(format!("Provider: [provider]\n\n{}", table_text(&schema_for!(ProviderFile))));
     }
     if is_wanted(ListTopic::Metrics) {
-        parts.push(metrics());
+        sections.push(metrics());
     }
-    print(&parts.join("\n"))
+    print(&sections.join("\n"))
 }
 
 fn planes() -> String {
-    let mut text = String::from("Coordination planes: [topology.coordination.NAME]\n");
+    let mut text = String::from("Coordination strategies: [topology.coordination.NAME]\n");
     for plane in CoordinationChoice::PLANES {
         text.push_str(&plane_text(plane.name, plane.summary, &(plane.schema)(), plane.kinds));
         let assignments: Vec<&str> = plane.assignments.iter().map(|assignment| assignment.name()).collect();
-        let _ = writeln!(text, "    steps of workflows are given to agents by: {}", assignments.join(", "));
+        let _ = writeln!(text, "    workflow step assignment: {}", assignments.join(", "));
     }
-    text.push_str("\nLearning planes: [topology.learning.NAME]\n");
+    text.push_str("\nLearning strategies: [topology.learning.NAME]\n");
     for plane in LearningChoice::PLANES {
         text.push_str(&plane_text(plane.name, plane.summary, &(plane.schema)(), plane.kinds));
     }
@@ -86,10 +87,10 @@ fn parameters_text(schema: &Schema) -> String {
     };
     for (key, parameter) in parameters {
         let default = match parameter.get("default") {
-            None | Some(Value::Null) if is_required(key) => "must be given".to_owned(),
-            None | Some(Value::Null) => "left out".to_owned(),
+            None | Some(Value::Null) if is_required(key) => "(required)".to_owned(),
+            None | Some(Value::Null) => "(unset)".to_owned(),
             Some(Value::String(default)) => format!("\"{default}\""),
-            Some(default) => default.to_string(),
+            Some(default) => standardized(key, default).to_string(),
         };
         let description = parameter.get("description").and_then(Value::as_str).unwrap_or_default();
         let _ = writeln!(text, "    {key} = {default}");
@@ -124,7 +125,7 @@ fn workflows() -> String {
 
 fn distributions() -> String {
     let mut text = String::from(
-        "Distributions: `key = { NAME = { … } }`; a value alone, such as `\"1 s\"`, is constant\n\n",
+        "Distributions: `key = { NAME = { … } }`, or a plain value such as `\"1 s\"` for a constant\n\n",
     );
     for family in Family::ALL {
         let forms: Vec<String> = family.forms().iter().map(|form| form.required.join(", ")).collect();
@@ -146,7 +147,7 @@ fn traces() -> String {
         let named = listed.filter(|one| one.get("const").is_some_and(|name| name == format.name()));
         let description = named.filter_map(|one| one.get("description")?.as_str()).collect::<String>();
         let _ = writeln!(text, "  {}: {}", format.name(), description.replace('\n', "\n      "));
-        let _ = writeln!(text, "      begins {}", format.first_line());
+        let _ = writeln!(text, "      first line: {}", format.first_line());
     }
     text
 }

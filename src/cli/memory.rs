@@ -1,4 +1,4 @@
-//! Memory: refuses work that does not fit into memory before it starts, and limits the runs at a time to those that fit.
+//! Rejects work that would not fit in memory before it starts, and limits concurrent runs to the number that fits.
 
 use std::num::NonZeroUsize;
 
@@ -12,16 +12,16 @@ use super::clock::{address_space_bytes_max, default_job_count, physical_memory_b
 use super::exit::{Failure, Outcome};
 use super::footprint::Footprint;
 use super::input::Input;
-use super::output::tell;
+use super::output::eprint;
 
-/// Memory that the results of a run take until all files are written, including their rows. Measured: 866 MB with
-/// 100,000 runs of two agents.
+/// Memory for one run's results, including its CSV rows, which is held until all files are written. Measured as 866 MB
+/// for 100,000 runs of two agents.
 pub(super) const BYTES_PER_RUN: u64 = 8_700;
 
-/// What a timeline adds to a run.
+/// Additional memory for a run that has a timeline.
 const BYTES_PER_TIMELINE: u64 = 24_000;
 
-/// Address space of the program itself, and of the stack and the allocator's arena of each thread.
+/// Address space of the program itself, and of each thread's stack and allocator arena.
 const PROGRAM_ADDRESS_BYTES: u64 = 100 << 20;
 const THREAD_ADDRESS_BYTES: u64 = 66 << 20;
 
@@ -33,14 +33,14 @@ struct Limits {
 }
 
 impl Limits {
-    fn here() -> Limits {
+    fn detect() -> Limits {
         Limits {
             resident: physical_memory_bytes().unwrap_or(u64::MAX),
             address_space: address_space_bytes_max().unwrap_or(u64::MAX),
         }
     }
 
-    /// How many runs with this footprint fit at the same time, besides `other_bytes`.
+    /// The number of concurrent runs with this footprint that fit in addition to `other_bytes`.
     fn concurrent_runs(self, run: Footprint, other_bytes: u64) -> usize {
         let by_resident = self.resident.saturating_sub(other_bytes) / run.resident.max(1);
         let free_addresses = self.address_space.saturating_sub(other_bytes + PROGRAM_ADDRESS_BYTES);
@@ -48,7 +48,7 @@ impl Limits {
         usize::try_from(by_resident.min(by_address_space)).unwrap_or(usize::MAX)
     }
 
-    /// How many runs of `cell` fit at the same time, besides `other_bytes`. Fails if none does.
+    /// The number of concurrent runs of `cell` that fit in addition to `other_bytes`. Fails if not even one fits.
     fn check(self, loaded: &Loaded, cell: Cell, other_bytes: u64) -> Result<usize, Failure> {
         let run = Footprint::of(loaded, cell.topology, cell.agent_count);
         if let count @ 1.. = self.concurrent_runs(run, other_bytes) {
@@ -62,7 +62,7 @@ impl Limits {
             }
         };
         let message = format!(
-            "a run of {} agents takes more than the {} of memory available: topology `{}` needs about {}",
+            "a run with {} agents exceeds the {} of available memory: topology `{}` needs about {}",
             cell.agent_count,
             HumanBytes(limit),
             loaded.scenario.topologies[cell.topology].name,
@@ -71,11 +71,12 @@ impl Limits {
         Err(Failure::invalid(message).help(match self.agent_count_max(loaded, cell, other_bytes) {
             0 => "reduce the backlog, the bursts or the number of runs, or use a machine with more memory"
                 .to_owned(),
-            count => format!("about {count} agents fit: choose a size with `--agents`"),
+            count => format!("about {count} agents fit; choose a smaller count with `--agents`"),
         }))
     }
 
-    /// The largest size up to that of `cell` at which one run fits, rounded down to two digits; 0 if there is none.
+    /// The largest agent count, up to that of `cell`, at which one run fits. Rounded down to two significant digits; 0
+    /// if none fits.
     fn agent_count_max(self, loaded: &Loaded, cell: Cell, other_bytes: u64) -> u32 {
         let fits =
             |count: &u32| self.concurrent_runs(Footprint::of(loaded, cell.topology, *count), other_bytes) > 0;
@@ -87,13 +88,13 @@ impl Limits {
     }
 }
 
-/// Refuses a sweep whose results do not fit. This comes before its combinations are validated, which can take minutes.
+/// Rejects a sweep whose results do not fit. Call this before validating its combinations, which can take minutes.
 pub(super) fn check_sweep(sources: &Sources, topologies: &[String]) -> Outcome {
     let Some(size) = SweepSize::of(sources) else { return Ok(()) };
     check_results(size.run_count(topologies), BYTES_PER_RUN).map(drop)
 }
 
-/// Refuses a plan whose results do not fit, and returns their bytes.
+/// Returns the bytes that a plan's results need. Fails if they do not fit.
 pub(super) fn check_results_of(input: &Input, plan: &SweepPlan) -> Result<u64, Failure> {
     let scenario = &input.base().scenario;
     let largest = plan.cells().map(|cell| cell.cell.agent_count).max().unwrap_or(0);
@@ -106,31 +107,31 @@ pub(super) fn check_results_of(input: &Input, plan: &SweepPlan) -> Result<u64, F
 }
 
 fn check_results(runs: u64, bytes_per_run: u64) -> Result<u64, Failure> {
-    let limits = Limits::here();
-    let (needed, here) = (runs.saturating_mul(bytes_per_run), limits.resident.min(limits.address_space));
-    if needed <= here {
+    let limits = Limits::detect();
+    let (needed, available) = (runs.saturating_mul(bytes_per_run), limits.resident.min(limits.address_space));
+    if needed <= available {
         return Ok(needed);
     }
     let message = format!(
-        "the results of {runs} runs take {} of memory, and there are {}",
+        "the results of {runs} runs need {} of memory, but only {} is available",
         HumanBytes(needed),
-        HumanBytes(here)
+        HumanBytes(available)
     );
     let help = format!(
-        "ask for fewer sizes, replicates or swept values: there is room for {} runs",
-        here / bytes_per_run
+        "use fewer agent counts, replicates or swept values; at most {} runs fit",
+        available / bytes_per_run
     );
     Err(Failure::invalid(message).help(help))
 }
 
-/// How many runs fit into memory at the same time.
+/// The number of runs that fit in memory at the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Capacity(usize);
 
 impl Capacity {
     /// The capacity for all cells of `plan`. Fails if its results or one of its runs do not fit.
     pub(super) fn for_plan(input: &Input, plan: &SweepPlan) -> Result<Capacity, Failure> {
-        let (limits, result_bytes) = (Limits::here(), check_results_of(input, plan)?);
+        let (limits, result_bytes) = (Limits::detect(), check_results_of(input, plan)?);
         let mut count = usize::MAX;
         for combination in 0..plan.combination_count() {
             let loaded = input.loaded.combination(combination);
@@ -147,36 +148,38 @@ impl Capacity {
         topologies: &[usize],
         agent_count: u32,
     ) -> Result<Capacity, Failure> {
-        let limits = Limits::here();
+        let limits = Limits::detect();
         topologies.iter().try_fold(Capacity(usize::MAX), |Capacity(count), &topology| {
             Ok(Capacity(count.min(limits.check(loaded, Cell { topology, agent_count }, 0)?)))
         })
     }
 
-    /// The capacity for a search over sizes. Lowers the largest size that the search may try to one that fits.
+    /// The capacity for a search over agent counts. Lowers the search limit to a count that fits.
     pub(super) fn for_search(loaded: &mut Loaded, topologies: &[usize]) -> Result<Capacity, Failure> {
-        let (limits, wanted) = (Limits::here(), loaded.scenario.ceiling.agent_count_max);
+        let (limits, wanted) = (Limits::detect(), loaded.scenario.ceiling.agent_count_max);
         let largest = topologies.iter().fold(wanted, |agent_count, &topology| {
             limits.agent_count_max(loaded, Cell { topology, agent_count }, 0)
         });
         let largest = largest.max(loaded.scenario.agent_count_min().min(wanted));
         let capacity = Capacity::for_size(loaded, topologies, largest)?;
         if largest < wanted {
-            // It can change the answer, so it is printed with `--quiet`, too.
-            tell(format_args!(
-                "note: the search tries at most {largest} agents: runs of {wanted} do not fit into memory"
+            // The lower limit can change the answer, so this note is printed even with `--quiet`.
+            eprint(format_args!(
+                "note: the search is limited to {largest} agents, because a run with {wanted} does \
+                     not fit in memory"
             ));
             loaded.scenario.ceiling.agent_count_max = largest;
         }
         Ok(capacity)
     }
 
-    /// The number of threads: `jobs` or one for each core, but no more than runs fit. Results do not depend on it.
+    /// The number of threads: `jobs` or one per core, capped at the number of runs that fit. It does not affect
+    /// results.
     pub(super) fn job_count(self, jobs: Option<NonZeroUsize>, is_quiet: bool) -> usize {
         let wanted = jobs.map_or_else(default_job_count, NonZeroUsize::get);
         if self.0 < wanted && !is_quiet {
-            tell(format_args!(
-                "note: using {} of {wanted} threads: more runs at a time may not fit into memory",
+            eprint(format_args!(
+                "note: using {} of {wanted} threads, because more concurrent runs may not fit in memory",
                 self.0
             ));
         }
@@ -225,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn only_as_many_runs_as_fit_are_concurrent() {
+    fn concurrency_is_limited_to_the_runs_that_fit_in_memory() {
         let limits = Limits { resident: u64::MAX, address_space: 2_000_000 << 10 };
         let hub = loaded("", "coordination.hub = {}");
         let count = |agent_count| limits.check(&hub, Cell { topology: 0, agent_count }, 0).ok();

@@ -1,4 +1,4 @@
-//! `ceiling merge`: combines cells that were computed one by one into the same files that `ceiling run` writes.
+//! `ceiling merge`: combines separately computed cells into the same files that `ceiling run` writes.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -20,65 +20,64 @@ use super::failures::unwritable;
 use super::input::{Input, load_text, read, relative_path};
 use super::interrupt::Interrupt;
 use super::memory::check_results_of;
-use super::output::tell;
+use super::output::eprint;
 use super::progress::Progress;
 use super::results::{Finished, Target, write_results};
 use super::run_cache;
-use super::suggested;
+use super::shell_quote;
 
-pub(super) const EXAMPLE: &str = "Example:\n  ceiling merge parts --out results/hub_ceiling\nleaves what `ceiling run` \
-     of the plan would have left, byte by byte but for timing.csv.";
+pub(super) const EXAMPLE: &str = "Example:\n  ceiling merge parts --out results/hub_ceiling\nWrites the same files as `ceiling run`, byte for byte, except for timing.csv.";
 
-/// Number of missing cells that are listed by index.
+/// The maximum number of missing cells that an error lists by index.
 const SHOWN_COUNT: usize = 8;
 
 /// Options of `merge`.
 #[derive(Args, Debug)]
 pub(super) struct MergeOptions {
-    /// Folders with finished cells.
+    /// Directories that `ceiling cell --out` wrote to.
     #[arg(required = true, value_name = "DIR")]
     folders: Vec<PathBuf>,
-    /// Scenario file, where it is not at the place any more at which the cells were computed.
+    /// Path of the scenario file. Needed only if it has moved since the cells were computed.
     #[arg(long, value_name = "SCENARIO")]
     plan: Option<PathBuf>,
-    /// Where the files go. [default: results/<scenario name>]
+    /// Write the result files to DIR. [default: results/<scenario name>]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// What is printed at the end.
+    /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     format: Format,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// The folders with finished cells.
+/// The directories with finished cells.
 struct CellFolders {
     folders: Vec<RunStore>,
     /// Whether another version of the program wrote any of them.
     has_other_versions: bool,
 }
 
-/// A run cache over the folders with cells and that of the merged results, into which missing runs go.
+/// A run cache that reads from the cell directories and from the output's own cache. New runs go to the latter.
 struct MergedCache<'a> {
     folders: &'a [RunStore],
-    here: Option<Arc<RunStore>>,
+    output_cache: Option<Arc<RunStore>>,
 }
 
 impl RunCache for MergedCache<'_> {
     fn kept(&self, key: &Key) -> Option<Vec<u8>> {
-        let here = self.here.as_deref();
-        self.folders.iter().chain(here).find_map(|store| store.kept(key))
+        let output_cache = self.output_cache.as_deref();
+        self.folders.iter().chain(output_cache).find_map(|store| store.kept(key))
     }
 
     fn keep(&self, key: &Key, bytes: &[u8]) {
-        if let Some(here) = &self.here {
-            here.keep(key, bytes);
+        if let Some(output_cache) = &self.output_cache {
+            output_cache.keep(key, bytes);
         }
     }
 }
 
-/// Combines the cells of a plan, if they are complete.
+/// Combines the cells of a plan. Fails if any are missing.
 pub(super) fn merge(options: &MergeOptions) -> Outcome {
     let mut cells = CellFolders { folders: Vec::new(), has_other_versions: false };
     for folder in &options.folders {
@@ -86,8 +85,8 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
         cells.folders.push(store);
         if let (Some(file), false) = (&other_version, options.quiet) {
             let path = file.path.display();
-            tell(format_args!(
-                "note: {path} was made by another version of the program: its runs are done again"
+            eprint(format_args!(
+                "note: {path} is from another version of ceiling, so its runs will be recomputed"
             ));
         }
         cells.has_other_versions |= other_version.is_some();
@@ -105,10 +104,11 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
         OutputFolder::new(options.out.clone().unwrap_or_else(|| PathBuf::from("results").join(name)));
     super::overwrite::check_folder(&input, folder.path())?;
     let interrupt = Interrupt::listen()?;
-    interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    let here = run_cache::open(&run_cache::folder_for(folder.path()), false, options.quiet)?.map(Arc::new);
-    interrupt.add_store(here.as_ref());
-    let runs = MergedCache { folders: &cells.folders, here };
+    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    let output_cache =
+        run_cache::open(&run_cache::folder_for(folder.path()), false, options.quiet)?.map(Arc::new);
+    interrupt.add_store(output_cache.as_ref());
+    let runs = MergedCache { folders: &cells.folders, output_cache };
     let progress = Arc::new(Progress::new(options.quiet, default_job_count()));
     interrupt.set_work(&progress, folder.path());
     let execution = Execution {
@@ -125,13 +125,11 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
     progress.finish();
     let (done_count, _) = progress.counts();
     if done_count > 0 && !options.quiet {
-        tell(format_args!(
-            "note: {done_count} runs were in none of the folders any more and were computed here"
-        ));
+        eprint(format_args!("note: recomputed {done_count} runs that the cell directories did not provide"));
     }
-    if let Some(here) = &runs.here {
-        run_cache::report_failure(here);
-        here.clear_away();
+    if let Some(output_cache) = &runs.output_cache {
+        run_cache::report_failure(output_cache);
+        output_cache.clear_away();
     }
     let target = Target {
         path: &path,
@@ -148,45 +146,45 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
     expectations.outcome(options.quiet)
 }
 
-/// Opens a folder with finished cells, and returns the first cache file that another version of the program has made,
-/// if there is one: its runs are done again. Files of a machine that computes other figures are refused.
+/// Opens a directory of finished cells. Also returns the first cache file from another program version, if any; its
+/// runs are recomputed. Rejects files from a machine that computes different results.
 fn open_cells(folder: &Path) -> Result<(RunStore, Option<ForeignFile>), Failure> {
     let program = run_cache::this_program()?;
     let read = RunStore::read(folder, program).map_err(|error| {
-        Failure::input_output(error).help("name the folder that `ceiling cell --out DIR` has written to")
+        Failure::input_output(error).help("pass the directory that `ceiling cell --out DIR` wrote to")
     })?;
     let is_other_version =
         |file: &ForeignFile| file.program.is_some_and(|theirs| theirs.sources != program.sources);
-    let (other_versions, refused): (Vec<_>, Vec<_>) = read.strangers.into_iter().partition(is_other_version);
-    if let Some(file) = refused.first() {
-        return Err(refusal(file, &program));
+    let (other_versions, rejected): (Vec<_>, Vec<_>) = read.strangers.into_iter().partition(is_other_version);
+    if let Some(file) = rejected.first() {
+        return Err(foreign_file_error(file, &program));
     }
     if let Some(path) = read.damaged.first() {
-        let message = format!("{} is damaged: cells in it cannot be read", path.display());
-        return Err(Failure::invalid(message).help(
-            "remove it and merge again: what is missing then is told, with the command that computes it",
-        ));
+        let message = format!("{} is corrupt, and its cells cannot be read", path.display());
+        return Err(Failure::invalid(message)
+            .help("delete it and merge again to see the missing cells and the command that computes them"));
     }
     Ok((read.store, other_versions.into_iter().next()))
 }
 
-/// Why a cache file is refused: it holds no cells, or it was made on a machine that computes other figures.
-fn refusal(file: &ForeignFile, program: &Program) -> Failure {
-    let (path, brief) =
+/// The error for a cache file that contains no cells, or comes from a machine that computes different results.
+fn foreign_file_error(file: &ForeignFile, program: &Program) -> Failure {
+    let (path, short_hex) =
         (file.path.display(), |hash: &[u8; 32]| blake3::Hash::from_bytes(*hash).to_hex()[..12].to_owned());
     let Some(other) = &file.program else {
-        return Failure::invalid(format!("{path} holds no cells"))
-            .help("remove it: it is damaged, or `ceiling cell` has not written it");
+        return Failure::invalid(format!("{path} contains no cells"))
+            .help("delete it; it is corrupt, or was not written by `ceiling cell`");
     };
-    let (theirs, ours) = (brief(&other.self_test), brief(&program.self_test));
+    let (theirs, ours) = (short_hex(&other.self_test), short_hex(&program.self_test));
     Failure::invalid(format!(
-        "{path} was made on a machine that computes other figures: its self-test is {theirs}, that of this one {ours}"
+        "{path} is from a machine that computes different results: its self-test hash is {theirs}, \
+             but this machine's is {ours}"
     ))
-    .help("compute its cells again on a machine like this one, or merge on one like that")
+    .help("recompute its cells on a machine like this one, or merge on a machine like the one that wrote it")
 }
 
-/// The records of the plan in all folders, each with the folder that it is from. Fails if there is none, or if the
-/// folders hold cells of several plans.
+/// Collects the plan descriptions from all directories, each with its store. Fails if there are none, or if they
+/// describe different plans.
 fn origins<'a>(
     cells: &'a CellFolders,
     options: &MergeOptions,
@@ -202,13 +200,13 @@ fn origins<'a>(
         return Err(Failure::invalid(format!("there are no finished cells in {}", folders.join(", ")))
             .help("compute them with `ceiling cell --plan SCENARIO --index I --out DIR`"));
     };
-    // Cells of the same command, before and after a file that it reads was changed.
+    // Cells from the same command belong together, even if an input file changed between them.
     let is_repeated = |other: &Origin, elsewhere: &RunStore| {
         Origin { plan: first.plan, ..other.clone() } == *first
             && scenario_path(other, elsewhere) == scenario_path(first, store)
     };
     let is_same = |(other, elsewhere): &(Origin, &RunStore)| {
-        let asks = |origin: &Origin| {
+        let settings = |origin: &Origin| {
             // The same trace may have another path on another machine.
             let is_trace = |change: &str| change.starts_with("workload.arrivals.trace.file=");
             let changes = origin.changes.iter().filter(|(_, change)| !is_trace(change)).cloned();
@@ -216,35 +214,35 @@ fn origins<'a>(
             (origin.text.clone(), changes, origin.topologies.clone(), origin.logs_decisions)
         };
         other.plan == first.plan
-            || cells.has_other_versions && asks(other) == asks(first)
+            || cells.has_other_versions && settings(other) == settings(first)
             || is_repeated(other, elsewhere)
     };
     match origins.iter().find(|other| !is_same(other)) {
         Some((other, elsewhere)) => Err(Failure::invalid(format!(
-            "there are cells of two plans: of {} in {}, of {} in {}",
+            "the cells belong to two different plans: {} in {}, and {} in {}",
             first.scenario,
             store.path().display(),
             other.scenario,
             elsewhere.path().display()
         ))
-        .help("a plan is a scenario with its changes: give each a folder of its own")),
+        .help("use a separate directory for each combination of scenario and overrides")),
         None => Ok(origins),
     }
 }
 
-/// The path of the scenario file at the time its cells were computed, relative to the current folder.
+/// The path that the scenario file had when its cells were computed, relative to the working directory.
 fn scenario_path(origin: &Origin, store: &RunStore) -> PathBuf {
-    // Earlier versions recorded the whole path.
+    // Caches from older versions contain the full path.
     let name = Path::new(&origin.scenario).file_name().unwrap_or_default();
-    let place = store.path().join(&origin.folder).join(name);
-    let (here, there) = (Path::new(".").canonicalize(), place.canonicalize());
-    match (here, there) {
-        (Ok(here), Ok(there)) => relative_path(&here, &there),
-        _ => place,
+    let path = store.path().join(&origin.folder).join(name);
+    let (working_directory, absolute) = (Path::new(".").canonicalize(), path.canonicalize());
+    match (working_directory, absolute) {
+        (Ok(working_directory), Ok(absolute)) => relative_path(&working_directory, &absolute),
+        _ => path,
     }
 }
 
-/// The scenario as it was when its cells were computed, or from `--plan`.
+/// Loads the scenario from `--plan`, or else from the text that was saved with the cells.
 fn input(origin: &Origin, store: &RunStore, options: &MergeOptions) -> Result<Input, Failure> {
     match &options.plan {
         Some(path) => load_text(read(path)?, &origin.changes, path),
@@ -256,14 +254,14 @@ fn input(origin: &Origin, store: &RunStore, options: &MergeOptions) -> Result<In
     }
 }
 
-/// The name of a file that the plan of an origin reads, if its content is another one now.
+/// The name of an input file whose contents have changed since the cells of `origin` were computed.
 fn changed_file(origin: &Origin, store: &RunStore, input: &Input) -> Option<String> {
     let is_same = |then: &FileHash| input.files.iter().any(|now| now.blake3 == then.blake3);
     store.files(&origin.plan).into_iter().find(|file| !is_same(file)).map(|file| file.name)
 }
 
-/// The origins of cells that were computed from what the plan and the files that it reads hold now. Tells of those that
-/// are left out, and fails if none are left.
+/// Returns the origins whose cells match the current scenario and input files. Prints a note if others are skipped, and
+/// fails if none match.
 fn current<'a>(
     origins: &[(Origin, &'a RunStore)],
     input: &Input,
@@ -283,7 +281,7 @@ fn current<'a>(
     if let (Some((origin, store)), false) = (outdated.first(), options.quiet) {
         let file = changed_file(origin, store, input).unwrap_or_else(|| "a file".to_owned());
         let folder = store.path().display();
-        tell(format_args!("note: {folder} has cells from before {file} was changed: they are left out"));
+        eprint(format_args!("note: skipping the cells in {folder} that were computed before {file} changed"));
     }
     Ok(current)
 }
@@ -292,13 +290,13 @@ fn changed(origins: &[(Origin, &RunStore)], input: &Input, options: &MergeOption
     let file = origins.iter().find_map(|(origin, store)| changed_file(origin, store, input));
     let message = match (file, &options.plan) {
         (Some(file), _) => format!("{file} has changed since the cells were computed"),
-        (None, Some(path)) => format!("the cells are not of {} as it is now", path.display()),
+        (None, Some(path)) => format!("the cells do not match the current contents of {}", path.display()),
         (None, None) => {
             let scenario = &origins[0].0.scenario;
             format!("a file that {scenario} reads has changed since its cells were computed")
         }
     };
-    Failure::invalid(message).help("put back what they were computed from, or compute them again")
+    Failure::invalid(message).help("restore the original file, or recompute the cells")
 }
 
 /// Fails if a cell of the plan is missing, and says how to compute it.
@@ -312,15 +310,18 @@ fn check_complete(origins: &[(Origin, &RunStore)], plan: &SweepPlan, options: &M
     let (count, of, shown) = (missing.len(), plan.cell_count(), shown.join(", "));
     let (origin, store) = &origins[0];
     let scenario = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));
-    let (scenario, folder) = (suggested::path(&scenario), suggested::path(&options.folders[0]));
-    let changes = origin.changes.iter().map(|(_, change)| format!(" --set {}", suggested::word(change)));
+    let (scenario, folder) = (shell_quote::path(&scenario), shell_quote::path(&options.folders[0]));
+    let changes =
+        origin.changes.iter().map(|(_, change)| format!(" --set {}", shell_quote::argument(change)));
     let changes: String = changes.collect();
     let topologies = match origin.topologies.as_slice() {
         [] => String::new(),
-        names => format!(" --topology {}", suggested::word(names.join(","))),
+        names => format!(" --topology {}", shell_quote::argument(names.join(","))),
     };
     let decisions = if origin.logs_decisions { " --decisions" } else { "" };
     let is = if count == 1 { "is" } else { "are" };
-    Err(Failure::invalid(format!("{count} of {of} cells {is} missing: {shown}{more}"))
-        .help(format!("compute each: `ceiling cell --plan {scenario} --index {first} --out {folder}{topologies}{changes}{decisions}`")))
+    Err(Failure::invalid(format!("{count} of {of} cells {is} missing: {shown}{more}")).help(format!(
+        "compute each one, starting with `ceiling cell --plan {scenario} --index {first} --out \
+             {folder}{topologies}{changes}{decisions}`"
+    )))
 }

@@ -1,25 +1,26 @@
-//! Missing glyphs: warns of letters in a scenario's names that PNG charts show as boxes, since the font lacks them.
+//! Warns about characters in a scenario's names that the chart font lacks. PNG charts show them as boxes.
 
 use ceiling_scenario::LoadedSweep;
 
-/// Lists the letters that the font of the charts lacks, if there are any.
+/// Prints a note if the chart font lacks any characters in the scenario's names.
 #[cfg(feature = "charts")]
-pub(super) fn tell_missing_glyphs(loaded: &LoadedSweep) {
+pub(super) fn note_missing_glyphs(loaded: &LoadedSweep) {
     const SHOWN_COUNT: usize = 8;
-    let lacking = ceiling_report::report::charts::lacking_letters(&names(loaded));
-    if lacking.is_empty() {
+    let missing = ceiling_report::report::charts::lacking_letters(&names(loaded));
+    if missing.is_empty() {
         return;
     }
-    let shown: String = lacking.chars().take(SHOWN_COUNT).collect();
-    let more = if lacking.chars().count() > SHOWN_COUNT { " and others" } else { "" };
-    super::output::tell(format_args!(
-        "note: PNG charts have boxes in place of `{shown}`{more}: the font lacks these letters. The SVG charts have them"
+    let shown: String = missing.chars().take(SHOWN_COUNT).collect();
+    let more = if missing.chars().count() > SHOWN_COUNT { " and others" } else { "" };
+    super::output::eprint(format_args!(
+        "note: PNG charts show boxes for `{shown}`{more}, because the font lacks these characters; \
+             SVG charts are not affected"
     ));
 }
 
-/// Nothing: the feature `charts` is off.
+/// Does nothing, because the `charts` feature is off.
 #[cfg(not(feature = "charts"))]
-pub(super) fn tell_missing_glyphs(_loaded: &LoadedSweep) {}
+pub(super) fn note_missing_glyphs(_loaded: &LoadedSweep) {}
 
 /// All names of the scenario that appear in charts.
 #[cfg(feature = "charts")]
@@ -31,7 +32,7 @@ fn names(loaded: &LoadedSweep) -> String {
     let gates = workflow.flat_map(|workflow| &workflow.gate).map(|gate| gate.name.clone());
     let roles = file.role.iter().map(|role| role.name.clone());
     let values = loaded.axes().iter().flat_map(|axis| &axis.values).map(ceiling_scenario::SweptValue::text);
-    let whole = file.name.iter().chain([&file.question]).cloned();
-    let names = whole.chain(topologies).chain(steps).chain(gates).chain(roles).chain(values);
+    let titles = file.name.iter().chain([&file.question]).cloned();
+    let names = titles.chain(topologies).chain(steps).chain(gates).chain(roles).chain(values);
     names.collect::<Vec<String>>().join("\n")
 }

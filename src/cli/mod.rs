@@ -1,4 +1,4 @@
-//! Command line: arguments, progress, exit codes; one file per verb. Computations are in the library.
+//! The `ceiling` command line, with one file per command. The library crates do the computation.
 //!
 //! Data goes to stdout, messages to stderr. A broken pipe is success.
 
@@ -21,6 +21,7 @@ mod find;
 mod footprint;
 mod fuzz;
 mod github;
+mod help;
 mod import;
 mod init;
 mod input;
@@ -33,15 +34,16 @@ mod notes;
 mod output;
 mod overwrite;
 mod progress;
-mod replaced;
+mod replacement_warning;
 mod report;
 mod reproduce;
 mod results;
 mod run;
 mod run_cache;
 mod schema;
+mod shell_quote;
 mod show;
-mod suggested;
+mod spellings;
 mod thousands;
 mod time_left;
 mod trace;
@@ -52,55 +54,56 @@ use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 
-use arguments::{Arguments, Verb};
-use clap::{CommandFactory, FromArgMatches};
+use arguments::{Arguments, CliCommand};
+use clap::FromArgMatches;
 pub use clock::{memory_bytes_max, wall_ns};
 pub use cluster::{Cluster, ClusterWork};
+pub use find::ceiling_summary;
 
 /// Executes the command line and returns its exit code.
 pub fn main() -> ExitCode {
     ExitCode::from(execute(std::env::args_os(), None))
 }
 
-/// Executes a command line, the first of whose words is the program's name, and returns its exit code. `cluster` is
-/// where `run --dask` has runs computed.
-pub fn execute(words: impl IntoIterator<Item = OsString>, cluster: Option<&dyn Cluster>) -> u8 {
-    interrupt::end_as_first_process();
-    let matches = Arguments::command().get_matches_from(words);
+/// Executes the command line `args`, which starts with the program's name, and returns its exit code. `run --dask`
+/// sends its runs to `cluster`.
+pub fn execute(args: impl IntoIterator<Item = OsString>, cluster: Option<&dyn Cluster>) -> u8 {
+    interrupt::handle_signals_as_pid_1();
+    let matches = help::command().get_matches_from(args);
     let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     if let Err(failure) = thousands::check_agents(&matches) {
         return failure.report();
     }
-    match catch_unwind(AssertUnwindSafe(|| outcome(arguments.verb, cluster))) {
+    match catch_unwind(AssertUnwindSafe(|| dispatch(arguments.command, cluster))) {
         Ok(Ok(())) => 0,
         Ok(Err(failure)) => failure.report(),
         Err(_) => exit::report_panic(),
     }
 }
 
-fn outcome(verb: Verb, cluster: Option<&dyn Cluster>) -> exit::Outcome {
-    match verb {
-        Verb::Run(options) => run::run(&options, cluster),
-        Verb::Explain(options) => explain::explain(&options),
-        Verb::Trace(options) => trace::trace_task(&options),
-        Verb::Report(options) => report::report(&options),
-        Verb::Reproduce(options) => reproduce::reproduce(&options),
-        Verb::Watch(options) => watch::watch(&options),
-        Verb::Check(options) => check::check(&options),
-        Verb::List { what } => list::list(what),
-        Verb::Show(options) => show::show(&options),
-        Verb::Init { file, example, force } => init::init(file.as_deref(), example.as_deref(), force),
-        Verb::Import(options) => import::import(&options),
-        Verb::Verify(options) => verify::verify(&options),
-        Verb::Fuzz(options) => fuzz::fuzz(&options),
-        Verb::Find(options) => find::find(&options),
-        Verb::Coverage(options) => coverage::coverage(&options),
-        Verb::Compare(options) => compare::compare(&options),
-        Verb::Cell(options) => cell::cell(&options),
-        Verb::Merge(options) => merge::merge(&options),
-        Verb::Completions { shell } => describe::completions(shell),
-        Verb::Man => describe::man(),
-        Verb::Schema => schema::schema(),
-        Verb::ExitCodes => describe::exit_codes(),
+fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> exit::Outcome {
+    match command {
+        CliCommand::Run(options) => run::run(&options, cluster),
+        CliCommand::Explain(options) => explain::explain(&options),
+        CliCommand::Trace(options) => trace::trace_task(&options),
+        CliCommand::Report(options) => report::report(&options),
+        CliCommand::Reproduce(options) => reproduce::reproduce(&options),
+        CliCommand::Watch(options) => watch::watch(&options),
+        CliCommand::Check(options) => check::check(&options),
+        CliCommand::List { topic } => list::list(topic),
+        CliCommand::Show(options) => show::show(&options),
+        CliCommand::Init { file, example, force } => init::init(file.as_deref(), example.as_deref(), force),
+        CliCommand::Import(options) => import::import(&options),
+        CliCommand::Verify(options) => verify::verify(&options),
+        CliCommand::Fuzz(options) => fuzz::fuzz(&options),
+        CliCommand::Find(options) => find::find(&options),
+        CliCommand::Coverage(options) => coverage::coverage(&options),
+        CliCommand::Compare(options) => compare::compare(&options),
+        CliCommand::Cell(options) => cell::cell(&options),
+        CliCommand::Merge(options) => merge::merge(&options),
+        CliCommand::Completions { shell } => describe::completions(shell),
+        CliCommand::Man => describe::man(),
+        CliCommand::Schema => schema::schema(),
+        CliCommand::ExitCodes => describe::exit_codes(),
     }
 }

@@ -1,4 +1,4 @@
-//! Notes: remarks on arrivals that the results alone do not show.
+//! Notes about arrivals and ignored options, which the results do not show.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_model::workload::ArrivalPlan;
@@ -6,51 +6,52 @@ use ceiling_study::experiment::CellResult;
 
 use super::arguments::Changes;
 use super::input::Input;
-use super::output::tell;
+use super::output::eprint;
 
-/// Reports failed calls of a trace, which are left out, and a long silence at its beginning.
-pub(super) fn tell_of_traces(input: &Input) {
+/// Reports the failed calls that were skipped in a trace, and a long gap before its first arrival.
+pub(super) fn note_trace_issues(input: &Input) {
     for (file, count) in &input.calls_failed {
-        let calls = if *count == 1 { "call that failed is" } else { "calls that failed are" };
-        tell(format_args!("note: {file}: {count} {calls} left out"));
+        let calls = if *count == 1 { "failed call" } else { "failed calls" };
+        eprint(format_args!("note: {file}: skipped {count} {calls}"));
     }
-    if let Some(silence) = silence(input) {
-        tell(format_args!("note: nothing arrives in the first {silence} of the trace, as it is written"));
-        tell("  = help: leave `duration` out to begin with its first row");
+    if let Some(initial_gap) = initial_gap(input) {
+        eprint(format_args!("note: the trace has no arrivals in its first {initial_gap}"));
+        eprint("  = help: omit `duration` to start the run at the first row");
     }
 }
 
-/// Reports options that a search does not heed.
-pub(super) fn tell_of_no_effect(changes: &Changes, are_sizes_searched: bool) {
+/// Reports options that a search ignores.
+pub(super) fn note_ignored_options(changes: &Changes, are_sizes_searched: bool) {
     if are_sizes_searched && changes.agents.len() > 1 {
-        tell(
-            "note: sizes are searched, so `--agents` only asks about a single one; `--agents-max` ends the search",
+        eprint(
+            "note: the search chooses its own agent counts, so a list in `--agents` is ignored; use \
+                 `--agents-max` to limit the search",
         );
     }
     if changes.replicates.is_some() {
-        tell("note: a search takes as many replicates as `--precision` needs, whatever `--replicates` says");
+        eprint("note: `--replicates` is ignored; a search runs as many replicates as `--precision` requires");
     }
 }
 
 /// The time until the first arrival of the trace, if it is longer than the mean gap.
-fn silence(input: &Input) -> Option<SimDuration> {
+fn initial_gap(input: &Input) -> Option<SimDuration> {
     let ArrivalPlan::Trace(trace) = &input.loaded.base().scenario.workload.arrivals else { return None };
     let first = (trace.open)().ok()?.next()?.ok()?;
-    let silence = first.arrival - SimTime::ZERO;
-    (silence.as_s() > 1.0 / trace.rate_hz).then_some(silence)
+    let initial_gap = first.arrival - SimTime::ZERO;
+    (initial_gap.as_s() > 1.0 / trace.rate_hz).then_some(initial_gap)
 }
 
-/// Reports cells without arrivals, which is why they have no figures.
-pub(super) fn tell_of_empty_cells(input: &Input, results: &[Vec<CellResult>]) {
+/// Reports cells that have no results because no task arrived.
+pub(super) fn note_empty_cells(input: &Input, results: &[Vec<CellResult>]) {
     let cells: Vec<&CellResult> = results.iter().flatten().collect();
     let mut empty = cells.iter().filter(|cell| !cell.has_arrivals());
     let Some(first) = empty.next() else { return };
     let topology = &input.loaded.base().scenario.topologies[first.cell.topology].name;
     let others = match empty.count() {
         0 => String::new(),
-        count => format!(", nor in {count} more cells"),
+        count => format!(", or in {}", super::check::counted(count, "other cell", "other cells")),
     };
     let agents = first.cell.agent_count;
-    tell(format_args!("note: nothing arrived in {topology} with {agents} agents{others}"));
-    tell("  = help: write a longer `duration`, or check the rate of arrivals");
+    eprint(format_args!("note: no tasks arrived in topology `{topology}` with {agents} agents{others}"));
+    eprint("  = help: increase `duration`, or check the arrival rate");
 }

@@ -1,4 +1,4 @@
-//! Overwrite: refuses output paths that would replace an input, or a file of another type.
+//! Rejects output paths that would overwrite an input, or a file of another type.
 
 use std::fs::File;
 use std::io::Read;
@@ -7,7 +7,7 @@ use std::path::Path;
 use super::exit::{Failure, Outcome};
 use super::input::Input;
 
-/// The tables of all commands that write a folder of results.
+/// The CSV files that any command may write to a result directory.
 const RESULT_TABLES: [&str; 15] = [
     "ceilings.csv",
     "coverage.csv",
@@ -46,12 +46,13 @@ impl FileType {
             FileType::Junit => "a JUnit report",
             FileType::Perfetto => "a Perfetto trace",
             FileType::Spans => "a file of OTLP spans",
-            FileType::ImportSummary => "the summary of an import",
-            FileType::Manifest => "a manifest of results",
+            FileType::ImportSummary => "an import summary",
+            FileType::Manifest => "a result manifest",
         }
     }
 
-    /// Whether a file with this extension and beginning has this type. `.json` and `.xml` say too little to decide it.
+    /// Whether a file with this extension and first bytes has this type. The extensions `.json` and `.xml` are too
+    /// generic to go by.
     fn matches(self, extension: &str, head: &str) -> bool {
         let is_object_with = |key: &str| head.starts_with('{') && head.contains(key);
         match self {
@@ -68,20 +69,21 @@ impl FileType {
         }
     }
 
-    /// Refuses `path`, which `flag` chooses, if it is a regular file with content of another type.
+    /// Rejects `path`, the value of `flag`, if it is a regular file with contents of another type.
     pub(super) fn check(self, path: &Path, flag: &str) -> Outcome {
         let Some(head) = head(path).filter(|head| !head.is_empty()) else { return Ok(()) };
         let extension = path.extension().unwrap_or_default().to_string_lossy().to_lowercase();
         if self.matches(&extension, &head) {
             return Ok(());
         }
-        let message = format!("{} exists and is not {}: it is not overwritten", path.display(), self.name());
+        let message = format!("refusing to overwrite {}, which is not {}", path.display(), self.name());
         Err(Failure::input_output(message)
             .help(format!("choose another path with `{flag}`, or remove the file")))
     }
 }
 
-/// The beginning of a regular file. `None` for pipes and devices, and for `/dev/stdout` wherever that leads.
+/// The first 64 KiB of a regular file. `None` for pipes and devices, and for `/dev/stdout` even if it is redirected to
+/// a file.
 fn head(path: &Path) -> Option<String> {
     if is_stream(path) || !path.is_file() {
         return None;
@@ -101,14 +103,14 @@ pub(super) fn is_same_file(path: &Path, other: &Path) -> bool {
     path.canonicalize().is_ok_and(|path| other.canonicalize().is_ok_and(|other| other == path))
 }
 
-/// Refuses a folder in which the results would replace a file that the scenario reads, or another program's manifest.
+/// Rejects a directory in which the results would overwrite an input of the scenario, or another program's manifest.
 pub(super) fn check_folder(input: &Input, folder: &Path) -> Outcome {
     for read in input.files.iter().map(|file| input.place(&file.name)) {
         if RESULT_TABLES.iter().any(|name| is_same_file(&folder.join(name), &read)) {
             let message =
                 format!("the scenario reads {}, and the results could overwrite it", read.display());
             return Err(
-                Failure::usage(message).help("choose another folder with `--out DIR`, or rename the file")
+                Failure::usage(message).help("choose another directory with `--out DIR`, or rename the file")
             );
         }
     }

@@ -1,4 +1,4 @@
-//! Progress: a bar on a terminal, a plain line for every tenth elsewhere, nothing when quiet.
+//! Shows progress: a bar on a terminal, and otherwise a line for every 10 % of the runs.
 
 use std::io::IsTerminal;
 use std::num::NonZeroUsize;
@@ -10,7 +10,7 @@ use ceiling_study::experiment::{Observer, Piece};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::clock::{default_job_count, wall_ns};
-use super::output::tell;
+use super::output::eprint;
 use super::time_left::TimeLeft;
 
 const TEMPLATE: &str = "{spinner} {pos}/{len} runs  {wide_bar}  {msg}";
@@ -28,21 +28,21 @@ pub(super) struct Progress {
     started_ns: u64,
     time_left: Mutex<TimeLeft>,
     reported_tenths: Mutex<usize>,
-    /// The topic of the current search, and its bracket so far.
+    /// The name of the current search, and its bracket so far as text.
     search: Mutex<Option<(String, String)>>,
 }
 
 enum Output {
     Bar(ProgressBar),
     Lines,
-    /// A line in each period of `LINE_PERIOD_NS`, with the number of the last.
+    /// One line per `LINE_PERIOD_NS`. Holds the index of the last period that was reported.
     TimedLines(AtomicU64),
     Silent,
 }
 
 impl Progress {
-    /// Progress of a search: a bar on a terminal. The number of its runs is not known beforehand, so elsewhere there is a line
-    /// with its bracket from time to time.
+    /// Progress of a search. The total number of runs is unknown, so without a terminal the current bracket is printed
+    /// at fixed intervals.
     pub(super) fn of_search(is_quiet: bool, jobs: Option<NonZeroUsize>) -> Self {
         let mut progress = Progress::new(is_quiet, jobs.map_or_else(default_job_count, NonZeroUsize::get));
         if matches!(progress.output, Output::Lines) {
@@ -78,10 +78,10 @@ impl Progress {
         }
     }
 
-    /// Starts a search. The number of its runs is not known beforehand, so no time left is shown.
-    pub(super) fn begin_search(&self, topic: &str) {
+    /// Starts a search. The total number of runs is unknown, so no remaining time is shown.
+    pub(super) fn begin_search(&self, name: &str) {
         if let Ok(mut search) = self.search.lock() {
-            *search = Some((topic.to_owned(), String::new()));
+            *search = Some((name.to_owned(), String::new()));
         }
     }
 
@@ -90,13 +90,13 @@ impl Progress {
         (self.done.load(Ordering::Relaxed), self.total.load(Ordering::Relaxed))
     }
 
-    /// Whether a search is under way, of whose runs only those that were begun are known.
+    /// Whether a search is running. If so, the total counts only the runs that have been scheduled so far.
     pub(super) fn is_searching(&self) -> bool {
         self.search.lock().is_ok_and(|search| search.is_some())
     }
 
     /// The number of runs that came from the run cache.
-    pub(super) fn kept_count(&self) -> usize {
+    pub(super) fn cached_count(&self) -> usize {
         self.kept.load(Ordering::Relaxed)
     }
 
@@ -111,13 +111,13 @@ impl Progress {
         wall_ns() - self.started_ns
     }
 
-    /// Events per second and the time left, as text.
+    /// Formats the events per second, followed by the search's bracket or the remaining time.
     fn pace(&self) -> String {
         let elapsed_ns = self.elapsed_ns();
         let events_hz = self.events.load(Ordering::Relaxed) as f64 / (elapsed_ns as f64 / 1e9).max(1e-9);
         let speed = format!("{:.1} M events/s", events_hz / 1e6);
-        if let Some((topic, known)) = self.search.lock().ok().and_then(|search| search.clone()) {
-            return format!("{speed}, {topic}{known}");
+        if let Some((name, bracket)) = self.search.lock().ok().and_then(|search| search.clone()) {
+            return format!("{speed}, {name}{bracket}");
         }
         let left_ns = self.time_left.lock().ok().and_then(|time_left| time_left.estimate_ns(elapsed_ns));
         match left_ns.map(|left_ns| left_ns.div_ceil(NS_PER_S)) {
@@ -133,7 +133,7 @@ impl Progress {
         let Ok(mut reported) = self.reported_tenths.lock() else { return };
         if tenths > *reported {
             *reported = tenths;
-            tell(format_args!("{done} of {total} runs done, {}", self.pace()));
+            eprint(format_args!("{done} of {total} runs done, {}", self.pace()));
         }
     }
 }
@@ -165,7 +165,7 @@ impl Observer for Progress {
             Output::TimedLines(last) => {
                 let period = self.elapsed_ns() / LINE_PERIOD_NS;
                 if last.fetch_max(period, Ordering::Relaxed) < period {
-                    tell(format_args!("{done} runs done, {}", self.pace()));
+                    eprint(format_args!("{done} runs done, {}", self.pace()));
                 }
             }
             Output::Bar(bar) => {
@@ -180,9 +180,9 @@ impl Observer for Progress {
         let breaks =
             breaks_at.map(|value| format!("{} breaks at {value}", if holds.is_some() { "," } else { ":" }));
         if let Ok(mut search) = self.search.lock()
-            && let Some((_, known)) = &mut *search
+            && let Some((_, bracket)) = &mut *search
         {
-            *known = [holds, breaks].into_iter().flatten().collect();
+            *bracket = [holds, breaks].into_iter().flatten().collect();
         }
     }
 

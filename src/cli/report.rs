@@ -1,4 +1,4 @@
-//! `ceiling report`: results as one page for a browser, with the simulator in it.
+//! `ceiling report`: writes results as one HTML page with an embedded simulator.
 
 use std::path::{Path, PathBuf};
 
@@ -9,23 +9,24 @@ use ceiling_report::session::STARTER;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};
-use super::output::{tell, write_to};
+use super::output::{eprint, write_to};
 use super::overwrite::FileType;
-use super::suggested;
+use super::shell_quote;
 
 /// Options of `report`.
 #[derive(Args, Debug)]
 pub(super) struct ReportOptions {
-    /// Results of `run` and `find`, or folders of such folders; without any the page has the simulator alone.
+    /// Result directories of `run` and `find`, or directories that contain them. Without any, the page has only the
+    /// simulator.
     #[arg(value_name = "DIR")]
     results: Vec<PathBuf>,
-    /// The file that is written. [default: report.html, without results simulator.html]
+    /// Write the page to FILE. [default: report.html, or simulator.html if there are no results]
     #[arg(long, value_name = "FILE", conflicts_with = "site")]
     out: Option<PathBuf>,
-    /// Writes the page as `index.html` into this folder, for any web server.
+    /// Write the page to DIR/index.html, for a static web server.
     #[arg(long, value_name = "DIR")]
     site: Option<PathBuf>,
-    /// Shows the page in the browser.
+    /// Open the page in a browser.
     #[arg(long)]
     open: bool,
 }
@@ -33,10 +34,10 @@ pub(super) struct ReportOptions {
 /// Writes the page.
 pub(super) fn report(options: &ReportOptions) -> Outcome {
     let mut results = Vec::new();
-    // `results/*` names what is kept of runs, too.
-    let is_kept = |folder: &PathBuf| folder.extension().is_some_and(|extension| extension == "cells");
+    // Skip run caches, which `results/*` also matches.
+    let is_cache = |folder: &PathBuf| folder.extension().is_some_and(|extension| extension == "cells");
     let is_only = options.results.len() == 1;
-    for folder in options.results.iter().filter(|folder| is_only || !is_kept(folder)) {
+    for folder in options.results.iter().filter(|folder| is_only || !is_cache(folder)) {
         let scan = scan_result_folders(folder).map_err(|error| unreadable(&error))?;
         report_missing_files(folder, &scan)?;
         results.extend(scan.folders.into_iter().map(Shown::of_folder));
@@ -53,44 +54,45 @@ pub(super) fn report(options: &ReportOptions) -> Outcome {
         (None, None) => (PathBuf::from(if has_results { "report.html" } else { "simulator.html" }), "--out"),
     };
     write_to(&path, &page.to_html(), FileType::Html, flag)?;
-    tell(format_args!("wrote {}", path.display()));
+    eprint(format_args!("wrote {}", path.display()));
     if options.open { show(&path) } else { Ok(()) }
 }
 
-/// Names the files that the page needs and `folder` lacks. Fails if nothing in `folder` can be shown.
+/// Reports files that the page needs but `folder` lacks. Fails if `folder` has nothing to show.
 fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
-    let remedy = |folder: &Path| {
-        format!("run `ceiling reproduce {}`, or repeat the command that wrote it", suggested::path(folder))
+    let hint = |folder: &Path| {
+        format!("run `ceiling reproduce {}`, or repeat the command that wrote it", shell_quote::path(folder))
     };
     if let Some(first) = scan.missing_summaries.first() {
         let (message, incomplete) = match scan.missing_summaries.len() {
             1 => (format!("{} is missing", first.display()), first.parent().unwrap_or(folder)),
-            count => (format!("{count} folders lack summary.csv, such as {}", first.display()), folder),
+            count => (format!("{count} directories lack summary.csv, such as {}", first.display()), folder),
         };
         if scan.folders.is_empty() {
-            return Err(Failure::input_output(message).help(remedy(incomplete)));
+            return Err(Failure::input_output(message).help(hint(incomplete)));
         }
-        tell(format_args!("note: {message}, so the page omits those results: {}", remedy(incomplete)));
+        eprint(format_args!("note: {message}, so the page omits those results: {}", hint(incomplete)));
     }
     for path in &scan.missing_figures {
-        let remedy = remedy(path.parent().unwrap_or(folder));
-        tell(format_args!("note: {} is missing, so the page omits that chart: {remedy}", path.display()));
+        let hint = hint(path.parent().unwrap_or(folder));
+        eprint(format_args!("note: {} is missing, so the page omits that chart: {hint}", path.display()));
     }
     Ok(())
 }
 
 fn show(path: &Path) -> Outcome {
     open::that_detached(path).map_err(|error| {
-        Failure::input_output(format!("no browser could be started: {error}"))
-            .help(format!("open {} in one", path.display()))
+        Failure::input_output(format!("cannot start a browser: {error}"))
+            .help(format!("open {} manually", path.display()))
     })
 }
 
 fn unreadable(error: &ResultsError) -> Failure {
-    let help = "run `ceiling run` or `ceiling find` first, and name its folder: pages show no other results";
+    let help =
+        "pass a directory that `ceiling run` or `ceiling find` wrote; reports cannot show other results";
     match error {
         ResultsError::Missing { path } if !path.exists() => {
-            Failure::input_output(format!("there is no folder {}", path.display())).help(help)
+            Failure::input_output(format!("no such directory: {}", path.display())).help(help)
         }
         ResultsError::Missing { .. } => Failure::input_output(error).help(help),
         _ => Failure::input_output(error),

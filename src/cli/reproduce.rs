@@ -1,8 +1,8 @@
-//! `ceiling reproduce`: makes the results in a folder again from their scenarios, or checks that they would be the same.
+//! `ceiling reproduce`: regenerates saved results from their scenarios, or checks that they are up to date.
 
-mod checked;
-mod made;
-mod standing;
+mod check;
+mod regenerate;
+mod saved;
 mod table;
 
 use std::collections::BTreeSet;
@@ -15,9 +15,9 @@ use ceiling_report::report::{
     CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, reason, write_file,
 };
 use ceiling_study::experiment::{Execution, Keeping};
-use checked::Checked;
+use check::Checked;
 use clap::Args;
-use standing::{Kind, Standing, standing};
+use saved::{Kind, SavedResults, find_saved};
 
 use super::arguments::{Changes, job_count};
 use super::exit::{Failure, Outcome};
@@ -26,78 +26,82 @@ use super::failures::unwritable;
 use super::find::execution;
 use super::input::{Input, load};
 use super::interrupt::Interrupt;
-use super::output::{print, tell};
+use super::output::{eprint, print};
 use super::progress::Progress;
 use super::run_cache;
-use super::suggested;
+use super::shell_quote;
 
 /// Options of `reproduce`.
 #[derive(Args, Debug)]
 pub(super) struct ReproduceOptions {
-    /// Results of `run`, `find` and `coverage`, or folders of such folders.
+    /// Result directories of `run`, `find` and `coverage`, or directories that contain them.
     #[arg(value_name = "DIR", default_value = "results")]
     results: Vec<PathBuf>,
-    /// Where the scenarios are that they were made of.
+    /// Look for the scenario files in DIR and its subdirectories.
     #[arg(long, value_name = "DIR", default_value = "scenarios")]
     scenarios: PathBuf,
-    /// Write nothing: run a part of everything, and fail if a figure differs.
+    /// Rerun a sample of the results and fail if any value differs, without writing files.
     #[arg(long)]
     check: bool,
-    /// A trace that a scenario replays and that is not where it says.
+    /// Use FILE for results that replayed a trace with the same file name. Can be repeated.
     #[arg(long, value_name = "FILE")]
     trace: Vec<PathBuf>,
-    /// Threads; the results are the same for any number. [default: one per core]
-    #[arg(long, value_name = "J", value_parser = job_count, allow_negative_numbers = true)]
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
-    /// No progress and no notes.
+    /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// The list of claims, beside the results that it is from.
+/// The list of claims, which is written next to the result directories that it covers.
 const CLAIMS: &str = "claims.md";
 
-/// Makes or checks one folder after the other, then the list of claims.
+/// Regenerates or checks each result directory, and then the list of claims.
 pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
-    let all = standing(&options.results, &options.scenarios, true)?;
-    // Mistakes in a scenario are told before anything is run.
-    let loaded: Vec<Option<Input>> = all.iter().map(|one| read(one, options, 0)).collect::<Result<_, _>>()?;
+    let all = find_saved(&options.results, &options.scenarios, true)?;
+    // Load all scenarios first, so that their errors are reported before anything runs.
+    let loaded: Vec<Option<Input>> =
+        all.iter().map(|saved| read(saved, options, 0)).collect::<Result<_, _>>()?;
     let interrupt = Interrupt::listen()?;
     let (mut checked, mut expectations) = (Vec::new(), Expectations::default());
-    for (one, input) in all.iter().zip(&loaded) {
+    for (saved, input) in all.iter().zip(&loaded) {
         let Some(input) = input else {
-            tell(format_args!(
-                "note: {} stays as it is: its trace is needed, `--trace FILE`",
-                one.folder.display()
+            eprint(format_args!(
+                "note: skipping {}: pass its trace with `--trace FILE`",
+                saved.folder.display()
             ));
             continue;
         };
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
-        interrupt.set_work(&progress, &*one.folder);
+        interrupt.set_work(&progress, &*saved.folder);
         let store = match options.check {
             true => None,
             false => {
-                run_cache::open(&run_cache::folder_for(&one.folder), false, options.quiet)?.map(Arc::new)
+                run_cache::open(&run_cache::folder_for(&saved.folder), false, options.quiet)?.map(Arc::new)
             }
         };
         interrupt.add_store(store.as_ref());
         let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
         let execution = Execution { keeping, ..execution(options.jobs, &progress) };
         if options.check {
-            let single = || read(one, options, 1).map(|input| input.expect("it was read before"));
-            let found = checked::check(one, input, single, &execution, &progress)?;
+            let single = || {
+                read(saved, options, 1)
+                    .map(|input| input.expect("the trace was found when the scenario was first loaded"))
+            };
+            let found = check::check(saved, input, single, &execution, &progress)?;
             progress.finish();
             if !options.quiet {
-                tell(format_args!("{}: {}", one.folder.display(), found.words()));
+                eprint(format_args!("{}: {}", saved.folder.display(), found.summary()));
             }
             checked.push(found);
         } else {
-            let files = made::files(one, input, &execution, &progress)?;
+            let files = regenerate::files(saved, input, &execution, &progress)?;
             progress.finish();
-            let folder = OutputFolder::new(&*one.folder);
+            let folder = OutputFolder::new(&*saved.folder);
             interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
             if !options.quiet {
-                tell(format_args!("{}: {} files", one.folder.display(), files.len()));
+                eprint(format_args!("{}: {} files", saved.folder.display(), files.len()));
             }
             if let Some(store) = &store {
                 run_cache::report_failure(store);
@@ -106,13 +110,16 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
             let statements = &input.loaded.base().statements;
             if let Some(file) = files.iter().find(|file| file.name == VERDICTS) {
                 let judged = Judged::recorded(statements, &file.bytes);
-                expectations.note(&one.scenario, &judged.expect("they were made of these statements"));
+                expectations.note(
+                    &saved.scenario,
+                    &judged.expect("the verdicts were just computed from these checks"),
+                );
             }
         }
     }
     let stale = claims(&all, options)?;
     if options.check {
-        return told(&checked, stale);
+        return report_check(&checked, stale);
     }
     if let Some(path) = stale {
         return Err(out_of_date(&path));
@@ -122,55 +129,69 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
 
 const VERDICTS: &str = "verdicts.csv";
 
-/// The scenario of some results, with so many replicates, or with its own for none. `None` if a trace is not there.
-fn read(one: &Standing, options: &ReproduceOptions, replicates: u64) -> Result<Option<Input>, Failure> {
-    let name = one.trace().map(OsStr::new);
+/// Loads the scenario of a result directory. A nonzero `replicates` overrides its replicate count. Returns `None` if a
+/// required trace was not supplied.
+fn read(saved: &SavedResults, options: &ReproduceOptions, replicates: u64) -> Result<Option<Input>, Failure> {
+    let name = saved.trace().map(OsStr::new);
     let trace = options.trace.iter().find(|path| name.is_some() && path.file_name() == name).cloned();
-    if trace.is_none() && one.lacks_trace() {
+    if trace.is_none() && saved.lacks_trace() {
         return Ok(None);
     }
     let replicates = (replicates > 0).then_some(replicates);
-    load(&one.scenario, &Changes { trace, replicates, ..Changes::default() }).map(Some)
+    load(&saved.scenario, &Changes { trace, replicates, ..Changes::default() }).map(Some)
 }
 
-/// Writes the list of claims beside the results, of all that stand there, or returns the first file that is out of date.
-fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf>, Failure> {
-    let places: BTreeSet<PathBuf> = all.iter().map(|one| beside(&one.folder)).collect();
-    'places: for place in places {
+/// Writes `claims.md` in each parent of a result directory, covering all results in that parent; with `--check`,
+/// compares it instead. Returns the first file that is out of date.
+fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<PathBuf>, Failure> {
+    let parents: BTreeSet<PathBuf> = all.iter().map(|saved| parent_directory(&saved.folder)).collect();
+    'parents: for parent in parents {
         let mut tested = Vec::new();
-        let there = standing(std::slice::from_ref(&place), &options.scenarios, false)?;
-        let there = there.iter().filter(|one| one.kind == Kind::Runs && beside(&one.folder) == place);
-        let there =
-            there.map(|one| Ok((one, read(one, options, 0)?))).collect::<Result<Vec<_>, Failure>>()?;
-        for (one, input) in &there {
+        let siblings = find_saved(std::slice::from_ref(&parent), &options.scenarios, false)?;
+        let siblings = siblings
+            .iter()
+            .filter(|saved| saved.kind == Kind::Runs && parent_directory(&saved.folder) == parent);
+        let siblings = siblings
+            .map(|saved| Ok((saved, read(saved, options, 0)?)))
+            .collect::<Result<Vec<_>, Failure>>()?;
+        for (saved, input) in &siblings {
             let Some(input) = input.as_ref().filter(|input| !input.base().statements.is_empty()) else {
                 continue;
             };
-            let path = one.folder.join(VERDICTS);
+            let path = saved.folder.join(VERDICTS);
             let verdicts = std::fs::read(&path).map_err(|error| unreadable(&path, &error))?;
             let judged = Judged::recorded(&input.base().statements, &verdicts);
-            let Some(judged) = judged.filter(|_| one.stale(input).is_none()) else {
+            let Some(judged) = judged.filter(|_| saved.stale(input).is_none()) else {
                 if all.iter().any(|asked| {
-                    beside(&asked.folder) == place && asked.folder.file_name() == one.folder.file_name()
+                    parent_directory(&asked.folder) == parent
+                        && asked.folder.file_name() == saved.folder.file_name()
                 }) {
                     return Ok(Some(path));
                 }
                 if !options.quiet {
-                    tell(format_args!("note: {CLAIMS} is left out: {} is out of date", one.folder.display()));
+                    eprint(format_args!(
+                        "note: skipping {CLAIMS}: {} is out of date",
+                        saved.folder.display()
+                    ));
                 }
-                continue 'places;
+                continue 'parents;
             };
-            // As people type it from the folder above, on any system.
-            let parts: Vec<_> =
-                one.scenario.iter().filter(|part| *part != ".").map(|part| part.to_string_lossy()).collect();
-            let command = format!("ceiling run {}", suggested::word(parts.join("/")));
-            let topologies = input.base().scenario.topologies.iter().map(|one| one.name.as_str()).collect();
+            // Use forward slashes and no `./`, so that the command is the same on every system.
+            let parts: Vec<_> = saved
+                .scenario
+                .iter()
+                .filter(|part| *part != ".")
+                .map(|part| part.to_string_lossy())
+                .collect();
+            let command = format!("ceiling run {}", shell_quote::argument(parts.join("/")));
+            let topologies =
+                input.base().scenario.topologies.iter().map(|saved| saved.name.as_str()).collect();
             tested.push(TestedScenario { command, topologies, judged });
         }
-        let path = place.join(CLAIMS);
+        let path = parent.join(CLAIMS);
         let (before, text) = (std::fs::read_to_string(&path).ok(), claims_markdown(&tested));
         if before.as_ref().is_some_and(|before| !before.starts_with(CLAIMS_TITLE)) {
-            tell(format_args!("note: {} stays as it is: another hand has written it", path.display()));
+            eprint(format_args!("note: skipping {}: ceiling did not generate it", path.display()));
         } else if options.check && before.is_some() && before != text {
             return Ok(Some(path));
         } else if let Some(text) = text.filter(|_| !options.check) {
@@ -180,8 +201,8 @@ fn claims(all: &[Standing], options: &ReproduceOptions) -> Result<Option<PathBuf
     Ok(None)
 }
 
-/// The folder that a folder is in.
-fn beside(folder: &Path) -> PathBuf {
+/// The parent of `folder`, or `.` if it has none.
+fn parent_directory(folder: &Path) -> PathBuf {
     let parent = folder.parent().unwrap_or(Path::new(""));
     if parent.as_os_str().is_empty() { PathBuf::from(".") } else { parent.to_owned() }
 }
@@ -190,23 +211,23 @@ fn unreadable(path: &Path, error: &std::io::Error) -> Failure {
     Failure::input_output(format!("{}: {}", path.display(), reason(error)))
 }
 
-/// Says how much was compared, and fails by the first difference.
-fn told(checked: &[Checked], stale: Option<PathBuf>) -> Outcome {
+/// Prints how many rows were compared, and fails with the first difference.
+fn report_check(checked: &[Checked], stale: Option<PathBuf>) -> Outcome {
     let (rows, all) =
-        checked.iter().fold((0, 0), |(rows, all), one| (rows + one.row_count, all + one.all_count));
+        checked.iter().fold((0, 0), |(rows, all), saved| (rows + saved.row_count, all + saved.all_count));
     if all == 0 {
-        return Err(Failure::input_output("nothing was compared"));
+        return Err(Failure::input_output("there were no rows to compare"));
     }
     let percent = 100.0 * rows as f64 / all as f64;
-    print(&format!("compared {rows} of {all} rows ({percent:.0} %), runs of every topology among them\n"))?;
-    match checked.iter().find_map(|one| one.difference.clone()) {
+    print(&format!("compared {rows} of {all} rows ({percent:.0} %), including runs of every topology\n"))?;
+    match checked.iter().find_map(|saved| saved.difference.clone()) {
         Some(difference) => Err(Failure::not_reproduced(difference)
-            .help("if this change is meant, run `ceiling reproduce` and look at what it changes")),
+            .help("if the change is intended, run `ceiling reproduce` and review the differences")),
         None => stale.map_or(Ok(()), |path| Err(out_of_date(&path))),
     }
 }
 
 fn out_of_date(path: &Path) -> Failure {
-    Failure::not_reproduced(format!("{} is not what the scenarios say today", path.display()))
-        .help(format!("run `ceiling reproduce {}`", suggested::path(path.parent().unwrap_or(path))))
+    Failure::not_reproduced(format!("{} does not match the current scenarios", path.display()))
+        .help(format!("run `ceiling reproduce {}`", shell_quote::path(path.parent().unwrap_or(path))))
 }

@@ -1,4 +1,4 @@
-//! Results: writes the files of a finished scenario, prints its table, and judges its expectations.
+//! Writes the files of a finished scenario, prints its table, and evaluates its expectations.
 
 use std::path::Path;
 
@@ -14,11 +14,11 @@ use super::expectations::Expectations;
 use super::failures::unwritable;
 use super::input::Input;
 use super::interrupt::Interrupt;
-use super::missing_glyphs::tell_missing_glyphs;
-use super::notes::tell_of_empty_cells;
-use super::output::{print, tell};
+use super::missing_glyphs::note_missing_glyphs;
+use super::notes::note_empty_cells;
+use super::output::{eprint, print};
 
-/// Which scenario the results are of, where they go, and what is printed.
+/// The source, destination and print options of a scenario's results.
 pub(super) struct Target<'a> {
     /// The scenario file.
     pub(super) path: &'a Path,
@@ -26,9 +26,9 @@ pub(super) struct Target<'a> {
     pub(super) interrupt: &'a Interrupt,
     pub(super) format: Format,
     pub(super) is_quiet: bool,
-    /// Whether the long table is printed even if a short one answers the question.
+    /// Whether to print the full table even if there is a short summary.
     pub(super) is_verbose: bool,
-    /// The command that suggests itself now.
+    /// The command to suggest as the next step.
     pub(super) next: Option<String>,
 }
 
@@ -38,7 +38,7 @@ pub(super) struct Finished<'a> {
     pub(super) results: &'a [Vec<CellResult>],
     /// The ceilings and crossovers that were searched for its expectations and claims.
     pub(super) searched: &'a Searched,
-    /// How narrow intervals had to be, if `--precision` was given.
+    /// The target width of confidence intervals, if `--precision` was given.
     pub(super) precision: Option<&'a Precision>,
 }
 
@@ -63,29 +63,29 @@ pub(super) fn write_results(
         Format::Json => study.summary_json(),
     })?;
     if !*is_quiet {
-        tell_of_empty_cells(input, results);
+        note_empty_cells(input, results);
         if let Some(precision) = precision {
-            tell_imprecise(input, results, precision);
+            note_imprecise_cells(input, results, precision);
         }
         if let Some(note) = note {
-            tell(format_args!("{note}"));
+            eprint(format_args!("{note}"));
         }
-        tell_missing_glyphs(&input.loaded);
-        let next = next.as_ref().map(|command| format!("; now: {command}")).unwrap_or_default();
-        tell(format_args!("{} files in {}{next}", files.len(), folder.path().display()));
+        note_missing_glyphs(&input.loaded);
+        let next = next.as_ref().map(|command| format!("; next: {command}")).unwrap_or_default();
+        eprint(format_args!("wrote {} files to {}{next}", files.len(), folder.path().display()));
     }
     expectations.note(path, &study.judged());
     Ok(())
 }
 
-/// What the runs say about the scenario's question, above the table that it rests on.
+/// The answer to the scenario's question, which is printed above the full table.
 fn answer(study: &SweepStudy<'_>) -> String {
     let answers = run_answers(study);
     if answers.is_empty() { answers } else { answers + "\n" }
 }
 
 /// Lists the first cells that did not reach the precision, and the number of the others.
-fn tell_imprecise(input: &Input, results: &[Vec<CellResult>], precision: &Precision) {
+fn note_imprecise_cells(input: &Input, results: &[Vec<CellResult>], precision: &Precision) {
     const SHOWN_COUNT: usize = 5;
     let cells =
         results.iter().enumerate().flat_map(|(index, cells)| cells.iter().map(move |cell| (index, cell)));
@@ -93,18 +93,19 @@ fn tell_imprecise(input: &Input, results: &[Vec<CellResult>], precision: &Precis
     let percent = precision.half_width_ratio_max * 100.0;
     for (index, cell) in imprecise.iter().take(SHOWN_COUNT) {
         let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
-        let place = input.loaded.words(*index);
-        let place = if place.is_empty() { place } else { format!("{place}: ") };
+        let label = input.loaded.words(*index);
+        let label = if label.is_empty() { label } else { format!("{label}: ") };
         let (agents, count) = (cell.cell.agent_count, cell.runs.len());
-        tell(format_args!(
-            "note: {place}{topology} with {agents} agents is not within {percent} % after {count} replicates"
+        eprint(format_args!(
+            "note: {label}topology `{topology}` with {agents} agents did not reach ± {percent} % in \
+                 {count} replicates"
         ));
     }
     match imprecise.len().saturating_sub(SHOWN_COUNT) {
         0 => (),
-        count => tell(format_args!("note: nor are {count} more")),
+        count => eprint(format_args!("note: {count} more cells did not reach it either")),
     }
     if !imprecise.is_empty() {
-        tell("  = help: allow more with `--replicates-max R`; what is finished is kept");
+        eprint("  = help: allow more replicates with `--replicates-max N`; finished runs are cached");
     }
 }

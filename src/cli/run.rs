@@ -18,14 +18,14 @@ use super::failures::unwritable;
 use super::input::{Input, load_all};
 use super::interrupt::Interrupt;
 use super::memory::Capacity;
-use super::notes::tell_of_traces;
-use super::output::{print, tell};
+use super::notes::note_trace_issues;
+use super::output::{eprint, print};
 use super::overwrite::check_folder;
 use super::progress::Progress;
-use super::replaced::warn_of_replacement;
+use super::replacement_warning::warn_of_replacement;
 use super::results::{Finished, Target, write_results};
 use super::run_cache;
-use super::suggested;
+use super::shell_quote;
 
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
@@ -35,7 +35,11 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
     }
     let folders: Vec<OutputFolder> = inputs.iter().map(|input| folder(input, options)).collect();
     if let Some((one, other)) = same_folder(&folders) {
-        return Err(same_place(&options.scenarios[one], &options.scenarios[other], folders[one].path()));
+        return Err(output_collision(
+            &options.scenarios[one],
+            &options.scenarios[other],
+            folders[one].path(),
+        ));
     }
     if options.dry_run {
         let job_count = options.jobs.map_or_else(default_job_count, std::num::NonZeroUsize::get);
@@ -44,13 +48,13 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
         return all.try_for_each(|input| dry_run(input, &options.topology, job_count, is_precise));
     }
     if !options.quiet {
-        inputs.iter().for_each(tell_of_traces);
+        inputs.iter().for_each(note_trace_issues);
     }
     let interrupt = Interrupt::listen()?;
     for (input, folder) in inputs.iter().zip(&folders) {
         Capacity::for_plan(input, &plan(&input.loaded, &options.topology)?)?;
         check_folder(input, folder.path())?;
-        interrupt.while_held(|| folder.probe()).map_err(|error| unwritable(&error))?;
+        interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
         warn_of_replacement(folder, input, input.base(), &options.topology);
     }
     let mut stores = Vec::new();
@@ -88,7 +92,7 @@ fn list_cells(input: &Input, options: &RunOptions) -> Outcome {
     })
 }
 
-/// Where one scenario was read, where its results go, its run cache, the handler of signals, and who may help.
+/// The paths, run cache, signal handler and optional cluster for running one scenario.
 struct ScenarioRun<'a> {
     path: &'a Path,
     folder: &'a OutputFolder,
@@ -130,14 +134,15 @@ fn run_one(
     let searched = search(&input.loaded, &plan, &execution)?;
     progress.finish();
     let is_silent = options.quiet || options.dask.is_some();
-    if let (Some(store), 1.., false) = (store, progress.kept_count(), is_silent) {
+    if let (Some(store), 1.., false) = (store, progress.cached_count(), is_silent) {
         let run_count: usize = results.iter().flatten().map(|cell| cell.runs.len()).sum();
-        let (kept_count, folder) = (progress.kept_count(), store.path().display());
-        tell(format_args!(
-            "{kept_count} of {run_count} runs were kept from before in {folder}; --fresh runs them again"
+        let (cached_count, folder) = (progress.cached_count(), store.path().display());
+        eprint(format_args!(
+            "reused {cached_count} of {run_count} runs from the cache in {folder}; use --fresh to rerun \
+                 them"
         ));
     }
-    let changes = suggested::model_options(&options.changes);
+    let changes = shell_quote::model_options(&options.changes);
     let target = Target {
         path,
         folder,
@@ -145,13 +150,13 @@ fn run_one(
         format: options.format,
         is_quiet: options.quiet,
         is_verbose: options.verbose,
-        next: Some(format!("ceiling find {}{changes}", suggested::path(path))),
+        next: Some(format!("ceiling find {}{changes}", shell_quote::path(path))),
     };
     let finished = Finished { results: &results, searched: &searched, precision: precision.as_ref() };
     write_results(input, &finished, &target, expectations)
 }
 
-/// The folder for the results of a scenario.
+/// The output directory of a scenario.
 fn folder(input: &Input, options: &RunOptions) -> OutputFolder {
     let name = &input.loaded.base().scenario.name;
     OutputFolder::new(match &options.out {
@@ -161,7 +166,7 @@ fn folder(input: &Input, options: &RunOptions) -> OutputFolder {
     })
 }
 
-/// The first two scenarios whose results would go to one folder.
+/// The indices of the first two scenarios that have the same output directory.
 fn same_folder(folders: &[OutputFolder]) -> Option<(usize, usize)> {
     (1..folders.len()).find_map(|other| {
         let earlier = folders[..other].iter().position(|folder| folder.path() == folders[other].path());
@@ -169,11 +174,11 @@ fn same_folder(folders: &[OutputFolder]) -> Option<(usize, usize)> {
     })
 }
 
-fn same_place(one: &Path, other: &Path, folder: &Path) -> Failure {
+fn output_collision(one: &Path, other: &Path, folder: &Path) -> Failure {
     if one == other {
-        return Failure::usage(format!("{} is given twice", one.display())).help("leave one out");
+        return Failure::usage(format!("{} is listed twice", one.display())).help("remove the duplicate");
     }
     let (one, other, folder) = (one.display(), other.display(), folder.display());
     let message = format!("the results of {one} and {other} would both go to {folder}");
-    Failure::usage(message).help("give one of them another `name`")
+    Failure::usage(message).help("give one of the scenarios a different `name`")
 }

@@ -1,4 +1,4 @@
-//! Run cache: opens the folder of cached runs beside the results of a scenario.
+//! Opens the run cache, a directory next to a scenario's result directory.
 
 use std::path::{Path, PathBuf};
 
@@ -6,12 +6,12 @@ use ceiling_report::report::{OpenedStore, Opening, Program, RunStore, StoreError
 use ceiling_report::session;
 
 use super::exit::Failure;
-use super::output::tell;
+use super::output::eprint;
 
-/// Suffix of the folder's name.
+/// Appended to the name of the result directory.
 const SUFFIX: &str = ".cells";
 
-/// The folder for cached runs whose results go to `results`.
+/// The cache directory for the result directory `results`.
 pub(super) fn folder_for(results: &Path) -> PathBuf {
     match results.file_name() {
         Some(name) => {
@@ -23,14 +23,15 @@ pub(super) fn folder_for(results: &Path) -> PathBuf {
     }
 }
 
-/// Opens the run cache at `path` and reports damaged and removed files. `None` if the folder is not writable.
+/// Opens the run cache at `path`, and reports corrupt and removed files. Returns `None` if the directory is not
+/// writable.
 pub(super) fn open(path: &Path, is_fresh: bool, is_quiet: bool) -> Result<Option<RunStore>, Failure> {
     let opening = if is_fresh { Opening::Fresh } else { Opening::Resume };
     let opened = match RunStore::open(path, this_program()?, opening) {
-        // Results can still be written, so the command goes on without a cache.
+        // The results can still be written, so continue without a cache.
         Err(error) if error.is_forbidden() => {
             if !is_quiet {
-                tell(format_args!("note: {error}; an interrupted run begins anew"));
+                eprint(format_args!("note: {error}; an interrupted command will have to start over"));
             }
             return Ok(None);
         }
@@ -43,10 +44,13 @@ pub(super) fn open(path: &Path, is_fresh: bool, is_quiet: bool) -> Result<Option
 pub(super) fn report_opened(opened: OpenedStore, path: &Path, is_quiet: bool) -> RunStore {
     let OpenedStore { store, removed_count, damaged } = opened;
     if removed_count > 0 && !is_quiet {
-        tell(format_args!("note: {}: removed what another version of the program had left", path.display()));
+        eprint(format_args!(
+            "note: {}: removed runs that were cached by another version of ceiling",
+            path.display()
+        ));
     }
     for file in damaged {
-        tell(format_args!("warning: {} is damaged: what it lost is run again", file.display()));
+        eprint(format_args!("warning: {} is corrupt; the affected runs will be recomputed", file.display()));
     }
     store
 }
@@ -54,7 +58,7 @@ pub(super) fn report_opened(opened: OpenedStore, path: &Path, is_quiet: bool) ->
 /// Warns if a write to the run cache has failed, after which no more runs are cached.
 pub(super) fn report_failure(store: &RunStore) {
     if let Some(error) = store.take_failure() {
-        tell(format_args!("warning: {error}; if this is interrupted, they are run again"));
+        eprint(format_args!("warning: {error}; runs that were not cached will be recomputed next time"));
     }
 }
 
@@ -62,7 +66,7 @@ pub(super) fn failure(error: &StoreError) -> Failure {
     Failure::input_output(error).help(error.help())
 }
 
-/// Identifies this version of the program and how this machine computes: cached runs of others are not used.
+/// Identifies this program version and this machine's arithmetic. Cached runs are reused only if both match.
 pub(super) fn this_program() -> Result<Program, Failure> {
     session::this_program().map_err(Failure::internal)
 }
@@ -72,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn runs_are_kept_beside_their_results() {
+    fn the_cache_is_next_to_the_result_directory() {
         let folder_for = |results: &str| folder_for(Path::new(results));
         assert_eq!(folder_for("results/hub_ceiling"), Path::new("results/hub_ceiling.cells"));
         assert_eq!(folder_for("out/"), Path::new("out.cells"));

@@ -5,10 +5,13 @@ use schemars::generate::SchemaSettings;
 
 use super::exit::{Failure, Outcome};
 use super::output::print;
+use super::spellings::add_old_spellings;
 
 /// Prints the schema as draft-07, which all TOML language servers understand.
 pub(super) fn schema() -> Outcome {
     let schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<ScenarioFile>();
+    let mut schema = schema.to_value();
+    add_old_spellings(&mut schema);
     let text = serde_json::to_string_pretty(&schema);
-    print(&(text.map_err(|error| Failure::internal(format!("the schema: {error}")))? + "\n"))
+    print(&(text.map_err(|error| Failure::internal(format!("cannot serialize the schema: {error}")))? + "\n"))
 }

@@ -1,9 +1,9 @@
-//! Time left: estimates how long the remaining runs take from the times of the finished ones.
+//! Estimates the remaining time from the durations of finished runs.
 //!
-//! Runs differ in cost by orders of magnitude, and large swarms start first, so the share of finished runs says
-//! nothing. Each remaining run is estimated by the mean of finished ones with its topology and size; without any, by
-//! the nearest size of its topology in proportion to the agents; else by the nearest size of any topology. The first
-//! estimates are the roughest, since only some topologies have finished runs by then.
+//! Runs differ in cost by orders of magnitude, and the largest start first, so the fraction of finished runs is a poor
+//! guide. A remaining run is estimated by the mean of finished runs with the same topology and agent count. If there
+//! are none, the nearest agent count is scaled linearly, preferably from the same topology. Early estimates are the
+//! roughest, because only some topologies have finished runs.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub(super) struct TimeLeft {
     stats: BTreeMap<Piece, KindStats>,
 }
 
-/// Counts and total time of the runs of one kind: same topology, size and purpose.
+/// Counts and total time of the runs that have the same topology, agent count and pilot flag.
 #[derive(Clone, Copy, Debug, Default)]
 struct KindStats {
     planned_count: u64,
@@ -44,7 +44,7 @@ impl TimeLeft {
         }
     }
 
-    /// Removes a planned run: it came from the run cache.
+    /// Removes a planned run that was found in the cache.
     pub(super) fn forget(&mut self, piece: Piece) {
         let stats = self.stats.entry(piece).or_default();
         stats.planned_count = stats.planned_count.saturating_sub(1);
@@ -71,22 +71,21 @@ impl TimeLeft {
         if left_count == 0 {
             return Some(0);
         }
-        // All threads have worked all the time, so this includes the progress of runs that are not finished.
+        // Assume that all threads were busy throughout, which accounts for the progress of unfinished runs.
         let jobs = self.job_count.min(left_count).max(1) as f64;
         let done_ns = elapsed_ns as f64 * self.job_count as f64;
         let rest_ns = (all_ns - done_ns) / jobs;
-        // Runs may take longer than estimated; then half the cost of the longest kind is a guess.
+        // If runs overrun their estimates, fall back to half the cost of the longest remaining kind.
         Some(rest_ns.max(longest_ns / (2.0 * jobs)) as u64)
     }
 
     /// The estimated time of a run.
     fn cost_ns(&self, piece: Piece) -> Option<f64> {
         let done = || self.stats.iter().filter(|(_, stats)| stats.done_count > 0);
-        let nearest = |is_of_its_kind: &dyn Fn(&Piece) -> bool| {
-            let of_its_kind = done().filter(|(other, _)| is_of_its_kind(other));
+        let nearest = |is_similar: &dyn Fn(&Piece) -> bool| {
+            let similar = done().filter(|(other, _)| is_similar(other));
             let distance = |other: &Piece| ratio(other.agent_count, piece.agent_count);
-            let nearest =
-                of_its_kind.min_by(|(one, _), (other, _)| distance(one).total_cmp(&distance(other)));
+            let nearest = similar.min_by(|(one, _), (other, _)| distance(one).total_cmp(&distance(other)));
             nearest.map(|(other, stats)| {
                 stats.mean_ns() * f64::from(piece.agent_count) / f64::from(other.agent_count)
             })
@@ -97,7 +96,7 @@ impl TimeLeft {
     }
 }
 
-/// The larger of two sizes divided by the smaller.
+/// The larger of two agent counts divided by the smaller.
 fn ratio(one: u32, other: u32) -> f64 {
     f64::from(one.max(other)) / f64::from(one.min(other))
 }
@@ -113,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn small_swarms_are_taken_to_cost_in_proportion() {
+    fn cost_is_assumed_proportional_to_the_agent_count() {
         let mut left = TimeLeft::new(1);
         left.plan(&[piece(0, 1000), piece(0, 100), piece(0, 10)]);
         assert_eq!(left.estimate_ns(0), None);
@@ -122,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_seen_goes_before_what_is_concluded() {
+    fn measured_times_take_precedence_over_extrapolation() {
         let mut left = TimeLeft::new(1);
         left.plan(&[piece(0, 1000), piece(0, 10), piece(0, 10), piece(1, 10), piece(1, 10)]);
         for (done, took_s) in [(piece(0, 1000), 100), (piece(0, 10), 7), (piece(1, 10), 30)] {
@@ -132,11 +131,11 @@ mod tests {
     }
 
     #[test]
-    fn threads_share_the_rest_and_what_is_under_way_counts() {
+    fn remaining_work_is_split_across_threads_and_counts_partial_runs() {
         let mut left = TimeLeft::new(2);
         left.plan(&[piece(0, 10); 4]);
         left.note_done(piece(0, 10), 10 * S);
-        // Of 40 s, both threads have done 12 s each.
+        // The total is 40 s, and each thread has worked for 12 s.
         assert_eq!(left.estimate_ns(12 * S), Some(8 * S));
         for _ in 0..3 {
             left.note_done(piece(0, 10), 10 * S);

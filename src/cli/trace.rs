@@ -1,4 +1,4 @@
-//! `ceiling trace`: traces one task of a run from its release to its completion.
+//! `ceiling trace`: traces one task of a run from its arrival to its completion.
 
 use std::path::PathBuf;
 
@@ -19,63 +19,65 @@ use super::exit::{Failure, Outcome};
 use super::failures::{failed, failed_run, unknown_topology};
 use super::input::load;
 use super::memory::Capacity;
-use super::output::{print, tell, write_to};
+use super::output::{eprint, print, write_to};
 use super::overwrite::FileType;
 
-/// Largest number of jobs in a file. Viewers are slow with more.
+/// The maximum number of jobs in an output file. Trace viewers are slow with more.
 const JOB_COUNT_MAX: usize = 1_000_000;
 
 /// Options of `trace`.
 #[derive(Args, Debug)]
 pub(super) struct TraceOptions {
-    /// Scenario file; of a swept one the first value is traced.
+    /// Scenario file. If it has a sweep, only the first combination is traced.
     #[arg(value_name = "SCENARIO")]
     scenario: PathBuf,
-    /// The topology, by name; needed where there are several.
+    /// Name of the topology to trace. Required if the scenario has more than one.
     #[arg(long, value_name = "NAME")]
     topology: Option<String>,
     #[command(flatten)]
     changes: Changes,
-    /// Which replicate, from zero.
-    #[arg(long, value_name = "R", default_value_t = 0)]
+    /// Index of the replicate to trace, from 0.
+    #[arg(long, value_name = "INDEX", default_value_t = 0)]
     replicate: u32,
-    /// The task: CLIENT/NUMBER, both from zero, or the number of an arrival. [default: the slowest one]
+    /// Task to trace: CLIENT/NUMBER for closed-loop clients, such as 3/5, or the NUMBER of an arrival. Both count from
+    /// 0. [default: the slowest task]
     #[arg(long, value_name = "TASK", value_parser = task_address)]
     task: Option<TaskAddress>,
-    /// The slowest of the tasks that are released after the warm-up and completed, as without `--task` and `--lost`.
+    /// Trace the slowest completed task that arrived after the warm-up. This is the default.
     #[arg(long, conflicts_with = "task")]
     slowest: bool,
-    /// The first of those tasks that was lost, or given up.
+    /// Trace the first lost or abandoned task that arrived after the warm-up.
     #[arg(long, conflicts_with_all = ["task", "slowest"])]
     lost: bool,
-    /// Writes what all stations did meanwhile, for ui.perfetto.dev.
+    /// Write the activity of all stations between --from and --until to FILE, for ui.perfetto.dev.
     #[arg(long, value_name = "FILE")]
     perfetto: Option<PathBuf>,
-    /// Writes the tasks that were released and completed meanwhile as OpenTelemetry spans: a line of OTLP JSON for each.
+    /// Write the tasks that arrive and complete between --from and --until to FILE as OpenTelemetry spans, one line of
+    /// OTLP JSON per task.
     #[arg(long, value_name = "FILE")]
     spans: Option<PathBuf>,
-    /// Where these two files begin, in simulated time. [default: the release of the task]
+    /// Start the --perfetto and --spans files at this simulated time, such as 90s. [default: the task's arrival]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     from: Option<SimDuration>,
-    /// Where they end. [default: the completion of the task]
+    /// End the --perfetto and --spans files at this simulated time. [default: the task's completion]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     until: Option<SimDuration>,
-    /// What is printed.
+    /// Format of the timeline on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     format: Format,
-    /// No notes.
+    /// Do not print notes.
     #[arg(long, short)]
     quiet: bool,
 }
 
-/// Makes `--agents` required, and describes it as a single size.
-pub(super) fn one_size(sizes: Arg) -> Arg {
-    sizes.required(true).value_name("N").help("Size of the swarm")
+/// Makes `--agents` required, and documents it as a single number.
+pub(super) fn single_agent_count(agents: Arg) -> Arg {
+    agents.required(true).value_name("N").help("Number of agents to simulate")
 }
 
 fn task_address(text: &str) -> Result<TaskAddress, String> {
     let number =
-        |text: &str| text.trim().parse().map_err(|_| format!("`{text}` is no whole number from zero"));
+        |text: &str| text.trim().parse().map_err(|_| format!("`{text}` is not a whole number, 0 or more"));
     match text.split_once('/') {
         Some((client, task)) => Ok(TaskAddress { client: Some(number(client)?), number: number(task)? }),
         None => Ok(TaskAddress { client: None, number: number(text)? }),
@@ -86,11 +88,11 @@ fn duration(text: &str) -> Result<SimDuration, String> {
     SimDuration::from_text(text).map_err(|error| error.to_string())
 }
 
-/// Traces a task, prints the parts of its latency, and writes the files that the options name.
+/// Traces a task, prints the components of its latency, and writes any requested files.
 pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
     if options.changes.agents.len() != 1 {
-        let message = "a task of one size is traced at a time";
-        return Err(Failure::usage(message).help("give one number, such as `--agents 200`"));
+        let message = "`trace` takes a single agent count";
+        return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
     let input = load(&options.scenario, &options.changes)?;
     let loaded = input.loaded.combination(0);
@@ -100,8 +102,11 @@ pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
     let source = scenario.workload.arrivals.source(run.agent_count);
     if let (Some(TaskAddress { client: None, .. }), Source::Closed { client_count }) = (options.task, source)
     {
-        let message = format!("{client_count} clients release the tasks of this scenario, each its own");
-        return Err(Failure::usage(message).help("name one as CLIENT/NUMBER, such as `--task 3/5`"));
+        let message = format!(
+            "the task number is ambiguous: each of this scenario's {client_count} clients numbers its own \
+             tasks"
+        );
+        return Err(Failure::usage(message).help("use CLIENT/NUMBER, such as `--task 3/5`"));
     }
     let instant = |time: SimDuration| SimTime::ZERO + time;
     let (from, until) = (options.from.map(instant), options.until.map(instant));
@@ -119,13 +124,13 @@ pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
     })
 }
 
-/// Refuses to overwrite files of another type.
+/// Rejects output paths that hold files of another type.
 fn check_outputs(options: &TraceOptions) -> Outcome {
     options.perfetto.iter().try_for_each(|path| FileType::Perfetto.check(path, "--perfetto"))?;
     options.spans.iter().try_for_each(|path| FileType::Spans.check(path, "--spans"))
 }
 
-/// The run that is traced.
+/// Builds the request for the run to trace.
 fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<'a>, Failure> {
     let scenario = &loaded.scenario;
     let wanted: Vec<String> = options.topology.iter().cloned().collect();
@@ -134,8 +139,10 @@ fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<
     topologies.dedup();
     let [topology] = topologies[..] else {
         let names: Vec<&str> = scenario.topologies.iter().map(|topology| topology.name.as_str()).collect();
-        let help = format!("name one with `--topology`: {}", names.join(", "));
-        return Err(Failure::usage("a task of one topology is traced at a time").help(help));
+        let help = format!("choose one with `--topology`: {}", names.join(", "));
+        return Err(
+            Failure::usage("the scenario has several topologies, but `trace` takes only one").help(help)
+        );
     };
     let job_count = Capacity::for_size(loaded, &[topology], scenario.agent_counts[0])?.job_count(None, true);
     Ok(RunRequest {
@@ -151,7 +158,7 @@ fn request<'a>(loaded: &'a Loaded, options: &TraceOptions) -> Result<RunRequest<
     })
 }
 
-/// When the warm-up ends, if the slowest task after it is looked for.
+/// The end of the warm-up, or time zero if `--task` selects the task.
 fn opens_at(
     scenario: &Model,
     topology: usize,
@@ -177,29 +184,31 @@ fn opens_at(
 
 fn missing(options: &TraceOptions) -> Failure {
     if options.lost {
-        let message = "no task that is released after the warm-up is lost or given up in this run";
-        return Failure::invalid(message).help("leave out `--lost`, and it is the slowest one");
+        let message = "no task that arrived after the warm-up was lost or abandoned in this run";
+        return Failure::invalid(message).help("omit `--lost` to trace the slowest task");
     }
     let message = match options.task {
         Some(TaskAddress { client: Some(client), number }) => {
-            format!("task {number} of client {client} is not completed in this run, or there is none")
+            format!("task {number} of client {client} does not exist or did not complete in this run")
         }
         Some(TaskAddress { client: None, number }) => {
-            format!("arrival {number} is not completed in this run, or there is none")
+            format!("arrival {number} does not exist or did not complete in this run")
         }
-        None => "no task is released after the warm-up and completed".to_owned(),
+        None => "no task that arrived after the warm-up completed in this run".to_owned(),
     };
-    Failure::invalid(message).help(
-        "clients, their tasks and arrivals are numbered from zero; without `--task` it is the slowest one",
-    )
+    Failure::invalid(message)
+        .help("clients, tasks and arrivals are numbered from 0; omit `--task` to trace the slowest task")
 }
 
-/// Writes the files that the options name.
+/// Writes the `--perfetto` and `--spans` files.
 fn write_files(trace: &Trace, run: &RunRequest<'_>, options: &TraceOptions) -> Outcome {
     let (from, until) = trace.span;
     if from > until {
-        let message = format!("the files would end at {} s and begin at {} s", until.as_s(), from.as_s());
-        return Err(Failure::usage(message).help("give both `--from` and `--until`, the earlier one first"));
+        let message =
+            format!("the time window ends at {} s, before it starts at {} s", until.as_s(), from.as_s());
+        return Err(
+            Failure::usage(message).help("pass both `--from` and `--until`, with `--from` the earlier time")
+        );
     }
     if let Some(path) = &options.perfetto {
         write_to(path, &perfetto_json(trace), FileType::Perfetto, "--perfetto")?;
@@ -208,15 +217,17 @@ fn write_files(trace: &Trace, run: &RunRequest<'_>, options: &TraceOptions) -> O
         let spans = spans_jsonl(trace, &names(run));
         write_to(path, &spans, FileType::Spans, "--spans")?;
         if spans.is_empty() && !options.quiet {
-            tell(
-                "note: there are no spans: no task is released and completed in that time; choose more with `--from` and `--until`",
+            eprint(
+                "note: no spans were written, because no task arrived and completed in the time \
+                     window; widen it with `--from` and `--until`",
             );
         }
     }
     let has_file = options.perfetto.is_some() || options.spans.is_some();
     if has_file && trace.left_out_count > 0 && !options.quiet {
-        tell(format_args!(
-            "note: {} jobs are in the files, {} later ones are left out: choose less with `--from` and `--until`",
+        eprint(format_args!(
+            "note: wrote the first {} jobs and omitted {}; narrow the time window with `--from` and \
+                 `--until`",
             trace.jobs.len(),
             trace.left_out_count
         ));
@@ -228,10 +239,10 @@ fn names(run: &RunRequest<'_>) -> SpanNames {
     let RunRequest { scenario, topology, agent_count, replicate, .. } = *run;
     let topology = topology.name.bytes().fold(scenario.seed, |hash, byte| mixed(hash, u64::from(byte)));
     let teams = Role::divide(&scenario.roles, agent_count);
-    let of_team = scenario.roles.iter().zip(teams);
+    let role_teams = scenario.roles.iter().zip(teams);
     SpanNames {
         run: mixed(topology, (u64::from(agent_count) << 32) | u64::from(replicate)),
-        roles: of_team.flat_map(|(role, team)| vec![role.name.clone(); team.count as usize]).collect(),
+        roles: role_teams.flat_map(|(role, team)| vec![role.name.clone(); team.count as usize]).collect(),
         steps: scenario.workload.blueprint.steps.iter().map(|step| step.name.clone()).collect(),
     }
 }

@@ -42,20 +42,22 @@ pub(super) fn verify(options: &VerifyOptions) -> Outcome {
     if one_bytes == other_bytes {
         let runs = plan.cell_count() * input.loaded.base().scenario.replicate_count as usize;
         return print(&format!(
-            "{runs} runs, twice the same: blake3 {}\n",
+            "both passes gave identical results for {runs} runs: blake3 {}\n",
             blake3::hash(&one_bytes).to_hex()
         ));
     }
     let pairs = one.iter().zip(&other).enumerate();
     let first = pairs.into_iter().find_map(|(combination, (one, other))| {
-        let (variant, place) = (input.loaded.combination(combination), input.loaded.words(combination));
+        let (variant, label) = (input.loaded.combination(combination), input.loaded.words(combination));
         let found = difference(&variant.scenario, one, other)?;
-        Some(if place.is_empty() { found } else { format!("{place}: {found}") })
+        Some(if label.is_empty() { found } else { format!("{label}: {found}") })
     });
-    Err(Failure::internal(first.unwrap_or_else(|| "the two tables differ, but no run does".to_owned())))
+    Err(Failure::internal(
+        first.unwrap_or_else(|| "the two result tables differ, although every run is identical".to_owned()),
+    ))
 }
 
-/// Describes the first run that differs between the two, and its first event that differs.
+/// Describes the first run that differs between the two passes, and its first differing event.
 fn difference(scenario: &Model, one: &[CellResult], other: &[CellResult]) -> Option<String> {
     let runs = |cells: &'_ [CellResult]| {
         let runs = cells.iter().flat_map(|cell| cell.runs.iter().map(|run| (cell.cell, run.clone())));
@@ -76,13 +78,13 @@ fn difference(scenario: &Model, one: &[CellResult], other: &[CellResult]) -> Opt
         queue_kind: QueueKind::Auto,
         tie_order: TieOrder::Schedule,
     };
-    let place = format!(
-        "topology `{}` with {} agents, replicate {}, differs between two runs",
+    let label = format!(
+        "topology `{}` with {} agents, replicate {}, differs between the two passes",
         topology.name, cell.agent_count, run.replicate
     );
     Some(match first_difference(&request, &request) {
-        Ok(Some(difference)) => format!("{place}: {difference}"),
-        Ok(None) => format!("{place}; run once more side by side, they were the same"),
-        Err(error) => format!("{place}: {error}"),
+        Ok(Some(difference)) => format!("{label}: {difference}"),
+        Ok(None) => format!("{label}; the difference did not recur when the run was repeated event by event"),
+        Err(error) => format!("{label}: {error}"),
     })
 }

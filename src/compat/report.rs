@@ -1,4 +1,4 @@
-//! Tables, files and charts of the released types of results.
+//! Tables, files and charts for the result types of version 0.1.0.
 
 use ceiling_core::internal::Convert;
 pub use ceiling_report::released::{
@@ -97,9 +97,9 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
 
 pub fn comparison_annotations(
     comparison: &Comparison,
-    place: impl Fn(&str, &str) -> Option<(String, usize)>,
+    locate: impl Fn(&str, &str) -> Option<(String, usize)>,
 ) -> Vec<Annotation> {
-    current::comparison_annotations(&comparison.convert(), place)
+    current::comparison_annotations(&comparison.convert(), locate)
 }
 
 pub fn comparison_json(comparison: &Comparison) -> String {

@@ -1,4 +1,4 @@
-//! Files: the traces and tables that drawn scenarios name. They have fixed contents and exist only in memory.
+//! The traces and tables that generated scenarios refer to. They have fixed contents and exist only in memory.
 
 use std::io::Cursor;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::scenario::{Loaded, ScenarioFiles, TraceOpener};
 use crate::tables::column::read_cells;
 use crate::workload::trace::{TraceFormat, TraceReader};
 
-/// The files that drawn scenarios can name.
+/// The in-memory files that generated scenarios can refer to.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DrawnFiles;
 
@@ -98,12 +98,12 @@ impl ScenarioFiles for DrawnFiles {
     }
 }
 
-/// Reads a scenario that may name the drawn files.
+/// Loads a scenario that may refer to the in-memory files.
 pub(super) fn load(text: &str) -> Result<Loaded, Mistakes> {
     Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut DrawnFiles)
 }
 
-/// Appends the files that `scenario` names as comments, so that a finding can be run elsewhere.
+/// Appends the files that `scenario` refers to as comments, so that a finding can be reproduced elsewhere.
 pub(super) fn with_files(mut scenario: String) -> String {
     for file @ File { name, .. } in &FILES {
         if scenario.contains(&format!("\"{name}\"")) {

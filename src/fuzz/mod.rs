@@ -1,11 +1,11 @@
-//! Fuzz: scenarios at random, what must hold of every run, and the smallest scenario in which it does not.
+//! The scenario fuzzer: generates random scenarios, checks properties of their runs, and minimizes any that fail.
 //!
 //! ```text
-//! parts ──▶ DrawnScenario ──▶ text with extras ──▶ Trial ──▶ properties ──▶ fine, or a complaint ──▶ shrunk ──▶ Finding
+//! parts ──▶ DrawnScenario ──▶ text with extras ──▶ Trial ──▶ properties ──▶ pass, or a Complaint ──▶ shrunk ──▶ Finding
 //! ```
 //!
-//! A scenario is text from the beginning, so that what is found can be run by anyone, and takes the way of all others
-//! through reader and checks. Drawing and shrinking are proptest's.
+//! Scenarios are generated as text, so that they pass through the normal parser and validation, and a finding can be
+//! run with `ceiling run`. proptest does the generation and shrinking.
 
 mod extras;
 mod files;

@@ -1,4 +1,4 @@
-//! Property: what must hold of every run, whatever its scenario.
+//! The properties that every run must satisfy, whatever its scenario.
 
 use super::Trial;
 use super::files::DrawnFiles;
@@ -17,28 +17,28 @@ use crate::simulation::{RunRequest, TraceRequest, run, trace};
 use crate::swarm::Source;
 use crate::workload::ArrivalPlan;
 
-/// Something that must hold of every run.
+/// An invariant that every run must satisfy.
 #[derive(Clone, Copy, Debug)]
 pub struct Property {
-    /// What it says.
+    /// The invariant, as a short sentence.
     pub name: &'static str,
-    /// Checks it, and tells what is wrong.
+    /// Checks the invariant, and describes any violation.
     pub check: fn(&Trial<'_>) -> Result<(), String>,
 }
 
 impl Property {
-    /// All of them, the quickest first.
+    /// All properties, cheapest first.
     pub const ALL: &'static [Property] = &[
-        Property { name: "every run comes to its end", check: comes_to_its_end },
-        Property { name: "work is completed where nothing hinders it", check: work_is_completed },
-        Property { name: "the books close", check: books_close },
-        Property { name: "the parts of the latency add up to it", check: parts_add_up },
-        Property { name: "every figure is finite", check: figures_are_finite },
-        Property { name: "shares are from 0 to 1", check: shares_are_shares },
-        Property { name: "nothing is used more than there is", check: resources_suffice },
-        Property { name: "the entries of a trace are its latency", check: trace_is_whole },
-        Property { name: "the same bytes for any number of threads", check: bytes_are_the_same },
-        Property { name: "sweeps run and statements are judged", check: statements_are_judged },
+        Property { name: "every run terminates", check: run_terminates },
+        Property { name: "work completes unless something blocks it", check: work_is_completed },
+        Property { name: "workflows and messages are conserved", check: counts_are_conserved },
+        Property { name: "latency components sum to the latency", check: components_sum_to_latency },
+        Property { name: "every metric is finite", check: metrics_are_finite },
+        Property { name: "ratios are between 0 and 1", check: ratios_are_in_range },
+        Property { name: "utilization does not exceed 100 %", check: utilization_is_in_range },
+        Property { name: "a task's trace covers its whole latency", check: trace_covers_latency },
+        Property { name: "output is identical for any number of threads", check: output_is_deterministic },
+        Property { name: "sweeps run and checks are evaluated", check: checks_are_evaluated },
         metamorphic::RENAMING,
         metamorphic::WRAPPING,
         metamorphic::REORDERING,
@@ -46,50 +46,52 @@ impl Property {
     ];
 }
 
-/// For how many times the duration of a run its first completed workflow is waited for.
+/// How long to wait for the first workflow to complete, as a multiple of the run duration.
 const LONG_DRAIN_FACTOR: f64 = 50.0;
 
-/// For how long at least, however short the run is.
+/// The minimum of that wait.
 const LONG_DRAIN_MIN: SimDuration = SimDuration::from_ms(1_000_000);
 
-/// What rounding may add to a ratio or a mean.
+/// The tolerance for rounding errors in a ratio or a mean.
 const ROUNDING: f64 = 1e-9;
 
-/// Metrics that are called a ratio and can be beyond 1, or below 0.
-const BEYOND_SHARES: [MetricKey; 9] = [
-    // Several may do a job again.
+/// Ratio metrics that may be above 1 or below 0.
+const UNBOUNDED_RATIOS: [MetricKey; 9] = [
+    // A job can be repeated more than once.
     MetricKey::DoneAgain,
     MetricKey::LoadImbalance,
     MetricKey::OfferedLoad,
     MetricKey::BacklogGrowth,
     MetricKey::RoundIcc,
-    // A fault changes the order of the work, by which more may be completed than without it.
+    // A fault reorders the work, so more can complete with it than without it.
     MetricKey::Halted,
-    // A burst that is used up is more than comes back meanwhile.
+    // A burst can use more than the rate limit refills in the same time.
     MetricKey::ProviderTokens,
     MetricKey::ProviderRequests,
     MetricKey::BusiestResource,
 ];
 
-fn hold(holds: bool, message: impl FnOnce() -> String) -> Result<(), String> {
+fn ensure(holds: bool, message: impl FnOnce() -> String) -> Result<(), String> {
     if holds { Ok(()) } else { Err(message()) }
 }
 
-fn comes_to_its_end(trial: &Trial<'_>) -> Result<(), String> {
+fn run_terminates(trial: &Trial<'_>) -> Result<(), String> {
     let events = trial.summary.counts.events;
-    hold(trial.summary.status != RunStatus::Unstable, || format!("it is not over after {events} events"))
+    ensure(trial.summary.status != RunStatus::Unstable, || {
+        format!("the run has not ended after {events} events")
+    })
 }
 
-/// A run of few events may be over before its first workflow. Where work waits for resources and records, or is
-/// cancelled by newer work, no number of events is enough.
+/// Skips short runs, which may end before their first workflow completes. Also skips scenarios with faults, resources,
+/// records or a provider, where work may never complete.
 fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     let (file, counts) = (&trial.loaded.file, trial.summary.counts);
-    let is_hindered = !(file.fault.is_empty() && file.resource.is_empty() && file.record.is_empty());
-    let is_due = !is_hindered && file.provider.is_none() && counts.events >= EVENT_COUNT_MIN;
+    let may_be_blocked = !(file.fault.is_empty() && file.resource.is_empty() && file.record.is_empty());
+    let is_due = !may_be_blocked && file.provider.is_none() && counts.events >= EVENT_COUNT_MIN;
     if !is_due || counts.completed > 0 {
         return Ok(());
     }
-    // Under overload each step waits behind more work than the one before it, so the arrivals end after the first ones.
+    // Under overload, each step queues longer than the one before it. So rerun with a single burst and a long drain.
     let mut scenario = trial.loaded.scenario.clone();
     let drain = scenario.horizon.duration.unwrap_or_default().scaled(LONG_DRAIN_FACTOR).max(LONG_DRAIN_MIN);
     scenario.budget.events = DrawnScenario::EVENT_COUNT_MAX.into();
@@ -102,37 +104,39 @@ fn work_is_completed(trial: &Trial<'_>) -> Result<(), String> {
     }
     let drained = run(&RunRequest { scenario: &scenario, opens_at: SimTime::ZERO, ..trial.request })
         .map_err(|error| error.to_string())?;
-    hold(drained.counts.completed > 0, || "no workflow is ever completed".to_owned())
+    ensure(drained.counts.completed > 0, || "no workflow ever completes".to_owned())
 }
 
-fn books_close(trial: &Trial<'_>) -> Result<(), String> {
+fn counts_are_conserved(trial: &Trial<'_>) -> Result<(), String> {
     let counts = trial.summary.counts;
     let tasks = counts.completed + counts.lost + counts.in_progress;
-    hold(counts.released == tasks, || {
-        let known = format!(
+    ensure(counts.released == tasks, || {
+        let breakdown = format!(
             "{} completed, {} lost, {} in progress",
             counts.completed, counts.lost, counts.in_progress
         );
-        format!("{} workflows were released: {known}", counts.released)
+        format!("{} workflows arrived: {breakdown}", counts.released)
     })?;
     let most = match trial.loaded.scenario.workload.arrivals.source(trial.request.agent_count) {
         Source::Closed { client_count } => f64::from(client_count),
         Source::Open => counts.released as f64,
     };
     let shown = trial.summary.timeline.iter().map(|bin| bin.in_progress_count).fold(0.0, f64::max);
-    hold(shown <= most + ROUNDING, || format!("the timeline has {shown} of {most} workflows in progress"))?;
+    ensure(shown <= most + ROUNDING, || {
+        format!("the timeline shows {shown} workflows in progress, but at most {most} exist")
+    })?;
     let messages = counts.delivered + counts.dropped + counts.in_flight;
-    hold(counts.sent == messages, || {
-        let known = format!(
+    ensure(counts.sent == messages, || {
+        let breakdown = format!(
             "{} delivered, {} dropped, {} in flight",
             counts.delivered, counts.dropped, counts.in_flight
         );
-        format!("{} messages were sent: {known}", counts.sent)
+        format!("{} messages were sent: {breakdown}", counts.sent)
     })
 }
 
-/// Of a task that is not done the latency so far counts, but its parts do not.
-fn parts_add_up(trial: &Trial<'_>) -> Result<(), String> {
+/// Skips runs with unfinished tasks, which count toward the latency but not toward its components.
+fn components_sum_to_latency(trial: &Trial<'_>) -> Result<(), String> {
     let figures = &trial.summary.figures;
     let Some(latency_s) =
         figures.value(MetricKey::TaskLatencyMean).filter(|_| trial.summary.counts.censored == 0)
@@ -140,12 +144,12 @@ fn parts_add_up(trial: &Trial<'_>) -> Result<(), String> {
         return Ok(());
     };
     let parts_s: f64 = MetricKey::PARTS.iter().filter_map(|part| figures.value(*part)).sum();
-    hold((parts_s - latency_s).abs() <= ROUNDING * (1.0 + latency_s), || {
-        format!("a mean latency of {latency_s} s has parts of {parts_s} s")
+    ensure((parts_s - latency_s).abs() <= ROUNDING * (1.0 + latency_s), || {
+        format!("the mean latency is {latency_s} s, but its components sum to {parts_s} s")
     })
 }
 
-fn figures_are_finite(trial: &Trial<'_>) -> Result<(), String> {
+fn metrics_are_finite(trial: &Trial<'_>) -> Result<(), String> {
     let summary = trial.summary;
     let metrics =
         MetricKey::ALL.iter().filter_map(|metric| Some((metric.name(), summary.figures.value(*metric)?)));
@@ -169,9 +173,10 @@ fn figures_are_finite(trial: &Trial<'_>) -> Result<(), String> {
     }
 }
 
-fn shares_are_shares(trial: &Trial<'_>) -> Result<(), String> {
-    let is_share = |metric: &&MetricKey| metric.name().contains("_ratio") && !BEYOND_SHARES.contains(metric);
-    let values = MetricKey::ALL.iter().filter(is_share).filter_map(|metric| {
+fn ratios_are_in_range(trial: &Trial<'_>) -> Result<(), String> {
+    let is_bounded_ratio =
+        |metric: &&MetricKey| metric.name().contains("_ratio") && !UNBOUNDED_RATIOS.contains(metric);
+    let values = MetricKey::ALL.iter().filter(is_bounded_ratio).filter_map(|metric| {
         let value = trial.summary.figures.value(*metric)?;
         Some((metric.name(), value))
     });
@@ -181,17 +186,18 @@ fn shares_are_shares(trial: &Trial<'_>) -> Result<(), String> {
     }
 }
 
-fn resources_suffice(trial: &Trial<'_>) -> Result<(), String> {
+fn utilization_is_in_range(trial: &Trial<'_>) -> Result<(), String> {
     let refills = [ResourceKind::ProviderTokens, ResourceKind::ProviderRequests];
     let loads = trial.summary.figures.resources().iter().filter(|load| !refills.contains(&load.kind));
     match loads.into_iter().find(|load| !(0.0..=1.0 + ROUNDING).contains(&load.busy_ratio)) {
-        Some(load) => Err(format!("{} has a utilisation of {}", load.name, load.busy_ratio)),
+        Some(load) => Err(format!("{} has a utilization of {}", load.name, load.busy_ratio)),
         None => Ok(()),
     }
 }
 
-/// The slowest task goes through one entry after the other, from its release to its completion, and no other took longer.
-fn trace_is_whole(trial: &Trial<'_>) -> Result<(), String> {
+/// The slowest task's trace entries must be contiguous from its arrival to its completion, and its latency must be the
+/// maximum.
+fn trace_covers_latency(trial: &Trial<'_>) -> Result<(), String> {
     let request = TraceRequest {
         run: trial.request,
         task: None,
@@ -203,27 +209,29 @@ fn trace_is_whole(trial: &Trial<'_>) -> Result<(), String> {
     let Some(traced) = trace(&request).map_err(|error| error.to_string())? else { return Ok(()) };
     let mut until = traced.task.released_at;
     for entry in &traced.entries {
-        hold(entry.until > until, || format!("an entry ends at {} and begins at {until}", entry.until))?;
+        ensure(entry.until > until, || format!("an entry ends at {} and begins at {until}", entry.until))?;
         until = entry.until;
     }
     let completed_at = traced.task.completed_at;
-    hold(until == completed_at, || format!("its entries end at {until}, the task at {completed_at}"))?;
+    ensure(until == completed_at, || {
+        format!("the trace ends at {until}, but the task completes at {completed_at}")
+    })?;
     let own_s = (completed_at - traced.task.released_at).as_s();
     let longest_s = trial.summary.figures.value(MetricKey::TaskLatencyMax);
     let is_known = trial.summary.counts.censored == 0;
-    hold(!is_known || longest_s == Some(own_s), || {
+    ensure(!is_known || longest_s == Some(own_s), || {
         format!("the slowest task took {own_s} s, and the largest latency is {longest_s:?} s")
     })
 }
 
-/// The replicates that were run one after the other, and the same on two threads that begin at the other end.
-fn bytes_are_the_same(trial: &Trial<'_>) -> Result<(), String> {
+/// Compares the sequentially run replicates with a run on two threads in reverse order.
+fn output_is_deterministic(trial: &Trial<'_>) -> Result<(), String> {
     let plan = Plan::new(&trial.loaded.scenario, &[]).map_err(|error| error.to_string())?;
     let execution = Execution { job_count: 2, is_reversed: true, ..ON_ONE_THREAD };
     let on_two = execute(&plan, &execution).map_err(|error| error.to_string())?;
     let mut on_one = on_two.clone();
     for (run, summary) in on_one.iter_mut().flat_map(|cell| &mut cell.runs).zip(trial.summaries) {
-        // The status is told of all replicates together.
+        // The status is derived from all replicates together, so copy it.
         let RunSummary { status, is_growing, .. } = run.summary;
         run.summary = RunSummary { status, is_growing, ..summary.clone() };
     }
@@ -232,21 +240,22 @@ fn bytes_are_the_same(trial: &Trial<'_>) -> Result<(), String> {
         runs_csv(&study, &study.kinds())
     };
     let (one, other) = (bytes(&on_one), bytes(&on_two));
-    hold(one == other, || {
+    ensure(one == other, || {
         let same = one.iter().zip(&other).take_while(|(one, other)| one == other).count();
-        format!("runs.csv differs from byte {same} on")
+        format!("runs.csv differs at byte {same}")
     })
 }
 
-/// Runs the last combination of a sweep, or else the scenario, and judges the statements that need no search.
-fn statements_are_judged(trial: &Trial<'_>) -> Result<(), String> {
+/// Runs the last combination of a sweep, or else the scenario, and evaluates the expectations and claims that need no
+/// search.
+fn checks_are_evaluated(trial: &Trial<'_>) -> Result<(), String> {
     let statements = &trial.loaded.statements;
     if trial.loaded.file.sweep.is_none() && statements.iter().all(|one| one.measure.is_searched()) {
         return Ok(());
     }
     let sources = Sources::from_text("drawn", trial.loaded.as_toml());
     let sweep = LoadedSweep::from_sources(sources, "drawn", DrawnFiles)
-        .map_err(|mistakes| format!("the output of `ceiling show` is not valid: {mistakes}"))?;
+        .map_err(|errors| format!("the output of `ceiling show` is not valid: {errors}"))?;
     let mut scenario = sweep.variant(sweep.combination_count() - 1).scenario;
     scenario.budget = trial.loaded.scenario.budget;
     let plan = Plan::new(&scenario, &[]).map_err(|error| error.to_string())?;
@@ -254,8 +263,8 @@ fn statements_are_judged(trial: &Trial<'_>) -> Result<(), String> {
     for statement in statements {
         for Evidence { values, side, .. } in Evidence::of(statement, &cells).unwrap_or_default() {
             let Judgement { verdict, .. } = Judgement::of(&values, side, &statement.bounds);
-            hold(values.iter().all(|value| value.is_finite()), || {
-                format!("{} is judged {verdict:?} by the values {values:?}", statement.path)
+            ensure(values.iter().all(|value| value.is_finite()), || {
+                format!("{} has the verdict {verdict:?} from non-finite values {values:?}", statement.path)
             })?;
         }
     }

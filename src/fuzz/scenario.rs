@@ -1,4 +1,4 @@
-//! Scenario: all parts together.
+//! Assembles the generated parts into a scenario.
 
 use proptest::prelude::*;
 
@@ -7,47 +7,47 @@ use super::parts::{
     differences, fault, knowledge, problems, provider, record, resource, topology, work, workflow,
 };
 
-/// A scenario with one topology.
+/// A generated scenario with one topology.
 #[derive(Clone, Debug)]
 pub struct DrawnScenario {
-    /// Its seed.
+    /// The scenario's seed.
     pub seed: u64,
-    /// Runs of it. Most have one: another scenario finds more than another replicate.
+    /// The number of replicates. Usually 1, because a new scenario finds more bugs than another replicate.
     pub replicate_count: u32,
-    /// Size of the swarm.
+    /// The number of agents.
     pub agent_count: u32,
-    /// Length of a run, of which the first fifth is warm-up.
+    /// The run duration. The first fifth is the warm-up.
     pub duration_s: u32,
-    /// CPU of a message at either end.
+    /// The CPU time to send or to handle a message.
     pub message_us: u32,
-    /// When work arrives.
+    /// The arrival process, as TOML.
     pub arrivals: String,
-    /// What of it waits, changes or is told apart.
+    /// The backlog, load phases or task kinds, as TOML.
     pub differences: String,
-    /// How long it takes.
+    /// Task durations, token counts and correlations.
     pub work: Work,
-    /// Its steps.
+    /// The workflow, if tasks have steps.
     pub workflow: Option<Workflow>,
-    /// What it is about, and what agents do with what they know.
+    /// The problem catalog, and the keys of `knowledge`.
     pub subject: Option<(Problems, String)>,
-    /// The service that all minds call.
+    /// The model provider.
     pub provider: Option<Provider>,
-    /// What work holds.
+    /// The resources that work holds.
     pub resources: Vec<Resource>,
-    /// What it updates in common with other work.
+    /// The shared records that work updates.
     pub record: Option<Record>,
-    /// What fails.
+    /// The faults. Those without a target in the scenario are omitted from its text.
     pub faults: Vec<Fault>,
-    /// How the swarm is organised.
+    /// The topology.
     pub topology: Topology,
 }
 
-/// Which parts a scenario has.
+/// Which parts a generated scenario should have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Extent {
-    /// Any of them.
+    /// Any combination of parts.
     Any,
-    /// Steps, resources and faults at least.
+    /// At least a workflow, resources and faults.
     Full,
 }
 
@@ -63,14 +63,14 @@ impl DrawnScenario {
         }
     }
 
-    /// Whether it has steps, resources and faults.
+    /// Whether the scenario has a workflow, resources and an applicable fault.
     pub fn is_full(&self) -> bool {
         let surroundings = self.surroundings(self.duration_s);
         let has_fault = self.faults.iter().any(|fault| fault.fits(&surroundings));
         self.workflow.is_some() && !self.resources.is_empty() && has_fault
     }
 
-    /// The scenario, with runs that are so many times as long.
+    /// Formats the scenario as TOML, with its duration multiplied by `times`.
     pub fn text(&self, times: impl Into<f64>) -> String {
         let DrawnScenario { seed, replicate_count, agent_count, message_us, work, workflow, .. } = self;
         let duration_s = libm::ceil(f64::from(self.duration_s) * times.into()) as u32;
@@ -121,12 +121,12 @@ impl DrawnScenario {
         text + &self.topology.text(self.subject.is_some(), workflow.is_some(), looks_back)
     }
 
-    /// The most events that a run may have. Runs are far shorter, unless something goes on without end.
+    /// The event budget of a run. Runs stay far below it unless they fail to terminate.
     pub(super) const EVENT_COUNT_MAX: u32 = 3_000_000;
 }
 
 prop_compose! {
-    /// Any scenario. Not all of them make sense: reading its text tells.
+    /// Generates a scenario. It may be invalid, which shows when its text is loaded.
     pub fn drawn_scenario(extent: Extent)(
         (seed, agent_count, duration_s) in (1..1_000_u64, 3..40_u32, 10..60_u32),
         message_us in prop_oneof![2 => Just(50_u32), 1 => 0..2_000_u32],
@@ -147,12 +147,12 @@ prop_compose! {
     }
 }
 
-/// The chance of a part that is to be there if all are.
-fn chance(extent: Extent, of_any: f64) -> f64 {
-    if extent == Extent::Full { 0.99 } else { of_any }
+/// The probability of including a part: `default_probability`, or nearly 1 for `Extent::Full`.
+fn chance(extent: Extent, default_probability: f64) -> f64 {
+    if extent == Extent::Full { 0.99 } else { default_probability }
 }
 
-/// How many of a part there are.
-fn count(extent: Extent, most: usize) -> std::ops::Range<usize> {
-    usize::from(extent == Extent::Full)..most
+/// The range for the number of instances of a part. It starts at 1 for `Extent::Full`.
+fn count(extent: Extent, end: usize) -> std::ops::Range<usize> {
+    usize::from(extent == Extent::Full)..end
 }

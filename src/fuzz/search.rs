@@ -1,4 +1,4 @@
-//! Search: many scenarios on many threads, and what is found in the smallest form that still has it.
+//! Runs generated scenarios in parallel, and shrinks each failure to a minimal scenario.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -16,77 +16,78 @@ use super::{Complaint, DrawnScenario, Extent, Property, drawn_scenario};
 use crate::experiment::{Clock, Observer, Piece};
 use crate::random::{Address, Purpose};
 
-/// What is to be tried.
+/// The settings of a fuzzing run.
 #[derive(Clone, Copy)]
 pub struct Fuzzing<'a> {
-    /// From which all scenarios follow.
+    /// The seed that determines all scenarios.
     pub seed: u64,
-    /// How many there are.
+    /// The number of scenarios.
     pub count: u64,
-    /// Events that the run of each has at least.
+    /// The minimum number of events per run.
     pub event_count_min: u64,
-    /// Threads. What is found does not depend on them.
+    /// The number of threads. It does not affect the findings.
     pub job_count: usize,
-    /// What must hold.
+    /// The properties to check.
     pub properties: &'a [Property],
     /// The wall clock.
     pub clock: Clock,
-    /// Observes the progress: a piece of work for each scenario.
+    /// Receives progress, with one work unit per scenario.
     pub observer: &'a dyn Observer,
 }
 
-/// What came of it.
+/// The results of a fuzzing run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fuzzed {
-    /// Events of all scenarios, in one run of each.
+    /// The total number of events, counting one run per scenario.
     pub event_count: u64,
-    /// How many scenarios had steps, resources and faults together.
+    /// The number of scenarios that had a workflow, resources and faults together.
     pub full_count: u64,
-    /// One finding for each kind of complaint, in the order of the first scenarios that have it.
+    /// One finding per kind of violation, in order of first occurrence.
     pub findings: Vec<Finding>,
 }
 
-/// A property that does not hold.
+/// A property violation, with a minimal scenario that reproduces it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// The numbers of the scenarios in which something is wrong in this way.
+    /// The indices of the scenarios that have this kind of violation.
     pub scenarios: Vec<u64>,
-    /// What is wrong in the small one.
+    /// The violation in the minimal scenario.
     pub complaint: Complaint,
-    /// A small scenario that has it.
+    /// The minimal scenario, as TOML.
     pub text: String,
 }
 
-/// Events that the run of a scenario has at least, unless another number is asked for.
+/// The default minimum number of events per run.
 pub const EVENT_COUNT_MIN: u64 = 10_000;
 
-/// How many times as long as drawn a run is at most, to have as many.
+/// The largest factor by which a run is lengthened to reach the minimum number of events.
 const TIMES_MAX: f64 = 64.0;
 
-/// A run with so many times the events that are asked for, or that are usual if these are more, is shortened once, to no less
-/// than `TIMES_MIN` of its duration.
+/// A run with more than `LONG_FACTOR` times the requested events (or the default, if larger) is shortened once, to no
+/// less than `TIMES_MIN` of its duration.
 const LONG_FACTOR: u64 = 3;
 const TIMES_MIN: f64 = 0.3;
 
-/// Scenarios do not differ in how much work they are expected to be.
+/// The work unit for progress reports. All scenarios are assumed to cost the same.
 const PIECE: Piece = Piece { topology: 0, agent_count: 0, is_pilot: false };
 
-/// Scenarios that are tried in the search for a smaller one.
+/// The maximum number of shrinking steps.
 const SHRINKS_MAX: u32 = 2_000;
 
-/// Events after which that search ends: a run that never ends takes its whole budget each time.
+/// The event budget for shrinking. It is needed because a run that does not terminate uses its whole budget every time.
 const SHRINK_EVENT_COUNT_MAX: u64 = 10_000_000;
 
-/// The events that are charged to that budget whenever a statistical property confirms a finding, which takes many runs.
+/// The events charged to the shrinking budget each time a statistical property confirms a violation, which takes many
+/// runs.
 const CONFIRMATION_EVENT_COUNT: u64 = 250_000;
 
-/// One of so many scenarios has all parts.
+/// One in this many scenarios has a workflow, resources and faults.
 const FULL_EVERY: u64 = 3;
 
-/// Draws scenarios and checks the properties of each.
+/// Generates scenarios and checks the properties of each.
 ///
 /// # Errors
-/// If a thread cannot be started.
+/// Fails if a thread cannot be started.
 pub fn fuzz(fuzzing: &Fuzzing<'_>) -> io::Result<Fuzzed> {
     fuzzing.observer.on_started(&vec![PIECE; fuzzing.count as usize]);
     let all = each_on_threads(fuzzing.job_count, fuzzing.count as usize, |number| {
@@ -109,7 +110,7 @@ pub fn fuzz(fuzzing: &Fuzzing<'_>) -> io::Result<Fuzzed> {
     })
 }
 
-/// The numbers of the scenarios of which something is wrong, those together of which it is the same.
+/// Groups the indices of the failed scenarios by kind of violation.
 fn kinds<'a>(all: impl Iterator<Item = &'a Tried>) -> Vec<Vec<u64>> {
     let mut kinds: BTreeMap<(&str, String), Vec<u64>> = BTreeMap::new();
     for (number, tried) in (0..).zip(all) {
@@ -123,59 +124,60 @@ fn kinds<'a>(all: impl Iterator<Item = &'a Tried>) -> Vec<Vec<u64>> {
 }
 
 /// A scenario with its extras. These come first, so that they are shrunk first.
-type Whole = (Extras, DrawnScenario);
+type Candidate = (Extras, DrawnScenario);
 
-fn whole(extent: Extent) -> impl Strategy<Value = Whole> {
-    // The tree of a scenario is large: copies of it would overflow the stack of an unoptimised build.
+fn candidates(extent: Extent) -> impl Strategy<Value = Candidate> {
+    // Box the scenario's large value tree, because copies of it would overflow the stack in an unoptimized build.
     (extras(), drawn_scenario(extent).boxed())
 }
 
-/// The scenario, with runs that are `times` as long as drawn.
-fn text(whole: &Whole, times: f64) -> String {
-    let (extras, scenario) = whole;
+/// Formats the scenario as TOML, with its duration multiplied by `times`.
+fn text(candidate: &Candidate, times: f64) -> String {
+    let (extras, scenario) = candidate;
     extras.added_to(scenario.text(times), times)
 }
 
-/// Draws scenarios as [`fuzz`] does, without end and without running them. Not all of them are valid. The files that
-/// they name are those of [`DrawnFiles`](super::DrawnFiles).
+/// Generates an endless sequence of scenarios as [`fuzz`] does, without running them. Some are invalid. The files that
+/// they refer to are in [`DrawnFiles`](super::DrawnFiles).
 pub fn scenario_texts(seed: u64) -> impl Iterator<Item = String> {
-    let (scenarios, mut runner) = (whole(Extent::Any), runner(seed, 0));
+    let (scenarios, mut runner) = (candidates(Extent::Any), runner(seed, 0));
     std::iter::repeat_with(move || {
-        let tree = scenarios.new_tree(&mut runner).expect("nothing is filtered as it is drawn");
+        let tree = scenarios.new_tree(&mut runner).expect("the generators reject no values");
         text(&tree.current(), 1.0)
     })
 }
 
-/// A scenario, and what came of it.
+/// A generated scenario and the result of its trial.
 struct Drawn<T> {
     tree: T,
-    /// How many times as long as it was drawn its runs are.
+    /// The factor by which the run duration was scaled.
     times: f64,
     tried: Tried,
 }
 
-/// The scenario with this number: the first that makes sense and can be made long enough.
-fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Whole>> {
+/// Generates and runs scenario `number`: the first candidate that is valid and can reach the minimum number of events.
+fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Candidate>> {
     let extent = if number.is_multiple_of(FULL_EVERY) { Extent::Full } else { Extent::Any };
-    let scenarios = whole(extent);
+    let scenarios = candidates(extent);
     let mut runner = runner(fuzzing.seed, number);
-    let least = fuzzing.event_count_min;
-    let scale = least as f64 / EVENT_COUNT_MIN as f64;
+    let event_count_min = fuzzing.event_count_min;
+    let scale = event_count_min as f64 / EVENT_COUNT_MIN as f64;
     loop {
-        let tree = scenarios.new_tree(&mut runner).expect("nothing is filtered as it is drawn");
+        let tree = scenarios.new_tree(&mut runner).expect("the generators reject no values");
         let scenario = tree.current();
         if extent == Extent::Full && !scenario.1.is_full() {
             continue;
         }
-        let (mut times, mut event_counts) = (scale, least..=LONG_FACTOR * least.max(EVENT_COUNT_MIN));
+        let (mut times, mut event_counts) =
+            (scale, event_count_min..=LONG_FACTOR * event_count_min.max(EVENT_COUNT_MIN));
         while let Some(tried) = tried(&text(&scenario, times), fuzzing.properties, &event_counts) {
             if tried.complaint.is_some() || event_counts.contains(&tried.event_count) {
                 return Drawn { tree, times, tried };
             }
-            // More than it takes by the events so far, since they do not come evenly.
-            times *= 1.15 * least as f64 / tried.event_count.max(1) as f64;
+            // Overshoot by 15 %, because the event count is not exactly proportional to the duration.
+            times *= 1.15 * event_count_min as f64 / tried.event_count.max(1) as f64;
             times = times.max(TIMES_MIN * scale);
-            event_counts = least..=u64::MAX;
+            event_counts = event_count_min..=u64::MAX;
             if times > TIMES_MAX * scale.max(1.0) {
                 break;
             }
@@ -183,10 +185,10 @@ fn drawn(fuzzing: &Fuzzing<'_>, number: u64) -> Drawn<impl ValueTree<Value = Who
     }
 }
 
-impl<T: ValueTree<Value = Whole>> Drawn<T> {
-    /// The smallest scenario that is found in which the same is wrong.
+impl<T: ValueTree<Value = Candidate>> Drawn<T> {
+    /// Shrinks the scenario to the smallest one found that has the same kind of violation.
     fn shrunk(mut self, properties: &[Property]) -> (Complaint, String) {
-        let complaint = self.tried.complaint.expect("it was found to have one");
+        let complaint = self.tried.complaint.expect("only failed scenarios are shrunk");
         let (property, kind) = (complaint.property, complaint.kind());
         let mut smallest = (complaint, text(&self.tree.current(), self.times));
         let spent_count = Cell::new(0);
@@ -201,10 +203,10 @@ impl<T: ValueTree<Value = Whole>> Drawn<T> {
             spent_count.set(spent_count.get() + confirmation_cost);
             Some(found)
         };
-        let mut has_it = |text: String| {
+        let mut still_fails = |text: String| {
             text == smallest.1 || found(&text).map(|complaint| smallest = (complaint, text)).is_some()
         };
-        while self.times >= 2.0 && has_it(text(&self.tree.current(), self.times / 2.0)) {
+        while self.times >= 2.0 && still_fails(text(&self.tree.current(), self.times / 2.0)) {
             self.times /= 2.0;
         }
         let mut is_smaller = self.tree.simplify();
@@ -212,18 +214,19 @@ impl<T: ValueTree<Value = Whole>> Drawn<T> {
             if !is_smaller {
                 break;
             }
-            is_smaller = match has_it(text(&self.tree.current(), self.times)) {
+            is_smaller = match still_fails(text(&self.tree.current(), self.times)) {
                 true => self.tree.simplify(),
                 false => self.tree.complicate(),
             };
         }
-        // A table may have been needed only for others that are gone by now, and two may need each other.
+        // Try to remove tables, singly and in pairs. A table may have served only parts that were shrunk away, and two
+        // tables may depend on each other.
         let mut tables = tables(&smallest.1);
         let pairs = (1..tables.len()).rev().flat_map(|last| (1..=last).rev().map(move |first| (first, last)));
         for (first, last) in pairs {
             let mut fewer = tables.clone();
-            for place in [first, last] {
-                fewer[place].clear();
+            for index in [first, last] {
+                fewer[index].clear();
             }
             let text = fewer.concat();
             let complaint = if text.len() < smallest.1.len() { found(&text) } else { None };
@@ -235,25 +238,25 @@ impl<T: ValueTree<Value = Whole>> Drawn<T> {
     }
 }
 
-/// What stands before all tables of a scenario, and each of them. A line that names what all work holds counts as a table.
+/// Splits a scenario into its top-level keys and its tables. A `holds` line of the workload counts as a table.
 fn tables(text: &str) -> Vec<String> {
     let mut tables = vec![String::new()];
     for line in text.split_inclusive('\n') {
         if line.starts_with('[') || line.starts_with("workload.") && line.contains(".holds") {
             tables.push(String::new());
         }
-        tables.last_mut().expect("there is one").push_str(line);
+        tables.last_mut().expect("the list starts with one element").push_str(line);
     }
     tables
 }
 
-/// The random numbers of one scenario.
+/// The seeded random number generator for one scenario.
 fn runner(seed: u64, number: u64) -> TestRunner {
     let address = Address { seed, purpose: Purpose::Scenario, entity: number, index: 0 };
     let block = address.block();
     let mut bytes = [0; 32];
-    for (place, word) in bytes.chunks_exact_mut(8).enumerate() {
-        word.copy_from_slice(&block.draw(place).to_le_bytes());
+    for (index, chunk) in bytes.chunks_exact_mut(8).enumerate() {
+        chunk.copy_from_slice(&block.draw(index).to_le_bytes());
     }
     let config = Config { failure_persistence: None, ..Config::default() };
     TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &bytes))

@@ -1,4 +1,4 @@
-//! Trial: one run of a scenario, and what is wrong with it.
+//! Runs one scenario, and checks its properties.
 
 use std::any::Any;
 use std::cell::Cell;
@@ -19,53 +19,53 @@ use crate::swarm::{FaultLaw, FaultSchedule, ProviderLaw, Source};
 pub struct Trial<'a> {
     /// The scenario.
     pub loaded: &'a Loaded,
-    /// What was run: its first topology and size.
+    /// The run request, for the first topology and agent count.
     pub request: RunRequest<'a>,
-    /// What came of it.
+    /// The result of the first replicate.
     pub summary: &'a RunSummary,
-    /// What came of it and of the further replicates.
+    /// The results of all replicates.
     pub summaries: &'a [RunSummary],
 }
 
-/// A property that does not hold.
+/// A property violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Complaint {
-    /// Which one.
+    /// The name of the violated property.
     pub property: &'static str,
-    /// What is wrong.
+    /// A description of the violation.
     pub message: String,
 }
 
 impl Complaint {
-    /// The message without its numbers: what it has in common with those of the same cause.
+    /// The message without its digits, which groups violations that have the same cause.
     pub fn kind(&self) -> String {
-        self.message.chars().filter(|letter| !letter.is_ascii_digit()).collect()
+        self.message.chars().filter(|character| !character.is_ascii_digit()).collect()
     }
 }
 
-/// What is known of a scenario that was run.
+/// The outcome of running a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Tried {
-    /// How many events the run had, if it has a result.
+    /// The number of events in the run, if it produced a result.
     pub(super) event_count: u64,
-    /// The first property that does not hold.
+    /// The first property violation, if any.
     pub(super) complaint: Option<Complaint>,
 }
 
-/// For a scenario that is checked however long it is.
+/// The range of event counts that accepts a run of any length.
 pub(super) const ANY_EVENT_COUNT: RangeInclusive<u64> = 0..=u64::MAX;
 
-/// What a run must have in any case.
+/// The implicit property that a run neither fails nor panics.
 const RESULT: &str = "every run ends with a result";
 
-/// The first property that does not hold of a scenario, such as one that was found before.
+/// Runs a scenario, such as an earlier finding, and returns its first property violation.
 pub fn complaint_about(text: &str) -> Option<Complaint> {
-    let untried = || Some(Complaint { property: RESULT, message: "it is not valid".to_owned() });
+    let untried = || Some(Complaint { property: RESULT, message: "the scenario is invalid".to_owned() });
     tried(text, Property::ALL, &ANY_EVENT_COUNT).map_or_else(untried, |tried| tried.complaint)
 }
 
-/// Runs a scenario and checks `properties`, if its number of events is in `event_counts`. `None` if it makes no sense,
-/// or is too long.
+/// Runs a scenario, and checks `properties` if its event count is in `event_counts`. Returns `None` if the scenario is
+/// invalid or takes too long.
 pub(super) fn tried(
     text: &str,
     properties: &[Property],
@@ -119,7 +119,7 @@ pub(super) fn tried(
     Some(Tried { event_count, complaint })
 }
 
-/// Runs one after the other, without a cache.
+/// Sequential execution without a cache.
 pub(super) const ON_ONE_THREAD: Execution<'static> = Execution {
     job_count: 1,
     is_reversed: false,
@@ -130,12 +130,12 @@ pub(super) const ON_ONE_THREAD: Execution<'static> = Execution {
     keeping: None,
 };
 
-/// The plan for the first topology of a scenario at one size.
+/// The plan for a scenario's first topology at one agent count.
 pub(super) fn plan_at(scenario: &Scenario, agent_count: u32) -> Plan<'_> {
     Plan { scenario, cells: vec![PlanCell { topology: 0, agent_count }] }
 }
 
-/// The first replicate of the first topology and size. Pilot runs find a warm-up of `"auto"`.
+/// The request for the first replicate of the first topology and agent count. Pilot runs detect a warm-up of `"auto"`.
 fn first_request(scenario: &Scenario) -> Result<RunRequest<'_>, ExperimentError> {
     let agent_count = scenario.agent_counts[0];
     let opens_at = match scenario.horizon.warm_up {
@@ -155,12 +155,13 @@ fn first_request(scenario: &Scenario) -> Result<RunRequest<'_>, ExperimentError>
     })
 }
 
-/// Whether a run has spent its budget although nothing is wrong with the simulator, so that it has no figures to check: with
-/// a larger one its time goes on, or it is a storm of work that is lost and released again at once, by clients without a pause
-/// that cancel each other's work. Or it is a backlog that waits for something that never comes back, or fails again before a
-/// long task is done.
+/// Whether a run exhausted its event budget for a reason other than a simulator bug, and so cannot be checked:
+///
+/// - It finishes or makes progress with a larger budget.
+/// - Clients without think time keep canceling each other's work and resubmitting it.
+/// - Its backlog waits for a component that never recovers, or that fails again before a long task completes.
 fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) -> bool {
-    let goes_on = |budget: u64| {
+    let makes_progress = |budget: u64| {
         let mut scenario = request.scenario.clone();
         scenario.budget.events = BUDGET_FACTOR * budget;
         let longer = caught(|| run(&RunRequest { scenario: &scenario, ..*request }));
@@ -180,11 +181,11 @@ fn is_too_long(request: &RunRequest<'_>, summary: &RunSummary, budget_max: u64) 
     summary.status == RunStatus::Unstable
         && (is_storm
             || may_be_stuck
-            || budgets.into_iter().any(goes_on)
+            || budgets.into_iter().any(makes_progress)
             || is_slow_backlog(request, budget_max))
 }
 
-/// Whether a backlog that is not done within the budget still gets smaller, or is done if calls have no timeout.
+/// Whether an unfinished backlog is only slow: it shrinks with a larger budget, or finishes if calls have no timeout.
 fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
     let changed = |change: &dyn Fn(&mut Scenario)| {
         let mut scenario = request.scenario.clone();
@@ -192,56 +193,58 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
         change(&mut scenario);
         caught(|| run(&RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request })).ok()?.ok()
     };
-    // Only a run of a given duration has its counts when it is given up.
+    // A run that exhausts its budget reports its counts only if it has a fixed duration.
     let completed_after = |events: u64| {
         let duration = Some(request.scenario.closes_at(request.agent_count) - SimTime::ZERO);
         changed(&|scenario| (scenario.horizon.duration, scenario.budget.events) = (duration, events))
             .map(|run| run.counts.completed)
     };
-    let is_done_with_patience = || {
-        let patient = |law: &mut ProviderLaw| (law.mishaps.timeout, law.mishaps.hang_ratio) = (None, 0.0);
-        let timeout = request.scenario.provider.as_ref().and_then(|law| law.mishaps.timeout.as_ref());
+    let finishes_without_timeouts = || {
+        let remove_timeout =
+            |config: &mut ProviderLaw| (config.mishaps.timeout, config.mishaps.hang_ratio) = (None, 0.0);
+        let timeout = request.scenario.provider.as_ref().and_then(|config| config.mishaps.timeout.as_ref());
         timeout.is_some()
-            && changed(&|scenario| scenario.provider.iter_mut().for_each(patient))
+            && changed(&|scenario| scenario.provider.iter_mut().for_each(remove_timeout))
                 .is_some_and(|run| run.status != RunStatus::Unstable)
     };
     request.scenario.lasts_until_done()
-        && (is_done_with_patience() || completed_after(SLOW_BUDGET_FACTOR * budget) > completed_after(budget))
+        && (finishes_without_timeouts()
+            || completed_after(SLOW_BUDGET_FACTOR * budget) > completed_after(budget))
 }
 
-/// The budget of a drawn run: so many times the events that it should have.
+/// The event budget of a generated run, as a multiple of its target event count.
 const BUDGET_PER_EVENT: u64 = 300;
 
-/// The smallest budget.
+/// The minimum event budget.
 const BUDGET_MIN: u64 = 100_000;
 
-/// How many times its budget a run gets to show that.
+/// The factor by which the budget is raised to test whether a run still makes progress.
 const BUDGET_FACTOR: u64 = 2;
 
-/// The same for a backlog, of which all first steps may come before any last one.
+/// The budget factor for a backlog. It is larger because all first steps may run before any workflow completes.
 const SLOW_BUDGET_FACTOR: u64 = 10;
 
-/// In a storm a workflow is lost every so many events at least.
+/// A run counts as a cancellation storm if it loses at least one workflow per this many events.
 const STORM_EVENTS_PER_LOSS: u64 = 600;
 
 thread_local! {
     static IS_TRYING: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Whether this thread tries a scenario, so that a panic is a finding like others and need not be told of at once.
+/// Whether this thread is running a trial. If so, a panic becomes a finding, and the panic hook need not print it.
 pub fn is_trying() -> bool {
     IS_TRYING.get()
 }
 
-/// What `act` returns, or the message of its panic.
+/// Calls `act`, and converts a panic to an error message.
 fn caught<T>(act: impl FnOnce() -> T) -> Result<T, String> {
     IS_TRYING.set(true);
     let done = catch_unwind(AssertUnwindSafe(act));
     IS_TRYING.set(false);
-    done.map_err(|panic| format!("it panics: {}", panic_message(&*panic)))
+    done.map_err(|panic| format!("panicked: {}", panic_message(&*panic)))
 }
 
 fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<String>().map(String::as_str);
-    text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("without a word")
+    text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("no message")
 }

@@ -1,4 +1,4 @@
-//! Options: those of `ceiling compare`, and how they make the gate of a comparison.
+//! The options of `ceiling compare`, and the regression thresholds (`Gate`) that they define.
 
 use std::path::PathBuf;
 
@@ -11,48 +11,52 @@ use clap::Args;
 /// Options of `compare`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct CompareOptions {
-    /// The baseline: a folder of results, or a folder of such folders.
+    /// Baseline results: a result directory, or a directory that contains several.
     pub(super) base: PathBuf,
-    /// The new results, likewise; folders are compared with those of the same name.
+    /// New results: a result directory, or a directory that contains several, which are matched with the baseline by
+    /// name.
     pub(super) new: PathBuf,
-    /// By how much of its baseline a metric may get worse.
-    #[arg(long, value_name = "SHARE", default_value = "5%", value_parser = share)]
+    /// Fail if a metric gets worse by more than FRACTION of its baseline value.
+    #[arg(long, value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
     pub(super) max_increase: f64,
-    /// What counts for nothing, in the metric's unit: "1 ms" for all in which it can be told, or "p99 task
-    /// latency=1 ms" for one.
+    /// Ignore absolute changes smaller than CHANGE. "1 ms" applies to all metrics that measure time, and "p99 task
+    /// latency=1 ms" to that metric only. Can be repeated.
     #[arg(long, value_name = "[METRIC=]CHANGE", value_parser = deltas)]
     pub(super) min_delta: Vec<Deltas>,
-    /// A metric to compare, by its column or in words such as "p99 task latency". Without any: throughput, task
-    /// and coordination latency (mean and p99), CPU of the hub, of the hottest station and of coordination,
-    /// redundant solves, cost, late starts, the time for a backlog, work that is lost or given up, and availability.
+    /// Compare METRIC, given as a column name or in words, such as "p99 task latency". Can be repeated.
+    ///
+    /// The default metrics are throughput, task and coordination latency (mean and p99), hub CPU, station utilization,
+    /// coordination CPU, redundant solves, cost, late starts, backlog completion time, lost and abandoned work, and
+    /// availability.
     #[arg(long, value_name = "METRIC", value_parser = metric)]
     pub(super) metric: Vec<MetricKey>,
-    /// Let the new results lack cells of the baseline: they are listed, and the rest decides.
+    /// Do not fail if the new results lack cells that the baseline has. The missing cells are still listed.
     #[arg(long)]
     pub(super) allow_missing: bool,
-    /// Leave the comparison as Markdown, for a pull request. What GITHUB_STEP_SUMMARY names gets it as well.
+    /// Write the comparison to FILE as Markdown, for a pull request. If GITHUB_STEP_SUMMARY is set, the Markdown is
+    /// appended to that file with or without this option.
     #[arg(long, value_name = "FILE")]
     pub(super) markdown: Option<PathBuf>,
-    /// Leave the comparison as JUnit test results, for a build server.
+    /// Write the comparison to FILE as JUnit XML, for a CI server.
     #[arg(long, value_name = "FILE")]
     pub(super) junit: Option<PathBuf>,
-    /// The scenario of the new results: annotations on GitHub then stand beside its topologies.
+    /// Attach GitHub annotations to the topologies in FILE, the scenario of the new results. Can be repeated.
     #[arg(long, value_name = "FILE")]
     pub(super) scenario: Vec<PathBuf>,
-    /// Print everything as JSON, in place of the table.
+    /// Print the full comparison as JSON instead of a table.
     #[arg(long)]
     pub(super) json: bool,
 }
 
-/// What a change must reach to count: one level for each metric that it was given for.
+/// One `--min-delta` value: the smallest change that counts, for each metric that it applies to.
 #[derive(Clone, Debug)]
 pub(super) struct Deltas(Vec<(MetricKey, f64)>);
 
 impl CompareOptions {
     /// The gate that the options describe.
     pub(super) fn gate(&self) -> Gate {
-        let usual = Gate::usual_metrics();
-        let asked = if self.metric.is_empty() { &usual } else { &self.metric };
+        let defaults = Gate::usual_metrics();
+        let asked = if self.metric.is_empty() { &defaults } else { &self.metric };
         let mut metrics = Vec::new();
         for metric in asked {
             if !metrics.contains(metric) {
@@ -69,12 +73,12 @@ impl CompareOptions {
     }
 }
 
-fn share(text: &str) -> Result<f64, String> {
-    Share::from_text(text).map(Share::get).map_err(|error| words(&error))
+fn fraction(text: &str) -> Result<f64, String> {
+    Share::from_text(text).map(Share::get).map_err(|error| one_line(&error))
 }
 
-/// The message and the remedy of an error, in one line.
-fn words(error: &QuantityError) -> String {
+/// Joins an error's message and hint into one line.
+fn one_line(error: &QuantityError) -> String {
     let text = error.to_string();
     match split_help(&text) {
         (message, Some(help)) => format!("{message}; {help}"),
@@ -86,25 +90,26 @@ fn metric(text: &str) -> Result<MetricKey, String> {
     MetricKey::from_words(text).ok_or_else(|| {
         let known: Vec<String> = MetricKey::ALL.iter().map(|metric| metric.spoken()).collect();
         match closest(&text.to_lowercase(), known.iter().map(String::as_str)) {
-            Some(name) => format!("there is no such metric; did you mean `{name}`?"),
-            None => "there is no such metric; `ceiling list metrics` tells all of them".to_owned(),
+            Some(name) => format!("unknown metric; did you mean `{name}`?"),
+            None => "unknown metric; run `ceiling list metrics` to see all metrics".to_owned(),
         }
     })
 }
 
-/// Parses a level for one metric, or for every metric with a unit that fits.
+/// Parses `METRIC=CHANGE` for one metric, or a bare `CHANGE` for every metric with a compatible unit.
 fn deltas(text: &str) -> Result<Deltas, String> {
     if let Some((name, level)) = text.split_once('=') {
         let metric = metric(name.trim())?;
         let level = LevelFile::from_text(level.trim()).value_for(metric);
-        return level.map(|level| Deltas(vec![(metric, level)])).map_err(|error| words(&error));
+        return level.map(|level| Deltas(vec![(metric, level)])).map_err(|error| one_line(&error));
     }
     let level = LevelFile::from_text(text.trim());
-    let fitting = MetricKey::ALL.iter().filter_map(|metric| Some((*metric, level.value_for(*metric).ok()?)));
-    let fitting: Vec<(MetricKey, f64)> = fitting.collect();
-    if fitting.is_empty() {
-        Err("no metric has such a unit: write it like \"1 ms\"".to_owned())
+    let compatible =
+        MetricKey::ALL.iter().filter_map(|metric| Some((*metric, level.value_for(*metric).ok()?)));
+    let compatible: Vec<(MetricKey, f64)> = compatible.collect();
+    if compatible.is_empty() {
+        Err("no metric has this unit; expected a value such as \"1 ms\"".to_owned())
     } else {
-        Ok(Deltas(fitting))
+        Ok(Deltas(compatible))
     }
 }

@@ -1,4 +1,4 @@
-//! Cheapest: of several knobs with prices, the one that makes everything hold for the least money.
+//! `find --knob` with prices: finds the cheapest of several ways to meet the limits.
 
 use std::path::PathBuf;
 
@@ -9,59 +9,61 @@ use ceiling_study::experiment::FoundCeiling;
 use super::super::arguments::Format;
 use super::super::exit::{Failure, Outcome};
 use super::super::interrupt::Interrupt;
-use super::super::output::{print, tell};
+use super::super::output::{eprint, print};
 use super::files::write_files;
 use super::{FindOptions, key, search, suffix};
 
-/// A knob, and what one more costs.
+/// A `--knob` argument, split into `KEY=FROM..TO` and the price per unit.
 struct Knob {
     text: String,
     price: f64,
 }
 
-/// What a topology takes of a knob.
+/// The value of one knob that a topology needs to meet the limits.
 struct Need {
     topology: String,
     key: String,
-    now: f64,
-    /// `None`: no value of the range is enough.
+    current: f64,
+    /// `None` if no value in the range meets the limits.
     needed: Option<f64>,
     price: f64,
 }
 
 impl Need {
     fn cost(&self) -> Option<f64> {
-        self.needed.map(|needed| (needed - self.now).abs() * self.price)
+        self.needed.map(|needed| (needed - self.current).abs() * self.price)
     }
 }
 
 impl Knob {
     fn of(text: &str) -> Result<Knob, Failure> {
-        let form = "write KEY=FROM..TO@PRICE, such as agents=10..200@5, where 5 is the price of one more";
+        let hint = "use KEY=FROM..TO@PRICE, such as agents=10..200@5, where 5 is the price per unit";
         let priced = text.rsplit_once('@').ok_or_else(|| {
-            Failure::usage(format!("`--knob {text}` has no price, and there are several to compare"))
-                .help(form)
+            Failure::usage(format!("`--knob {text}` needs a price to be compared with the other knobs"))
+                .help(hint)
         });
         let (knob, price) = priced?;
         match price.trim().parse::<f64>() {
             Ok(price) if price.is_finite() && price >= 0.0 => {
                 Ok(Knob { text: knob.trim().to_owned(), price })
             }
-            _ => Err(Failure::usage(format!("`{price}` is no price")).help(form)),
+            _ => Err(Failure::usage(format!("`{price}` is not a valid price")).help(hint)),
         }
     }
 }
 
-/// Searches each knob on its own, while the others stay as they are, and tells them by what they cost.
+/// Searches each knob with the others unchanged, and prints the results in order of cost.
 pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
     let knobs: Vec<Knob> = options.knob.iter().map(|knob| Knob::of(knob)).collect::<Result<_, _>>()?;
     if options.format != Format::Table {
-        let message = "several knobs are told in one table, which has no other format";
-        return Err(Failure::usage(message).help("leave out `--format`: each folder has its ceilings.csv"));
+        let message = "a comparison of priced knobs can only be printed as a table";
+        return Err(
+            Failure::usage(message).help("omit `--format`, and read ceilings.csv in each knob's directory")
+        );
     }
     let name = options.scenario.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-    let usual = || PathBuf::from("results").join(format!("{name}_{}", suffix(options)));
-    let folder = options.out.clone().unwrap_or_else(usual);
+    let default = || PathBuf::from("results").join(format!("{name}_{}", suffix(options)));
+    let folder = options.out.clone().unwrap_or_else(default);
     let (mut needs, mut failures): (Vec<Need>, _) = (Vec::new(), String::new());
     for (number, knob) in (1..).zip(&knobs) {
         let out = Some(folder.join(number.to_string()));
@@ -79,9 +81,9 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
         let cost = |need: &Need| need.cost().unwrap_or(f64::INFINITY);
         one.topology.cmp(&other.topology).then(cost(one).total_cmp(&cost(other)))
     });
-    print(&(failures + &told(&needs)))?;
+    print(&(failures + &cost_report(&needs)))?;
     if !options.quiet {
-        tell(format_args!("a folder for each knob in {}", folder.display()));
+        eprint(format_args!("wrote one directory per knob to {}", folder.display()));
     }
     Ok(())
 }
@@ -89,58 +91,59 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
 fn need(loaded: &Loaded, found: &FoundCeiling, knob: &Knob, topology: String) -> Result<Need, Failure> {
     let key = knob.text.split('=').next().unwrap_or_default().to_owned();
     if VariedKey::is_size(&key) && loaded.scenario.grows_with_agents() {
-        let message = "the work grows with the agents here: more of them carry no more";
-        return Err(Failure::usage(message).help(format!("leave out `--knob {}`", knob.text)));
+        let message =
+            "adding agents cannot help, because the load in this scenario grows with the agent count";
+        return Err(Failure::usage(message).help(format!("remove `--knob {}`", knob.text)));
     }
     let (_, ends) = key::between(&loaded.file, &knob.text)?;
-    let now = match VariedKey::is_size(&key) {
+    let current = match VariedKey::is_size(&key) {
         true => loaded.scenario.agent_counts[0].into(),
         false => VariedKey::of(&loaded.file, &key).map_or(0.0, |varied| varied.value),
     };
-    // More of it helps if it holds above the value at which it breaks; else less of it does.
+    // If the limits break below the value that is enough, the knob must go up. Otherwise it must go down.
     let needed = |enough: f64| match found.breaks_at {
-        Some(breaks) if breaks < enough => now.max(enough),
-        Some(_) => now.min(enough),
-        // Everything holds throughout the range, and of what lies beyond nothing is known.
-        None => now.clamp(ends.0, ends.1),
+        Some(breaks) if breaks < enough => current.max(enough),
+        Some(_) => current.min(enough),
+        // The limits hold across the whole range. Values outside it were not tested.
+        None => current.clamp(ends.0, ends.1),
     };
     let needed = found.holds_at.filter(|_| found.violation().is_none()).map(needed);
-    Ok(Need { topology, key, now, needed, price: knob.price })
+    Ok(Need { topology, key, current, needed, price: knob.price })
 }
 
-/// Whole numbers as they are, others with three decimals.
+/// Formats a whole number without decimals, and any other with three.
 fn number(value: f64) -> String {
     if value.fract() == 0.0 { value.to_string() } else { format!("{value:.3}") }
 }
 
-/// A sentence for each topology, and a table, the cheapest first.
-fn told(needs: &[Need]) -> String {
+/// Formats a verdict for each topology, and a table. `needs` must be sorted by topology, then by cost.
+fn cost_report(needs: &[Need]) -> String {
     let mut text = String::new();
     let mut rows =
-        vec![["topology", "knob", "now", "needed", "price of one", "cost", ""].map(str::to_owned).to_vec()];
+        vec![["topology", "knob", "current", "needed", "unit price", "cost", ""].map(str::to_owned).to_vec()];
     let mut last = None;
     for need in needs {
         let cost = need.cost();
         if last != Some(&need.topology) {
             last = Some(&need.topology);
             text += &match need.needed.zip(cost) {
-                Some((_, 0.0)) => format!("With {}, everything holds as it is.\n", need.topology),
+                Some((_, 0.0)) => format!("{}: already meets all limits.\n", need.topology),
                 Some((needed, cost)) => format!(
-                    "With {}, the cheapest is {} = {} in place of {}, which costs {}.\n",
+                    "{}: the cheapest option is {} = {} (currently {}), at a cost of {}.\n",
                     need.topology,
                     need.key,
                     number(needed),
-                    number(need.now),
+                    number(need.current),
                     number(cost)
                 ),
-                None => format!("With {}, no setting was found that is enough.\n", need.topology),
+                None => format!("{}: none of the settings searched meets the limits.\n", need.topology),
             };
         }
         let or_none = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), number);
         rows.push(vec![
             need.topology.clone(),
             need.key.clone(),
-            number(need.now),
+            number(need.current),
             or_none(need.needed),
             number(need.price),
             or_none(cost),
@@ -154,23 +157,27 @@ fn told(needs: &[Need]) -> String {
 mod tests {
     use super::*;
 
-    fn need_of(key: &str, now: f64, needed: Option<f64>, price: f64) -> Need {
-        Need { topology: "hub".to_owned(), key: key.to_owned(), now, needed, price }
+    fn need_of(key: &str, current: f64, needed: Option<f64>, price: f64) -> Need {
+        Need { topology: "hub".to_owned(), key: key.to_owned(), current, needed, price }
     }
 
     #[test]
-    fn the_cheapest_is_told_first() {
+    fn the_cheapest_option_is_reported_first() {
         let needs = [need_of("cores", 8.0, Some(10.0), 40.0), need_of("agents", 5.0, None, 1.0)];
-        let told = told(&needs);
+        let cost_report = cost_report(&needs);
         assert!(
-            told.starts_with("With hub, the cheapest is cores = 10 in place of 8, which costs 80.\n"),
-            "{told}"
+            cost_report
+                .starts_with("hub: the cheapest option is cores = 10 (currently 8), at a cost of 80.\n"),
+            "{cost_report}"
         );
-        assert!(super::told(&needs[1..]).starts_with("With hub, no setting was found that is enough.\n"));
+        assert!(
+            super::cost_report(&needs[1..])
+                .starts_with("hub: none of the settings searched meets the limits.\n")
+        );
     }
 
     #[test]
-    fn a_knob_has_a_price() {
+    fn a_knob_needs_a_valid_price() {
         assert_eq!(Knob::of("agents=10..200@5").map(|knob| knob.price).ok(), Some(5.0));
         assert!(Knob::of("agents=10..200").is_err() && Knob::of("agents=10..200@much").is_err());
     }

@@ -1,4 +1,4 @@
-//! Memory: keeps a search within the memory of the machine.
+//! Keeps a search within the machine's memory.
 
 use ceiling_report::report::Searched;
 use ceiling_scenario::{Loaded, VariedKey};
@@ -8,8 +8,8 @@ use super::super::input::Input;
 use super::super::memory::Capacity;
 use super::{FindOptions, topologies};
 
-/// Limits a search over sizes to those that fit, refuses another search whose runs do not fit, and returns the number
-/// of threads.
+/// Caps a search over agent counts at the largest count that fits in memory, and rejects any other search whose runs do
+/// not fit. Returns the number of threads.
 pub(super) fn fit(
     input: &Input,
     loaded: &mut Loaded,

@@ -1,4 +1,4 @@
-//! Table: the rows of a CSV file by the names of its columns, as text.
+//! Reads a CSV file as text fields that are addressed by column name.
 
 use std::path::Path;
 
@@ -13,7 +13,7 @@ pub(super) struct Table {
     records: Vec<StringRecord>,
 }
 
-/// One of its rows.
+/// A row of a `Table`.
 #[derive(Clone, Copy)]
 pub(super) struct Row<'a> {
     header: &'a StringRecord,
@@ -41,19 +41,19 @@ impl Table {
 }
 
 impl<'a> Row<'a> {
-    /// What stands in a column; nothing where there is no such column, which is left out if it has no values.
+    /// The value in `column`. Empty if the column is absent, because result files omit columns without values.
     pub(super) fn field(self, column: &str) -> &'a str {
-        let place = self.header.iter().position(|name| name == column);
-        place.and_then(|place| self.record.get(place)).unwrap_or_default()
+        let index = self.header.iter().position(|name| name == column);
+        index.and_then(|index| self.record.get(index)).unwrap_or_default()
     }
 
-    /// The first column in which the other row has something else.
+    /// Describes the first column in which the two rows differ.
     pub(super) fn difference(self, other: Row<'_>) -> Option<String> {
         let columns = self.header.iter().chain(other.header);
         let mut columns = columns.filter(|column| self.field(column) != other.field(column));
-        let value = |text: &str| if text.is_empty() { "nothing".to_owned() } else { text.to_owned() };
+        let value = |text: &str| if text.is_empty() { "empty".to_owned() } else { text.to_owned() };
         columns.next().map(|column| {
-            format!("{column} is {}, and was {}", value(self.field(column)), value(other.field(column)))
+            format!("{column} is {}, but was {}", value(self.field(column)), value(other.field(column)))
         })
     }
 }
@@ -67,17 +67,17 @@ mod tests {
     }
 
     #[test]
-    fn a_column_without_values_may_be_left_out() {
+    fn an_absent_column_equals_an_empty_one() {
         let (new, old) = (table("a,b\n1,2\n"), table("c,b,a\n,2,1\n"));
         assert_eq!(new.row(0).and_then(|row| row.difference(old.row(0)?)), None);
     }
 
     #[test]
-    fn the_first_difference_is_told() {
+    fn the_first_difference_is_reported() {
         let (new, old) = (table("a,b\n1,2\n"), table("a,b,c\n1,2.5,3\n"));
-        let told = new.row(0).and_then(|row| row.difference(old.row(0)?));
-        assert_eq!(told.as_deref(), Some("b is 2, and was 2.5"));
-        let told = table("a\n1\n").row(0).and_then(|row| row.difference(old.row(0)?));
-        assert_eq!(told.as_deref(), Some("b is nothing, and was 2.5"));
+        let difference = new.row(0).and_then(|row| row.difference(old.row(0)?));
+        assert_eq!(difference.as_deref(), Some("b is 2, but was 2.5"));
+        let difference = table("a\n1\n").row(0).and_then(|row| row.difference(old.row(0)?));
+        assert_eq!(difference.as_deref(), Some("b is empty, but was 2.5"));
     }
 }

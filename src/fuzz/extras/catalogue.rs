@@ -1,4 +1,4 @@
-//! Catalogue: every scenario key that the parts do not draw. A test compares the drawn keys with the JSON Schema.
+//! Every scenario key that `parts` does not generate. A test checks the generated keys against the JSON Schema.
 
 use super::Extra;
 
@@ -110,7 +110,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("resource", "", &[r#"memory = "8 GiB""#, r#"memory_per_agent = "$(1..8) GiB""#]),
     extra("resource", "!closed !workflow.holds -asks_again", &["kills = true"]),
     extra("record", "", &[r#"on_conflict = "$(overwrite|retry)""#]),
-    // Coordination planes.
+    // Coordination strategies.
     extra("hub", "", &["submit = $(time 1)", r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#]),
     extra("hub", "!.supervisor", &[
         "result = $(time 10)", r#"per_agent = "$(0..300) us""#, r#"per_waiting = "$(0..50) us""#,
@@ -155,7 +155,7 @@ pub(super) const EXTRAS: &[Extra] = &[
         r#"done_bytes = "$(16..9000) B""#, r#"final_bytes = "$(16..9000) B""#,
     ]),
     extra("fetch.poll", "", &[r#"longest = "$(3..20) s""#]),
-    // Learning planes.
+    // Learning strategies.
     extra("outcome_routing", "", &[r#"bands = "16x4""#]),
     extra("outcome_routing", "", &[
         "index_fanout = $(2..9)", r#"request_bytes = "$(16..9000) B""#,
@@ -198,7 +198,7 @@ pub(super) const EXTRAS: &[Extra] = &[
         ),
         r#"sweep.axis += { key = "agent.step_cpu", range = { from = "1 ms", to = "3 ms", step = "2 ms" } }"#,
     ]),
-    // Statements.
+    // Expectations and claims.
     extra("", "1/3", &[
         concat!(
             r#"expect += { says = "Work is fast", why = "Nothing is full", topology = "drawn", metric = "task latency", "#,

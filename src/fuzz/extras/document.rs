@@ -1,4 +1,4 @@
-//! Document: finds, changes and writes the keys of a parsed scenario. Paths are dotted and have no indices.
+//! Finds, edits and prints the keys of a parsed scenario. Paths are dotted and have no indices.
 
 use toml::{Table, Value};
 
@@ -61,24 +61,24 @@ pub(super) fn remove(table: &mut Table, path: &str) {
     }
 }
 
-/// Applies `path = value` or `path += element`, and creates the tables on the way.
+/// Applies `path = value` or `path += element`, and creates any missing parent tables.
 pub(super) fn assign(mut table: &mut Table, assignment: &str) {
     let (target, value) = assignment.split_once("= ").expect("an assignment has a value");
     let value: Value = value.parse().unwrap_or_else(|error| panic!("`{assignment}` is not TOML: {error}"));
     let mut path = target.trim_end_matches([' ', '+']);
     while let Some((key, rest)) = path.split_once('.') {
         let inner = table.entry(key).or_insert_with(|| Table::new().into());
-        (table, path) = (inner.as_table_mut().expect("a path leads through tables"), rest);
+        (table, path) = (inner.as_table_mut().expect("every parent of a key is a table"), rest);
     }
     if target.ends_with('+') {
         let list = table.entry(path).or_insert_with(|| Value::Array(Vec::new()));
-        list.as_array_mut().expect("elements are added to lists").push(value);
+        list.as_array_mut().expect("the target of `+=` is a list").push(value);
     } else {
         table.insert(path.to_owned(), value);
     }
 }
 
-/// The document as short TOML: a line for each key, then a section for each element of a list of tables.
+/// Formats the document as compact TOML: one line per key, then one section per element of an array of tables.
 pub(super) fn text(root: &Table) -> String {
     let (mut lines, mut sections) = (String::new(), String::new());
     write(root, "", &mut lines, &mut sections);

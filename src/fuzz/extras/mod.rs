@@ -1,7 +1,7 @@
-//! Extras: optional keys that are added to a drawn scenario.
+//! Optional keys ("extras") that are added to a generated scenario.
 //!
-//! The parts draw the structure of a scenario. All other keys are rows of [`catalogue::EXTRAS`], which edit the parsed
-//! document. An extra whose table is absent does nothing, so any part can be removed while a finding is shrunk.
+//! `parts` generates the structure of a scenario. All other keys are rows of [`catalogue::EXTRAS`], which edit the
+//! parsed document. An extra whose table is absent does nothing, so shrinking can remove any part.
 
 mod catalogue;
 mod document;
@@ -13,29 +13,29 @@ use toml::Table;
 use self::catalogue::EXTRAS;
 use self::template::Dice;
 
-/// The largest number of extras in a scenario. About half of them find no table.
+/// The maximum number of extras in a scenario. About half of them match no table.
 const COUNT_MAX: usize = 30;
 
 /// Keys that can be added to one table of a scenario.
 struct Extra {
-    /// The end of the table's path, without indices: `hub` matches the hub of a hierarchy, too. Empty for the root.
+    /// A suffix of the table's path, without indices: `hub` also matches the hub of a hierarchy. Empty for the root.
     table: &'static str,
     /// Rules, separated by spaces:
     ///
-    /// - `path` and `!path`: some key of the document, or none, must have a path that ends so.
-    /// - `.key` and `!.key`: the table itself must have this key, or must not.
-    /// - `-path`: this key is removed from the table.
-    /// - `1/n`: the extra is applied only once in `n` times, because it is expensive or replaces other keys.
+    /// - `path`: the document must have a key whose path ends in `path`. `!path`: it must not.
+    /// - `.key`: the table must have `key`. `!.key`: it must not.
+    /// - `-path`: removes this key from the table.
+    /// - `1/n`: applies the extra with probability 1/n, because it is expensive or replaces other keys.
     rules: &'static str,
     /// Assignments `path = value` and `path += element`. See [`template`] for `$(…)`.
     keys: &'static [&'static str],
 }
 
-/// The extras of one scenario: for each its index in the catalogue, and the seed of its values.
+/// The extras of one scenario, as pairs of a catalog index and a seed for the values.
 #[derive(Clone, Debug)]
 pub(super) struct Extras(Vec<(usize, u64)>);
 
-/// Any extras. Shrinking removes them one at a time.
+/// Generates random extras. Shrinking removes them one at a time.
 pub(super) fn extras() -> impl Strategy<Value = Extras> {
     let extra = (0..EXTRAS.len(), any::<u64>()).no_shrink();
     prop::collection::vec(extra, 0..=COUNT_MAX).prop_map(|mut extras| {
@@ -45,9 +45,10 @@ pub(super) fn extras() -> impl Strategy<Value = Extras> {
 }
 
 impl Extras {
-    /// Adds the extras to the text of a scenario, in the order of the catalogue. Its runs are `times` as long as drawn.
+    /// Adds the extras to a scenario's text, in catalog order. `times` is the factor by which the run duration was
+    /// scaled.
     pub(super) fn added_to(&self, text: String, times: f64) -> String {
-        let mut root: Table = text.parse().expect("the parts write TOML");
+        let mut root: Table = text.parse().expect("the generated scenario is valid TOML");
         let mut is_changed = false;
         for (index, seed) in &self.0 {
             is_changed |= EXTRAS[*index].apply(&mut root, &mut Dice::new(*seed, times));
@@ -57,12 +58,12 @@ impl Extras {
 }
 
 impl Extra {
-    /// Edits one of the matching tables, and returns whether there was any.
+    /// Edits one randomly chosen matching table. Returns `false` if none matches.
     fn apply(&self, root: &mut Table, dice: &mut Dice) -> bool {
-        if !self.rules.split_whitespace().all(|rule| holds_of_document(rule, root, dice)) {
+        if !self.rules.split_whitespace().all(|rule| document_satisfies(rule, root, dice)) {
             return false;
         }
-        let fits = |table: &Table| self.rules.split_whitespace().all(|rule| holds_of_table(rule, table));
+        let fits = |table: &Table| self.rules.split_whitespace().all(|rule| table_satisfies(rule, table));
         let mut count = 0;
         document::visit(root, self.table, &mut |table| count += u64::from(fits(table)));
         if count == 0 {
@@ -90,15 +91,15 @@ impl Extra {
     }
 }
 
-fn holds_of_document(rule: &str, root: &Table, dice: &mut Dice) -> bool {
+fn document_satisfies(rule: &str, root: &Table, dice: &mut Dice) -> bool {
     if let Some(count) = rule.strip_prefix("1/") {
-        return dice.below(count.parse().expect("a chance is 1/n")) == 0;
+        return dice.below(count.parse().expect("a probability rule has the form 1/n")) == 0;
     }
     let path = rule.trim_start_matches('!');
     path.starts_with(['.', '-']) || document::has(root, path) != rule.starts_with('!')
 }
 
-fn holds_of_table(rule: &str, table: &Table) -> bool {
+fn table_satisfies(rule: &str, table: &Table) -> bool {
     let key = rule.trim_start_matches('!').strip_prefix('.');
     key.is_none_or(|key| table.contains_key(key) != rule.starts_with('!'))
 }

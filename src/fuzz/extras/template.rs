@@ -1,22 +1,22 @@
-//! Template: TOML with placeholders for random values. Placeholders may be nested.
+//! TOML with placeholders for random values. Placeholders may be nested.
 //!
 //! | placeholder | value |
 //! | --- | --- |
 //! | `$(1..5)` | a whole number from 1 to 5 |
-//! | `$(scaled 50)` | a whole number from 1 to 50, scaled as the duration of the scenario is |
+//! | `$(scaled 50)` | a whole number from 1 to 50, scaled by the same factor as the run duration |
 //! | `$(a\|b\|c)` | one of the alternatives |
 //! | `$(time 10)` | a distribution of any family with a mean of about 10 ms |
-//! | `$(number 100)` | the same for plain numbers |
+//! | `$(number 100)` | a unitless distribution with a mean of about 100 |
 //!
 //! The mean is 1, 10, 100 or 1000, since `values.csv` has a column for each of these.
 
 use crate::random::mixed;
 
-/// The source of the values of one extra.
+/// The random number generator for one extra.
 pub(super) struct Dice {
     seed: u64,
     count: u64,
-    /// The factor by which the runs are longer than drawn.
+    /// The factor by which the run duration was scaled.
     times: f64,
 }
 
@@ -62,7 +62,8 @@ fn value(placeholder: &str, dice: &mut Dice) -> String {
     }
 }
 
-/// Every way to write a distribution. `MEAN`, `HALF` and `TWICE` are values, `FILE` names the table and its unit.
+/// Every syntax for a distribution. `MEAN`, `HALF` and `TWICE` stand for values, and `FILE` for the data file and its
+/// unit.
 const DISTRIBUTIONS: [&str; 17] = [
     "MEAN",
     "{ constant = MEAN }",

@@ -1,4 +1,4 @@
-//! Agreement: `run` at the size that `find` reports gives the same verdict.
+//! Checks that `run` and `find` give the same verdict at the agent count that `find` reports.
 //!
 //! A search takes as long as dozens of runs, so only scenarios with a `[ceiling]` table are searched.
 
@@ -11,10 +11,11 @@ use super::{Trial, cell_and_support, reseeded};
 use crate::fuzz::trial::ON_ONE_THREAD;
 use crate::scenario::Scenario;
 
-/// A search may take the events of this many runs, unless the scenario allows fewer.
+/// The event budget of a search, as a multiple of one run's events, unless the scenario's budget is lower.
 const RUN_COUNT_MAX: u64 = 100;
 
-/// The reported size lies on a limit, where chance decides. A run must also disagree this far beyond the interval.
+/// The reported count lies right at a limit, where noise decides the verdict. So `run` must also disagree at a count
+/// that is this factor beyond the confidence interval.
 const MARGIN: f64 = 1.2;
 
 /// The probability with which a search and two short runs may disagree by chance.
@@ -23,9 +24,9 @@ const CHANCE: f64 = 0.25;
 /// How `run` contradicts `find`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Disagreement {
-    /// `find` supports the size, and `run` does not.
-    RunRefuses,
-    /// `find` reports a violation at the size, and `run` supports it.
+    /// `find` says that the agent count is supported, and `run` does not.
+    RunRejects,
+    /// `find` reports a violation at the agent count, and `run` says that it is supported.
     RunSupports,
 }
 
@@ -43,13 +44,13 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
         return Ok(());
     }
     let (find, run) = match first {
-        Disagreement::RunRefuses => ("supports", "does not"),
+        Disagreement::RunRejects => ("supports", "does not"),
         Disagreement::RunSupports => ("reports a violation at", "supports them"),
     };
     Err(format!("`find --events-max {event_count}` {find} {size} agents, and `run --agents {size}` {run}"))
 }
 
-/// Searches, and runs the scenario at the reported size.
+/// Searches for the ceiling, and runs the scenario at the reported agent count.
 fn disagreement(scenario: &Scenario) -> Result<Option<(Disagreement, u32)>, String> {
     let model = Model::from(scenario.clone());
     let found = find_ceiling(&model, 0, &model.ceiling, &ON_ONE_THREAD).map_err(|error| error.to_string())?;
@@ -57,19 +58,19 @@ fn disagreement(scenario: &Scenario) -> Result<Option<(Disagreement, u32)>, Stri
         found.check().filter(|_| found.ending != Ending::NeverHolds).map(|check| check.value as u32);
     let Some(size) = reported.filter(|size| scenario.can_hold(*size)) else { return Ok(None) };
     let support = |size| cell_and_support(scenario, size).map(|(_, support)| support);
-    let is_refused_within = || {
-        size_within(&found, size, scenario)
+    let is_rejected_with_margin = || {
+        count_with_margin(&found, size, scenario)
             .map_or(Ok(false), |size| support(size).map(|at| at == Support::Unsupported))
     };
     Ok(match (found.violation(), support(size)?) {
         (Some(_), Support::Supported) => Some((Disagreement::RunSupports, size)),
-        (None, Support::Unsupported) if is_refused_within()? => Some((Disagreement::RunRefuses, size)),
+        (None, Support::Unsupported) if is_rejected_with_margin()? => Some((Disagreement::RunRejects, size)),
         _ => None,
     })
 }
 
-/// A size that the search supports with a margin beyond its interval; `None` if there is none.
-fn size_within(found: &FoundCeiling, reported: u32, scenario: &Scenario) -> Option<u32> {
+/// An agent count on the supported side of the confidence interval, by a factor of `MARGIN`; `None` if there is none.
+fn count_with_margin(found: &FoundCeiling, reported: u32, scenario: &Scenario) -> Option<u32> {
     let half_width = found.estimate.and_then(|estimate| estimate.half_width).unwrap_or(0.0);
     let size = match found.is_need {
         true => libm::ceil((f64::from(reported) + half_width) * MARGIN) as u32,

@@ -1,16 +1,17 @@
-//! Confirmation: a sequential probability ratio test, which tells a systematic difference from chance.
+//! A sequential probability ratio test, which distinguishes a systematic difference from chance.
 //!
 //! If independent experiments show the difference with a probability of at most `chance`, the likelihood ratio is a
 //! supermartingale. By Ville's inequality it then reaches [`RATIO_CONFIRMED`] with a probability of at most its
 //! reciprocal, whatever the distribution of the results.
 
-/// The probability with which an experiment is assumed to show a real difference.
+/// The assumed probability that an experiment detects a real difference.
 const REAL: f64 = 0.9;
 
-/// With a `chance` of one half, 40 experiments in a row reach this.
+/// The likelihood ratio that confirms a difference. With a `chance` of 0.5, this takes 40 detections in a row.
 const RATIO_CONFIRMED: f64 = 1e10;
 
-/// The first experiment reaches this if it does not show the difference, so chance is dismissed quickly.
+/// The likelihood ratio that dismisses a difference. A miss in the first experiment is enough, so false alarms are
+/// cheap.
 const RATIO_DISMISSED: f64 = 0.5;
 
 /// The test ends undecided after this many experiments.

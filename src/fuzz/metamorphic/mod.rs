@@ -26,26 +26,26 @@ pub(super) const WRAPPING: Property =
     Property { name: "a one-step workflow has the status and verdict of its task", check: wrapping::check };
 
 pub(super) const AGREEMENT: Property =
-    Property { name: "`run` agrees with `find` at the reported size", check: agreement::check };
+    Property { name: "`run` agrees with `find` at the reported agent count", check: agreement::check };
 
-/// Whether the property with this name confirms a finding with many runs.
+/// Whether the property named `name` needs many runs to confirm a violation.
 pub(super) fn is_statistical(name: &str) -> bool {
     [REORDERING, WRAPPING, AGREEMENT].iter().any(|property| property.name == name)
 }
 
-/// The scenario of a trial as written, without sweep and statements, which may refer to names.
+/// The trial's scenario file without its sweep, expectations and claims, which may refer to names.
 fn file_of(trial: &Trial<'_>) -> ScenarioFile {
     ScenarioFile { sweep: None, expect: Vec::new(), claim: Vec::new(), ..trial.loaded.file.clone() }
 }
 
-/// Reads a changed form of the trial's scenario, and gives it the same budget.
+/// Loads a modified version of the trial's scenario, with the same event budget.
 fn resolved(file: &ScenarioFile, trial: &Trial<'_>) -> Result<Scenario, String> {
     let text = toml::to_string(file).map_err(|error| error.to_string())?;
-    let loaded = load(&text).map_err(|mistakes| format!("the changed scenario is not valid: {mistakes}"))?;
+    let loaded = load(&text).map_err(|errors| format!("the changed scenario is not valid: {errors}"))?;
     Ok(Scenario { budget: trial.loaded.scenario.budget, ..loaded.scenario })
 }
 
-/// Runs one replicate of `scenario` at the trial's size and with its warm-up.
+/// Runs one replicate of `scenario` with the trial's agent count and warm-up.
 fn run_like(trial: &Trial<'_>, scenario: &Scenario, replicate: u32) -> Result<RunSummary, String> {
     let request = RunRequest { scenario, topology: &scenario.topologies[0], replicate, ..trial.request };
     run(&request).map_err(|error| error.to_string())
@@ -57,7 +57,7 @@ fn reseeded(scenario: &Scenario, number: u32) -> Scenario {
     Scenario { seed, ..scenario.clone() }
 }
 
-/// Runs and judges the first topology at one size, as `ceiling run` does.
+/// Runs the first topology at one agent count and checks its limits, as `ceiling run` does.
 fn cell_and_support(scenario: &Scenario, agent_count: u32) -> Result<(CellResult, Support), String> {
     let cells =
         execute(&plan_at(scenario, agent_count), &ON_ONE_THREAD).map_err(|error| error.to_string())?;

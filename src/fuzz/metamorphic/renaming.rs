@@ -1,4 +1,4 @@
-//! Renaming: other names for roles, steps, kinds and resources give the same events and figures.
+//! Checks that renaming roles, steps, task kinds and resources changes neither the events nor the metrics.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use super::{Trial, file_of, resolved, run_like};
 use crate::metrics::{Figures, MetricKey};
 use crate::scenario::ScenarioFile;
 
-/// The treatment of `choose`, whose entries are taken in the alphabetical order of their names.
+/// How renaming treats the entries of `choose`, which are evaluated in alphabetical order.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Maps {
     /// The new names keep the order of those entries, so that the run has the same events.
@@ -23,17 +23,17 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
     rename(&mut file, Maps::KeepOrder);
     let (before, after) = (trial.summary, run_like(trial, &resolved(&file, trial)?, 0)?);
     if (before.digest, before.counts, before.status) != (after.digest, after.counts, after.status) {
-        return Err("the run has other events with other names".to_owned());
+        return Err("renaming changed the events of the run".to_owned());
     }
     let mut pairs =
         [(&before.figures, &after.figures)].into_iter().chain(before.groups.iter().zip(&after.groups));
-    pairs.try_for_each(|(before, after)| same_figures(before, after))
+    pairs.try_for_each(|(before, after)| same_metrics(before, after))
 }
 
-fn same_figures(before: &Figures, after: &Figures) -> Result<(), String> {
+fn same_metrics(before: &Figures, after: &Figures) -> Result<(), String> {
     match MetricKey::ALL.iter().find(|metric| before.value(**metric) != after.value(**metric)) {
         Some(metric) => Err(format!(
-            "{} is {:?}, and {:?} with other names",
+            "{} is {:?}, but {:?} after renaming",
             metric.name(),
             before.value(*metric),
             after.value(*metric)
@@ -47,7 +47,7 @@ pub(super) fn has_choices(file: &ScenarioFile) -> bool {
     file.workload.workflow.iter().flat_map(|workflow| &workflow.step).any(|step| step.choose.len() > 1)
 }
 
-/// Gives all roles, steps, kinds and resources new names, in the opposite alphabetical order where `maps` allows it.
+/// Renames all roles, steps, task kinds and resources, reversing their alphabetical order where `maps` allows it.
 pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
     let has_choices = has_choices(file);
     let keeps = maps == Maps::KeepOrder;

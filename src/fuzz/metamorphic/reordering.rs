@@ -1,4 +1,5 @@
-//! Reordering: roles, steps, kinds and resources in the opposite order give the same distribution of results.
+//! Checks that reversing the order of roles, steps, task kinds and resources does not change the distribution of
+//! results.
 //!
 //! Random numbers are addressed by index, so single runs differ. One pair of runs selects the metric that differs most,
 //! and pairs with fresh, independent seeds confirm or dismiss that difference.
@@ -14,8 +15,8 @@ use crate::swarm::{FaultTarget, Role};
 const METRICS: [Metric; 4] =
     [Metric::TaskLatencyMean, Metric::Throughput, Metric::Messages, Metric::AgentsBusy];
 
-/// Two figures differ if one is this many times the other. Order breaks ties among simultaneous messages, which has
-/// small systematic effects.
+/// Two values count as different if their ratio is at least this. Order breaks ties among simultaneous messages, which
+/// has small systematic effects.
 const FACTOR_MIN: f64 = 1.2;
 
 /// The highest probability that one run has a larger value than an independent run of the same distribution.
@@ -47,7 +48,7 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
     Err(format!("{} {direction} by a factor of {first_factor:.2} with the {lists} reversed", metric.name()))
 }
 
-/// The factor by which a metric rises, or falls; 1 if a run has no such figure.
+/// The factor by which a metric rises (or falls, unless `rises`); 1 if either run lacks the metric.
 fn factor(metric: Metric, rises: bool, before: &RunSummary, after: &RunSummary) -> f64 {
     match (before.figures.get(metric), after.figures.get(metric)) {
         (Some(before), Some(after)) if before != after => {
@@ -78,7 +79,7 @@ fn reverse(file: &mut ScenarioFile, trial: &Trial<'_>) -> Vec<&'static str> {
     }
     let has_provider = file.provider.is_some();
     if let Some(workflow) = &mut file.workload.workflow
-        && order_of_steps_is_free(&workflow.step, has_provider)
+        && order_of_steps_is_irrelevant(&workflow.step, has_provider)
     {
         workflow.step.reverse();
         lists.push("steps");
@@ -97,21 +98,21 @@ fn order_of_roles_matters(trial: &Trial<'_>) -> bool {
     let sizes =
         |roles: &[Role]| Role::divide(roles, trial.request.agent_count).into_iter().map(|team| team.count);
     let reversed: Vec<Role> = scenario.roles.iter().rev().cloned().collect();
-    let is_rounded_otherwise = !sizes(&scenario.roles).eq(sizes(&reversed).rev());
+    let is_rounded_differently = !sizes(&scenario.roles).eq(sizes(&reversed).rev());
     let hits_some_agents = scenario.faults.iter().any(|fault| match fault.target {
         FaultTarget::Agents(share) => share < 1.0,
         FaultTarget::Agent(_) => true,
         _ => false,
     });
-    let places_by_number = match &file.topology[0].coordination {
+    let routes_by_agent_index = match &file.topology[0].coordination {
         CoordinationChoice::Hierarchy(_) => true,
         CoordinationChoice::EventSpine(spine) => spine.partitions.get() > 1,
         _ => false,
     };
-    let deals_by_number = !file.agent_class.is_empty()
+    let assigns_by_agent_index = !file.agent_class.is_empty()
         || file.knowledge.networks.is_some()
         || file.knowledge.misleading.is_some();
-    is_rounded_otherwise || hits_some_agents || places_by_number || deals_by_number
+    is_rounded_differently || hits_some_agents || routes_by_agent_index || assigns_by_agent_index
 }
 
 /// Work that holds several resources acquires them in the order of their definitions.
@@ -126,9 +127,9 @@ fn order_of_resources_matters(file: &ScenarioFile) -> bool {
     }
 }
 
-/// Whether there are several steps, and no two that can run in parallel wait in the same queue. Steps that become
-/// ready at the same instant enter a queue in the order of the file.
-fn order_of_steps_is_free(steps: &[StepFile], has_provider: bool) -> bool {
+/// Whether there are several steps and their order is irrelevant. It matters if two parallel steps share a queue,
+/// because steps that become ready at the same instant are queued in file order.
+fn order_of_steps_is_irrelevant(steps: &[StepFile], has_provider: bool) -> bool {
     let needs_anything = |step: &StepFile| {
         has_provider || !step.holds.is_empty() || !step.holds_for.is_empty() || step.updates.is_some()
     };

@@ -1,8 +1,8 @@
-//! Wrapping: a task and a workflow whose only step is that task get the same status and the same verdict.
+//! Checks that a plain task and the equivalent one-step workflow get the same status and verdict.
 //!
-//! The two forms are not the same model: a step goes to any agent of its role, and its client gets a message of its own.
-//! That can move a system across a limit. So the property applies where both forms have nearly the same figures, and
-//! demands that these are classified alike.
+//! The two forms are different models: a step goes to any agent of its role, and its client gets a separate message.
+//! That can move a system across a limit. So the property applies only if both forms have nearly the same metrics, and
+//! requires that they are classified the same way.
 
 use ceiling_study::internal::Support;
 use serde_json::json;
@@ -14,7 +14,7 @@ use crate::metrics::Metric;
 use crate::scenario::{Limit, Scenario, ScenarioFile, StepFile, WorkflowFile};
 use crate::workload::ArrivalPlan;
 
-/// The metrics from which status and verdict follow, besides those of the limits.
+/// The metrics that determine the status and verdict, in addition to those in the limits.
 const METRICS: [Metric; 10] = [
     Metric::Throughput,
     Metric::TaskLatencyMean,
@@ -28,10 +28,10 @@ const METRICS: [Metric; 10] = [
     Metric::Halted,
 ];
 
-/// The relative difference up to which two figures are nearly the same.
+/// The largest relative difference at which two values count as nearly equal.
 const TOLERANCE: f64 = 0.1;
 
-/// If both forms are classified by the same rule, a given one of them gets the worse result at most this often.
+/// If both forms are classified by the same rule, each gets the worse result with at most this probability.
 const CHANCE: f64 = 0.5;
 
 pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
@@ -46,7 +46,8 @@ pub(super) fn check(trial: &Trial<'_>) -> Result<(), String> {
     }
 }
 
-/// The scenario with its task as a step. `None` if it has steps, or uses a key that steps exclude or interpret otherwise.
+/// Rewrites the scenario's task as a one-step workflow. `None` if it already has a workflow, or uses a key that
+/// workflows do not support or interpret differently.
 fn wrapped(mut file: ScenarioFile, scenario: &Scenario) -> Option<ScenarioFile> {
     let workload = &mut file.workload;
     let needs_tasks = workload.correlation.round.is_some()
@@ -66,7 +67,7 @@ fn wrapped(mut file: ScenarioFile, scenario: &Scenario) -> Option<ScenarioFile> 
     Some(file)
 }
 
-/// Runs both forms with the seed of experiment `number`, and describes how they are classified differently.
+/// Runs both forms with the seed of experiment `number`, and describes any difference in their classification.
 fn difference(forms: [&Scenario; 2], agent_count: u32, number: u32) -> Result<Option<String>, String> {
     let (task, task_support) = cell_and_support(&reseeded(forms[0], number), agent_count)?;
     let (step, step_support) = cell_and_support(&reseeded(forms[1], number), agent_count)?;
@@ -80,12 +81,14 @@ fn difference(forms: [&Scenario; 2], agent_count: u32, number: u32) -> Result<Op
             step.status().name()
         ))
     } else {
-        (is_decided && task_support != step_support)
-            .then(|| format!("the size is {task_support:?} for a task, and {step_support:?} for a step"))
+        (is_decided && task_support != step_support).then(|| {
+            format!("the agent count is {task_support:?} for a task, and {step_support:?} for a step")
+        })
     })
 }
 
-/// Whether both cells have nearly the same figures, on the same side of each limit, and both or neither finish their work.
+/// Whether both cells have nearly equal metrics, are on the same side of each limit, and agree on whether all work
+/// finished.
 fn are_alike(task: &CellResult, step: &CellResult, limits: &[Limit]) -> bool {
     let means = |metric| [task, step].map(|cell| cell.estimate(metric).map(|estimate| estimate.mean));
     let is_close = |metric| match means(metric) {

@@ -1,4 +1,4 @@
-//! Coordination: every plane of the registry, by its example or with parameters at random.
+//! Generates every registered coordination strategy, with random parameters or from its example.
 
 use proptest::prelude::*;
 use proptest::strategy::Union;
@@ -6,54 +6,55 @@ use proptest::strategy::Union;
 use super::values::{duration, duration_or_none};
 use crate::coordination::{CoordinationChoice, PlaneEntry};
 
-/// A coordination plane.
+/// A generated coordination strategy.
 #[derive(Clone, Debug)]
 pub struct Coordination {
-    /// Its entry in the registry.
+    /// The strategy's registry entry.
     pub plane: &'static PlaneEntry,
-    /// Its tables.
+    /// The strategy's TOML tables.
     pub text: String,
 }
 
-/// A hub, or every hub of several.
+/// The parameters of a hub. Strategies with several hubs use them for each one.
 #[derive(Clone, Debug)]
 pub struct Hub {
-    /// Its cores.
+    /// The number of cores.
     pub cores: u32,
-    /// CPU for a result.
+    /// The CPU time to process a result.
     pub result: String,
-    /// CPU that only one core can do at a time.
+    /// The CPU time in a serial section, which only one core can execute at a time.
     pub serial: Option<String>,
-    /// CPU for an instruction.
+    /// The CPU time to send an instruction.
     pub instruction: String,
-    /// Whether an instruction is a job of its own.
+    /// Whether an instruction is sent with the result or as a separate job.
     pub dispatch: &'static str,
-    /// In which order jobs are served.
+    /// The queueing discipline.
     pub discipline: &'static str,
-    /// Messages that may wait.
+    /// The queue capacity, in messages.
     pub queue_places: Option<u32>,
     /// Whether agents send heartbeats.
     pub has_heartbeats: bool,
 }
 
 impl Hub {
-    /// Its keys.
+    /// Formats the hub's keys as TOML.
     pub fn text(&self) -> String {
         let Hub { cores, result, serial, instruction, dispatch, discipline, .. } = self;
         let Hub { queue_places, has_heartbeats, .. } = self;
         let serial = serial.as_ref().filter(|_| *discipline == "fifo");
         let serial = serial.map_or_else(String::new, |serial| format!("serial = {serial}\n"));
-        let places = queue_places.map_or_else(String::new, |places| format!("queue_places = {places}\n"));
+        let capacity =
+            queue_places.map_or_else(String::new, |capacity| format!("queue_places = {capacity}\n"));
         let beats = if *has_heartbeats { "heartbeat_interval = \"3 s\"\nheartbeat = \"1 ms\"\n" } else { "" };
         format!(
             "cores = {cores}\nresult = {result}\ninstruction = {instruction}\ndispatch = \"{dispatch}\"\n\
-             discipline = \"{discipline}\"\n{serial}{places}{beats}"
+             discipline = \"{discipline}\"\n{serial}{capacity}{beats}"
         )
     }
 }
 
 prop_compose! {
-    /// A hub that spends so many milliseconds on a result and on an instruction.
+    /// Generates a hub with mean CPU times of `result_ms` per result and `instruction_ms` per instruction.
     pub fn hub(result_ms: u32, instruction_ms: u32)(
         cores in 1..6_u32,
         result in duration(result_ms),
@@ -134,9 +135,9 @@ fn work_queue() -> impl Strategy<Value = String> {
     )
 }
 
-/// Any plane of the registry.
+/// Generates any registered coordination strategy.
 pub fn coordination() -> impl Strategy<Value = Coordination> {
-    let of_plane = |plane: &'static PlaneEntry| {
+    let for_plane = |plane: &'static PlaneEntry| {
         let keys = match plane.name {
             "hub" => some_hub().boxed(),
             "sharded_hub" => sharded_hub().boxed(),
@@ -149,5 +150,5 @@ pub fn coordination() -> impl Strategy<Value = Coordination> {
         let table = format!("[topology.coordination.{}]\n", plane.name);
         keys.prop_map(move |keys| Coordination { plane, text: table.clone() + &keys }).boxed()
     };
-    Union::new(CoordinationChoice::PLANES.iter().map(of_plane))
+    Union::new(CoordinationChoice::PLANES.iter().map(for_plane))
 }

@@ -1,9 +1,10 @@
-//! Elections: who tells wrong outcomes, whom agents believe, and between what they choose.
+//! Generates the `knowledge` keys for misleading agents, outcome aggregation, and competing similarity definitions and
+//! networks.
 
 use proptest::prelude::*;
 
 prop_compose! {
-    /// Agents that tell wrong outcomes.
+    /// Agents that publish wrong outcomes.
     fn misleading()(
         shares_pct in (0.0..100.0_f64, 0.0..100.0_f64),
         on_purpose in any::<bool>(),
@@ -45,7 +46,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    /// Further keys of `knowledge`, each behind a comma.
+    /// Generates additional keys of `knowledge`, each preceded by a comma.
     pub fn elections()(
         aggregate in prop::sample::select(&["confidence", "majority", "median", "reputation"][..]),
         feedback in any::<bool>(),

@@ -1,54 +1,54 @@
-//! Fault: whatever can fail, once or again and again, in every way that fits it.
+//! Generates one-time and recurring faults for every target, with each effect that the target supports.
 
 use proptest::prelude::*;
 
 use super::values::duration;
 
-/// A fault.
+/// A generated fault.
 #[derive(Clone, Debug)]
 pub struct Fault {
-    /// What fails.
+    /// The component that fails.
     pub target: FaultTarget,
-    /// Which of the effects that fit that, the first one a crash.
+    /// An index into the target's effects, modulo their number. The first is a crash for targets that can crash.
     pub effect: usize,
-    /// When.
+    /// When the fault occurs.
     pub schedule: Schedule,
 }
 
-/// What fails.
+/// A component that can fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultTarget {
     /// One agent.
     Agent(u32),
-    /// Percent of the agents.
+    /// This percentage of the agents.
     Agents(u32),
-    /// The first coordinator, if the plane has any.
+    /// The first coordinator, if the strategy has one.
     Coordinator,
-    /// The wire.
+    /// The network.
     Wire,
-    /// The provider of the model.
+    /// The model provider.
     Provider,
-    /// The people at the gate.
+    /// The staff of the human gate.
     Gate,
-    /// The store beside the plane.
+    /// The shared store of the learning strategy.
     Store,
 }
 
-/// When something fails.
+/// When a fault occurs.
 #[derive(Clone, Debug)]
 pub enum Schedule {
-    /// At so many percent of the run, for so long; or to its end.
+    /// Once: the start as a percentage of the run, and the duration. `None` lasts until the end of the run.
     Once(u32, Option<String>),
-    /// Again and again: means in seconds of the time between, and of the repair.
+    /// Repeatedly: the mean time between failures and the mean time to repair, in seconds.
     Repeated(u32, u32),
 }
 
-/// What of a scenario decides about what can fail.
+/// The properties of a scenario that determine which faults are valid.
 #[derive(Clone, Copy, Debug)]
 pub struct Surroundings {
-    /// How long a run is.
+    /// The run duration.
     pub duration_s: u32,
-    /// Size of the swarm.
+    /// The number of agents.
     pub agent_count: u32,
     /// Whether there is a provider.
     pub has_provider: bool,
@@ -59,7 +59,7 @@ pub struct Surroundings {
 }
 
 impl Fault {
-    /// Whether there is anything to fail.
+    /// Whether the scenario has the fault's target.
     pub fn fits(&self, surroundings: &Surroundings) -> bool {
         match self.target {
             FaultTarget::Provider => surroundings.has_provider,
@@ -69,7 +69,7 @@ impl Fault {
         }
     }
 
-    /// Its table.
+    /// Formats the fault as a TOML table.
     pub fn text(&self, surroundings: &Surroundings) -> String {
         let of = match self.target {
             FaultTarget::Agent(agent) => format!("\"agent {}\"", agent % surroundings.agent_count),
@@ -123,7 +123,7 @@ fn schedule() -> impl Strategy<Value = Schedule> {
 }
 
 prop_compose! {
-    /// Any fault.
+    /// Generates a fault.
     pub fn fault()(target in target(), effect in 0..10_usize, schedule in schedule()) -> Fault {
         Fault { target, effect, schedule }
     }

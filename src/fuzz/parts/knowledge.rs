@@ -1,21 +1,21 @@
-//! Knowledge: what tasks are about, and what agents do with what they know.
+//! Generates the problem catalog, and the settings for reusing outcomes.
 
 use proptest::prelude::*;
 
 use super::elections::elections;
 use super::values::duration;
 
-/// What tasks are about.
+/// A generated problem catalog.
 #[derive(Clone, Debug)]
 pub struct Problems {
     /// Keys of `workload.problems`.
     pub keys: String,
-    /// Those of clients with interests of their own, which steps do not have.
+    /// The keys for client specialization, which are not valid with a workflow.
     pub keys_of_interests: String,
 }
 
 prop_compose! {
-    /// A catalogue of up to 200 problems.
+    /// Generates a catalog of fewer than 200 problems.
     pub fn problems()(
         count in 1..200_u32,
         family_share in 0.01..1.0_f64,
@@ -45,7 +45,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    /// Keys of `knowledge`.
+    /// Generates the keys of `knowledge`.
     pub fn knowledge()(
         threshold_pct in 50.0..100.0_f64,
         top_k in 1..6_u32,

@@ -1,4 +1,4 @@
-//! Learning: every plane of the registry, by its example or with parameters at random.
+//! Generates every registered learning strategy, with random parameters or from its example.
 
 use proptest::prelude::*;
 use proptest::strategy::Union;
@@ -6,12 +6,12 @@ use proptest::strategy::Union;
 use super::values::duration_or_none;
 use crate::learning::{LearningChoice, LearningEntry};
 
-/// A learning plane.
+/// A generated learning strategy.
 #[derive(Clone, Debug)]
 pub struct Learning {
-    /// Its entry in the registry.
+    /// The strategy's registry entry.
     pub plane: &'static LearningEntry,
-    /// Its table.
+    /// The strategy's TOML table.
     pub text: String,
 }
 
@@ -97,9 +97,9 @@ prop_compose! {
     }
 }
 
-/// Any plane of the registry.
+/// Generates any registered learning strategy.
 pub fn learning() -> impl Strategy<Value = Learning> {
-    let of_plane = |plane: &'static LearningEntry| {
+    let for_plane = |plane: &'static LearningEntry| {
         let keys = match plane.name {
             "hub_memory" => hub_memory().boxed(),
             "outcome_routing" => outcome_routing().boxed(),
@@ -111,5 +111,5 @@ pub fn learning() -> impl Strategy<Value = Learning> {
         let table = format!("[topology.learning.{}]\n", plane.name);
         keys.prop_map(move |keys| Learning { plane, text: table.clone() + &keys }).boxed()
     };
-    Union::new(LearningChoice::PLANES.iter().map(of_plane))
+    Union::new(LearningChoice::PLANES.iter().map(for_plane))
 }

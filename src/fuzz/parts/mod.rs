@@ -1,7 +1,7 @@
-//! Parts: what scenarios are made of at random, each part on its own. The first and smallest choice is the simplest.
+//! Independent generators for the parts of a scenario. Each shrinks toward its first and simplest choice.
 //!
-//! A part says what it would be, and is left out of the text where the others leave no place for it: a fault of a store
-//! where there is none. So any part can be taken away, and the rest remains a scenario.
+//! A part is omitted from the text if it does not apply, such as a store fault in a scenario without a store. So
+//! shrinking can remove any part and still leave a valid scenario.
 
 mod coordination;
 mod elections;

@@ -1,43 +1,43 @@
-//! Provider: the service that all minds call, with limits, and calls that fail, hang and time out.
+//! Generates a model provider with limits, and with calls that fail, hang and time out.
 
 use proptest::prelude::*;
 
 use super::values::duration;
 
-/// A provider.
+/// A generated model provider.
 #[derive(Clone, Debug)]
 pub struct Provider {
-    /// Calls that are served at the same time, for each ten agents.
+    /// The concurrency limit, per ten agents.
     pub concurrency: Option<u32>,
-    /// By how many percent each further call slows down the others.
+    /// The percentage by which each additional concurrent call slows down the others.
     pub slowdown_pct: u32,
-    /// Places for those that wait.
+    /// The queue capacity.
     pub queue_places: Option<u32>,
-    /// Calls that are admitted in a minute, for each agent.
+    /// The request limit per minute and agent.
     pub requests: Option<u32>,
-    /// Calls whose tokens are there in a minute, for each agent; where tokens are counted.
+    /// The token limit per minute and agent, expressed in calls. Applies only if the workload counts tokens.
     pub tokens: Option<u32>,
-    /// Percent of the calls that fail.
+    /// The percentage of calls that fail.
     pub failures_pct: u32,
-    /// Percent of the calls that are never answered, and when callers hang up.
+    /// The percentage of calls that hang, and the callers' timeout.
     pub hangs: Option<(u32, String)>,
-    /// Tries in all, and whether callers wait as long as the provider says.
+    /// The maximum number of attempts, and whether callers honor `retry_after`.
     pub retry: Option<(Option<u32>, bool)>,
 }
 
 impl Provider {
-    /// Its table, for so many agents whose calls take so many tokens.
+    /// Formats the provider as a TOML table, for `agent_count` agents whose calls use `call_tokens` tokens each.
     pub fn text(&self, agent_count: u32, call_tokens: Option<u32>) -> String {
         let mut lines = vec![String::from("[provider]")];
-        // Without any limit it would change nothing.
         if self.slowdown_pct > 0 {
             lines.push(format!("slowdown = \"{} %\"", self.slowdown_pct));
         }
-        let is_idle = self.requests.is_none() && self.failures_pct == 0 && self.hangs.is_none();
-        let concurrency = self.concurrency.or(is_idle.then_some(10));
+        // A provider without limits or failures would have no effect, so it gets a concurrency limit.
+        let has_no_effect = self.requests.is_none() && self.failures_pct == 0 && self.hangs.is_none();
+        let concurrency = self.concurrency.or(has_no_effect.then_some(10));
         if let Some(concurrency) = concurrency {
             lines.push(format!("concurrency = {}", (concurrency * agent_count).div_ceil(10)));
-            lines.extend(self.queue_places.map(|places| format!("queue_places = {places}")));
+            lines.extend(self.queue_places.map(|capacity| format!("queue_places = {capacity}")));
         }
         lines.extend(self.requests.map(|calls| format!("requests_per_minute = {}", calls * agent_count)));
         if let (Some(calls), Some(tokens)) = (self.tokens, call_tokens) {
@@ -49,10 +49,10 @@ impl Provider {
         if let Some((hangs_pct, timeout)) = &self.hangs {
             lines.push(format!("hangs = \"{hangs_pct} %\"\ntimeout = {timeout}"));
         }
-        if let Some((tries, heeds_retry_after)) = self.retry {
-            let tries = tries.map_or_else(String::new, |tries| format!("tries = {tries}, "));
+        if let Some((attempts, heeds_retry_after)) = self.retry {
+            let attempts = attempts.map_or_else(String::new, |attempts| format!("tries = {attempts}, "));
             lines.push(format!(
-                "retry = {{ {tries}wait = \"300 ms\", heeds_retry_after = {heeds_retry_after} }}"
+                "retry = {{ {attempts}wait = \"300 ms\", heeds_retry_after = {heeds_retry_after} }}"
             ));
         }
         lines.join("\n") + "\n"
@@ -60,7 +60,7 @@ impl Provider {
 }
 
 prop_compose! {
-    /// Any provider.
+    /// Generates a provider.
     pub fn provider()(
         concurrency in prop::option::of(1..15_u32),
         slowdown_pct in prop_oneof![4 => Just(0_u32), 1 => 1..80_u32],

@@ -1,40 +1,40 @@
-//! Record: what several pieces of work read and write in common.
+//! Generates shared records that several tasks read and update.
 
 use proptest::prelude::*;
 
-/// Records of one kind.
+/// A generated `[[record]]` table.
 #[derive(Clone, Copy, Debug)]
 pub struct Record {
-    /// How many there are.
+    /// The number of records.
     pub count: u32,
-    /// Whether who notices a conflict decides again.
+    /// Whether an agent retries its step after a write conflict.
     pub retries: bool,
-    /// Whether newer work cancels what waits.
+    /// Whether newer work cancels queued work on the same record.
     pub newest_only: bool,
-    /// Which steps update one, as bits. One of them does in any case.
+    /// A bit mask of the steps that update a record. At least one step always does.
     pub writers: u64,
 }
 
 impl Record {
-    /// Its table.
+    /// Formats the record as a TOML table.
     pub fn text(&self) -> String {
         let on_conflict = if self.retries { "on_conflict = \"retry\"\n" } else { "" };
         let newest_only = if self.newest_only { "newest_only = true\n" } else { "" };
         format!("[[record]]\nname = \"booking\"\ncount = {}\n{on_conflict}{newest_only}", self.count)
     }
 
-    /// What a task alone says of it.
+    /// The line that makes a single-step task update the record.
     pub const TEXT_OF_TASK: &'static str = "workload.task.updates = \"booking\"\n";
 
-    /// What the step at `place` says of it, of `step_count`.
-    pub fn text_of_step(&self, place: usize, step_count: usize) -> &'static str {
-        let is_writer = self.writers >> place & 1 == 1 || self.writers % step_count as u64 == place as u64;
+    /// The `updates` line for step `index` of `step_count`; empty if that step does not update the record.
+    pub fn text_of_step(&self, index: usize, step_count: usize) -> &'static str {
+        let is_writer = self.writers >> index & 1 == 1 || self.writers % step_count as u64 == index as u64;
         if is_writer { "updates = \"booking\"\n" } else { "" }
     }
 }
 
 prop_compose! {
-    /// Records of one kind, few enough for conflicts.
+    /// Generates a set of records that is small enough to cause conflicts.
     pub fn record()(
         count in 1..30_u32,
         retries in any::<bool>(),

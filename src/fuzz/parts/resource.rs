@@ -1,61 +1,62 @@
-//! Resource: something of which work holds a unit: by workflows as a whole, by steps, or by parts of them.
+//! Generates resources (locks and pools) that are held by a whole workflow, a step, or part of a step.
 
 use proptest::prelude::*;
 
 use super::values::duration;
 
-/// A resource.
+/// A generated resource.
 #[derive(Clone, Debug)]
 pub struct Resource {
-    /// What holds it.
+    /// The scope for which a unit is held.
     pub need: Need,
-    /// How many can be held.
+    /// The number of units.
     pub unit_count: u32,
-    /// Until who finds none asks again; none: it waits in line.
+    /// The delay before retrying when no unit is free. With `None`, work queues instead.
     pub asks_again: Option<String>,
-    /// Which steps hold it, as bits. Each resource is held by one of them at least.
+    /// A bit mask of the steps that hold the resource. At least one step always does.
     pub holders: u64,
 }
 
-/// What holds a resource. Who waits for one holds only those of an earlier kind, so that nobody waits for ever.
+/// The scope for which a resource is held. Resources are acquired in the order of these variants, which prevents
+/// deadlocks.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Need {
-    /// A workflow as a whole; a task alone from its beginning to its end.
+    /// A whole workflow, or a whole single-step task.
     Workflow,
-    /// A step, from its beginning to its end.
+    /// A whole step.
     Step,
-    /// A part of a step that takes so long.
+    /// A part of a step, with this duration.
     Part(String),
 }
 
 impl Resource {
-    /// The tables of `resources`. Each is named after its place.
+    /// Formats `resources` as TOML tables, named `r0`, `r1` and so on.
     pub fn text(resources: &[Resource]) -> String {
-        let tables = resources.iter().enumerate().map(|(place, resource)| {
+        let tables = resources.iter().enumerate().map(|(index, resource)| {
             let asks_again = resource.asks_again.iter().map(|rest| format!("asks_again = {rest}\n"));
             let units = resource.unit_count;
-            format!("[[resource]]\nname = \"r{place}\"\nunits = {units}\n{}", asks_again.collect::<String>())
+            format!("[[resource]]\nname = \"r{index}\"\nunits = {units}\n{}", asks_again.collect::<String>())
         });
         tables.collect()
     }
 
-    /// What a task alone holds.
+    /// The `holds` and `holds_for` lines of a single-step task.
     pub fn text_of_task(resources: &[Resource]) -> String {
         let throughout = names(resources, |resource| !matches!(resource.need, Need::Part(_)));
         lines("workload.task.", &throughout, &parts(resources, |_| true))
     }
 
-    /// What workflows hold as a whole.
+    /// The `holds` line of a whole workflow.
     pub fn text_of_whole(resources: &[Resource]) -> String {
         let throughout = names(resources, |resource| resource.need == Need::Workflow);
         lines("workload.workflow.", &throughout, &[])
     }
 
-    /// What the step at `place` holds, of `step_count`.
-    pub fn text_of_step(resources: &[Resource], place: usize, step_count: usize) -> String {
+    /// The `holds` and `holds_for` lines for step `index` of `step_count`.
+    pub fn text_of_step(resources: &[Resource], index: usize, step_count: usize) -> String {
         let holds = |resource: &Resource| {
-            let (place, step_count) = (place as u64, step_count as u64);
-            resource.holders >> place & 1 == 1 || resource.holders % step_count == place
+            let (index, step_count) = (index as u64, step_count as u64);
+            resource.holders >> index & 1 == 1 || resource.holders % step_count == index
         };
         let throughout = names(resources, |resource| resource.need == Need::Step && holds(resource));
         lines("", &throughout, &parts(resources, holds))
@@ -73,22 +74,22 @@ fn lines(path: &str, throughout: &[String], parts: &[String]) -> String {
     text
 }
 
-fn names(resources: &[Resource], is_meant: impl Fn(&Resource) -> bool) -> Vec<String> {
-    let meant = resources.iter().enumerate().filter(|(_, resource)| is_meant(resource));
-    meant.map(|(place, _)| format!("\"r{place}\"")).collect()
+fn names(resources: &[Resource], is_selected: impl Fn(&Resource) -> bool) -> Vec<String> {
+    let selected = resources.iter().enumerate().filter(|(_, resource)| is_selected(resource));
+    selected.map(|(index, _)| format!("\"r{index}\"")).collect()
 }
 
-fn parts(resources: &[Resource], is_meant: impl Fn(&Resource) -> bool) -> Vec<String> {
-    let meant = resources.iter().enumerate().filter(|(_, resource)| is_meant(resource));
-    let parts = meant.filter_map(|(place, resource)| match &resource.need {
-        Need::Part(time) => Some(format!("r{place} = {time}")),
+fn parts(resources: &[Resource], is_selected: impl Fn(&Resource) -> bool) -> Vec<String> {
+    let selected = resources.iter().enumerate().filter(|(_, resource)| is_selected(resource));
+    let parts = selected.filter_map(|(index, resource)| match &resource.need {
+        Need::Part(time) => Some(format!("r{index} = {time}")),
         _ => None,
     });
     parts.collect()
 }
 
 prop_compose! {
-    /// A resource of up to eight units.
+    /// Generates a resource with up to eight units.
     pub fn resource()(
         need in prop_oneof![Just(Need::Step), duration(100).prop_map(Need::Part), Just(Need::Workflow)],
         unit_count in 1..9_u32,

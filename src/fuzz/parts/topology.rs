@@ -1,4 +1,4 @@
-//! Topology: a way to coordinate, a way to learn, and the network.
+//! Generates a topology: a coordination strategy, a learning strategy and a network.
 
 use proptest::prelude::*;
 
@@ -6,31 +6,31 @@ use super::coordination::{Coordination, coordination};
 use super::learning::{Learning, learning};
 use super::values::duration_or_none;
 
-/// A topology.
+/// A generated topology.
 #[derive(Clone, Debug)]
 pub struct Topology {
-    /// Who tells agents what to do.
+    /// The coordination strategy.
     pub coordination: Coordination,
-    /// How they learn from each other, where tasks are about anything.
+    /// The learning strategy. Used only if the workload has problems.
     pub learning: Learning,
-    /// Which of the plane's assignments it has, where work has steps.
+    /// An index into the strategy's step assignments. Used only if the workload has a workflow.
     pub assignment: usize,
-    /// Which of its flows of context, where steps look back.
+    /// An index into the strategy's context flows. Used only if a step has `look_back`.
     pub context: usize,
-    /// The share of the messages that is lost.
+    /// The probability that a message is lost.
     pub loss: f64,
-    /// What is added to the latency of a message.
+    /// The random delay that is added to each message.
     pub jitter: String,
 }
 
 impl Topology {
-    /// The learning plane, if it fits.
+    /// The learning strategy, if the workload has problems and the coordination strategy is compatible.
     pub fn learning(&self, has_problems: bool) -> Option<&Learning> {
         let fits = !self.learning.plane.sits_in_coordinator || self.coordination.plane.can_remember;
         Some(&self.learning).filter(|_| has_problems && fits)
     }
 
-    /// Its tables.
+    /// Formats the topology as TOML tables.
     pub fn text(&self, has_problems: bool, has_steps: bool, looks_back: bool) -> String {
         let plane = self.coordination.plane;
         let assignment = plane.assignments[self.assignment % plane.assignments.len()].name();
@@ -60,7 +60,7 @@ impl Topology {
 }
 
 prop_compose! {
-    /// Any topology.
+    /// Generates a topology.
     pub fn topology()(
         coordination in coordination(),
         learning in learning(),

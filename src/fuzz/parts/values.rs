@@ -1,8 +1,8 @@
-//! Values: durations as a scenario writes them.
+//! Generates durations in scenario syntax.
 
 use proptest::prelude::*;
 
-/// A distribution with a mean of so many milliseconds.
+/// Generates a distribution with a mean of `mean_ms` milliseconds.
 pub fn duration(mean_ms: u32) -> impl Strategy<Value = String> {
     prop_oneof![
         Just(format!("\"{mean_ms} ms\"")),
@@ -13,7 +13,7 @@ pub fn duration(mean_ms: u32) -> impl Strategy<Value = String> {
     ]
 }
 
-/// The same, or no time at all.
+/// Generates either zero or a distribution with a mean of `mean_ms` milliseconds.
 pub fn duration_or_none(mean_ms: u32) -> impl Strategy<Value = String> {
     prop_oneof![1 => Just(String::from("\"0 s\"")), 2 => duration(mean_ms)]
 }

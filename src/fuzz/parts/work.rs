@@ -1,35 +1,35 @@
-//! Work: when it arrives, how long it takes, and what tasks have in common.
+//! Generates the workload: arrivals, task durations and correlations.
 
 use proptest::prelude::*;
 
 use super::values::{duration, duration_or_none};
 
-/// What is said of all tasks.
+/// The settings that apply to all tasks.
 #[derive(Clone, Debug)]
 pub struct Work {
-    /// The time of a decision.
+    /// The duration of a step.
     pub solve: String,
-    /// Tokens that it reads and writes.
+    /// The input and output tokens of a model call.
     pub tokens: Option<(u32, u32)>,
-    /// Classes of agents, or tasks that are alike.
+    /// The source of variation among agents or tasks.
     pub circumstance: Circumstance,
 }
 
-/// What makes agents or their tasks differ.
+/// A source of variation among agents or tasks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Circumstance {
-    /// Nothing.
+    /// No additional variation.
     Plain,
-    /// Two classes of agents.
+    /// Two classes of agents with different speeds.
     Classes,
-    /// Stretches of time in which everything takes longer.
+    /// Periods in which all tasks are slower or faster.
     Epochs,
-    /// Rounds of tasks that are alike. Steps have none.
+    /// Durations that are correlated within a round of tasks, or within a workflow if the tasks have steps.
     Rounds,
 }
 
 impl Work {
-    /// Its lines; with a workflow or without.
+    /// Formats the settings as TOML lines.
     pub fn text(&self, has_steps: bool) -> String {
         let tokens = self.tokens.map_or_else(String::new, |(input, output)| {
             format!("workload.tokens = {{ input = {input}, output = {output} }}\n")
@@ -45,7 +45,7 @@ impl Work {
     }
 }
 
-/// When work arrives: a line of a scenario. Closed clients, and open processes that agents may not keep up with.
+/// Generates the TOML line of an arrival process: closed-loop clients, or open arrivals that may overload the agents.
 pub fn arrivals() -> impl Strategy<Value = String> {
     let rate = 0.05..0.6_f64;
     prop_oneof![
@@ -64,7 +64,7 @@ pub fn arrivals() -> impl Strategy<Value = String> {
     ]
 }
 
-/// What waits at the beginning, changes with time or is told apart: lines of a scenario. Most often nothing.
+/// Generates TOML lines for a backlog, load phases or task kinds. Usually empty.
 pub fn differences() -> impl Strategy<Value = String> {
     prop_oneof![
         6 => Just(String::new()),
@@ -87,7 +87,7 @@ pub fn differences() -> impl Strategy<Value = String> {
 }
 
 prop_compose! {
-    /// How long tasks take, and what they have in common.
+    /// Generates task durations, token counts and correlations.
     pub fn work()(
         solve in prop::sample::select(&[1_000_u32, 100, 300, 3_000][..]).prop_flat_map(duration),
         tokens in prop::option::of((1..8_000_u32, 1..500_u32)),

@@ -1,4 +1,4 @@
-//! Workflow: any graph of steps, with joins, choices, human gates, rework and a deadline.
+//! Generates workflow graphs with joins, choices, human gates, rework and a deadline.
 
 use proptest::prelude::*;
 
@@ -6,65 +6,65 @@ use super::record::Record;
 use super::resource::Resource;
 use super::values::duration;
 
-/// A workflow.
+/// A generated workflow.
 #[derive(Clone, Debug)]
 pub struct Workflow {
-    /// Its steps, in an order in which each comes behind those before it.
+    /// The steps, in topological order.
     pub steps: Vec<Step>,
-    /// Within which time it should be done.
+    /// The deadline.
     pub deadline_s: Option<u32>,
-    /// After how many seconds its context changes from outside, on average.
+    /// The mean time between external changes to the workflow's context.
     pub changes_s: Option<u32>,
 }
 
-/// A step.
+/// A generated step.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// Which steps come directly before it, as bits: the lowest is the one that was written last.
+    /// A bit mask of the direct predecessors. The lowest bit is the previous step in the list.
     pub before: u64,
-    /// Which role does it.
+    /// The index of the role that executes the step.
     pub role: usize,
-    /// Whether people do it.
+    /// Whether the step is a human gate.
     pub is_human: bool,
-    /// How many agents do it beside each other, how often, and whom they hear.
+    /// The values of `count` (parallel branches), `rounds` and `meets`.
     pub parts: Option<(u32, u32, &'static str)>,
-    /// How many of the steps before it have to be done.
+    /// The number of predecessors that must finish before the step starts.
     pub quorum: Option<u32>,
-    /// How it asks for the context of those before it.
+    /// How the step requests the context of earlier steps.
     pub look_back: Option<&'static str>,
-    /// Whether exactly one of two steps follows.
+    /// Whether exactly one of two successors runs.
     pub chooses: bool,
-    /// How it sends work back.
+    /// The step's rework loop, if any.
     pub rework: Option<Rework>,
-    /// Its time, where it has one of its own.
+    /// The step's duration, if it overrides that of the task.
     pub solve: Option<String>,
 }
 
-/// How a step sends work back.
+/// A loop that sends work back to an earlier step.
 #[derive(Clone, Copy, Debug)]
 pub struct Rework {
-    /// How many steps.
+    /// The number of steps to go back.
     pub step_count: usize,
-    /// How likely.
+    /// The probability of rework, in percent.
     pub share_pct: u32,
-    /// How often at most.
+    /// The maximum number of repetitions.
     pub at_most: u32,
 }
 
 const ROLES: [&str; 3] = ["author", "critic", "tester"];
 
 impl Workflow {
-    /// Whether any step asks for context.
+    /// Whether any step requests the context of earlier steps.
     pub fn looks_back(&self) -> bool {
         self.steps.iter().any(|step| step.look_back.is_some())
     }
 
-    /// Whether people do any step.
+    /// Whether any step is a human gate.
     pub fn has_gate(&self) -> bool {
         self.steps.iter().any(|step| step.is_human)
     }
 
-    /// Its tables. Steps hold some of `resources`, and update a `record`.
+    /// Formats the workflow as TOML tables. Steps hold some of `resources`, and update `record`.
     pub fn text(&self, resources: &[Resource], record: Option<&Record>) -> String {
         let is_used = |role: &usize| self.steps.iter().any(|step| !step.is_human && step.role == *role);
         let roles: Vec<usize> = (0..ROLES.len()).filter(is_used).collect();
@@ -75,31 +75,31 @@ impl Workflow {
             true => "[[workload.workflow.gate]]\nname = \"people\"\nstaff = 2\nservice = \"600 ms\"\n",
             false => "",
         };
-        let steps = (0..self.steps.len()).map(|place| {
-            let held = Resource::text_of_step(resources, place, self.steps.len());
-            let updated = record.map_or("", |record| record.text_of_step(place, self.steps.len()));
-            self.step_text(place, has_roles) + &held + updated
+        let steps = (0..self.steps.len()).map(|index| {
+            let held = Resource::text_of_step(resources, index, self.steps.len());
+            let updated = record.map_or("", |record| record.text_of_step(index, self.steps.len()));
+            self.step_text(index, has_roles) + &held + updated
         });
         format!("{}{gate}{}", roles.collect::<String>(), steps.collect::<String>())
     }
 
-    /// Lines that stand before all tables.
+    /// Formats the workflow-level keys, which must precede all tables.
     pub fn text_of_whole(&self, resources: &[Resource]) -> String {
         let deadline = self.deadline_s.map(|s| format!("workload.workflow.deadline = \"{s} s\"\n"));
         let changes = self.changes_s.map(|s| format!("workload.workflow.changes = \"{} /h\"\n", 3600 / s));
         deadline.unwrap_or_default() + &changes.unwrap_or_default() + &Resource::text_of_whole(resources)
     }
 
-    /// The steps directly before the one at `place`.
-    fn before(&self, place: usize) -> Vec<usize> {
-        let mask = self.steps[place].before;
-        (0..place).filter(|before| mask >> (place - 1 - before) & 1 == 1).collect()
+    /// The direct predecessors of step `index`.
+    fn before(&self, index: usize) -> Vec<usize> {
+        let mask = self.steps[index].before;
+        (0..index).filter(|before| mask >> (index - 1 - before) & 1 == 1).collect()
     }
 
-    fn step_text(&self, place: usize, has_roles: bool) -> String {
-        let step = &self.steps[place];
-        let before = self.before(place);
-        let mut lines = vec![format!("[[workload.workflow.step]]\nname = \"s{place}\"")];
+    fn step_text(&self, index: usize, has_roles: bool) -> String {
+        let step = &self.steps[index];
+        let before = self.before(index);
+        let mut lines = vec![format!("[[workload.workflow.step]]\nname = \"s{index}\"")];
         if !before.is_empty() {
             let names: Vec<String> = before.iter().map(|before| format!("\"s{before}\"")).collect();
             lines.push(format!("after = [{}]", names.join(", ")));
@@ -114,17 +114,18 @@ impl Workflow {
         lines.extend(step.parts.filter(|_| !step.is_human).map(|(count, rounds, meets)| {
             format!("count = {count}\nrounds = {rounds}\nmeets = {meets}\nreads = \"all\"")
         }));
-        // Of those that a choice may leave out no quorum can be sure.
-        let is_sure = !self.steps[..place].iter().any(|before| before.chooses);
-        let quorum = step.quorum.filter(|_| is_sure && !before.is_empty());
+        // A quorum may be unreachable if an earlier `choose` can skip a predecessor.
+        let is_reachable = !self.steps[..index].iter().any(|before| before.chooses);
+        let quorum = step.quorum.filter(|_| is_reachable && !before.is_empty());
         lines.extend(quorum.map(|quorum| format!("quorum = {}", quorum.min(before.len() as u32))));
-        lines.extend(step.look_back.map(|manner| format!("look_back = \"{manner}\"")));
-        let mut behind = (place + 1..self.steps.len()).filter(|other| self.before(*other).contains(&place));
-        if let (true, Some(one), Some(other)) = (step.chooses, behind.next(), behind.next()) {
+        lines.extend(step.look_back.map(|mode| format!("look_back = \"{mode}\"")));
+        let mut successors =
+            (index + 1..self.steps.len()).filter(|other| self.before(*other).contains(&index));
+        if let (true, Some(one), Some(other)) = (step.chooses, successors.next(), successors.next()) {
             lines.push(format!("choose = {{ s{one} = \"30 %\", s{other} = \"70 %\" }}"));
         }
         lines.extend(step.rework.map(|Rework { step_count, share_pct, at_most }| {
-            let to = place.saturating_sub(step_count);
+            let to = index.saturating_sub(step_count);
             format!("rework = {{ to = \"s{to}\", share = \"{share_pct} %\", at_most = {at_most} }}")
         }));
         lines.join("\n") + "\n"
@@ -158,7 +159,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    /// A workflow of up to seven steps.
+    /// Generates a workflow of up to seven steps.
     pub fn workflow()(
         steps in prop::collection::vec(step(), 1..8),
         deadline_s in prop::option::of(1..30_u32),

@@ -1,10 +1,10 @@
-//! Made: the files of a folder of results, as its command leaves them, and the table that it prints if that is kept there.
+//! Regenerates the files of a result directory, including the printed table if the directory has a copy of it.
 
 use ceiling_report::internal::overview;
 use ceiling_report::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
 use ceiling_study::experiment::Execution;
 
-use super::standing::{Kind, Standing};
+use super::saved::{Kind, SavedResults};
 use crate::cli::cells::{execute, plan, search};
 use crate::cli::clock::memory_bytes_max;
 use crate::cli::coverage::{coverage_files, searches};
@@ -13,22 +13,22 @@ use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
 
-/// The name of the file with what was printed.
+/// The file that holds a copy of the printed table.
 const TABLE: &str = "table.txt";
 
-/// Whether a file is the same on every machine. Charts as PNG are there as SVG, too.
+/// Whether a file is identical on every machine. PNG charts are not, but their SVG versions are compared.
 pub(super) fn is_compared(name: &str) -> bool {
     name != "timing.csv" && !name.ends_with(".png")
 }
 
-/// All files of some results.
+/// Reruns the command that wrote a result directory, and returns its files.
 pub(super) fn files(
-    one: &Standing,
+    saved: &SavedResults,
     input: &Input,
     execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Vec<OutputFile>, Failure> {
-    let (mut files, table) = match one.kind {
+    let (mut files, table) = match saved.kind {
         Kind::Runs => {
             let plan = plan(&input.loaded, &[])?;
             let results = execute(&input.loaded, &plan, execution, None)?;
@@ -44,19 +44,19 @@ pub(super) fn files(
             (input.files_of_search(&study).map_err(Failure::internal)?, ceiling_table(&study))
         }
         Kind::Coverage => {
-            let before = super::table::Table::read(&one.folder.join(one.kind.table()))?;
+            let before = super::table::Table::read(&saved.folder.join(saved.kind.table()))?;
             let scenario = &input.base().scenario;
-            let is_there = |topology: &usize| {
+            let was_searched = |topology: &usize| {
                 let name = &scenario.topologies[*topology].name;
                 before.rows().any(|row| row.field("topology") == name)
             };
-            let topologies: Vec<usize> = (0..scenario.topologies.len()).filter(is_there).collect();
+            let topologies: Vec<usize> = (0..scenario.topologies.len()).filter(was_searched).collect();
             let seed_count = before.rows().count() / topologies.len().max(1);
             let coverages = searches(scenario, &topologies, seed_count as u64, execution, progress)?;
             (coverage_files(&coverages, input), coverage_table(&coverages))
         }
     };
-    if one.folder.join(TABLE).exists() {
+    if saved.folder.join(TABLE).exists() {
         files.push(OutputFile { name: TABLE.to_owned(), bytes: table.into_bytes() });
     }
     Ok(files)

@@ -1,13 +1,12 @@
-//! Checked: whether results are what the program makes today: the small ones whole, byte by byte, and of the large ones
-//! a run of every topology.
+//! Checks saved results against a rerun. Small results are compared byte for byte, and large ones by a sample.
 
 use std::collections::BTreeMap;
 
 use ceiling_report::report::{SweepStudy, ceilings_csv, coverage_csv};
 use ceiling_study::experiment::{Execution, SweepPlan};
 
-use super::made::{files, is_compared};
-use super::standing::{Kind, Standing};
+use super::regenerate::{files, is_compared};
+use super::saved::{Kind, SavedResults};
 use super::table::{Row, Table};
 use crate::cli::cells::{execute, plan};
 use crate::cli::coverage::searches;
@@ -16,63 +15,66 @@ use crate::cli::failures::failed;
 use crate::cli::input::Input;
 use crate::cli::progress::Progress;
 
-/// Results with no more events than this are made whole.
+/// Results with at most this many events are rerun in full.
 const SMALL_EVENTS: u64 = 20_000_000;
-/// Of others the largest run of a topology is compared that has no more events than this, or its smallest.
+/// For larger results, each topology's sample is its largest run with at most this many events, or else its smallest
+/// run.
 const RUN_EVENTS: u64 = 3_000_000;
 
-/// How far some results were compared.
+/// The outcome of checking one result directory.
 pub(super) struct Checked {
     pub(super) row_count: usize,
     pub(super) all_count: usize,
-    /// What is not the same.
+    /// The first difference, if any.
     pub(super) difference: Option<String>,
 }
 
 impl Checked {
-    /// The outcome in words.
-    pub(super) fn words(&self) -> String {
+    /// Describes the outcome in one line.
+    pub(super) fn summary(&self) -> String {
         let Checked { row_count, all_count, difference } = self;
         match difference {
             Some(difference) => format!("differs: {difference}"),
-            None if row_count == all_count => "the same, byte by byte".to_owned(),
-            None => format!("the same in {row_count} of {all_count} rows"),
+            None if row_count == all_count => "identical, byte for byte".to_owned(),
+            None => format!("identical in the {row_count} of {all_count} rows that were sampled"),
         }
     }
 }
 
-/// Compares some results with what their scenario gives today. `single` reads it with a single replicate.
+/// Compares saved results with a rerun of their scenario. `single` loads the scenario with one replicate.
 pub(super) fn check(
-    one: &Standing,
+    saved: &SavedResults,
     input: &Input,
     single: impl FnOnce() -> Result<Input, Failure>,
     execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Checked, Failure> {
-    let before = Table::read(&one.folder.join(one.kind.table()))?;
+    let before = Table::read(&saved.folder.join(saved.kind.table()))?;
     let all_count = before.rows().len();
-    let events: Vec<u64> = before.rows().map(|row| events(one.kind, row)).collect();
-    if let Some(stale) = one.stale(input) {
-        let difference = Some(format!("{}/{stale}", one.folder.display()));
+    let events: Vec<u64> = before.rows().map(|row| events(saved.kind, row)).collect();
+    if let Some(stale) = saved.stale(input) {
+        let difference = Some(format!("{}/{stale}", saved.folder.display()));
         return Ok(Checked { row_count: 0, all_count, difference });
     }
     let (row_count, difference) = if events.iter().sum::<u64>() <= SMALL_EVENTS {
-        (all_count, whole(one, input, execution, progress)?)
+        (all_count, compare_all_files(saved, input, execution, progress)?)
     } else {
-        let rows = match one.kind {
+        let rows = match saved.kind {
             Kind::Runs => runs(input, &single()?, &events, execution)?,
             Kind::Ceilings => ceilings(input, &before, execution)?,
             Kind::Coverage => coverage(input, &before, execution, progress)?,
         };
         match rows {
-            Some((new, places)) => {
-                let difference = rows_differ(&new, &before, &places);
-                (places.len(), difference.map(|difference| format!("{}: {difference}", one.kind.table())))
+            Some((new, indices)) => {
+                let difference = rows_differ(&new, &before, &indices);
+                (indices.len(), difference.map(|difference| format!("{}: {difference}", saved.kind.table())))
             }
-            None => (0, Some(format!("{}: the scenario makes other rows", one.kind.table()))),
+            None => {
+                (0, Some(format!("{}: the scenario produces a different set of rows", saved.kind.table())))
+            }
         }
     };
-    let difference = difference.map(|difference| format!("{}/{difference}", one.folder.display()));
+    let difference = difference.map(|difference| format!("{}/{difference}", saved.folder.display()));
     Ok(Checked { row_count, all_count, difference })
 }
 
@@ -81,19 +83,23 @@ fn events(kind: Kind, row: Row<'_>) -> u64 {
     row.field(column).parse().unwrap_or(0)
 }
 
-/// The first file that is not the same. A file that is not in the folder is compared by its hash in the manifest.
-fn whole(
-    one: &Standing,
+/// Reruns everything and describes the first file that differs. A file that is not on disk is compared by its hash in
+/// the manifest.
+fn compare_all_files(
+    saved: &SavedResults,
     input: &Input,
     execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Option<String>, Failure> {
-    for file in files(one, input, execution, progress)?.iter().filter(|file| is_compared(&file.name)) {
-        let Ok(committed) = std::fs::read(one.folder.join(&file.name)) else {
-            match one.hash_of(&file.name) {
+    for file in files(saved, input, execution, progress)?.iter().filter(|file| is_compared(&file.name)) {
+        let Ok(committed) = std::fs::read(saved.folder.join(&file.name)) else {
+            match saved.hash_of(&file.name) {
                 Some(hash) if blake3::hash(&file.bytes).to_hex().as_str() == hash => continue,
                 Some(_) => {
-                    return Ok(Some(format!("{}: it differs from its hash in manifest.json", file.name)));
+                    return Ok(Some(format!(
+                        "{}: the contents do not match the hash in manifest.json",
+                        file.name
+                    )));
                 }
                 None => return Ok(Some(format!("{} is missing", file.name))),
             }
@@ -104,57 +110,57 @@ fn whole(
         let (new, old) = (Table::of_csv(&file.bytes), Table::of_csv(&committed));
         let row = match (file.name.ends_with(".csv"), new, old) {
             (true, Ok(new), Ok(old)) => {
-                let places: Vec<usize> = (0..new.rows().len()).collect();
-                rows_differ(&new, &old, &places)
+                let indices: Vec<usize> = (0..new.rows().len()).collect();
+                rows_differ(&new, &old, &indices)
             }
             _ => None,
         };
-        let difference = row.unwrap_or_else(|| "it is another one".to_owned());
+        let difference = row.unwrap_or_else(|| "the contents differ".to_owned());
         return Ok(Some(format!("{}: {difference}", file.name)));
     }
     Ok(None)
 }
 
-/// The first row that is not the one at its place in the old table.
-fn rows_differ(new: &Table, old: &Table, places: &[usize]) -> Option<String> {
-    if new.rows().len() != places.len() {
-        return Some(format!("there are {} rows in place of {}", new.rows().len(), places.len()));
+/// Describes the first row of `new` that differs from its row in `old`. `indices` maps new rows to old ones.
+fn rows_differ(new: &Table, old: &Table, indices: &[usize]) -> Option<String> {
+    if new.rows().len() != indices.len() {
+        return Some(format!("there are {} rows instead of {}", new.rows().len(), indices.len()));
     }
-    new.rows().zip(places).find_map(|(row, place)| {
-        let difference = match old.row(*place) {
+    new.rows().zip(indices).find_map(|(row, index)| {
+        let difference = match old.row(*index) {
             Some(old) => row.difference(old)?,
-            None => "it was not there".to_owned(),
+            None => "missing from the saved results".to_owned(),
         };
-        Some(format!("row {}: {difference}", place + 1))
+        Some(format!("row {}: {difference}", index + 1))
     })
 }
 
-/// A table with the places of its rows in the old one; `None` if the old one has other rows.
+/// Recomputed rows and their indices in the saved table; `None` if the saved table has a different set of rows.
 type Rows = Option<(Table, Vec<usize>)>;
 
-/// A run of every topology.
+/// Reruns one cell of each topology.
 fn runs(input: &Input, single: &Input, events: &[u64], execution: &Execution<'_>) -> Result<Rows, Failure> {
     let scenario = &input.base().scenario;
-    let (replicates, whole) = (scenario.replicate_count as usize, plan(&input.loaded, &[])?);
-    if whole.cell_count() * replicates != events.len() {
+    let (replicates, full_plan) = (scenario.replicate_count as usize, plan(&input.loaded, &[])?);
+    if full_plan.cell_count() * replicates != events.len() {
         return Ok(None);
     }
-    let chosen = sample(&whole, |cell| events[cell * replicates]);
-    // Where the warm-up is detected, all replicates have a say in it.
+    let chosen = sample(&full_plan, |cell| events[cell * replicates]);
+    // A detected warm-up depends on all replicates, so all of them must be rerun.
     let (input, compared) = match scenario.horizon.warm_up {
         Some(_) => (single, 1),
         None => (input, replicates),
     };
-    let plan = whole.only(|cell| chosen.contains(&cell));
+    let plan = full_plan.only(|cell| chosen.contains(&cell));
     let results = execute(&input.loaded, &plan, execution, None)?;
     let study = SweepStudy { loaded: &input.loaded, results: &results, searched: None };
-    let places =
+    let indices =
         chosen.iter().flat_map(|cell| (0..compared).map(move |run| cell * replicates + run)).collect();
-    Ok(table(&study.runs_csv()).map(|table| (table, places)))
+    Ok(table(&study.runs_csv()).map(|table| (table, indices)))
 }
 
-/// The number of one cell of each topology, in plan order: the largest that is quick, or the quickest. Each topology is
-/// taken at another combination.
+/// Picks one cell per topology, and returns the indices in plan order. Prefers the largest cell within `RUN_EVENTS`,
+/// and otherwise takes the smallest. Spreads the topologies over the sweep's combinations.
 fn sample(plan: &SweepPlan, events: impl Fn(usize) -> u64) -> Vec<usize> {
     let mut by_topology: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
     for (index, cell) in plan.cells().enumerate() {
@@ -174,17 +180,17 @@ fn sample(plan: &SweepPlan, events: impl Fn(usize) -> u64) -> Vec<usize> {
     chosen
 }
 
-/// The ceiling of the topology that takes the fewest events.
+/// Repeats the search of the topology that needed the fewest events.
 fn ceilings(input: &Input, before: &Table, execution: &Execution<'_>) -> Result<Rows, Failure> {
     let quickest = (0..before.rows().len())
-        .min_by_key(|place| before.row(*place).map(|row| events(Kind::Ceilings, row)))
+        .min_by_key(|index| before.row(*index).map(|row| events(Kind::Ceilings, row)))
         .filter(|_| before.rows().len() == input.base().scenario.topologies.len());
-    let Some(place) = quickest else { return Ok(None) };
-    let study = input.search_topologies([place], execution).map_err(|error| failed(&error, ""))?;
-    Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![place])))
+    let Some(index) = quickest else { return Ok(None) };
+    let study = input.search_topologies([index], execution).map_err(|error| failed(&error, ""))?;
+    Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![index])))
 }
 
-/// The first search of each topology.
+/// Repeats the first search of each topology.
 fn coverage(
     input: &Input,
     before: &Table,
@@ -194,15 +200,15 @@ fn coverage(
     let scenario = &input.base().scenario;
     let mut topologies = Vec::new();
     for (index, topology) in scenario.topologies.iter().enumerate() {
-        let place = before.rows().position(|row| row.field("topology") == topology.name);
-        topologies.extend(place.map(|place| (index, place)));
+        let row_index = before.rows().position(|row| row.field("topology") == topology.name);
+        topologies.extend(row_index.map(|row_index| (index, row_index)));
     }
-    let (indices, places): (Vec<usize>, Vec<usize>) = topologies.into_iter().unzip();
+    let (indices, row_indices): (Vec<usize>, Vec<usize>) = topologies.into_iter().unzip();
     let coverages = searches(scenario, &indices, 1, execution, progress)?;
-    Ok(table(&coverage_csv(&coverages)).map(|table| (table, places)))
+    Ok(table(&coverage_csv(&coverages)).map(|table| (table, row_indices)))
 }
 
-/// A table that was just made.
+/// Parses freshly generated CSV.
 fn table(csv: &[u8]) -> Option<Table> {
     Table::of_csv(csv).ok()
 }

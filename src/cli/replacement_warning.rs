@@ -1,4 +1,4 @@
-//! Replaced: says before a command runs that it will replace the results of another scenario.
+//! Warns before a command overwrites results that came from different inputs.
 
 use std::fs;
 
@@ -7,10 +7,10 @@ use ceiling_scenario::Loaded;
 use serde_json::Value;
 
 use super::input::Input;
-use super::output::tell;
+use super::output::eprint;
 
-/// Warns if `folder` holds results of other values than those of `loaded`, of another trace, or perhaps of other
-/// topologies than those `chosen`.
+/// Warns if `folder` holds results from other scenario values or another trace, or may hold topologies other than the
+/// `chosen` ones.
 pub(super) fn warn_of_replacement(folder: &OutputFolder, input: &Input, loaded: &Loaded, chosen: &[String]) {
     let manifest = fs::read(folder.path().join("manifest.json")).ok();
     let Some(manifest) = manifest.and_then(|bytes| serde_json::from_slice::<Value>(&bytes).ok()) else {
@@ -19,16 +19,16 @@ pub(super) fn warn_of_replacement(folder: &OutputFolder, input: &Input, loaded: 
     let Some(before) = manifest["resolved_scenario"].as_str() else { return };
     let traces = manifest["trace"].to_string();
     let difference = if before != loaded.as_toml() {
-        "which are of the scenario with other values"
+        "which came from different scenario values"
     } else if !input.traces.iter().all(|trace| traces.contains(&trace.blake3)) {
-        "which are of another trace"
+        "which came from a different trace"
     } else if !chosen.is_empty() && chosen.len() < loaded.scenario.topologies.len() {
-        "also those of any other topologies"
+        "including those of any other topologies"
     } else {
         return;
     };
     let folder = folder.path().display();
-    tell(format_args!(
-        "warning: this replaces the results in {folder}, {difference}; `--out DIR` keeps both"
+    eprint(format_args!(
+        "warning: overwriting the results in {folder}, {difference}; use `--out DIR` to keep both"
     ));
 }

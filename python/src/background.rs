@@ -1,4 +1,5 @@
-//! Attended: long work on a thread of its own, while Python's other threads run, Ctrl-C is heard and progress is told.
+//! Runs long work on a background thread, so that other Python threads keep running, Ctrl-C works, and progress is
+//! reported.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -10,10 +11,10 @@ use std::time::Duration;
 use ceiling_study::experiment::{Observer, Piece};
 use pyo3::prelude::*;
 
-/// How often Python is asked for signals, and told of progress.
+/// How often to check for Python signals and to report progress.
 const INTERVAL: Duration = Duration::from_millis(50);
 
-/// Counts runs, and ends the work when nobody waits for it any more.
+/// Counts runs, and cancels the work once the caller has stopped waiting.
 #[derive(Debug, Default)]
 pub(crate) struct Watch {
     done: AtomicUsize,
@@ -34,7 +35,7 @@ impl Observer for Watch {
 
     fn on_piece_started(&self, _piece: Piece) {
         if self.is_abandoned.load(Ordering::Relaxed) {
-            resume_unwind(Box::new("nobody waits for it"));
+            resume_unwind(Box::new("the caller has stopped waiting"));
         }
     }
 
@@ -47,18 +48,18 @@ impl Observer for Watch {
     }
 }
 
-/// Work that is no progress, and ends when nobody waits for it any more.
-pub(crate) struct Unseen<'a>(pub(crate) &'a Watch);
+/// An observer that supports cancellation, but does not count runs as progress.
+pub(crate) struct CancelOnly<'a>(pub(crate) &'a Watch);
 
-impl Observer for Unseen<'_> {
+impl Observer for CancelOnly<'_> {
     fn on_piece_started(&self, piece: Piece) {
         self.0.on_piece_started(piece);
     }
 }
 
-/// Does `work`, and calls `progress` with the numbers of finished and of all runs whenever they have changed. Where that
-/// or a signal raises an exception, runs that have begun go on to their end, unseen, and no other begins.
-pub(crate) fn attended<T: Send + 'static>(
+/// Runs `work` on a background thread, and calls `progress(done, total)` whenever the run counts change. If the
+/// callback or a signal raises an exception, started runs finish in the background and no new ones start.
+pub(crate) fn run_in_background<T: Send + 'static>(
     py: Python<'_>,
     progress: Option<&Bound<'_, PyAny>>,
     work: impl FnOnce(&Watch) -> T + Send + 'static,
@@ -68,21 +69,21 @@ pub(crate) fn attended<T: Send + 'static>(
     let watched = Arc::clone(&watch);
     thread::spawn(move || {
         let done = catch_unwind(AssertUnwindSafe(|| work(&watched)));
-        // Nobody may be there any more.
+        // The caller may have stopped waiting.
         let _ = sender.send(done);
     });
     let receiver = Mutex::new(receiver);
-    let mut told = (0, 0);
+    let mut reported = (0, 0);
     loop {
         let received =
             py.detach(|| receiver.lock().unwrap_or_else(PoisonError::into_inner).recv_timeout(INTERVAL));
         let counts = watch.counts();
-        let heard = match progress.filter(|_| counts != told) {
+        let callback_result = match progress.filter(|_| counts != reported) {
             Some(progress) => progress.call1(counts).map(drop),
             None => Ok(()),
         };
-        told = counts;
-        if let Err(exception) = heard.and_then(|()| py.check_signals()) {
+        reported = counts;
+        if let Err(exception) = callback_result.and_then(|()| py.check_signals()) {
             watch.is_abandoned.store(true, Ordering::Relaxed);
             return Err(exception);
         }
@@ -90,7 +91,9 @@ pub(crate) fn attended<T: Send + 'static>(
             Ok(Ok(done)) => return Ok(done),
             Ok(Err(panic)) => resume_unwind(panic),
             Err(RecvTimeoutError::Timeout) => (),
-            Err(RecvTimeoutError::Disconnected) => resume_unwind(Box::new("the thread has ended early")),
+            Err(RecvTimeoutError::Disconnected) => {
+                resume_unwind(Box::new("the worker thread ended without a result"))
+            }
         }
     }
 }

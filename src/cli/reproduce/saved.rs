@@ -1,4 +1,4 @@
-//! Standing results: which command has left a folder, and of which scenario.
+//! Finds saved result directories, and the command and scenario that produced each.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -10,19 +10,19 @@ use serde_json::Value;
 use super::{VERDICTS, unreadable};
 use crate::cli::exit::Failure;
 use crate::cli::input::Input;
-use crate::cli::output::tell;
+use crate::cli::output::eprint;
 
-/// A folder of results that can be made again.
-pub(super) struct Standing {
+/// A result directory that can be regenerated.
+pub(super) struct SavedResults {
     pub(super) folder: PathBuf,
     pub(super) kind: Kind,
-    /// The file of its scenario.
+    /// The scenario file.
     pub(super) scenario: PathBuf,
     manifest: Value,
 }
 
-impl Standing {
-    /// The name of the trace that it replayed.
+impl SavedResults {
+    /// The file name of the trace that was replayed, if any.
     pub(super) fn trace(&self) -> Option<&str> {
         self.manifest["trace"]["file"].as_str()
     }
@@ -32,12 +32,14 @@ impl Standing {
         file_hashes(&self.manifest).find(|(name, _)| *name == file).map(|(_, hash)| hash)
     }
 
-    /// The first file that does not match the manifest, or the manifest if the scenario has changed.
+    /// Describes the first file that does not match the manifest, or the manifest itself if the scenario has changed.
     ///
     /// Only the main table and the verdicts must exist. A repository may keep just the hashes of the other files.
     pub(super) fn stale(&self, input: &Input) -> Option<String> {
         if self.manifest["resolved_scenario"] != input.base().as_toml() {
-            return Some("manifest.json: the scenario has changed since".to_owned());
+            return Some(
+                "manifest.json: the scenario has changed since these results were written".to_owned(),
+            );
         }
         file_hashes(&self.manifest).find_map(|(name, hash)| {
             match fs::read_to_string(self.folder.join(name)) {
@@ -45,12 +47,12 @@ impl Standing {
                 Err(error) if error.kind() == ErrorKind::NotFound => {
                     [self.kind.table(), VERDICTS].contains(&name).then(|| format!("{name} is missing"))
                 }
-                _ => Some(format!("{name}: it is damaged, or of another run")),
+                _ => Some(format!("{name}: the file is corrupt, or comes from another run")),
             }
         })
     }
 
-    /// Whether it replayed a trace that the scenario does not name.
+    /// Whether the results replayed a trace that the scenario file does not name.
     pub(super) fn lacks_trace(&self) -> bool {
         let names_one = || {
             let scenario: toml::Value = toml::from_str(&fs::read_to_string(&self.scenario).ok()?).ok()?;
@@ -60,7 +62,7 @@ impl Standing {
     }
 }
 
-/// The command that has left a folder.
+/// The command that wrote a result directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// `ceiling run`.
@@ -74,17 +76,17 @@ pub(super) enum Kind {
 impl Kind {
     const ALL: [Kind; 3] = [Kind::Runs, Kind::Ceilings, Kind::Coverage];
 
-    /// Whether the command without further options leaves the results of a scenario in a folder of this name.
-    fn is_left_in(self, folder: &str, scenario: &str) -> bool {
+    /// Whether `folder` is the command's default directory name for `scenario`. Another name implies extra options.
+    fn is_default_directory(self, folder: &str, scenario: &str) -> bool {
         match self {
             Kind::Runs => folder == scenario,
             Kind::Ceilings => folder.strip_suffix("_ceilings") == Some(scenario),
-            // Its rows say which topologies were searched for, and how often.
+            // Any name will do, because the rows record the topologies and the number of seeds.
             Kind::Coverage => true,
         }
     }
 
-    /// The table with a row for each thing that was computed.
+    /// The main table, with one row per run or search.
     pub(super) fn table(self) -> &'static str {
         match self {
             Kind::Runs => "runs.csv",
@@ -94,77 +96,84 @@ impl Kind {
     }
 }
 
-/// All results in `places`, each with its scenario in the folder `scenarios`. Those that the plain command does not make
-/// are left out, with a note if it `tells`.
-pub(super) fn standing(places: &[PathBuf], scenarios: &Path, tells: bool) -> Result<Vec<Standing>, Failure> {
-    for (place, command) in places.iter().map(|place| (&**place, "run")).chain([(scenarios, "init")]) {
-        if !place.is_dir() {
+/// Finds all results under `roots`, and their scenarios under `scenarios`. Skips results that cannot be regenerated
+/// with default options, with a note if `prints_notes`.
+pub(super) fn find_saved(
+    roots: &[PathBuf],
+    scenarios: &Path,
+    prints_notes: bool,
+) -> Result<Vec<SavedResults>, Failure> {
+    for (root, command) in roots.iter().map(|root| (&**root, "run")).chain([(scenarios, "init")]) {
+        if !root.is_dir() {
             let help = match command {
-                "run" => "`ceiling run scenarios/NAME.toml` leaves results in results/NAME",
-                _ => "say where scenarios are with `--scenarios DIR`",
+                "run" => {
+                    "create results with `ceiling run scenarios/NAME.toml`, which writes to results/NAME"
+                }
+                _ => "pass the directory of the scenario files with `--scenarios DIR`",
             };
-            return Err(Failure::input_output(format!("there is no folder {}", place.display())).help(help));
+            return Err(Failure::input_output(format!("no such directory: {}", root.display())).help(help));
         }
     }
     let mut known = Vec::new();
     collect(scenarios, &|path| path.extension().is_some_and(|extension| extension == "toml"), &mut known)?;
-    // Of two scenarios with one name the one that is nearer to the top is meant.
+    // If two scenarios have the same name, prefer the one that is less deeply nested.
     known.sort_by_key(|path| (path.components().count(), path.clone()));
     let known: Vec<(String, PathBuf)> = known.into_iter().map(|path| (name_of(&path), path)).collect();
     let mut all = Vec::new();
-    for place in places {
+    for root in roots {
         let mut manifests = Vec::new();
-        collect(place, &|path| path.file_name().is_some_and(|name| name == "manifest.json"), &mut manifests)?;
+        collect(root, &|path| path.file_name().is_some_and(|name| name == "manifest.json"), &mut manifests)?;
         manifests.sort();
         for path in manifests {
-            match one(&path, &known)? {
-                Ok(one) => all.push(one),
-                Err(_) if !tells => (),
+            match read_manifest(&path, &known)? {
+                Ok(saved) => all.push(saved),
+                Err(_) if !prints_notes => (),
                 Err(reason) => {
                     let folder = path.parent().unwrap_or(Path::new("")).display();
-                    tell(format_args!("note: {folder} stays as it is: {reason}"));
+                    eprint(format_args!("note: skipping {folder}: {reason}"));
                 }
             }
         }
     }
     if all.is_empty() {
-        let places: Vec<String> = places.iter().map(|place| place.display().to_string()).collect();
-        let message = format!("no results that can be made again in {}", places.join(" and "));
-        let help = "`ceiling run scenarios/NAME.toml` leaves some in results/NAME; `--scenarios DIR` says where scenarios are";
+        let roots: Vec<String> = roots.iter().map(|root| root.display().to_string()).collect();
+        let message = format!("found no reproducible results in {}", roots.join(" and "));
+        let help = "create results with `ceiling run scenarios/NAME.toml`, or pass the directory of the scenario \
+             files with `--scenarios DIR`";
         return Err(Failure::input_output(message).help(help));
     }
     Ok(all)
 }
 
-/// The name of a scenario, which is that of its file if it has none.
+/// The name of a scenario, which defaults to its file stem.
 fn name_of(path: &Path) -> String {
     let table = || toml::from_str::<toml::Table>(&fs::read_to_string(path).ok()?).ok();
     let own = table().and_then(|table| Some(table.get("name")?.as_str()?.to_owned()));
     own.unwrap_or_else(|| path.file_stem().unwrap_or_default().to_string_lossy().into_owned())
 }
 
-/// The results beside a manifest, or why they are not made again.
-fn one(path: &Path, known: &[(String, PathBuf)]) -> Result<Result<Standing, String>, Failure> {
+/// Reads the manifest at `path`. The inner error says why its results cannot be regenerated.
+fn read_manifest(path: &Path, known: &[(String, PathBuf)]) -> Result<Result<SavedResults, String>, Failure> {
     let text = fs::read_to_string(path).map_err(|error| unreadable(path, &error))?;
     let manifest: Value = serde_json::from_str(&text)
         .map_err(|error| Failure::invalid(format!("{}: {error}", path.display())))?;
     let has = |kind: &Kind| manifest["files_blake3"].get(kind.table()).is_some();
     let Some(kind) = Kind::ALL.into_iter().find(has) else {
-        return Ok(Err("neither `run` nor `find` nor `coverage` has left it".to_owned()));
+        return Ok(Err("it was not written by `run`, `find` or `coverage`".to_owned()));
     };
     let folder = path.parent().unwrap_or(Path::new("")).to_owned();
     let name = manifest["scenario"].as_str().unwrap_or_default();
     let Some((_, scenario)) = known.iter().find(|(known, _)| known == name) else {
-        return Ok(Err(format!("there is no scenario `{name}`")));
+        return Ok(Err(format!("no scenario named `{name}` was found")));
     };
-    let left = folder.file_name().unwrap_or_default().to_string_lossy();
-    if manifest.get("precision").is_some() || !kind.is_left_in(&left, name) {
-        return Ok(Err("it was made with further options".to_owned()));
+    let directory_name = folder.file_name().unwrap_or_default().to_string_lossy();
+    if manifest.get("precision").is_some() || !kind.is_default_directory(&directory_name, name) {
+        return Ok(Err("it was created with non-default options".to_owned()));
     }
-    Ok(Ok(Standing { folder, kind, scenario: scenario.clone(), manifest }))
+    Ok(Ok(SavedResults { folder, kind, scenario: scenario.clone(), manifest }))
 }
 
-/// The files below `folder` that `is_wanted`. Hidden folders and kept runs have none.
+/// Recursively collects the files that `is_wanted` accepts. Skips hidden directories and run caches.
 fn collect(
     folder: &Path,
     is_wanted: &dyn Fn(&Path) -> bool,
@@ -173,8 +182,8 @@ fn collect(
     let entries = fs::read_dir(folder).map_err(|error| unreadable(folder, &error))?;
     for path in entries.flatten().map(|entry| entry.path()) {
         let is_hidden = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
-        let is_kept = path.extension().is_some_and(|extension| extension == "cells");
-        if path.is_dir() && !is_hidden && !is_kept {
+        let is_cache = path.extension().is_some_and(|extension| extension == "cells");
+        if path.is_dir() && !is_hidden && !is_cache {
             collect(&path, is_wanted, found)?;
         } else if is_wanted(&path) {
             found.push(path);
