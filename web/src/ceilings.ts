@@ -1,14 +1,14 @@
-/** Ceilings: how many agents each topology carries, as bars with their intervals. */
+/** A bar chart of the number of agents that each topology supports, with confidence intervals. */
 
-import { axis, axisText, Chart, colour, intervals, namesAxis } from "./chart";
+import { axis, axisText, Chart, color, intervals, namesAxis } from "./chart";
 import { section } from "./dom";
-import { count, told } from "./notation";
+import { count, formatCeiling } from "./notation";
 import type { Row, Study } from "./study";
 
 const value = (row: Row) => Number(row["ceiling"] || row["holds_at"] || 0);
 const isNeeded = (row: Row) => row["is_needed"] === "true";
 
-/** Whether the search was for a setting that is enough (`--knob`): it ends without a ceiling. */
+/** Whether the results come from a `--knob` search, which reports a sufficient setting instead of a ceiling. */
 export function isOfKnob(rows: Row[]): boolean {
   return rows.some((row) => row["searched"] !== "agents" && !row["ceiling"] && row["ending"] === "precise");
 }
@@ -23,15 +23,15 @@ export function ceilings(study: Study): HTMLElement | undefined {
   const values = rows.map(value).filter((one) => one > 0);
   const isWide = Math.max(...values) / Math.min(...values) > 20;
   const text = (row: Row) => {
-    // As in the answer: where no decimals are shown, agents are rounded to the safe side.
+    // As in the answer, round agents to the safe side if no decimals are shown.
     const round = isNeeded(row) ? Math.ceil : Math.floor;
     const shown = searched === "agents" && value(row) >= 100 ? round(value(row)) : value(row);
-    if (row["ceiling"]) return told(shown, Number(row["half_width"]), { name: "", unit: "" });
+    if (row["ceiling"]) return formatCeiling(shown, Number(row["half_width"]));
     return row["holds_at"] ? `≥ ${count(value(row))}` : "none";
   };
-  const widths = rows.flatMap((row, place) => {
+  const widths = rows.flatMap((row, index) => {
     const half = Number(row["half_width"]);
-    return row["ceiling"] && half ? [[place, value(row) - half, value(row) + half]] : [];
+    return row["ceiling"] && half ? [[index, value(row) - half, value(row) + half]] : [];
   });
   chart.draw(
     {
@@ -48,9 +48,9 @@ export function ceilings(study: Study): HTMLElement | undefined {
         {
           type: "bar",
           barMaxWidth: 26,
-          data: rows.map((row, place) => ({
+          data: rows.map((row, index) => ({
             value: value(row),
-            itemStyle: { color: colour(place), opacity: row["ceiling"] ? 1 : 0.45 },
+            itemStyle: { color: color(index), opacity: row["ceiling"] ? 1 : 0.45 },
             label: { show: true, position: "right", distance: 12, formatter: () => text(row), color: axisText(), opacity: 1 },
           })),
         },

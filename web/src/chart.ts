@@ -1,4 +1,4 @@
-/** A chart with its controls: ECharts draws it, and it can be saved as SVG, PNG and CSV. */
+/** An ECharts chart with buttons to save it as SVG, PNG and CSV. */
 
 import { BarChart, CustomChart, LineChart } from "echarts/charts";
 import { AriaComponent, DataZoomComponent, GridComponent, TooltipComponent } from "echarts/components";
@@ -9,18 +9,18 @@ import { button, h, saveAs } from "./dom";
 
 echarts.use([AriaComponent, BarChart, CustomChart, DataZoomComponent, GridComponent, LineChart, SVGRenderer, TooltipComponent]);
 
-/** The colours of the program's own charts. */
-const COLOURS = [
+/** The topology colors of the charts that the CLI draws. */
+const COLORS = [
   "#D94A0B", "#1668B0", "#0E9B78", "#C966A8", "#E8A60C", "#63B8EC", "#7D1D3F", "#9BA53A", "#9A52F0", "#8FC79A",
 ];
 
-export function colour(place: number): string {
-  return COLOURS[place % COLOURS.length] ?? "#1668B0";
+export function color(index: number): string {
+  return COLORS[index % COLORS.length] ?? "#1668B0";
 }
 
-/** Behind the last colour they begin anew. */
-export function hasOwnColour(place: number): boolean {
-  return place < COLOURS.length;
+/** Whether `index` has a unique color. Colors repeat after the last one. */
+export function hasOwnColor(index: number): boolean {
+  return index < COLORS.length;
 }
 
 function styleOf(name: string): string {
@@ -31,20 +31,20 @@ export function axisText(): string {
   return styleOf("--text");
 }
 
-/** Axes that suit the page, light or dark. */
+/** Axis options in the page's light or dark theme. */
 export function axis(options: object): object {
   const text = { color: axisText(), fontSize: 12 };
   const line = { lineStyle: { color: styleOf("--line") } };
   return { axisLabel: { ...text, hideOverlap: true }, nameTextStyle: text, axisLine: line, splitLine: line, ...options };
 }
 
-/** The names beside flat bars: long ones are wrapped, so that a narrow screen has room for the bars. */
+/** The category axis of horizontal bars. Long names wrap, so that the bars fit on a narrow screen. */
 export function namesAxis(data: string[]): object {
   const axisLabel = { color: axisText(), fontSize: 12, interval: 0, width: Math.min(280, innerWidth * 0.3), overflow: "break" };
   return axis({ type: "category", inverse: true, data, axisTick: { show: false }, axisLabel });
 }
 
-/** An error bar from low to high at each point: data are [x, low, high]. */
+/** A series of error bars. Each item of `data` is [x, low, high]. */
 export function intervals(name: string, of: string, data: number[][], isFlat: boolean): object {
   return {
     type: "custom",
@@ -53,7 +53,7 @@ export function intervals(name: string, of: string, data: number[][], isFlat: bo
     silent: true,
     z: 3,
     encode: isFlat ? { x: [1, 2], y: 0 } : { x: 0, y: [1, 2] },
-    renderItem: (_: unknown, api: { value(place: number): number; coord(at: number[]): number[] }) => {
+    renderItem: (_: unknown, api: { value(index: number): number; coord(at: number[]): number[] }) => {
       const ends = [1, 2].map((end) =>
         api.coord(isFlat ? [api.value(end), api.value(0)] : [api.value(0), api.value(end)]),
       );
@@ -73,7 +73,7 @@ export class Chart {
   private readonly canvas = h("div", { class: "chart" });
   private readonly drawn: EChartsType;
 
-  /** `csv` gives the data as they are shown. */
+  /** `csv` returns the data that the chart currently shows. */
   constructor(private readonly name: string, height: number, csv: () => string) {
     this.canvas.style.height = `${height}px`;
     const saves = h(

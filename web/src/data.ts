@@ -1,4 +1,4 @@
-/** What a page is made of: the types of its data, and how they are unpacked. */
+/** The types of the data embedded in the page, and functions to decode it. */
 
 export interface Metric {
   name: string;
@@ -13,30 +13,32 @@ export interface Manifest {
   seed?: number;
   trace?: unknown;
   resolved_scenario?: string;
-  /** What `ceiling run` has printed first: a line for each topology. Older results have none. */
+  /** The answer of `ceiling run`, with one line per topology. Older results have none. */
   answer?: string;
-  /** The `--set` overrides, one on each line. */
+  /** The `--set` overrides, one per line. */
   overrides?: string;
+  /** The unit of the rates in the answer, such as `/h`. Unset means per second. */
+  rate_unit?: string;
   [key: string]: unknown;
 }
 
-/** The results of a scenario: the files that `ceiling` leaves, by name. */
+/** The results of a scenario, with its CSV tables by file name. */
 export interface Results {
   name: string;
   question: string;
   manifest: Manifest;
   tables: Record<string, string>;
-  /** `ceiling.svg`, if several topologies ran at several sizes. */
+  /** `ceiling.svg`, if several topologies ran at several agent counts. */
   figure?: string;
 }
 
 export interface PageData {
   version: string;
   metrics: Metric[];
-  /** The parts of a task's latency in their order, by the names of their metrics. */
+  /** The latency components in display order, as pairs of metric name and label. */
   parts: [string, string][];
   results: Results[];
-  /** The scenario that a page without results begins with. */
+  /** The scenario that a page without results opens. */
   scenario: string;
   /** Whether results come from `ceiling watch`. */
   watches: boolean;
@@ -48,7 +50,7 @@ export async function unpacked(id: string): Promise<ArrayBuffer> {
 }
 
 export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
-  return Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+  return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
 
 export async function gunzipped(bytes: Uint8Array<ArrayBuffer>): Promise<ArrayBuffer> {
@@ -56,12 +58,12 @@ export async function gunzipped(bytes: Uint8Array<ArrayBuffer>): Promise<ArrayBu
   return new Response(stream).arrayBuffer();
 }
 
-/** A text as part of an address. */
+/** Compresses and encodes text for use in a URL. */
 export async function packedText(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
-  const letters = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
-  return btoa(letters).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
+  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
 export async function unpackedText(packed: string): Promise<string> {

@@ -1,4 +1,4 @@
-/** Elements of the page. Texts are set as text, so markup in a user's words stays what it is. */
+/** DOM helpers. Strings become text nodes, so markup in user input is never interpreted. */
 
 type Child = Node | string | false | undefined;
 type Attributes = Record<string, string | number | boolean | ((event: Event) => void) | undefined>;
@@ -24,7 +24,7 @@ export function section(title: string, ...children: Child[]): HTMLElement {
 
 let choiceCount = 0;
 
-/** A labelled choice among named values. */
+/** A labeled dropdown. `options` are pairs of value and text. */
 export function choice(
   label: string,
   options: [string, string][],
@@ -52,10 +52,10 @@ export function saveAs(name: string, content: BlobPart, type: string): void {
   setTimeout(() => URL.revokeObjectURL(address), 10_000);
 }
 
-/** A table with its first column as the heading of each row. */
+/** A table whose first column holds the row headers. */
 export function table(caption: string, header: string[], rows: Child[][]): HTMLElement {
   const line = (cells: Child[]) =>
-    h("tr", {}, ...cells.map((cell, place) => h(place === 0 ? "th" : "td", place === 0 ? { scope: "row" } : {}, cell)));
+    h("tr", {}, ...cells.map((cell, index) => h(index === 0 ? "th" : "td", index === 0 ? { scope: "row" } : {}, cell)));
   const whole = h(
     "table",
     {},

@@ -1,15 +1,15 @@
-/** Any metric against the number of agents, or what is swept, topology by topology. */
+/** An interactive chart of any metric against the agent count or a swept key, with a line per topology. */
 
-import { axis, axisText, Chart, colour, hasOwnColour, intervals } from "./chart";
+import { axis, axisText, Chart, color, hasOwnColor, intervals } from "./chart";
 import type { Metric } from "./data";
 import { checkbox, choice, h, section, table } from "./dom";
-import { count, isShare, told } from "./notation";
+import { count, isFraction, rateFactor, formatValue } from "./notation";
 import { caveat, csvOf, type Study } from "./study";
 
-/** What is shown first, if there is a figure of it. */
+/** The default metrics, in order of preference. */
 const FIRST = ["task_latency_s_mean", "throughput_hz"];
 
-/** What was chosen, which new results keep. */
+/** The user's selections, which persist when new results arrive. */
 export interface View {
   metric?: string;
   hidden: Set<string>;
@@ -20,30 +20,30 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
   const known = metrics.filter((metric) => study.metrics.has(metric.name));
   const names = [view.metric, study.subject, ...FIRST];
   const first = names.map((name) => known.find((metric) => metric.name === name)).find(Boolean) ?? known[0];
-  if (!first) return section("Results", h("p", {}, "No run has figures."));
+  if (!first) return section("Results", h("p", {}, "No run produced results."));
 
-  const { axis: along, places, isOverSizes } = study;
-  const sizes = places.map(Number);
-  const isWide = isOverSizes && places.length > 2 && Math.max(...sizes) / Math.min(...sizes) >= 20;
+  const { axis: along, xValues, isOverSizes } = study;
+  const sizes = xValues.map(Number);
+  const isWide = isOverSizes && xValues.length > 2 && Math.max(...sizes) / Math.min(...sizes) >= 20;
   const state = { metric: first, hasLogSizes: isWide };
   const meaning = h("p", { class: "quiet" });
   const numbers = h("details");
   const chart = new Chart(`${study.results.name}_figures`, 420, () => csv());
   const shown = () => study.series.filter((series) => !view.hidden.has(series));
-  const figureOf = (series: string, place: string) => study.at(series, place)?.figures.get(state.metric.name);
-  const toldAt = (series: string, place: string) => {
-    const [cell, figure] = [study.at(series, place), figureOf(series, place)];
-    return (figure ? told(figure.mean, figure.halfWidth, state.metric) : "–") + (cell ? caveat(cell) : "");
+  const estimateAt = (series: string, xValue: string) => study.at(series, xValue)?.estimates.get(state.metric.name);
+  const formatAt = (series: string, xValue: string) => {
+    const [cell, estimate] = [study.at(series, xValue), estimateAt(series, xValue)];
+    return (estimate ? formatValue(estimate.mean, estimate.halfWidth, state.metric) : "–") + (cell ? caveat(cell) : "");
   };
-  const placeName = (place: string) => (along === "agents" ? count(Number(place)) : place);
+  const xLabel = (xValue: string) => (along === "agents" ? count(Number(xValue)) : xValue);
 
   const csv = () =>
     csvOf([
       ["topology", along, state.metric.name, "half_width"],
       ...shown().flatMap((series) =>
-        places.map((place) => {
-          const figure = figureOf(series, place);
-          return [series, place, figure?.mean, figure?.halfWidth ?? undefined];
+        xValues.map((xValue) => {
+          const estimate = estimateAt(series, xValue);
+          return [series, xValue, estimate?.mean, estimate?.halfWidth ?? undefined];
         }),
       ),
     ]);
@@ -51,15 +51,15 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
   const draw = () => {
     const { metric, hasLogSizes } = state;
     const { hasLogValues, hidden } = view;
-    const position = (place: string) => (isOverSizes ? Number(place) : places.indexOf(place));
-    const factor = isShare(metric.name) ? 100 : 1;
-    const unit = isShare(metric.name) ? "%" : metric.unit === "1" ? "" : metric.unit;
-    const series = study.series.flatMap((name, place) => {
+    const position = (xValue: string) => (isOverSizes ? Number(xValue) : xValues.indexOf(xValue));
+    const factor = isFraction(metric.name) ? 100 : rateFactor(metric.unit);
+    const unit = isFraction(metric.name) ? "%" : metric.unit === "1" ? "" : metric.unit;
+    const series = study.series.flatMap((name, index) => {
       if (hidden.has(name)) return [];
       const cells = study.of(name).flatMap((cell) => {
-        const figure = cell.figures.get(metric.name);
-        const isDrawn = figure && (!hasLogValues || figure.mean > 0);
-        return figure && isDrawn ? [{ at: position(cell.place), isComplete: cell.status === "complete", ...figure }] : [];
+        const estimate = cell.estimates.get(metric.name);
+        const isDrawn = estimate && (!hasLogValues || estimate.mean > 0);
+        return estimate && isDrawn ? [{ at: position(cell.xValue), isComplete: cell.status === "complete", ...estimate }] : [];
       });
       const widths = cells.filter((cell) => cell.halfWidth).map((cell) => {
         const half = cell.halfWidth ?? 0;
@@ -69,24 +69,24 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
       const line = {
         type: "line",
         name,
-        color: colour(place),
-        lineStyle: { type: hasOwnColour(place) ? "solid" : "dashed" },
+        color: color(index),
+        lineStyle: { type: hasOwnColor(index) ? "solid" : "dashed" },
         symbolSize: 7,
         data: cells.map((cell) => ({ value: [cell.at, cell.mean * factor], symbol: cell.isComplete ? "circle" : "emptyCircle" })),
       };
-      return [line, intervals(name, colour(place), widths, false)];
+      return [line, intervals(name, color(index), widths, false)];
     });
     const tip = (points: { seriesType: string; seriesName: string; color: string; value: number[] }[]) => {
       const lines = points.filter((point) => point.seriesType === "line");
       const at = lines[0]?.value[0] ?? 0;
-      const place = (isOverSizes ? String(at) : places[at]) ?? "";
+      const xValue = (isOverSizes ? String(at) : xValues[at]) ?? "";
       return h(
         "div",
         {},
-        h("strong", {}, `${along}: ${placeName(place)}`),
+        h("strong", {}, `${along}: ${xLabel(xValue)}`),
         ...lines.map((point) => {
           const mark = h("span", { class: "mark", style: `background:${point.color}` });
-          return h("div", {}, mark, `${point.seriesName}: ${toldAt(point.seriesName, place)}`);
+          return h("div", {}, mark, `${point.seriesName}: ${formatAt(point.seriesName, xValue)}`);
         }),
       );
     };
@@ -100,7 +100,7 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
           name: along,
           nameLocation: "middle",
           nameGap: 26,
-          ...(isOverSizes ? { min: hasLogSizes ? Math.min(...sizes) : 0, max: Math.max(...sizes) } : { data: places }),
+          ...(isOverSizes ? { min: hasLogSizes ? Math.min(...sizes) : 0, max: Math.max(...sizes) } : { data: xValues }),
         }),
         yAxis: axis({
           type: hasLogValues ? "log" : "value",
@@ -109,39 +109,39 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
         }),
         series,
       },
-      `${metric.words} against ${along}; the same numbers stand in the table below`,
+      `${metric.words} against ${along}; the table below has the same data`,
     );
-    const hasFigures = shown().some((series) => places.some((place) => figureOf(series, place)));
-    meaning.textContent = metric.meaning + (hasFigures ? "" : " None of these topologies has a figure.");
-    if (study.cells.some(caveat)) meaning.append(" Hollow points: work was left unfinished or piled up, so times are lower bounds.");
-    const rows = places.map((place) => [placeName(place), ...shown().map((series) => toldAt(series, place))]);
-    numbers.replaceChildren(h("summary", {}, "The same in numbers"), table(metric.words, [along, ...shown()], rows));
+    const hasValues = shown().some((series) => xValues.some((xValue) => estimateAt(series, xValue)));
+    meaning.textContent = metric.meaning + (hasValues ? "" : " None of the selected topologies has a value for this metric.");
+    if (study.cells.some(caveat)) meaning.append(" Hollow points mark runs with unfinished work or growing queues, whose latencies are lower bounds.");
+    const rows = xValues.map((xValue) => [xLabel(xValue), ...shown().map((series) => formatAt(series, xValue))]);
+    numbers.replaceChildren(h("summary", {}, "Data table"), table(metric.words, [along, ...shown()], rows));
   };
 
   const topologies = h(
     "fieldset",
     { class: "topologies" },
     h("legend", {}, "Topologies"),
-    ...study.series.map((series, place) => {
+    ...study.series.map((series, index) => {
       const box = checkbox(series, !view.hidden.has(series), (isShown) => {
         isShown ? view.hidden.delete(series) : view.hidden.add(series);
         draw();
       });
-      box.prepend(h("span", { class: "mark", style: `background:${colour(place)}` }));
+      box.prepend(h("span", { class: "mark", style: `background:${color(index)}` }));
       return box;
     }),
   );
   const controls = h(
     "div",
     { class: "controls" },
-    choice("Show", known.map((metric) => [metric.name, metric.words]), first.name, (name) => {
+    choice("Metric", known.map((metric) => [metric.name, metric.words]), first.name, (name) => {
       state.metric = known.find((metric) => metric.name === name) ?? first;
       view.metric = name;
       draw();
     }),
-    isOverSizes && checkbox("Logarithmic agents", isWide, (is) => ((state.hasLogSizes = is), draw())),
-    checkbox("Logarithmic values", view.hasLogValues, (is) => ((view.hasLogValues = is), draw())),
+    isOverSizes && checkbox("Logarithmic x axis", isWide, (is) => ((state.hasLogSizes = is), draw())),
+    checkbox("Logarithmic y axis", view.hasLogValues, (is) => ((view.hasLogValues = is), draw())),
   );
   draw();
-  return section(along === "agents" ? "Against the number of agents" : `Against ${along}`, controls, meaning, chart.element, topologies, numbers);
+  return section(along === "agents" ? "Results by number of agents" : `Results by ${along}`, controls, meaning, chart.element, topologies, numbers);
 }

@@ -1,4 +1,4 @@
-/** The simulator in the page: a scenario that can be changed, run and searched here. */
+/** The scenario editor, which runs and searches a scenario in the embedded simulator. */
 
 import { packedText, type Results } from "./data";
 import { button, h, saveAs, section } from "./dom";
@@ -18,32 +18,32 @@ interface Contents {
   replicates: number;
 }
 
-/** While a slider moves, swarms up to this size are run, twice each. */
+/** The limits of the quick runs that follow a slider change. */
 const QUICK = { agentsMax: 1000, sizeCount: 5, replicates: 2 };
 
-/** What reading a file fails with in a browser. */
+/** The error that the simulator reports if a scenario reads a file. */
 const NO_FILES = "operation not supported on this platform";
 
-/** How far sliders reach: from a tenth to ten times a number. */
-const REACH = 10;
+/** Sliders range from the value divided by this factor to the value multiplied by it. */
+const RANGE_FACTOR = 10;
 
-/** Numbers as people write them, with their unit. */
-function parted(text: string): [number, string] | undefined {
+/** Splits a quantity such as `150 ms` into its number and its unit. */
+function parseQuantity(text: string): [number, string] | undefined {
   const parts = /^\s*([\d.]+(?:e[+-]?\d+)?)\s*(.*)$/i.exec(text);
   return parts ? [Number(parts[1]), parts[2] ?? ""] : undefined;
 }
 
-/** A parameter in fewer words: the whole of its name is in the scenario. */
-function wordsOf({ label, topology }: Parameter): string {
-  const words = label
+/** A short label for a slider. The tooltip has the parameter's full path. */
+function shortLabel({ label, topology }: Parameter): string {
+  const short = label
     .replace(/^(workload|coordination|learning)\./, "")
     .replace(/\.(exponential|lognormal|gamma)\.(mean|median)$/, "")
     .replace(/[._]/g, " ");
-  return topology === "" ? words : `${words} (${topology})`;
+  return topology === "" ? short : `${short} (${topology})`;
 }
 
 function slider(parameter: Parameter, onChange: (assignment: string | undefined) => void): HTMLElement | undefined {
-  const parts = parted(parameter.text);
+  const parts = parseQuantity(parameter.text);
   if (!parts || parts[0] === 0) return undefined;
   const [value, unit] = parts;
   const isWhole = unit === "" && Number.isInteger(value);
@@ -62,11 +62,11 @@ function slider(parameter: Parameter, onChange: (assignment: string | undefined)
   });
   const text = () => {
     if (input.value === "0") return parameter.text;
-    const moved = value * REACH ** (Number(input.value) / 100);
+    const moved = value * RANGE_FACTOR ** (Number(input.value) / 100);
     const number = isWhole ? Math.max(1, Math.round(moved)) : Number(moved.toPrecision(3));
     return unit === "" ? String(number) : `${number} ${unit}`;
   };
-  return h("label", { class: "slider", title: parameter.path }, h("span", {}, wordsOf(parameter)), input, output);
+  return h("label", { class: "slider", title: parameter.path }, h("span", {}, shortLabel(parameter)), input, output);
 }
 
 export class Live {
@@ -81,10 +81,10 @@ export class Live {
       this.typing = window.setTimeout(() => void this.check(), 400);
     },
   });
-  private readonly sliders = h("fieldset", { class: "sliders", hidden: true }, h("legend", {}, "The numbers that matter most here"));
-  private readonly mistakes = h("pre", { role: "alert", class: "mistakes", hidden: true });
+  private readonly sliders = h("fieldset", { class: "sliders", hidden: true }, h("legend", {}, "Most influential parameters"));
+  private readonly errors = h("pre", { role: "alert", class: "errors", hidden: true });
   private readonly status = h("p", { role: "status", class: "quiet" });
-  private readonly stops = button("Stop", () => this.simulator.stop(), { hidden: true });
+  private readonly stopButton = button("Stop", () => this.simulator.stop(), { hidden: true });
   private readonly changes = new Map<string, string>();
   private contents: Contents | undefined;
   private typing = 0;
@@ -94,18 +94,18 @@ export class Live {
     const file = h("input", { type: "file", class: "file", "aria-label": "Open a scenario file", change: () => void this.open(file) });
     this.element = section(
       "Try it",
-      h("p", {}, "The simulator runs in this page: nothing is sent anywhere, and results are the same as those of the command."),
+      h("p", {}, "The simulator runs in your browser and sends no data anywhere. Its results are identical to those of the command line."),
       this.sliders,
       h("label", { for: "scenario-text" }, "Scenario"),
       this.text,
-      this.mistakes,
+      this.errors,
       h(
         "div",
         { class: "controls" },
         button("Run", () => void this.run([]), { class: "first" }),
-        button("How many agents?", () => void this.find()),
-        this.stops,
-        button("Copy a link", () => void this.copyLink()),
+        button("Find the ceiling", () => void this.find()),
+        this.stopButton,
+        button("Copy link", () => void this.copyLink()),
         button("Save", () => void this.save()),
         file,
       ),
@@ -119,20 +119,20 @@ export class Live {
     await this.check();
   }
 
-  /** Runs small swarms of the scenario, so that there is something to see. */
+  /** Runs the scenario at a few small agent counts, for a quick result. */
   async tryOut(): Promise<void> {
-    await this.run(this.quickly());
+    await this.run(this.quickOverrides());
   }
 
-  /** Says what is wrong with the scenario, or offers its numbers. */
+  /** Validates the scenario, and shows its errors or its sliders. */
   private async check(): Promise<void> {
     const text = this.text.value;
     const contents = await this.simulator.ask({ ask: "check", text });
-    if (this.tell(contents.mistakes)) return;
+    if (this.showErrors(contents.mistakes)) return;
     this.contents = contents as unknown as Contents;
     const question = { ask: "numbers", text };
     let found = await this.simulator.ask(question);
-    // Runs come first.
+    // A run cancels this request, so retry it until the text changes.
     while (found.mistakes === STOPPED && text === this.text.value) found = await this.simulator.ask(question);
     if (text !== this.text.value) return;
     const sliders = ((found["numbers"] ?? []) as Parameter[]).flatMap((parameter) => {
@@ -147,45 +147,45 @@ export class Live {
     this.sliders.hidden = sliders.length === 0;
   }
 
-  private quickly(): string[] {
+  private quickOverrides(): string[] {
     const { agents = [100] } = this.contents ?? {};
     const small = agents.filter((size) => size <= QUICK.agentsMax);
     const step = Math.max(1, Math.ceil(small.length / QUICK.sizeCount));
-    const sizes = small.filter((_, place) => (small.length - 1 - place) % step === 0);
+    const sizes = small.filter((_, index) => (small.length - 1 - index) % step === 0);
     return [`agents=[${(sizes.length > 0 ? sizes : agents.slice(0, 1)).join(", ")}]`, `replicates=${QUICK.replicates}`];
   }
 
-  private async run(further: string[]): Promise<void> {
-    await this.asked("run", "running …", [...this.changes.values(), ...further]);
+  private async run(overrides: string[]): Promise<void> {
+    await this.request("run", "running …", [...this.changes.values(), ...overrides]);
   }
 
   private async find(): Promise<void> {
-    await this.asked("find", "searching …", [...this.changes.values()]);
+    await this.request("find", "searching …", [...this.changes.values()]);
   }
 
-  private async asked(ask: "run" | "find", doing: string, set: string[]): Promise<void> {
-    this.status.textContent = doing;
-    this.stops.hidden = false;
+  private async request(ask: "run" | "find", progress: string, set: string[]): Promise<void> {
+    this.status.textContent = progress;
+    this.stopButton.hidden = false;
     const [turn, began] = [++this.turn, performance.now()];
     const answer = await this.simulator.askNow({ ask, text: this.text.value, set });
     if (turn !== this.turn) return;
-    this.stops.hidden = true;
+    this.stopButton.hidden = true;
     const seconds = (performance.now() - began) / 1000;
     if (answer.mistakes === STOPPED) {
       this.status.textContent = "stopped";
       return;
     }
     this.status.textContent = answer.mistakes ? "" : `done in ${count(seconds)} s`;
-    if (this.tell(answer.mistakes)) return;
+    if (this.showErrors(answer.mistakes)) return;
     const options = set.map((change) => ` --set ${quoted(change)}`).join("");
     this.show(answer["results"] as Results, `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${options}`);
   }
 
-  private tell(mistakes: string | undefined): boolean {
-    this.mistakes.hidden = !mistakes;
-    const readsFile = mistakes?.includes(NO_FILES);
-    this.mistakes.textContent = readsFile ? "This scenario reads a file, which a page cannot: run it with `ceiling run`." : (mistakes ?? "");
-    return mistakes !== undefined;
+  private showErrors(message: string | undefined): boolean {
+    this.errors.hidden = !message;
+    const readsFile = message?.includes(NO_FILES);
+    this.errors.textContent = readsFile ? "This scenario reads a file, which is not possible in the browser. Run it with `ceiling run`." : (message ?? "");
+    return message !== undefined;
   }
 
   private async open(file: HTMLInputElement): Promise<void> {
@@ -193,7 +193,7 @@ export class Live {
     if (chosen) await this.load(await chosen.text());
   }
 
-  /** The scenario as it is written, or with all that sliders have changed. */
+  /** The scenario's text, or its resolved form if sliders have changed it. */
   private async changed(): Promise<string> {
     const [text, set] = [this.text.value, [...this.changes.values()]];
     if (set.length === 0) return text;
@@ -209,6 +209,6 @@ export class Live {
     const address = `${location.href.split("#")[0]}#scenario=${await packedText(await this.changed())}`;
     history.replaceState(null, "", address);
     const isCopied = await navigator.clipboard?.writeText(address).then(() => true, () => false);
-    this.status.textContent = isCopied ? "the link is copied" : "the address of this page now has the scenario: copy it";
+    this.status.textContent = isCopied ? "link copied" : "copy the link from the address bar: it now contains the scenario";
   }
 }

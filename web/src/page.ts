@@ -1,4 +1,4 @@
-/** The page: the answer first, then what it rests on, and the simulator to go on with. */
+/** The entry point of the page, which shows the answer, the supporting charts and the scenario editor. */
 
 import { answers } from "./answer";
 import { ceilings, isOfKnob } from "./ceilings";
@@ -6,7 +6,7 @@ import { type PageData, type Results, unpacked, unpackedText } from "./data";
 import { button, choice, h, saveAs, section } from "./dom";
 import { explore, type View } from "./explore";
 import { Live } from "./live";
-import { quoted } from "./notation";
+import { quoted, withRateUnit } from "./notation";
 import { replay } from "./replay";
 import { Simulator } from "./simulator";
 import { Study } from "./study";
@@ -14,19 +14,19 @@ import type { Slice } from "./sweep";
 import { timeParts } from "./time";
 import { verdicts } from "./verdicts";
 
-/** How often `ceiling watch` is asked for new results. */
-const ASKED_EVERY_MS = 500;
+/** The interval at which the page polls `ceiling watch`. */
+const POLL_INTERVAL_MS = 500;
 
-/** The figure of the ceilings. As an image, the SVG cannot run scripts. */
+/** The overview chart. It is embedded as an image, so the SVG cannot run scripts. */
 function figure({ figure: svg }: Results): HTMLElement[] {
-  const alt = "Latency, CPU and further measures against the number of agents, with the ceiling of each topology";
+  const alt = "Latency, CPU utilization and other metrics by number of agents, with the ceiling of each topology";
   return svg ? [h("img", { class: "figure", alt, src: `data:image/svg+xml,${encodeURIComponent(svg)}` })] : [];
 }
 
-/** A note on the values that the command line changed. */
+/** A note that lists the `--set` overrides. */
 function overrides({ manifest }: Results): HTMLElement[] {
   const flags = manifest.overrides?.split("\n").map((assignment) => `--set ${quoted(assignment)}`);
-  return flags ? [h("p", { class: "note" }, `These results differ from the scenario file: ${flags.join(" ")}`)] : [];
+  return flags ? [h("p", { class: "note" }, `These results use overrides: ${flags.join(" ")}`)] : [];
 }
 
 class Page {
@@ -37,7 +37,7 @@ class Page {
   private readonly view: View = { hidden: new Set(), hasLogValues: false };
   private slice: Slice = { held: new Map() };
   private scenario = "";
-  /** The stored results that were shown last. */
+  /** The index of the stored results that were shown last. */
   private stored = 0;
 
   constructor(private readonly data: PageData, root: HTMLElement) {
@@ -50,14 +50,14 @@ class Page {
     const linked = packed && (await unpackedText(packed).catch(() => undefined));
     const [first] = this.data.results;
     if (linked) {
-      this.title("How many agents can this architecture carry?", ["Running the scenario of the link …"]);
+      this.title("How many agents can this architecture support?", ["Running the linked scenario …"]);
       await this.load(linked);
       await this.live.tryOut();
     } else if (first) {
       this.show(first, "", false);
       await this.load(first.manifest.resolved_scenario ?? "");
     } else {
-      this.title("How many agents can this architecture carry?", ["Running an example …"]);
+      this.title("How many agents can this architecture support?", ["Running an example …"]);
       await this.load(this.data.scenario);
       if (!this.data.watches) await this.live.tryOut();
     }
@@ -77,10 +77,11 @@ class Page {
     selects()[focused]?.focus();
   }
 
-  /** Shows results: of the file, of a run in the page, or of the server that watches a scenario. */
+  /** Shows results, which are stored in the file, simulated in the page, or sent by `ceiling watch`. */
   private show(results: Results, command: string, isLive: boolean): void {
     const study = new Study(results, this.slice);
-    const { metrics, parts } = this.data;
+    const { parts } = this.data;
+    const metrics = withRateUnit(this.data.metrics, results.manifest.rate_unit);
     const sweep = study.sweep.controls(() => this.show(results, command, isLive));
     const opening = [...this.choices(results, isLive), ...overrides(results), ...figure(results), ...sweep];
     this.title(results.question || results.name, answers(study, metrics), ...opening);
@@ -96,29 +97,29 @@ class Page {
     this.shown.replaceChildren(...found.filter((part) => part !== undefined));
   }
 
-  /** Which results are shown, if there are several, and the way back to them. */
+  /** A selector if there are several stored results, or a button that returns to them after a live run. */
   private choices(results: Results, isLive: boolean): HTMLElement[] {
     const stored = this.data.results;
-    const open = (place: number) => {
-      const chosen = stored[place];
+    const open = (index: number) => {
+      const chosen = stored[index];
       if (!chosen) return;
-      if (place !== this.stored) this.slice = { held: new Map() };
-      this.stored = place;
+      if (index !== this.stored) this.slice = { held: new Map() };
+      this.stored = index;
       this.show(chosen, "", false);
       void this.load(chosen.manifest.resolved_scenario ?? "");
     };
     if (isLive) {
       const back = stored.length > 0 && !this.data.watches;
-      const note = h("p", { class: "note" }, "Just simulated in this page. ");
+      const note = h("p", { class: "note" }, "These results were simulated in your browser. ");
       if (back) note.append(button("Back to the stored results", () => open(this.stored)));
       return [note];
     }
     if (stored.length < 2) return [];
-    const names = stored.map((one, place): [string, string] => {
+    const names = stored.map((one, index): [string, string] => {
       const isSearch = one.tables["ceilings.csv"] !== undefined;
-      return [String(place), isSearch ? `${one.name}: ceilings` : one.name];
+      return [String(index), isSearch ? `${one.name}: ceilings` : one.name];
     });
-    return [choice("Results", names, String(stored.indexOf(results)), (place) => open(Number(place)))];
+    return [choice("Results", names, String(stored.indexOf(results)), (index) => open(Number(index)))];
   }
 
   private replayed(results: Results): HTMLElement | undefined {
@@ -134,27 +135,27 @@ class Page {
     return replay(this.simulator, () => text, names);
   }
 
-  /** What the results were made of, and the command that makes them again. */
+  /** The inputs of the results, and the command that reproduces them. */
   private origin({ results, ceilings: found }: Study, command: string): HTMLElement {
     const { resolved_scenario: scenario = "", ...manifest } = results.manifest;
     const searched = found[0]?.["searched"] ?? "agents";
     const over = searched === "agents" ? "" : ` --over ${searched}`;
     const find = isOfKnob(found) ? ` --knob ${searched}=FROM..TO` : over;
     const file = `${results.name}.toml`;
-    const word = /^[\w.-]+$/.test(file) ? file : quoted(file);
-    const commands = { "summary.csv": `run ${word}`, "ceilings.csv": `find ${word}${find}` };
+    const argument = /^[\w.-]+$/.test(file) ? file : quoted(file);
+    const commands = { "summary.csv": `run ${argument}`, "ceilings.csv": `find ${argument}${find}` };
     const known = Object.entries(commands).filter(([table]) => table in results.tables);
-    const again = command ? [command] : known.map(([, words]) => `ceiling ${words}`);
+    const again = command ? [command] : known.map(([, args]) => `ceiling ${args}`);
     return section(
-      "How to repeat it",
-      h("p", {}, "Save the scenario, and then: ", ...again.flatMap((line) => [h("code", {}, line), " "])),
+      "Reproduce these results",
+      h("p", {}, "Save the scenario, then run: ", ...again.flatMap((line) => [h("code", {}, line), " "])),
       button("Save the scenario", () => saveAs(file, scenario, "text/plain")),
       h("details", {}, h("summary", {}, "Scenario, with all defaults"), h("pre", { tabindex: "0" }, scenario)),
       h("details", {}, h("summary", {}, "Manifest"), h("pre", { tabindex: "0" }, JSON.stringify(manifest, null, 2))),
     );
   }
 
-  /** Asks the server for newer results as long as it answers. */
+  /** Polls the server for new results until it stops responding. */
   private async watch(): Promise<void> {
     let version = -1;
     const note = h("p", { class: "note printed", role: "status" });
@@ -162,17 +163,17 @@ class Page {
     for (;;) {
       const answer = await fetch(`results?after=${version}`).catch(() => undefined);
       if (!answer?.ok) {
-        note.textContent = "`ceiling watch` has ended: this is what it showed last.";
+        note.textContent = "`ceiling watch` has stopped. These are its last results.";
         return;
       }
-      const news = (await answer.json()) as { version: number; results?: Results; text?: string | null; status?: string };
-      if (news.version !== version) {
-        version = news.version;
-        note.textContent = news.status ?? "";
-        if (news.results) this.show(news.results, "", false);
-        if (typeof news.text === "string" && news.text !== this.scenario) void this.load(news.text);
+      const update = (await answer.json()) as { version: number; results?: Results; text?: string | null; status?: string };
+      if (update.version !== version) {
+        version = update.version;
+        note.textContent = update.status ?? "";
+        if (update.results) this.show(update.results, "", false);
+        if (typeof update.text === "string" && update.text !== this.scenario) void this.load(update.text);
       }
-      await new Promise((resolve) => setTimeout(resolve, ASKED_EVERY_MS));
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
   }
 }

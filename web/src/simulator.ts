@@ -1,10 +1,10 @@
-/** The simulator in a worker of its own, so that the page stays alive while it computes. */
+/** Runs the simulator in a Web Worker, so that the page stays responsive. */
 
 import { unpacked } from "./data";
 
 type Answer = Record<string, unknown> & { mistakes?: string };
 
-/** Runs in the worker, so it may use nothing from outside of itself. */
+/** The body of the worker. It is serialized, so it must not refer to anything outside itself. */
 function work(): void {
   interface Exports {
     memory: WebAssembly.Memory;
@@ -19,21 +19,21 @@ function work(): void {
         const { instance } = await WebAssembly.instantiate(code, {});
         exports = instance.exports as unknown as Exports;
       }
-      if (!exports) throw new Error("the simulator is not there");
+      if (!exports) throw new Error("the simulator is not loaded");
       const bytes = new TextEncoder().encode(question);
-      const place = exports.allocate(bytes.length);
-      new Uint8Array(exports.memory.buffer, place, bytes.length).set(bytes);
-      const answer = exports.answer(place, bytes.length) >>> 0;
+      const pointer = exports.allocate(bytes.length);
+      new Uint8Array(exports.memory.buffer, pointer, bytes.length).set(bytes);
+      const answer = exports.answer(pointer, bytes.length) >>> 0;
       const length = new DataView(exports.memory.buffer).getUint32(answer, true);
       const text = new TextDecoder().decode(new Uint8Array(exports.memory.buffer, answer + 4, length));
       postMessage(text);
     } catch (error) {
-      postMessage(JSON.stringify({ mistakes: `the simulator has stopped: ${error}` }));
+      postMessage(JSON.stringify({ mistakes: `the simulator crashed: ${error}` }));
     }
   };
 }
 
-/** What questions are told that were given up. */
+/** The error with which canceled requests resolve. */
 export const STOPPED = "stopped";
 
 export class Simulator {
@@ -42,7 +42,7 @@ export class Simulator {
   private last: Promise<unknown> = Promise.resolve();
   private stopCount = 0;
 
-  /** Answers one question after the other. */
+  /** Queues a request. Requests are handled in order. */
   ask(question: Record<string, unknown>): Promise<Answer> {
     const asked = this.stopCount;
     const answer = this.last.then(() => (asked === this.stopCount ? this.answer(question) : { mistakes: STOPPED }));
@@ -50,13 +50,13 @@ export class Simulator {
     return answer;
   }
 
-  /** Answers a question at once: others are given up. */
+  /** Cancels all pending requests, and handles this one immediately. */
   askNow(question: Record<string, unknown>): Promise<Answer> {
     this.stop();
     return this.ask(question);
   }
 
-  /** Gives up what is computed, and what waits for it. */
+  /** Cancels the running request and all queued ones. */
   stop(): void {
     this.stopCount += 1;
     this.worker?.terminate();
@@ -76,7 +76,7 @@ export class Simulator {
     return new Promise((resolve) => {
       this.stopped = () => resolve({ mistakes: STOPPED });
       worker.onmessage = (event: MessageEvent<string>) => resolve(JSON.parse(event.data) as Answer);
-      worker.onerror = (event) => resolve({ mistakes: `the simulator has stopped: ${event.message}` });
+      worker.onerror = (event) => resolve({ mistakes: `the simulator crashed: ${event.message}` });
       worker.postMessage({ code, question: JSON.stringify(question) }, code ? [code] : []);
     });
   }

@@ -1,44 +1,44 @@
-/** A study: the tables of a scenario's results, cell by cell. */
+/** Parses the CSV tables of a scenario's results into cells. */
 
 import { csvFormatRows, csvParseRows } from "d3-dsv";
 import type { Results } from "./data";
 import { seriesOf, type Slice, Sweep } from "./sweep";
 
-export interface Figure {
+export interface Estimate {
   mean: number;
   halfWidth: number | null;
 }
 
 export interface Cell {
   topology: string;
-  /** The topology, with the values of what is swept beside what charts run over. */
+  /** The topology, with the values of any swept keys that get separate lines. */
   series: string;
   agents: number;
-  /** Where it stands along what charts run over: the number of agents, or the value that is swept. */
-  place: string;
+  /** The x value: the agent count or the swept value. */
+  xValue: string;
   status: string;
-  figures: Map<string, Figure>;
+  estimates: Map<string, Estimate>;
 }
 
-/** What stands behind a figure of runs that were not complete. */
+/** The status suffix for a value from runs that are not complete. */
 export function caveat({ status }: Cell): string {
   return status === "complete" ? "" : ` (${status.replaceAll("_", " ")})`;
 }
 
 export type Row = Record<string, string>;
 
-/** Spreadsheets would take some texts for formulas: the program writes a quote before them. */
+/** Removes the apostrophe that the CLI puts before fields that look like spreadsheet formulas. */
 function unescaped(text: string): string {
   return /^'[=+\-@\t\r']/.test(text) ? text.slice(1) : text;
 }
 
 export function rowsOf(csv: string | undefined): Row[] {
-  // `csvParse` would compile code, which the page does not allow.
+  // `csvParse` compiles code, which the Content Security Policy forbids.
   const [header = [], ...rows] = csvParseRows(csv ?? "");
   return rows.map((row) => Object.fromEntries(header.map((name, column) => [name, unescaped(row[column] ?? "")])));
 }
 
-/** Rows as CSV, with texts that spreadsheets would take for formulas written as the program writes them. */
+/** Formats rows as CSV, and escapes fields that look like spreadsheet formulas, as the CLI does. */
 export function csvOf(rows: (string | number | undefined)[][]): string {
   const field = (value: string | number | undefined) =>
     typeof value === "string" && /^[=+\-@\t\r']/.test(value) ? `'${value}` : String(value ?? "");
@@ -50,7 +50,7 @@ export class Study {
   readonly ceilings: Row[];
   readonly verdicts: Row[];
   readonly sweep: Sweep;
-  /** What charts run over: agents, or a key that is swept. */
+  /** The x axis of the charts: `agents` or a swept key. */
   readonly axis: string;
 
   constructor(readonly results: Results, slice: Slice) {
@@ -61,11 +61,11 @@ export class Study {
     const cells = new Map<string, Cell>();
     for (const row of this.sweep.rows) {
       const { topology = "", agents, status = "", metric = "", mean, half_width: half } = row;
-      const [series, place] = [seriesOf(row, this.sweep.spread), row[this.axis] ?? ""];
-      const key = JSON.stringify([series, place]);
-      const cell: Cell = cells.get(key) ?? { topology, series, agents: Number(agents), place, status, figures: new Map() };
+      const [series, xValue] = [seriesOf(row, this.sweep.spread), row[this.axis] ?? ""];
+      const key = JSON.stringify([series, xValue]);
+      const cell: Cell = cells.get(key) ?? { topology, series, agents: Number(agents), xValue, status, estimates: new Map() };
       cells.set(key, cell);
-      if (mean) cell.figures.set(metric, { mean: Number(mean), halfWidth: half ? Number(half) : null });
+      if (mean) cell.estimates.set(metric, { mean: Number(mean), halfWidth: half ? Number(half) : null });
     }
     this.cells = [...cells.values()];
   }
@@ -74,21 +74,21 @@ export class Study {
     return [...new Set(this.cells.map((cell) => cell.series))];
   }
 
-  get places(): string[] {
-    return [...new Set(this.cells.map((cell) => cell.place))];
+  get xValues(): string[] {
+    return [...new Set(this.cells.map((cell) => cell.xValue))];
   }
 
-  /** Whether charts have a numeric axis: with a single size, or over what is swept, they have one of names. */
+  /** Whether the x axis is numeric. It is categorical for a single agent count and for a swept key. */
   get isOverSizes(): boolean {
-    return this.axis === "agents" && this.places.length > 1;
+    return this.axis === "agents" && this.xValues.length > 1;
   }
 
-  /** The metrics that any cell has a figure of. */
+  /** The metrics that have a value in any cell. */
   get metrics(): Set<string> {
-    return new Set(this.cells.flatMap((cell) => [...cell.figures.keys()]));
+    return new Set(this.cells.flatMap((cell) => [...cell.estimates.keys()]));
   }
 
-  /** The metric that most expectations and claims are about, or else that of a backlog. */
+  /** The metric that most expectations and claims test, or else the time to finish the backlog. */
   get subject(): string | undefined {
     const known = this.metrics;
     const named = [...this.verdicts.map((row) => row["metric"] ?? ""), "backlog_done_s_max"].filter((name) => known.has(name));
@@ -100,7 +100,7 @@ export class Study {
     return this.cells.filter((cell) => cell.series === series);
   }
 
-  at(series: string, place: string): Cell | undefined {
-    return this.cells.find((cell) => cell.series === series && cell.place === place);
+  at(series: string, xValue: string): Cell | undefined {
+    return this.cells.find((cell) => cell.series === series && cell.xValue === xValue);
   }
 }

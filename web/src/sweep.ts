@@ -1,14 +1,14 @@
-/** A sweep: which of its dimensions charts run over, and at which values the others are held. */
+/** Selects a slice of a sweep: one dimension for the x axis, and values for the others. */
 
 import { choice, h } from "./dom";
 import type { Row } from "./study";
 
-/** Up to so many lines, all values of a dimension are drawn together. */
+/** All values of a dimension are drawn together if that gives at most this many lines. */
 const LINES_MAX = 6;
 
 const ALL = "";
 
-/** What the reader has chosen; whatever is left out, or does not fit the results, has a default. */
+/** The user's selection. Entries that are unset or do not match the results get defaults. */
 export interface Slice {
   along?: string;
   held: Map<string, string>;
@@ -18,22 +18,22 @@ function valuesOf(rows: Row[], key: string): string[] {
   return [...new Set(rows.map((row) => row[key] ?? ""))];
 }
 
-/** The keys that are swept: their columns stand before `topology`. */
+/** The swept keys, which are the columns before `topology`. */
 function sweptKeys(rows: Row[]): string[] {
   const header = Object.keys(rows[0] ?? {});
   return header.slice(0, Math.max(0, header.indexOf("topology")));
 }
 
-/** A row's topology, with its values of these keys. */
+/** The label of a row's series: its topology and its values of `keys`. */
 export function seriesOf(row: Row, keys: string[]): string {
   const values = keys.map((key) => `${key.split(".").at(-1)} = ${row[key]}`).join(", ");
   return `${row["topology"]}${values && ` (${values})`}`;
 }
 
 export class Sweep {
-  /** What charts run over: by default whatever has the most values. */
+  /** The dimension on the x axis. The default is the one with the most values. */
   readonly along: string;
-  /** The rows at the values that are held. */
+  /** The rows that match the fixed values. */
   readonly rows: Row[];
   /** The keys that have a line for each of their values. */
   readonly spread: string[] = [];
@@ -48,7 +48,7 @@ export class Sweep {
     this.rows = all;
     let lineCount = width("topology");
     for (const key of this.dimensions) {
-      // Zipped axes change together: to hold one would leave a single point.
+      // Zipped axes vary together, so fixing one would leave a single point.
       const pairs = new Set(all.map((row) => JSON.stringify([row[this.along], row[key]])));
       if (pairs.size === width(this.along)) continue;
       const values = valuesOf(this.rows, key);
@@ -65,11 +65,11 @@ export class Sweep {
     }
   }
 
-  /** Choices that change the slice, if there is more than one dimension. */
+  /** Dropdowns that select the slice, if there is more than one dimension. */
   controls(onChange: () => void): HTMLElement[] {
     if (this.dimensions.length < 2) return [];
     const named = (values: string[]) => values.map((value): [string, string] => [value, value === ALL ? "all" : value]);
-    const along = choice("Against", named(this.dimensions), this.along, (key) => {
+    const along = choice("X axis", named(this.dimensions), this.along, (key) => {
       this.slice.along = key;
       onChange();
     });

@@ -1,33 +1,33 @@
-/** Time: where a task's time goes under each topology, at one size. */
+/** A stacked bar chart of the latency components of each topology, at one x value. */
 
 import { axis, Chart, namesAxis } from "./chart";
 import { choice, h, section } from "./dom";
-import { count, told } from "./notation";
+import { count, formatValue } from "./notation";
 import { csvOf, type Study } from "./study";
 
 const SECONDS = { name: "", unit: "s" };
 
-/** Colours of the parts, apart from those of topologies. */
-const COLOURS = [
+/** The colors of the components, which differ from the topology colors. */
+const COLORS = [
   "#A9CBE8", "#F2B441", "#B5264C", "#1F3A5F", "#8D99AE", "#6A4C93", "#4E9F86", "#D98F6C", "#C2B280", "#5B8C5A",
 ];
 
 export function timeParts(study: Study, parts: [string, string][]): HTMLElement | undefined {
-  const isThere = ([name]: [string, string]) => study.cells.some((cell) => (cell.figures.get(name)?.mean ?? 0) > 0);
-  const shown = parts.filter(isThere);
+  const isNonzero = ([name]: [string, string]) => study.cells.some((cell) => (cell.estimates.get(name)?.mean ?? 0) > 0);
+  const shown = parts.filter(isNonzero);
   if (shown.length === 0) return undefined;
-  const places = study.places;
-  let place = places[Math.floor((places.length - 1) / 2)] ?? "";
-  const cellsAt = () => study.cells.filter((cell) => cell.place === place);
+  const xValues = study.xValues;
+  let xValue = xValues[Math.floor((xValues.length - 1) / 2)] ?? "";
+  const cellsAt = () => study.cells.filter((cell) => cell.xValue === xValue);
   const csv = () =>
     csvOf([
       ["topology", study.axis, ...shown.map(([name]) => name)],
-      ...cellsAt().map((cell) => [cell.series, place, ...shown.map(([name]) => cell.figures.get(name)?.mean)]),
+      ...cellsAt().map((cell) => [cell.series, xValue, ...shown.map(([name]) => cell.estimates.get(name)?.mean)]),
     ]);
   const chart = new Chart(`${study.results.name}_time`, 80 + 44 * study.series.length, csv);
   const draw = () => {
     const cells = cellsAt();
-    const mean = (name: string) => cells.map((cell) => cell.figures.get(name)?.mean ?? 0);
+    const mean = (name: string) => cells.map((cell) => cell.estimates.get(name)?.mean ?? 0);
     chart.draw(
       {
         grid: { left: 12, right: 24, top: 8, bottom: 36, outerBoundsMode: "same", outerBoundsContain: "axisLabel" },
@@ -46,7 +46,7 @@ export function timeParts(study: Study, parts: [string, string][]): HTMLElement 
                   "div",
                   {},
                   h("span", { class: "mark", style: `background:${point.color}` }),
-                  `${point.seriesName}: ${told(point.value, null, SECONDS)}`,
+                  `${point.seriesName}: ${formatValue(point.value, null, SECONDS)}`,
                 ),
               ),
             )) as never,
@@ -58,16 +58,16 @@ export function timeParts(study: Study, parts: [string, string][]): HTMLElement 
           stack: "time",
           barMaxWidth: 26,
           name: label,
-          color: COLOURS[part % COLOURS.length],
+          color: COLORS[part % COLORS.length],
           data: mean(name),
         })),
       },
       cells
         .map((cell) => {
           const largest = shown
-            .map(([name, label]) => ({ label, mean: cell.figures.get(name)?.mean ?? 0 }))
+            .map(([name, label]) => ({ label, mean: cell.estimates.get(name)?.mean ?? 0 }))
             .sort((one, other) => other.mean - one.mean)[0];
-          return `${cell.series}: mostly ${largest?.label}, ${told(largest?.mean ?? 0, null, SECONDS)}`;
+          return `${cell.series}: mostly ${largest?.label}, ${formatValue(largest?.mean ?? 0, null, SECONDS)}`;
         })
         .join("; "),
     );
@@ -76,13 +76,13 @@ export function timeParts(study: Study, parts: [string, string][]): HTMLElement 
   const keys = h(
     "ul",
     { class: "keys" },
-    ...shown.map(([, label], place) =>
-      h("li", {}, h("span", { class: "mark", style: `background:${COLOURS[place % COLOURS.length]}` }), label),
+    ...shown.map(([, label], index) =>
+      h("li", {}, h("span", { class: "mark", style: `background:${COLORS[index % COLORS.length]}` }), label),
     ),
   );
   const label = (one: string) => (study.axis === "agents" ? count(Number(one)) : one);
-  const options = places.map((one): [string, string] => [one, label(one)]);
+  const options = xValues.map((one): [string, string] => [one, label(one)]);
   const name = study.axis === "agents" ? "Agents" : study.axis;
-  const size = choice(name, options, place, (chosen) => ((place = chosen), draw()));
-  return section("Where a task's time goes", h("div", { class: "controls" }, size), chart.element, keys);
+  const size = choice(name, options, xValue, (chosen) => ((xValue = chosen), draw()));
+  return section("Task latency breakdown", h("div", { class: "controls" }, size), chart.element, keys);
 }

@@ -1,4 +1,4 @@
-/** The page in a browser: it opens from disk, draws its charts, and can be used by anyone. */
+/** Browser tests: the page opens from disk, draws its charts, and is accessible. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -18,7 +18,7 @@ after(() => browser.close());
 
 const results = (name: string) => join(ROOT, "results", name);
 
-/** Opens a page. Whatever it reports or asks of a network fails the test. */
+/** Opens a page. Any console error, dialog or network request fails the test. */
 async function opened(address: string, settings: { width?: number; colorScheme?: "dark" | "light" } = {}): Promise<Page> {
   const { width = 1400, colorScheme = "light" } = settings;
   const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme, reducedMotion: "reduce" });
@@ -54,7 +54,7 @@ test("all charts are drawn, and the answer comes first", async () => {
   }
 });
 
-test("the page opens with the figure of the ceilings, and names overrides", async () => {
+test("the page opens with the overview chart, and lists overrides", async () => {
   const scenario = `agents = [10, 30]
 duration = "200 s"
 topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]
@@ -67,22 +67,22 @@ topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordinati
   assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
 });
 
-test("a topology can be left out, and another metric be chosen", async () => {
+test("a topology can be hidden, and another metric can be selected", async () => {
   const shown = await opened(address);
   const chart = shown.locator(".chart").nth(1);
   const drawn = () => chart.locator('svg path[stroke="#D94A0B"]').count();
   assert.ok((await drawn()) > 0);
   await shown.getByLabel("hub", { exact: true }).uncheck();
   await shown.waitForFunction(() => !document.querySelectorAll('.chart')[1]?.querySelector('path[stroke="#D94A0B"]'));
-  await shown.getByLabel("Show").selectOption("hub_cpu_ratio");
+  await shown.getByLabel("Metric", { exact: true }).selectOption("hub_cpu_ratio");
   assert.match((await chart.getAttribute("aria-label")) ?? "", /^hub CPU against/);
 });
 
-test("a slider gives new results, and the stored ones come back", async () => {
+test("a slider reruns the scenario, and the stored results can be restored", async () => {
   const shown = await opened(address);
   await shown.locator(".slider input").first().focus();
   await shown.keyboard.press("PageUp");
-  await shown.getByText("Just simulated in this page.").waitFor({ timeout: 120_000 });
+  await shown.getByText("These results were simulated in your browser.").waitFor({ timeout: 120_000 });
   assert.match((await shown.locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
   await shown.getByRole("button", { name: "Back to the stored results" }).click();
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
@@ -94,23 +94,23 @@ test("a sweep is drawn against any of its dimensions", async () => {
   assert.match(await drawn(), /against knowledge.misleading.share/);
   await shown.getByLabel("knowledge.aggregate", { exact: true }).selectOption("reputation");
   assert.equal(await shown.locator(".topologies input").count(), 2);
-  await shown.getByLabel("Against", { exact: true }).selectOption("agents");
+  await shown.getByLabel("X axis", { exact: true }).selectOption("agents");
   assert.match(await drawn(), /against agents/);
 });
 
-test("a backlog is not judged by how busy agents are", async () => {
+test("a backlog is judged by its deadline, not by agent utilization", async () => {
   ceiling("run", join(ROOT, "scenarios/questions/03_gone_by_nine.toml"), "--out", "backlog");
   const shown = await opened(page("backlog.html", "backlog"));
   assert.match((await shown.locator(".answer").textContent()) ?? "", /^workers: 90 agents are enough for a deadline of 1 h/);
 });
 
-test("a swarm is replayed", async () => {
+test("a run can be replayed", async () => {
   const shown = await opened(address);
   await shown.getByRole("button", { name: "Play" }).click();
-  await shown.getByText(/s of the run/).waitFor({ timeout: 120_000 });
+  await shown.getByText(/s simulated/).waitFor({ timeout: 120_000 });
 });
 
-test("nothing overflows, and no rule of accessibility is broken", async () => {
+test("nothing overflows, and no accessibility rule is violated", async () => {
   const pages = [address, page("all.html", results("every_topology"), results("polling_rate")), page("alone.html")];
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
@@ -122,7 +122,7 @@ test("nothing overflows, and no rule of accessibility is broken", async () => {
   }
 });
 
-test("markup in a scenario stays text", async () => {
+test("markup in a scenario is shown as text", async () => {
   const markup = "</script><img src=x onerror=alert(1)>\\\"'&amp;";
   const scenario = `name = "markup"
 question = "${markup}"

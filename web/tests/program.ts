@@ -1,4 +1,4 @@
-/** The program, and scenarios and pages made with it for tests. */
+/** Test helpers that run the CLI and the WebAssembly simulator. */
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -6,29 +6,29 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 
-/** The package: tests are run from `web`. */
+/** The repository root. Tests run in `web`. */
 export const ROOT = resolve("..");
 
-export const folder = mkdtempSync(join(tmpdir(), "ceiling-page-"));
+export const directory = mkdtempSync(join(tmpdir(), "ceiling-page-"));
 
-export function ceiling(...words: string[]): void {
+export function ceiling(...args: string[]): void {
   const program = process.env["CEILING"] ?? join(ROOT, "target/debug/ceiling");
-  execFileSync(program, words, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
+  execFileSync(program, args, { cwd: directory, stdio: ["ignore", "ignore", "pipe"] });
 }
 
-/** Writes a page with results, or one without any. Returns its address. */
+/** Writes a page with the given results, if any, and returns its URL. */
 export function page(name: string, ...results: string[]): string {
   ceiling("report", ...results, "--out", name);
-  return `file://${join(folder, name)}`;
+  return `file://${join(directory, name)}`;
 }
 
 export function write(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
+  writeFileSync(join(directory, name), text);
   return name;
 }
 
 export function read(name: string): string {
-  return readFileSync(join(folder, name), "utf8");
+  return readFileSync(join(directory, name), "utf8");
 }
 
 interface Exports {
@@ -37,16 +37,16 @@ interface Exports {
   answer(question: number, length: number): number;
 }
 
-/** The simulator of the pages, asked as a page asks it. */
+/** Loads the embedded simulator, and returns a function that sends it a request. */
 export async function simulator(): Promise<(question: object) => Record<string, unknown>> {
   const code = gunzipSync(readFileSync(join(ROOT, "crates/report/src/page/assets/simulator.wasm.gz")));
   const { instance } = await WebAssembly.instantiate(code, {});
   const exports = instance.exports as unknown as Exports;
   return (question) => {
     const bytes = new TextEncoder().encode(JSON.stringify(question));
-    const place = exports.allocate(bytes.length);
-    new Uint8Array(exports.memory.buffer, place, bytes.length).set(bytes);
-    const answer = exports.answer(place, bytes.length) >>> 0;
+    const pointer = exports.allocate(bytes.length);
+    new Uint8Array(exports.memory.buffer, pointer, bytes.length).set(bytes);
+    const answer = exports.answer(pointer, bytes.length) >>> 0;
     const length = new DataView(exports.memory.buffer).getUint32(answer, true);
     return JSON.parse(new TextDecoder().decode(new Uint8Array(exports.memory.buffer, answer + 4, length)));
   };

@@ -1,4 +1,4 @@
-//! The results of a study for people and programs: tables, result folders, figures and the HTML page.
+//! Presents the results of a study as answers, tables, result directories, charts and an HTML page.
 
 pub mod page;
 #[doc(hidden)]
@@ -9,6 +9,7 @@ pub mod session;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::report::ceilings::verbose_ceiling_table;
     pub use crate::report::manifest::file_hashes;
     #[cfg(feature = "files")]
     pub use crate::report::overview::overview;

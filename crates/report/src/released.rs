@@ -1,5 +1,5 @@
-//! The closed types of version 0.1.0 that contain a `Loaded`, a `Statement` or a `FoundCeiling`, and the methods that take
-//! or return them. Each converts to the current type of the same name.
+//! The exhaustive types of version 0.1.0 that contain a `Loaded`, a `Statement` or a `FoundCeiling`, and the methods
+//! that take or return them. Each converts to the current type of the same name.
 
 mod session;
 
@@ -109,7 +109,7 @@ impl<'a> SweepStudy<'a> {
         self.with_current(|all| all.dataset(&|study| as_released(study, of)))
     }
 
-    #[deprecated(note = "use `datasets`, which joins tables before they are text")]
+    #[deprecated(note = "use `datasets`, which returns typed tables")]
     pub fn records(&self, tables: &[RecordsOf<'_>]) -> Vec<(&'static str, Vec<u8>)> {
         let table = |(name, of): &RecordsOf<'_>| {
             self.datasets(&[(name, &|study| of(study).map(|csv| Dataset::of_csv(&csv)))])
@@ -117,7 +117,7 @@ impl<'a> SweepStudy<'a> {
         tables.iter().flat_map(table).map(|(name, table)| (name, table.to_csv())).collect()
     }
 
-    #[deprecated(note = "use `dataset`, which joins tables before they are text")]
+    #[deprecated(note = "use `dataset`, which returns a typed table")]
     pub fn table_of(&self, of: &dyn Fn(&Study<'_>) -> Vec<u8>) -> Vec<u8> {
         self.dataset(&|study| Dataset::of_csv(&of(study))).to_csv()
     }
@@ -199,7 +199,7 @@ impl<'a> Judged<'a> {
         current::Judged { statement, judgement, agent_counts, combination, holds_at }
     }
 
-    /// Takes one verdict for each statement, in the same order.
+    /// Converts current verdicts. `all` must have one verdict per entry of `statements`, in the same order.
     fn from_current(all: Vec<current::Judged<'_>>, statements: &'a [Statement]) -> Vec<Judged<'a>> {
         let released = |(judged, statement)| {
             let current::Judged { judgement, agent_counts, combination, holds_at, .. } = judged;

@@ -1,4 +1,4 @@
-//! HTML: the page as a single file. Its scripts and the simulator are made by `web/build`.
+//! Renders the page as a single HTML file. `web/build` generates its scripts and the embedded simulator.
 
 use std::io::Write;
 
@@ -17,7 +17,7 @@ const SCRIPT: &str = include_str!("assets/page.js");
 const STYLE: &str = include_str!("assets/page.css");
 const SIMULATOR: &[u8] = include_bytes!("assets/simulator.wasm.gz");
 
-/// A page with results, or one that has only the simulator.
+/// An HTML page with the simulator, and optionally with results.
 #[derive(Clone, Debug, Default)]
 pub struct Page {
     results: Vec<Shown>,
@@ -27,7 +27,7 @@ pub struct Page {
 
 #[derive(Template)]
 #[template(path = "page.html")]
-struct Whole<'a> {
+struct PageTemplate<'a> {
     title: &'a str,
     connections: &'static str,
     style: &'static str,
@@ -37,11 +37,11 @@ struct Whole<'a> {
 }
 
 impl Page {
-    /// A page with these results. What `run` and `find` say of one scenario stands together.
+    /// Creates a page with these results. The results of `run` and `find` for the same scenario are merged.
     pub fn of(results: impl IntoIterator<Item = Shown>) -> Page {
         let mut page = Page::default();
         for new in results {
-            match page.results.iter_mut().find(|known| known.goes_with(&new)) {
+            match page.results.iter_mut().find(|known| known.can_merge_with(&new)) {
                 Some(known) => known.join(new),
                 None => page.results.push(new),
             }
@@ -49,41 +49,41 @@ impl Page {
         page
     }
 
-    /// A page that begins with a scenario.
+    /// Creates a page without results, which opens `scenario` in the editor.
     pub fn playground(scenario: impl Into<String>) -> Page {
         Page { scenario: scenario.into(), ..Page::default() }
     }
 
-    /// Has the page ask its server for results, again and again.
+    /// Makes the page poll its server for new results.
     #[must_use]
     pub fn watching(self) -> Page {
         Page { watches: true, ..self }
     }
 
-    /// The whole file.
+    /// Renders the complete HTML file.
     pub fn to_html(&self) -> String {
         let title = match &self.results[..] {
             [only] => only.title(),
             _ => "Coordination Ceiling",
         };
-        let whole = Whole {
+        let template = PageTemplate {
             title,
             connections: if self.watches { "'self'" } else { "'none'" },
             style: STYLE,
             script: SCRIPT,
-            data: packed(&self.data()),
+            data: compressed(&self.data()),
             simulator: STANDARD.encode(SIMULATOR),
         };
-        whole.render().expect("text can be put together")
+        template.render().expect("the template renders to a string")
     }
 
     fn data(&self) -> Value {
         let metrics = MetricKey::ALL.iter().map(|metric| {
-            let (words, qualifier) = metric.words();
-            let words = qualifier.map_or(words.clone(), |qualifier| format!("{words}, {qualifier}"));
+            let (label, qualifier) = metric.words();
+            let label = qualifier.map_or(label.clone(), |qualifier| format!("{label}, {qualifier}"));
             json!({
                 "name": metric.name(),
-                "words": words,
+                "words": label,
                 "unit": metric.unit(),
                 "meaning": metric.description(),
             })
@@ -99,8 +99,8 @@ impl Page {
     }
 }
 
-fn packed(data: &Value) -> String {
+fn compressed(data: &Value) -> String {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-    encoder.write_all(data.to_string().as_bytes()).expect("memory does not fail");
-    STANDARD.encode(encoder.finish().expect("memory does not fail"))
+    encoder.write_all(data.to_string().as_bytes()).expect("writing to memory cannot fail");
+    STANDARD.encode(encoder.finish().expect("writing to memory cannot fail"))
 }

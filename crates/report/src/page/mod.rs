@@ -1,14 +1,14 @@
-//! Page: results as one HTML file that works without a network, with the simulator in it.
+//! A single HTML file that shows results, embeds the simulator, and works offline.
 //!
-//! The page gets the tables of results as their files have them. The simulator in it is this library as WebAssembly:
-//! [`answer`] is what it calls.
+//! The page receives the result tables as CSV text. The embedded simulator is this library compiled to WebAssembly, and
+//! [`answer`] is its entry point.
 
 #[cfg(feature = "files")]
 mod html;
-mod numbers;
 mod question;
 mod replay;
 mod shown;
+mod sliders;
 
 #[cfg(feature = "files")]
 pub use html::Page;

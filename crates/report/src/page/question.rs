@@ -1,4 +1,4 @@
-//! Question: what a page asks the simulator, and what it is told, both as JSON.
+//! The JSON requests that the page sends to the embedded simulator, and their responses.
 //!
 //! ```json
 //! { "ask": "run", "text": "agents = [10, 100] …", "set": ["topology.coordination.hub.cores=4"] }
@@ -11,20 +11,20 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::Shown;
-use super::numbers::numbers;
 use super::replay::replay;
+use super::sliders::slider_parameters;
 use crate::session::Study;
 
-/// What a page asks about a scenario.
+/// A request about a scenario.
 #[derive(Deserialize)]
 struct Question {
     ask: Ask,
-    /// The scenario.
+    /// The scenario, as TOML.
     text: String,
-    /// Changes of it, as `--set` takes them.
+    /// Overrides, in the syntax of `--set`.
     #[serde(default)]
     set: Vec<String>,
-    /// The topology that is replayed.
+    /// The index of the topology to replay.
     #[serde(default)]
     topology: usize,
 }
@@ -32,23 +32,24 @@ struct Question {
 #[derive(Clone, Copy, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Ask {
-    /// Which mistakes has it, and what is in it?
+    /// Validate the scenario and summarize its contents.
     Check,
-    /// Which of its numbers matter most?
+    /// List the most influential parameters.
     Numbers,
-    /// What do its swarms do?
+    /// Run the scenario.
     Run,
-    /// How many agents does each topology carry?
+    /// Search for the ceiling of each topology.
     Find,
-    /// What does each agent do, and when?
+    /// Record the jobs of a short run for the animation.
     Replay,
 }
 
-/// Answers a question. What cannot be answered has `mistakes`, as the terminal shows them.
+/// Handles a JSON request and returns a JSON response. On failure, the field `mistakes` has the errors as the CLI
+/// prints them.
 pub fn answer(question: &str) -> String {
     let question = serde_json::from_str::<Question>(question).map_err(|error| error.to_string());
     let answer = question.and_then(|question| question.answer());
-    answer.unwrap_or_else(|mistakes| json!({ "mistakes": mistakes })).to_string()
+    answer.unwrap_or_else(|errors| json!({ "mistakes": errors })).to_string()
 }
 
 impl Question {
@@ -59,7 +60,7 @@ impl Question {
             Study::from_sources(sources, Path::new("scenario.toml")).map_err(|error| error.to_string())?;
         match self.ask {
             Ask::Check => Ok(contents(&study)),
-            Ask::Numbers => Ok(json!({ "numbers": numbers(&study) })),
+            Ask::Numbers => Ok(json!({ "numbers": slider_parameters(&study) })),
             Ask::Run => {
                 let results = study.run().map_err(|error| error.to_string())?;
                 let runs = results.cells().iter().flatten().flat_map(|cell| &cell.runs);

@@ -1,4 +1,4 @@
-//! Replay: what every station of a small swarm does during a run, for a moving picture.
+//! Records the jobs of every station in a short run, for the page's animation.
 
 use std::collections::BTreeMap;
 
@@ -9,16 +9,17 @@ use serde_json::{Value, json};
 
 use crate::session::Study;
 
-/// The most jobs that are shown.
+/// The maximum number of jobs in a replay.
 const JOB_COUNT_MAX: usize = 6_000;
 
-/// The replay covers this many times what a task takes on average.
+/// The length of the replay, in mean step durations.
 const TASK_COUNT: f64 = 6.0;
 
-/// The jobs at the beginning of the first run of the scenario's smallest swarm, with the stations that did them.
+/// Returns the jobs at the start of the first replicate at the smallest agent count, with the stations that served
+/// them.
 ///
 /// # Errors
-/// If there is no such topology, or nothing was completed.
+/// Fails if the topology does not exist, or if no task completes.
 pub(super) fn replay(study: &Study, topology: usize) -> Result<Value, String> {
     let scenario = &study.base().scenario;
     let topology = scenario.topologies.get(topology).ok_or("there is no such topology")?;
@@ -44,14 +45,14 @@ pub(super) fn replay(study: &Study, topology: usize) -> Result<Value, String> {
         job_count_max: JOB_COUNT_MAX,
     };
     let trace = trace(&request).map_err(|error| error.to_string())?;
-    let trace = trace.ok_or("no task of this swarm is completed")?;
-    Ok(told(&trace, run.agent_count, length_s))
+    let trace = trace.ok_or("no task completes in this run, so there is nothing to replay")?;
+    Ok(to_json(&trace, run.agent_count, length_s))
 }
 
-/// Stations and kinds of jobs are named once, and jobs refer to their places.
-fn told(trace: &Trace, agent_count: u32, length_s: f64) -> Value {
-    let mut stations = Places::default();
-    let mut kinds = Places::default();
+/// Serializes the trace. Stations and job kinds are listed once, and jobs refer to them by index.
+fn to_json(trace: &Trace, agent_count: u32, length_s: f64) -> Value {
+    let mut stations = NameIndex::default();
+    let mut kinds = NameIndex::default();
     let jobs = trace.jobs.iter().map(|job| {
         let station = stations.of(station_name(trace, job.station));
         let sent = job.sent.map(|(sender, at)| json!([stations.of(station_name(trace, sender)), at.as_s()]));
@@ -68,29 +69,29 @@ fn station_name(trace: &Trace, station: StationId) -> String {
     trace.station(station).to_owned()
 }
 
-/// Whether a job is about what another agent has found out.
+/// Returns `true` if the job sends or handles a learning message.
 fn is_learning(job: &ServedJob) -> bool {
     matches!(job.occupation, Occupation::Handling(kind) | Occupation::Sending(kind) if kind.0 >= Kind::LEARNING)
 }
 
-/// Names with their places, in the order in which they came.
-struct Places<Name>(BTreeMap<Name, usize>);
+/// Assigns indices to names, in order of first appearance.
+struct NameIndex<Name>(BTreeMap<Name, usize>);
 
-impl<Name> Default for Places<Name> {
+impl<Name> Default for NameIndex<Name> {
     fn default() -> Self {
-        Places(BTreeMap::new())
+        NameIndex(BTreeMap::new())
     }
 }
 
-impl<Name: Ord> Places<Name> {
+impl<Name: Ord> NameIndex<Name> {
     fn of(&mut self, name: Name) -> usize {
         let next = self.0.len();
         *self.0.entry(name).or_insert(next)
     }
 
     fn names(self) -> Vec<Name> {
-        let mut names: Vec<(usize, Name)> = self.0.into_iter().map(|(name, place)| (place, name)).collect();
-        names.sort_by_key(|(place, _)| *place);
+        let mut names: Vec<(usize, Name)> = self.0.into_iter().map(|(name, index)| (index, name)).collect();
+        names.sort_by_key(|(index, _)| *index);
         names.into_iter().map(|(_, name)| name).collect()
     }
 }

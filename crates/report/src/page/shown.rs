@@ -1,4 +1,4 @@
-//! Shown: the results of a scenario as a page gets them.
+//! The results of a scenario in the form that the page receives.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub struct Shown {
     question: String,
     manifest: Value,
     tables: BTreeMap<String, String>,
-    /// `ceiling.svg`, with which the page opens.
+    /// `ceiling.svg`, which the page shows first.
     #[serde(skip_serializing_if = "Option::is_none")]
     figure: Option<String>,
 }
@@ -26,53 +26,61 @@ impl Shown {
         let scenario: Option<Table> =
             manifest["resolved_scenario"].as_str().and_then(|text| text.parse().ok());
         let question = scenario.as_ref().and_then(|scenario| scenario.get("question")?.as_str());
-        // Searches at several values of a sweep have a folder each.
-        let place = manifest["combination"].as_str().map(|words| format!(" ({words})")).unwrap_or_default();
+        // A search over a sweep writes one directory per combination.
+        let suffix = manifest["combination"]
+            .as_str()
+            .map(|combination| format!(" ({combination})"))
+            .unwrap_or_default();
         let name = manifest["scenario"].as_str().unwrap_or("results");
         Shown {
-            name: format!("{name}{place}"),
-            question: question.map(|question| format!("{question}{place}")).unwrap_or_default(),
+            name: format!("{name}{suffix}"),
+            question: question.map(|question| format!("{question}{suffix}")).unwrap_or_default(),
             manifest,
             tables,
             figure: None,
         }
     }
 
-    /// What the scenario asks, or its name.
+    /// The scenario's question, or its name if it has none.
     #[cfg(feature = "files")]
     pub(super) fn title(&self) -> &str {
         if self.question.is_empty() { &self.name } else { &self.question }
     }
 
-    /// Whether others are of the same scenario, and tell nothing else of what is here.
+    /// Returns `true` if `other` comes from the same scenario, and the tables that both have are identical.
     #[cfg(feature = "files")]
-    pub(super) fn goes_with(&self, other: &Shown) -> bool {
+    pub(super) fn can_merge_with(&self, other: &Shown) -> bool {
         let hash = |shown: &Shown| shown.manifest["scenario_blake3"].as_str().map(str::to_owned);
         let is_same = |(name, table)| self.tables.get(name).is_none_or(|known| known == table);
         hash(self).is_some() && hash(self) == hash(other) && other.tables.iter().all(is_same)
     }
 
-    /// Puts the tables of another command about the same scenario beside these.
+    /// Adds the tables that another command wrote for the same scenario.
     #[cfg(feature = "files")]
     pub(super) fn join(&mut self, other: Shown) {
         self.tables.extend(other.tables);
         self.figure = self.figure.take().or(other.figure);
-        if let Some(answer) = other.manifest.get("answer") {
-            self.manifest["answer"] = answer.clone();
+        for key in ["answer", "rate_unit"] {
+            if let Some(value) = other.manifest.get(key) {
+                self.manifest[key] = value.clone();
+            }
         }
     }
 
-    /// The results that a command has left in a folder.
+    /// Uses the results that a command wrote to a directory.
     pub fn of_folder(folder: ResultFolder) -> Shown {
         Shown { figure: folder.figure, ..Shown::new(folder.manifest, folder.tables) }
     }
 
-    /// The results of runs.
+    /// Uses the results of runs.
     pub fn of_runs(results: &Results<'_>) -> Shown {
         let summary = ("summary.csv", results.summary().to_csv());
         let verdicts = results.verdicts().map(|verdicts| ("verdicts.csv", verdicts.to_csv()));
         let mut shown = Shown::of_study(&results.study().first(), [summary].into_iter().chain(verdicts));
         shown.manifest["answer"] = results.answer().trim_end().into();
+        if let Some(unit) = results.study().rate_unit().manifest_value() {
+            shown.manifest["rate_unit"] = unit.into();
+        }
         #[cfg(feature = "charts")]
         if results.cells().len() == 1 {
             shown.figure = crate::report::ceiling_svg(&results.study().first());
@@ -80,7 +88,7 @@ impl Shown {
         shown
     }
 
-    /// The results of searches.
+    /// Uses the results of a search.
     pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
         let runs = Study { loaded: study.loaded, cells: &[] };
         Shown::of_study(&runs, [("ceilings.csv", ceilings_csv(study))])

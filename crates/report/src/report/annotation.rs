@@ -1,24 +1,25 @@
-//! Annotation: a message at a line of a file, as GitHub Actions shows them beside a change.
+//! GitHub Actions annotations: messages that GitHub shows at a line of a file.
 //!
-//! The command is a line of output: <https://docs.github.com/actions/reference/workflow-commands-for-github-actions>.
+//! An annotation is a workflow command on stdout:
+//! <https://docs.github.com/actions/reference/workflow-commands-for-github-actions>.
 
 use std::fmt::{self, Display};
 
 /// The severity of an annotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Severity {
-    /// It fails the step.
+    /// A failure.
     Error,
-    /// It should be looked at.
+    /// A problem that does not fail the step.
     Warning,
 }
 
-/// A message, shown beside the line it is about.
+/// A message that GitHub shows next to a line of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Annotation {
-    /// Its severity.
+    /// The severity.
     pub severity: Severity,
-    /// The file from the root of the repository, and the line in it, from one.
+    /// The file, relative to the repository root, and the line number, counted from 1.
     pub place: Option<(String, usize)>,
     /// A short title.
     pub title: String,
@@ -27,7 +28,7 @@ pub struct Annotation {
 }
 
 impl Annotation {
-    /// GitHub shows this many for a step, and drops the rest.
+    /// The number of annotations that GitHub shows per step. It drops the rest.
     pub const COUNT_MAX: usize = 10;
 }
 
@@ -50,7 +51,7 @@ fn message(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// Escapes also characters that would end a property.
+/// Like [`message`], but also escapes characters that would end a property.
 fn property(text: &str) -> String {
     message(text).replace(':', "%3A").replace(',', "%2C")
 }
@@ -60,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_in_a_text_ends_its_annotation() {
+    fn special_characters_are_escaped() {
         let annotation = Annotation {
             severity: Severity::Error,
             place: Some(("a,b:c.toml".to_owned(), 7)),

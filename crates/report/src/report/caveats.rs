@@ -1,4 +1,4 @@
-//! Caveats: what an answer must add if the load was not the same throughout the runs.
+//! Caveats that follow an answer if the load or the capacity varied during the runs.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule};
@@ -9,64 +9,67 @@ use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 
 use super::table::Notation;
 
-/// From this share of the load on, what runs miss while the swarm fills is told.
+/// Start-up bias is reported from this fraction of the load upward.
 const BIAS_MIN: f64 = 0.03;
 
-/// The same where nothing is as busy as `BUSY_MIN`, so that a small error changes no answer.
+/// The threshold used instead if no resource reaches `BUSY_MIN` utilization, where a small bias cannot change the
+/// answer.
 const IDLE_BIAS_MIN: f64 = 0.5;
 const BUSY_MIN: f64 = 0.1;
 
-/// A lower availability than this is stated.
+/// Availability is reported if it is below this value.
 const AVAILABILITY_MIN: f64 = 0.99;
 
-/// Sentences about the runs of the size that an answer names, each after a blank; empty if there is nothing to add.
+/// Returns caveats about the runs that an answer is based on. Each sentence starts with a space.
 pub(super) fn caveats(scenario: &Model, closes_s: f64, runs: &[RunResult]) -> String {
     let biases = runs.iter().filter_map(|run| start_up_bias(&run.summary, closes_s));
-    let is_drawn = !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
-    let of_work = runs
+    let is_synthetic = !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_));
+    let workload_bias = runs
         .first()
-        .filter(|_| is_drawn)
+        .filter(|_| is_synthetic)
         .map_or(0.0, |run| work_bias(scenario, run.summary.warm_up_s, closes_s));
-    // Work that waits for what has failed says nothing about the start-up.
+    // With outages, queued work reflects the outage rather than the start-up transient.
     let has_outages = scenario.faults.iter().any(|fault| fault.effect.is_outage());
-    let bias = if has_outages { of_work } else { of_work.max(biases.sum::<f64>() / runs.len() as f64) };
+    let bias =
+        if has_outages { workload_bias } else { workload_bias.max(biases.sum::<f64>() / runs.len() as f64) };
     let mut text = String::new();
     let is_busy = fullest_resource(runs).is_some_and(|load| load.busy_ratio >= BUSY_MIN);
     let bias_min = if is_busy { BIAS_MIN } else { IDLE_BIAS_MIN };
     if bias >= bias_min && scenario.workload.backlog.is_none() {
         text += &format!(
-            " But the runs are short for tasks this long, and utilization may be off by {} or more: set a longer \
-             `duration` and `warm_up`.",
+            " The runs are short relative to the tasks, so utilization may be off by {} or more. \
+             Increase `duration` and `warm_up`.",
             Notation::Percent.number(bias, 2)
         );
     }
     if scenario.peak_load().is_some() {
-        text += " Utilization is scaled to the peak of the phases.";
+        text += " Utilization is scaled to the phase with the highest load.";
     }
-    let is_lasting = |fault: &FaultLaw| {
+    let is_permanent = |fault: &FaultLaw| {
         let takes_capacity = fault.effect.is_outage() || matches!(fault.effect, FaultEffect::Slow(_));
         takes_capacity && scenario.persistence(fault) == Persistence::Lasting
     };
     let is_constant =
         |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Once { at, lasts: None } if at.is_zero());
     let changing: Vec<&FaultLaw> = scenario.faults.iter().filter(|fault| !is_constant(fault)).collect();
-    if changing.iter().any(|fault| is_lasting(fault)) {
-        text += " Utilization is scaled to the time after the lasting faults.";
+    if changing.iter().any(|fault| is_permanent(fault)) {
+        text += " Utilization is scaled to the period after the permanent faults begin.";
     }
-    if !changing.iter().all(|fault| is_lasting(fault)) {
+    if !changing.iter().all(|fault| is_permanent(fault)) {
         let availability =
             pooled_estimate(runs, MetricKey::Availability).filter(|ratio| ratio.mean < AVAILABILITY_MIN);
         text += &match availability {
             Some(ratio) => {
-                format!(" But faults leave only {} availability.", Notation::Percent.number(ratio.mean, 3))
+                format!(" Faults reduce availability to {}.", Notation::Percent.number(ratio.mean, 3))
             }
-            None => " Utilization is a mean over times with and without faults.".to_owned(),
+            None => " Utilization is averaged over periods with and without faults.".to_owned(),
         };
     }
     text
 }
 
-/// Sentences on how the [searched](Scenario::as_searched) scenario differs from the written one, each after a blank.
+/// Describes how the [searched](Scenario::as_searched) scenario differs from the written one. Each sentence starts with
+/// a space.
 pub(super) fn assumptions(scenario: &Model) -> String {
     let mut text = String::new();
     if !scenario.ceiling.is_of_busy_shares() {
@@ -74,16 +77,16 @@ pub(super) fn assumptions(scenario: &Model) -> String {
     }
     let has = |persistence| scenario.faults.iter().any(|fault| scenario.persistence(fault) == persistence);
     if scenario.of_steady_work().is_some() {
-        text += " The backlog is left out.";
+        text += " The search ignores the initial backlog.";
     }
     if scenario.peak_load().is_some() {
-        text += " This holds if the peak of the phases lasts.";
+        text += " The search assumes that the load of the peak phase is sustained.";
     }
     if has(Persistence::Lasting) {
-        text += " Faults that last count from the start.";
+        text += " The search applies permanent faults from the start of the run.";
     }
     if has(Persistence::Brief) {
-        text += " Brief faults are left out: to size for one, limit a latency.";
+        text += " The search ignores transient faults. To size for them, add a latency limit.";
     }
     text
 }

@@ -1,4 +1,4 @@
-//! Cell list: the cells of a scenario that would be run, in plan order.
+//! Lists the cells that a scenario would run, in plan order.
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
 use ceiling_study::experiment::{SweepCell, SweepPlan};
@@ -7,17 +7,17 @@ use serde_json::{Map, Value, json};
 use super::dataset::Rows;
 use super::table::width;
 
-/// The cells of a scenario that would be run.
+/// The cells that a scenario would run.
 #[derive(Clone, Copy)]
 pub struct CellList<'a> {
     /// The scenario.
     pub loaded: &'a LoadedSweep,
-    /// Its cells.
+    /// The plan with the cells.
     pub plan: &'a SweepPlan,
 }
 
 impl CellList<'_> {
-    /// For people: columns side by side, numbers flush right.
+    /// Formats the cells as an aligned table.
     pub fn table(&self) -> String {
         let heading = self.columns();
         let rows = || self.plan.cells().enumerate().map(|(index, cell)| self.fields(index, cell));
@@ -27,11 +27,11 @@ impl CellList<'_> {
                 *widest = (*widest).max(width(field));
             }
         }
-        let first_text = 1..widths.len() - 2;
+        let text_columns = 1..widths.len() - 2;
         let line = |row: &[String]| {
             let fields = row.iter().zip(&widths).enumerate().map(|(column, (field, widest))| {
                 let padding = " ".repeat(widest - width(field));
-                if first_text.contains(&column) {
+                if text_columns.contains(&column) {
                     format!("{field}{padding}")
                 } else {
                     format!("{padding}{field}")
@@ -42,7 +42,7 @@ impl CellList<'_> {
         line(&heading) + &rows().map(|row| line(&row)).collect::<String>()
     }
 
-    /// As CSV.
+    /// Formats the cells as CSV.
     pub fn csv(&self) -> Vec<u8> {
         let rows: Vec<Vec<String>> =
             self.plan.cells().enumerate().map(|(index, cell)| self.fields(index, cell)).collect();
@@ -53,7 +53,7 @@ impl CellList<'_> {
         rows.finish().to_csv()
     }
 
-    /// As JSON: a list with an object for each cell.
+    /// Formats the cells as a JSON array with one object per cell.
     pub fn json(&self) -> String {
         let object = |(index, SweepCell { combination, cell }): (usize, SweepCell)| {
             let values = self.loaded.values(combination).into_iter().map(|value| Value::from(value.text()));

@@ -1,4 +1,4 @@
-//! Claims: what others say and what was found besides, each with its verdict, as one page of Markdown.
+//! Writes `claims.md`: third-party claims and further findings, each with its verdict.
 
 use std::collections::BTreeMap;
 
@@ -7,34 +7,38 @@ use ceiling_study::analysis::Verdict;
 
 use super::Judged;
 use super::markdown_text::escaped;
-use super::table::VerdictWords;
+use super::rate_unit::RateUnit;
+use super::table::VerdictFields;
 
-/// A scenario with the verdicts on its statements.
+/// A scenario with the verdicts on its expectations and claims.
 pub struct TestedScenario<'a> {
-    /// The command that repeats its results.
+    /// The command that reproduces the results.
     pub command: String,
-    /// The names of its topologies.
+    /// The names of the topologies.
     pub topologies: Vec<&'a str>,
-    /// Its statements.
+    /// The expectations and claims, with their verdicts.
     pub judged: Vec<Judged<'a>>,
 }
 
-/// How the page begins, by which it is told from one of another hand.
+/// The first line of `claims.md`. It distinguishes a generated file from a handwritten one.
 pub const CLAIMS_TITLE: &str = "# Claims put to the test\n";
 
-const HEAD: &str = "| | | stated | measured | why |\n| --- | --- | --- | ---: | --- |\n";
+const TABLE_HEADER: &str =
+    "| verdict | statement | condition | measured | explanation |\n| --- | --- | --- | ---: | --- |\n";
 const INTRODUCTION: &str = "
-What others claim about systems of agents, each with what the simulator measures: a mean, and the half-width of its 95 %
-interval. A claim holds (✓) or does not (✗) if the whole interval says so, and is undecided (?) otherwise. Of several
-sizes or settings the worst decides, and settings at which it holds are named. `ceiling reproduce` writes this page.
-";
-const OWN: &str = "\n## What no claim says\n\nFound with the same scenarios, and expected to stay so.\n";
+This page tests published claims about multi-agent systems against the simulator. `ceiling reproduce` generates it.
 
-/// The claims of all scenarios by their sources, then the expectations that say why they hold; `None` if nobody claims
-/// anything.
+Each measurement is a mean ± the half-width of its 95 % confidence interval. A claim holds (✓) if the whole interval
+meets the condition, does not hold (✗) if the whole interval violates it, and is undecided (?) otherwise. If a claim
+covers several agent counts or settings, the table shows the worst case and lists any settings at which the claim holds.
+";
+const FINDINGS_HEADING: &str = "\n## Further findings\n\nThe same scenarios check these as expectations.\n";
+
+/// Formats the claims of all scenarios, grouped by source, followed by the expectations that have a `why`. Returns
+/// `None` if there are no claims.
 pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
     let mut by_source: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    let (mut own, mut counts) = (Vec::new(), [0; 3]);
+    let (mut findings, mut counts) = (Vec::new(), [0; 3]);
     for TestedScenario { command, topologies, judged } in scenarios {
         let claims = judged.iter().filter(|judged| judged.statement.kind == StatementKind::Claim);
         let mut rows: BTreeMap<&str, String> = BTreeMap::new();
@@ -56,64 +60,65 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
         let found: String =
             judged.iter().filter(is_explained).map(|judged| row(judged, topologies)).collect();
         if !found.is_empty() {
-            own.push(table(command, &found));
+            findings.push(table(command, &found));
         }
     }
     if by_source.is_empty() {
         return None;
     }
-    let [held, failed, open] = counts;
-    let mut text = format!("{CLAIMS_TITLE}{INTRODUCTION}\n✓ {held} · ✗ {failed} · ? {open}\n");
+    let [held, failed, undecided] = counts;
+    let totals = format!("Confirmed (✓): {held} · Refuted (✗): {failed} · Undecided (?): {undecided}");
+    let mut text = format!("{CLAIMS_TITLE}{INTRODUCTION}\n{totals}\n");
     for (source, tables) in by_source {
         text += &format!("\n## {}\n{}", escaped(source), tables.concat());
     }
-    if !own.is_empty() {
-        text += &format!("{OWN}{}", own.concat());
+    if !findings.is_empty() {
+        text += &format!("{FINDINGS_HEADING}{}", findings.concat());
     }
     Some(text)
 }
 
-/// Rows below the command that repeats them.
+/// A table, preceded by the command that reproduces it.
 fn table(command: &str, rows: &str) -> String {
-    format!("\n```sh\n{command}\n```\n\n{HEAD}{rows}")
+    format!("\n```sh\n{command}\n```\n\n{TABLE_HEADER}{rows}")
 }
 
 fn row(judged: &Judged<'_>, topologies: &[&str]) -> String {
-    let VerdictWords { mark, place, found, bounds } = VerdictWords::of(judged);
+    let VerdictFields { mark, setting, found, bounds } = VerdictFields::of(judged, RateUnit::PerSecond);
     let is_exact = judged.statement.bounds.lower == judged.statement.bounds.upper;
     let bounds = match bounds.split_once(", ") {
         Some((lower, _)) if is_exact => lower.replace('≥', "="),
         _ => bounds,
     };
-    let place = if place.is_empty() { place } else { format!(" ({place})") };
+    let setting = if setting.is_empty() { setting } else { format!(" ({setting})") };
     let why = judged.statement.why.as_deref().unwrap_or_default();
     let region = match judged.holds_at.as_str() {
-        places if !places.is_empty() && judged.judgement.verdict != Verdict::Holds => {
-            format!(" It holds at {places}.")
+        settings if !settings.is_empty() && judged.judgement.verdict != Verdict::Holds => {
+            format!(" The claim holds at {settings}.")
         }
         _ => String::new(),
     };
     let bounds = format!("{} {bounds}", measured(judged.statement, topologies));
-    let fields = [&judged.statement.says, &bounds, &format!("{found}{place}"), &format!("{why}{region}")];
+    let fields = [&judged.statement.says, &bounds, &format!("{found}{setting}"), &format!("{why}{region}")];
     format!("| {mark} | {} |\n", fields.map(|field| escaped(field.trim())).join(" | "))
 }
 
-/// What a statement is about: `hub CPU of hub`.
+/// Names the topologies and the measured quantity: `hub: hub CPU`.
 fn measured(statement: &Statement, topologies: &[&str]) -> String {
-    let what = match statement.measure {
+    let quantity = match statement.measure {
         Measure::Figure(metric) => metric.spoken(),
-        Measure::Slope(metric) => format!("growth of {}", metric.spoken()),
+        Measure::Slope(metric) => format!("growth exponent of {}", metric.spoken()),
         Measure::Ceiling => "ceiling".to_owned(),
-        Measure::Crossover(metric) => format!("size of equal {}", metric.spoken()),
+        Measure::Crossover(metric) => format!("crossover in {}", metric.spoken()),
     };
     let name = |topology: usize| topologies[topology];
     match statement.subject {
-        Subject::Topology(one) => format!("{what} of {}", name(one)),
-        Subject::Ratio(one, other) => format!("{what} of {} ÷ {}", name(one), name(other)),
+        Subject::Topology(one) => format!("{}: {quantity}", name(one)),
+        Subject::Ratio(one, other) => format!("{} ÷ {}: {quantity}", name(one), name(other)),
         Subject::Difference(one, other) if statement.measure.is_searched() => {
-            format!("{what} of {} and {}", name(one), name(other))
+            format!("{} vs. {}: {quantity}", name(one), name(other))
         }
-        Subject::Difference(one, other) => format!("{what} of {} − {}", name(one), name(other)),
+        Subject::Difference(one, other) => format!("{} − {}: {quantity}", name(one), name(other)),
     }
 }
 
@@ -136,31 +141,32 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
 
     fn loaded() -> LoadedSweep {
         LoadedSweep::from_sources(Sources::from_text("s", SCENARIO), "s", FilesIn::new(""))
-            .unwrap_or_else(|mistakes| panic!("{mistakes}"))
+            .unwrap_or_else(|errors| panic!("{errors}"))
     }
 
     #[test]
-    fn claims_stand_by_their_source_with_what_was_measured() {
+    fn claims_are_grouped_by_source_and_show_the_measurement() {
         let loaded = loaded();
-        let judged = Judged::recorded(&loaded.base().statements, VERDICTS.as_bytes()).expect("its verdicts");
+        let judged = Judged::recorded(&loaded.base().statements, VERDICTS.as_bytes())
+            .expect("the verdicts match the scenario");
         let command = "ceiling run s.toml".to_owned();
         let text = claims_markdown(&[TestedScenario { command, topologies: vec!["hub"], judged }])
             .expect("there is a claim");
-        assert!(text.contains("\n✓ 0 · ✗ 1 · ? 0\n"), "{text}");
+        assert!(text.contains("\nConfirmed (✓): 0 · Refuted (✗): 1 · Undecided (?): 0\n"), "{text}");
         let claimed = "## Somebody\n\n```sh\nceiling run s.toml\n```\n";
         assert!(text.contains(claimed), "{text}");
-        let row = "| ✗ | a\\|b &lt;i&gt; | hub CPU of hub &gt; 80 % | 4.00 ±0.10 % (N = 10) |  |\n";
+        let row = "| ✗ | a\\|b &lt;i&gt; | hub: hub CPU &gt; 80 % | 4.00 ± 0.10 % (10 agents) |  |\n";
         assert!(text.contains(row), "{text}");
         assert!(
             text.ends_with(
-                "| ✓ | it is idle | hub CPU of hub ≤ 80 % | 4.00 ±0.10 % (N = 10) | there are few |\n"
+                "| ✓ | it is idle | hub: hub CPU ≤ 80 % | 4.00 ± 0.10 % (10 agents) | there are few |\n"
             ),
             "{text}"
         );
     }
 
     #[test]
-    fn verdicts_on_other_statements_are_not_taken() {
+    fn verdicts_recorded_for_different_statements_are_rejected() {
         let loaded = loaded();
         for other in [VERDICTS.replace("it is idle", "it is busy"), VERDICTS.replace("<= 0.8", "<= 0.7")] {
             assert!(Judged::recorded(&loaded.base().statements, other.as_bytes()).is_none());

@@ -1,7 +1,7 @@
-//! Dataset: a typed table of results: columns with a name, a unit, a meaning and values.
+//! A typed table of results. Each column has a name, a unit, a description and values.
 //!
-//! A column is named where its values are computed, so that the two stay consistent. CSV and JSON are written from it,
-//! and a front end can read the typed values.
+//! A column is declared where its values are computed, which keeps the two consistent. CSV and JSON are generated from
+//! a dataset, and front ends can read the typed values directly.
 
 use std::sync::Arc;
 
@@ -26,27 +26,27 @@ pub struct Column {
     unit: &'static str,
     meaning: &'static str,
     values: Values,
-    /// Whether it is left out if it has no values.
+    /// Whether the column is omitted if it has no values.
     is_optional: bool,
     sort: Sort,
 }
 
-/// What is known of a column's values beside their type.
+/// The role of a column's values, in addition to their type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Sort {
-    /// Nothing.
+    /// No particular role.
     #[default]
     Any,
-    /// Whole numbers.
+    /// Integers.
     Counts,
-    /// The values of what is swept, as they are written.
+    /// The values of a sweep axis, as written in the scenario.
     Swept,
 }
 
-/// The values of a column, from the first row on.
+/// The values of a column, in row order.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Values {
-    /// Texts; an empty one means no value.
+    /// Strings. An empty string means no value.
     Texts(Vec<Arc<str>>),
     /// Numbers; NaN means no value.
     Numbers(Vec<f64>),
@@ -55,27 +55,27 @@ pub enum Values {
 }
 
 impl Column {
-    /// Its name: words, then the unit, then the qualifier.
+    /// The column name, such as `task_latency_s_mean`: the quantity, then the unit, then the statistic.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// The unit of its numbers; `1` for plain ones, and empty for texts.
+    /// The unit: `1` for dimensionless numbers, and empty for text.
     pub fn unit(&self) -> &'static str {
         self.unit
     }
 
-    /// Its meaning, in one sentence.
+    /// A one-sentence description.
     pub fn meaning(&self) -> &'static str {
         self.meaning
     }
 
-    /// Its values, one for each row.
+    /// The values, one per row.
     pub fn values(&self) -> &Values {
         &self.values
     }
 
-    /// What is known of them beside their type.
+    /// The role of the values.
     pub fn sort(&self) -> Sort {
         self.sort
     }
@@ -121,7 +121,7 @@ impl Values {
 }
 
 impl Dataset {
-    /// Its columns, without optional ones that have no values.
+    /// The columns, except optional columns that have no values.
     pub fn columns(&self) -> impl Iterator<Item = &Column> {
         self.columns.iter().filter(|column| column.is_written())
     }
@@ -131,22 +131,22 @@ impl Dataset {
         self.row_count
     }
 
-    /// As CSV. Floats are written as the shortest text that reads back as the same number, lines end with `\n`, and a
-    /// missing value is an empty field.
+    /// Formats the table as CSV. Floats use the shortest text that round-trips, lines end with `\n`, and a missing
+    /// value is an empty field.
     pub fn to_csv(&self) -> Vec<u8> {
         let columns: Vec<&Column> = self.columns().collect();
         let mut writer = WriterBuilder::new().terminator(Terminator::Any(b'\n')).from_writer(Vec::new());
         let mut write = |fields: &mut dyn Iterator<Item = String>| {
-            writer.write_record(fields).expect("rows are as wide as their header, and memory does not fail");
+            writer.write_record(fields).expect("rows match the header, and writing to memory cannot fail");
         };
         write(&mut columns.iter().map(|column| spreadsheet_text::escaped(&column.name).into_owned()));
         for row in 0..self.row_count {
             write(&mut columns.iter().map(|column| column.values.field(row)));
         }
-        writer.into_inner().expect("memory does not fail")
+        writer.into_inner().expect("writing to memory cannot fail")
     }
 
-    /// As JSON: an object for each row.
+    /// Returns one JSON object per row.
     pub fn to_json(&self) -> Vec<Value> {
         let object = |row| {
             let entries = self.columns().map(|column| (column.name.clone(), column.values.json(row)));
@@ -155,7 +155,7 @@ impl Dataset {
         (0..self.row_count).map(object).collect()
     }
 
-    /// Reads a table from CSV, with texts in all columns.
+    /// Parses CSV into a table of text columns.
     pub(crate) fn of_csv(csv: &[u8]) -> Dataset {
         let mut reader = csv::Reader::from_reader(csv);
         let names = reader.headers().cloned().unwrap_or_default();
@@ -169,12 +169,12 @@ impl Dataset {
         rows.finish()
     }
 
-    /// The table with further columns before its own, each with the same text in all rows.
-    pub(super) fn behind(self, names: &[String], texts: &[String]) -> Dataset {
+    /// Prepends a column for each of `names`, which has the corresponding entry of `texts` in every row.
+    pub(super) fn with_leading_columns(self, names: &[String], texts: &[String]) -> Dataset {
         let before = names.iter().zip(texts).map(|(name, text)| Column {
             name: name.clone(),
             unit: "",
-            meaning: "The value of what is swept, as it is written.",
+            meaning: "The value of this sweep axis, as written in the scenario.",
             values: Values::Texts(vec![Arc::from(text.as_str()); self.row_count]),
             is_optional: false,
             sort: Sort::Swept,
@@ -219,7 +219,7 @@ impl<R> Rows<R> {
         self.column(name.to_owned(), "", meaning, Values::Texts(texts), false)
     }
 
-    /// Adds a column of texts that is left out if all are empty.
+    /// Adds a text column that is omitted if all its values are empty.
     pub(super) fn optional_text<T: AsRef<str>>(
         self,
         name: &str,
@@ -265,7 +265,7 @@ impl<R> Rows<R> {
         self.number("mean", "", "Mean over the replicates.", |row| Some(of(row)?.mean)).number(
             "half_width",
             "",
-            "Half-width of its 95 % interval.",
+            "Half-width of the mean's 95 % confidence interval.",
             |row| of(row)?.half_width,
         )
     }
@@ -321,11 +321,11 @@ mod tests {
     }
 
     fn text(dataset: &Dataset) -> String {
-        String::from_utf8(dataset.to_csv()).expect("it is text")
+        String::from_utf8(dataset.to_csv()).expect("the CSV is UTF-8")
     }
 
     #[test]
-    fn what_has_no_value_is_an_empty_field_or_null() {
+    fn a_missing_value_is_an_empty_field_or_null() {
         let table = table(&[("a, b", Some(0.1)), ("=c", None)]);
         assert_eq!(text(&table), "topology,wait_s,is_long\n\"a, b\",0.1,false\n'=c,,false\n");
         assert_eq!(table.to_json()[1], json!({ "topology": "=c", "wait_s": null, "is_long": false }));
@@ -336,14 +336,14 @@ mod tests {
         let names = ["agent.send".to_owned()];
         let mut all = Dataset::default();
         for (value, rows) in [("20 %", &[][..]), ("1, 2", &[("a", Some(2.0))]), ("3", &[("b", None)])] {
-            all.append(table(rows).behind(&names, &[value.to_owned()]));
+            all.append(table(rows).with_leading_columns(&names, &[value.to_owned()]));
         }
         let expected = "agent.send,topology,wait_s,is_long\n\"1, 2\",a,2,true\n3,b,,false\n";
         assert_eq!((text(&all).as_str(), all.row_count()), (expected, 2));
     }
 
     #[test]
-    fn a_metric_of_the_first_release_has_its_column_though_no_run_has_a_figure() {
+    fn a_released_metric_keeps_its_column_even_without_values() {
         let table = Rows::new([()]).released_metrics(|(), _| None).finish();
         let names: Vec<&str> = table.columns().map(Column::name).collect();
         let always = MetricKey::ALL.iter().filter(|metric| metric.is_always_written());

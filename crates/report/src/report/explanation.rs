@@ -1,4 +1,4 @@
-//! Explanation: where a task's time goes in each topology, as a table, as CSV and as JSON.
+//! The latency breakdown of `ceiling explain`, as a table, CSV and JSON.
 
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::SupportedSizes;
@@ -6,16 +6,19 @@ use serde_json::{Value, json};
 
 use super::Study;
 use super::dataset::Dataset;
-use super::latency_parts::{LatencyPart, latency_parts, sentence};
+use super::latency_components::{LatencyPart, latency_components, sentence};
+use super::phrases::verdict;
 use super::records::of_cells;
 use super::table::{Notation, grouped};
-use super::verdict_words::verdict;
 
-/// The verdict on each topology; a row per topology and part, means with the half-widths of their 95 % intervals; then a sentence per topology.
+/// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, and a summary
+/// sentence.
 pub fn explanation_table(study: &Study<'_>) -> String {
-    let mut rows = vec![["topology", "agents", "per task", "share", "part"].map(str::to_owned).to_vec()];
+    let mut rows = vec![
+        ["topology", "agents", "time per task", "% of latency", "component"].map(str::to_owned).to_vec(),
+    ];
     for cell in study.cells {
-        rows.extend(latency_parts(study, cell).iter().map(|line| row(study, cell, line)));
+        rows.extend(latency_components(study, cell).iter().map(|line| row(study, cell, line)));
     }
     let sentences = study.cells.iter().map(|cell| format!("{}\n", sentence(study, cell)));
     let verdicts = study.cells.iter().map(|cell| format!("{}\n", verdict_of(study, cell)));
@@ -27,7 +30,7 @@ pub fn explanation_table(study: &Study<'_>) -> String {
     )
 }
 
-/// Whether the topology of a cell supports its size, as a sentence.
+/// States whether the cell's topology supports its agent count.
 fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
     let scenario = &study.loaded.scenario;
     let sizes = SupportedSizes::of(scenario, [cell]);
@@ -36,38 +39,38 @@ fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
 }
 
 fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
-    let nothing = || "–".to_owned();
+    let dash = || "–".to_owned();
     vec![
         study.topology_name(cell).to_owned(),
         cell.cell.agent_count.to_string(),
-        line.estimate.map_or_else(nothing, |estimate| Notation::Seconds.short_estimate(estimate)),
-        line.share.map_or_else(nothing, |share| format!("{:.1} %", 100.0 * share)),
+        line.estimate.map_or_else(dash, |estimate| Notation::Seconds.short_estimate(estimate)),
+        line.share.map_or_else(dash, |share| format!("{:.1} %", 100.0 * share)),
         line.label.to_owned(),
     ]
 }
 
-/// A row per topology and part of the latency.
+/// Returns a row per topology and latency component.
 pub fn explanation(study: &Study<'_>) -> Dataset {
     let parts = study
         .cells
         .iter()
-        .flat_map(|cell| latency_parts(study, cell).into_iter().map(move |part| (cell, part)));
+        .flat_map(|cell| latency_components(study, cell).into_iter().map(move |part| (cell, part)));
     of_cells(study, parts)
-        .text("status", "How the runs ended, the worst of them.", |(cell, _)| cell.status().name())
-        .text("metric", "The part.", |(_, part)| part.metric.name())
-        .text("unit", "Its unit.", |(_, part)| part.metric.unit())
+        .text("status", "The worst status among the replicates.", |(cell, _)| cell.status().name())
+        .text("metric", "The latency component.", |(_, part)| part.metric.name())
+        .text("unit", "The unit of `mean` and `half_width`.", |(_, part)| part.metric.unit())
         .estimate(|(_, part)| part.estimate)
-        .number("share_ratio", "1", "Its share of the latency.", |(_, part)| part.share)
-        .count("replicates", "Runs that it is made of.", |(cell, _)| cell.runs.len() as u64)
+        .number("share_ratio", "1", "The component as a fraction of task latency.", |(_, part)| part.share)
+        .count("replicates", "Number of replicates.", |(cell, _)| cell.runs.len() as u64)
         .finish()
 }
 
-/// `explain.csv`: a row per topology and part of the latency.
+/// Returns [`explanation`] as the contents of `explain.csv`.
 pub fn explanation_csv(study: &Study<'_>) -> Vec<u8> {
     explanation(study).to_csv()
 }
 
-/// The same as JSON: an array of topologies, each with its parts.
+/// Returns the latency breakdown as a JSON array with one object per topology.
 pub fn explanation_json(study: &Study<'_>) -> Value {
     let part = |LatencyPart { metric, estimate, share, .. }: LatencyPart| {
         json!({
@@ -84,7 +87,7 @@ pub fn explanation_json(study: &Study<'_>) -> Value {
             "agents": cell.cell.agent_count,
             "status": cell.status().name(),
             "sentence": sentence(study, cell),
-            "parts": latency_parts(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
+            "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
             "verdict": verdict_of(study, cell),
         })
     };

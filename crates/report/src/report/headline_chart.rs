@@ -1,55 +1,55 @@
-//! Headline chart: the words, the axis and the limits with which the headline metric is drawn.
+//! The title, axis and limit lines for charts of the headline metric.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 
 use super::charts::{Axis, Guide, Unit};
 use super::headline_metric::HeadlineMetric;
-use super::metric_words::{phrase, unit};
+use super::metric_labels::{phrase, unit};
 
-/// The line in the chart of a busy share that the scenario does not limit.
-const BUSY: f64 = 0.8;
+/// The reference line in a utilization chart if the scenario sets no limit.
+const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
 /// Values that span a larger ratio than this get a log axis.
 const LINEAR_SPAN_MAX: f64 = 30.0;
 
 impl HeadlineMetric {
-    /// The same of all work, whatever is asked about.
+    /// The same metric over all work, without the restriction to one kind or phase.
     pub(super) fn of_all_work(self) -> Self {
         let limits = if self.group.is_some() { Vec::new() } else { self.limits };
         Self { group: None, limits, ..self }
     }
 
-    /// Whether it is a share between 0 and 1.
+    /// Returns `true` if the metric is a fraction between 0 and 1.
     pub(super) fn is_share(&self) -> bool {
         unit(self.metric) == Unit::Ratio
     }
 
-    /// The metric above a chart. A name that says little on its own is spelled out.
+    /// The chart title for the metric. Labels that are unclear by themselves are spelled out.
     pub(super) fn caption(&self) -> String {
         let spelled = match self.metric {
-            MetricKey::Adapted => "Agents and hubs that have to be changed",
-            MetricKey::BusiestResource => "Utilization of the busiest resource",
-            MetricKey::FirstNetwork => "Agents that are in the first network",
-            MetricKey::FirstSimilarity => "Tasks for which agents choose the first definition of similarity",
-            MetricKey::GateBusy => "Utilization of the people at the busiest gate",
-            MetricKey::GivenUp => "Work that is given up after its last attempt",
-            MetricKey::Halted => "Work that stops during the fault",
-            MetricKey::HottestStation => "Utilization of the busiest hub, store or agent inbox",
+            MetricKey::Adapted => "Agents and hubs that must adapt to a new message schema",
+            MetricKey::BusiestResource => "Peak utilization over all resources",
+            MetricKey::FirstNetwork => "Fraction of agents in the first network",
+            MetricKey::FirstSimilarity => "Fraction of steps that use the first definition of similarity",
+            MetricKey::GateBusy => "Peak utilization of the people at human gates",
+            MetricKey::GivenUp => "Fraction of work abandoned after the last attempt",
+            MetricKey::Halted => "Throughput lost during faults",
+            MetricKey::HottestStation => "Peak utilization over hubs, stores and agent inboxes",
             MetricKey::JoinBarrierMean => "Mean time per workflow spent waiting for the slowest branch",
-            MetricKey::Lost => "Work that is lost",
-            MetricKey::Recovery => "Mean length of a period with less than half of the normal throughput",
-            MetricKey::Reuse => "Tasks that reuse an earlier outcome",
-            MetricKey::RightPerMind => "Right answers per second of model time",
-            MetricKey::Superseded => "Steps that run on outdated context",
-            _ => return self.words(),
+            MetricKey::Lost => "Fraction of work lost",
+            MetricKey::Recovery => "Mean duration of periods below half of normal throughput",
+            MetricKey::Reuse => "Fraction of tasks that reuse an earlier outcome",
+            MetricKey::RightPerMind => "Correct answers per second of step execution",
+            MetricKey::Superseded => "Fraction of steps that use outdated context",
+            _ => return self.capitalized_label(),
         };
         spelled.to_owned()
     }
 
-    /// Its axis, for these values.
+    /// A y axis for the metric that suits `values`.
     pub(super) fn axis(&self, values: impl Iterator<Item = f64>) -> Axis {
         let unit = unit(self.metric);
-        if IS_BUSY.contains(&self.metric) {
+        if UTILIZATION_METRICS.contains(&self.metric) {
             return Axis::linear(phrase(self.metric), unit).covering(0.0, 1.0);
         }
         let ends = |(lowest, highest): (f64, f64), value: f64| (lowest.min(value), highest.max(value));
@@ -61,21 +61,26 @@ impl HeadlineMetric {
     }
 }
 
-/// The limits of a metric: from `[ceiling]`, or else the usual one of a utilization.
+/// Lines for the metric's limits in `[ceiling]`. A utilization without a limit gets a line at 80 %.
 pub(super) fn limits(loaded: &Loaded, metric: MetricKey) -> Vec<Guide> {
-    let words = |level: f64| super::charts::worded(level, &unit(metric));
-    let of_ceiling = loaded.scenario.ceiling.limits.iter();
-    let of_ceiling = of_ceiling.filter(|limit| limit.limited == Limited::Metric(metric));
-    let limits: Vec<Guide> =
-        of_ceiling.map(|limit| Guide::limit(limit.level, format!("limit {}", words(limit.level)))).collect();
+    let format_level = |level: f64| super::charts::worded(level, &unit(metric));
+    let written = loaded.scenario.ceiling.limits.iter();
+    let written = written.filter(|limit| limit.limited == Limited::Metric(metric));
+    let limits: Vec<Guide> = written
+        .map(|limit| Guide::limit(limit.level, format!("limit {}", format_level(limit.level))))
+        .collect();
     if !limits.is_empty() {
         return limits;
     }
-    IS_BUSY.contains(&metric).then(|| Guide::limit(BUSY, words(BUSY))).into_iter().collect()
+    UTILIZATION_METRICS
+        .contains(&metric)
+        .then(|| Guide::limit(DEFAULT_UTILIZATION_LIMIT, format_level(DEFAULT_UTILIZATION_LIMIT)))
+        .into_iter()
+        .collect()
 }
 
-/// Busy shares of stations, gates and the provider.
-const IS_BUSY: [MetricKey; 8] = [
+/// The utilization metrics.
+const UTILIZATION_METRICS: [MetricKey; 8] = [
     MetricKey::BusiestResource,
     MetricKey::HubCpu,
     MetricKey::HottestStation,

@@ -1,27 +1,31 @@
-//! Headline metric: what a scenario's answer and its first chart are about.
+//! Chooses the headline metric, which the answer and the first chart of a scenario report.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::busiest_limit;
 
-use super::metric_words::phrase;
+use super::metric_labels::phrase;
 
 /// The metric of the first chart, with its limits.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct HeadlineMetric {
     pub(super) metric: MetricKey,
-    /// The kind of work or the phase that is asked about, by its place among them; none: all work.
+    /// The index of the kind of work or phase to report, or `None` for all work.
     pub(super) group: Option<usize>,
     #[cfg(feature = "charts")]
     pub(super) limits: Vec<super::charts::Guide>,
 }
 
 impl HeadlineMetric {
-    /// The first of these that `is_there`: the metric that `[ceiling]` limits, if the scenario has it; the metric of
-    /// the first expectation, or else of the first claim; wrong answers, if agents mislead others; the utilization
-    /// of the busiest resource.
-    pub(super) fn of(loaded: &Loaded, is_there: impl Fn(MetricKey) -> bool) -> Option<Self> {
+    /// Chooses the first of these metrics for which `has_values` returns `true`:
+    ///
+    /// 1. a metric that `[ceiling]` limits
+    /// 2. the metric of an expectation, or else of a claim
+    /// 3. wrong answers, if some agents mislead others
+    /// 4. peak utilization
+    /// 5. throughput
+    pub(super) fn of(loaded: &Loaded, has_values: impl Fn(MetricKey) -> bool) -> Option<Self> {
         let limited = loaded.scenario.ceiling.limits.iter().filter_map(|limit| match limit.limited {
             Limited::Metric(metric) => Some(metric),
             Limited::Efficiency => None,
@@ -30,12 +34,12 @@ impl HeadlineMetric {
         let written = limited.iter().filter(|_| loaded.file.ceiling.is_some());
         let stated: Vec<MetricKey> =
             loaded.statements.iter().filter_map(|one| one.measure.metric()).collect();
-        // Who has agents that mislead others wants to know what comes of it.
+        // A scenario with misleading agents is about their effect on the answers.
         let misled: &[MetricKey] =
             if loaded.file.knowledge.misleading.is_some() { &[MetricKey::WrongAnswers] } else { &[] };
         let others = misled.iter().chain(&[MetricKey::BusiestResource, MetricKey::Throughput]);
         let all = written.chain(&stated).chain(others);
-        let metric = all.copied().find(|metric| is_there(*metric))?;
+        let metric = all.copied().find(|metric| has_values(*metric))?;
         let is_limited = loaded.file.ceiling.is_some() && limited.contains(&metric);
         let about = loaded.statements.iter().find(|statement| statement.measure.metric() == Some(metric));
         let group = about.and_then(|statement| statement.group).filter(|_| !is_limited);
@@ -47,8 +51,8 @@ impl HeadlineMetric {
         })
     }
 
-    /// The cells of the kind or phase that is asked about. As in verdicts, their busiest resource leaves out agents
-    /// that are busy at any size.
+    /// Restricts `cells` to the headline's kind of work or phase. As in verdicts, peak utilization excludes agents that
+    /// are equally busy at any agent count.
     pub(super) fn cells(&self, cells: &[CellResult]) -> Vec<CellResult> {
         let of_group =
             |cell: &CellResult| self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group));
@@ -61,16 +65,16 @@ impl HeadlineMetric {
         cells
     }
 
-    /// The metric in words.
-    pub(super) fn words(&self) -> String {
+    /// The metric's label, for the start of a sentence.
+    pub(super) fn capitalized_label(&self) -> String {
         let phrase = phrase(self.metric);
-        let first = phrase.chars().next().map(|letter| letter.to_uppercase().to_string());
+        let first = phrase.chars().next().map(|character| character.to_uppercase().to_string());
         first.unwrap_or_default() + &phrase[phrase.chars().next().map_or(0, char::len_utf8)..]
     }
 
-    /// Whose it is: ` of urgent`; nothing for all work.
-    pub(super) fn whose(&self, loaded: &Loaded) -> String {
+    /// Names the kind of work or phase, such as ` for "urgent"`. Empty for all work.
+    pub(super) fn group_suffix(&self, loaded: &Loaded) -> String {
         let name = self.group.and_then(|group| loaded.scenario.workload.groups().into_iter().nth(group));
-        name.map_or_else(String::new, |name| format!(" of {name}"))
+        name.map_or_else(String::new, |name| format!(" for \"{name}\""))
     }
 }

@@ -1,4 +1,4 @@
-//! Manifest: the inputs of the results, so that they can be reproduced, and the list of their files.
+//! Builds `manifest.json`, which records the inputs needed to reproduce the results and lists the result files.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,51 +8,50 @@ use serde_json::{Map, Value, json};
 
 use super::{OutputFile, Study};
 
-/// The name of its file.
 pub(super) const MANIFEST: &str = "manifest.json";
 
-/// Where the manifest of `ceiling run` is kept if another command writes to the same folder.
+/// The name to which the manifest of `ceiling run` is moved if another command writes to the same directory.
 pub(super) const RUNS_MANIFEST: &str = "runs_manifest.json";
 
 /// The table that only `ceiling run` writes.
 pub(super) const RUNS: &str = "runs.csv";
 
-/// Files with their hashes.
+/// The key for the tables and their hashes.
 pub(super) const HASHED: &str = "files_blake3";
 
-/// SVG charts with their hashes. Version 0.1.0 did not write this key.
+/// The key for the SVG charts and their hashes. Version 0.1.0 did not write it.
 pub(super) const CHARTS: &str = "charts_blake3";
 
-/// Names of the files that are not in `HASHED`: charts, and files that depend on the machine.
+/// The key for the names of the files that are not in `HASHED`: charts, and files that depend on the machine.
 pub(super) const OTHERS: &str = "other_files";
 
-/// The file with the times of runs, which has no hash.
+/// The file with wall-clock times. It differs between runs, so it is not hashed.
 const TIMING: &str = "timing.csv";
 
-/// The text in all charts that names their source.
-const SOURCE_OF_CHARTS: &[u8] = b"coordination-ceiling ";
+/// Text in the footer of every chart, by which generated charts are recognized.
+const CHART_FOOTER: &[u8] = b"coordination-ceiling ";
 
 /// A trace that was replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TraceRecord {
-    /// The name of its file, without the folder.
+    /// The file name, without the directory.
     pub file: String,
-    /// Hash of its bytes.
+    /// The BLAKE3 hash of the file.
     pub blake3: String,
 }
 
-/// `manifest.json`: version, hash and text of the resolved scenario, seed, and the hashes of the files
-/// that the results are in. Where several traces are swept, all are listed.
+/// Returns the contents of `manifest.json`: the version, the resolved scenario and its hash, the seed, and the hashes
+/// of `files`. If a sweep uses several traces, all are listed.
 pub fn manifest(
     study: &Study<'_>,
     traces: &[TraceRecord],
     precision: Option<&Precision>,
     files: &[(&str, &[u8])],
 ) -> Vec<u8> {
-    bytes(&whole(study, traces, precision, files))
+    bytes(&document(study, traces, precision, files))
 }
 
-fn whole(
+fn document(
     study: &Study<'_>,
     traces: &[TraceRecord],
     precision: Option<&Precision>,
@@ -60,7 +59,7 @@ fn whole(
 ) -> Value {
     let resolved = study.loaded.as_toml();
     let hashes = files.iter().map(|(name, bytes)| hash_entry(name, bytes));
-    let mut whole = json!({
+    let mut document = json!({
         "program": "coordination-ceiling",
         "version": env!("CARGO_PKG_VERSION"),
         "scenario": study.loaded.scenario.name,
@@ -75,12 +74,12 @@ fn whole(
         "resolved_scenario": resolved,
     });
     if let Some(precision) = precision {
-        whole["precision"] = json!({
+        document["precision"] = json!({
             "half_width_ratio_max": precision.half_width_ratio_max,
             "replicates_max": precision.replicate_count_max,
         });
     }
-    whole
+    document
 }
 
 fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {
@@ -100,27 +99,28 @@ pub fn with_manifest(
     let hashed: Vec<(&str, &[u8])> =
         tables.iter().map(|file| (file.name.as_str(), file.bytes.as_slice())).collect();
     let names: Vec<&str> = others.iter().map(|file| file.name.as_str()).collect();
-    let mut whole = whole(study, traces, precision, &hashed);
-    whole[OTHERS] = json!(names);
+    let mut document = document(study, traces, precision, &hashed);
+    document[OTHERS] = json!(names);
     let charts = others.iter().filter(|file| file.name.ends_with(".svg"));
-    whole[CHARTS] = Value::Object(charts.map(|file| hash_entry(&file.name, &file.bytes)).collect());
-    files.push(OutputFile { name: MANIFEST.to_owned(), bytes: bytes(&whole) });
+    document[CHARTS] = Value::Object(charts.map(|file| hash_entry(&file.name, &file.bytes)).collect());
+    files.push(OutputFile { name: MANIFEST.to_owned(), bytes: bytes(&document) });
     files
 }
 
-/// Adds to the manifest among `files` at which values of a sweep they are, if at any.
-pub fn with_combination(files: Vec<OutputFile>, words: &str) -> Vec<OutputFile> {
-    with_text(files, "combination", words)
+/// Records the sweep combination, such as `cores = 8`, in the manifest among `files`. Does nothing if `combination` is
+/// empty.
+pub fn with_combination(files: Vec<OutputFile>, combination: &str) -> Vec<OutputFile> {
+    with_text(files, "combination", combination)
 }
 
-/// Adds a text to the manifest among `files`, unless it is empty.
+/// Sets `key` to `text` in the manifest among `files`. Does nothing if `text` is empty.
 pub fn with_text(mut files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFile> {
     let manifest = files.iter_mut().find(|file| file.name == MANIFEST && !text.is_empty());
     if let Some(file) = manifest
-        && let Ok(mut whole) = serde_json::from_slice::<Value>(&file.bytes)
+        && let Ok(mut document) = serde_json::from_slice::<Value>(&file.bytes)
     {
-        whole[key] = json!(text);
-        file.bytes = bytes(&whole);
+        document[key] = json!(text);
+        file.bytes = bytes(&document);
     }
     files
 }
@@ -131,7 +131,7 @@ pub fn file_hashes(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
     entries.map(|(name, hash)| (name.as_str(), hash.as_str().unwrap_or_default()))
 }
 
-/// The files that the same command has written to `folder` before, and that are not among the new `files`.
+/// Returns the files that an earlier run of the same command wrote to `folder` and that are not among `files`.
 pub(super) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
     let new = files.iter().find(|file| file.name == MANIFEST).and_then(|file| ListedFiles::of(&file.bytes));
     let is_displaced = files.iter().any(|file| file.name == RUNS) && folder.join(RUNS_MANIFEST).is_file();
@@ -141,46 +141,52 @@ pub(super) fn stale_files(folder: &Path, files: &[OutputFile]) -> Vec<PathBuf> {
     if old.hashed.first() != new.hashed.first() {
         return Vec::new();
     }
-    let others = old.others.unwrap_or_else(|| others_in(folder));
+    let others = old.others.unwrap_or_else(|| unhashed_files_in(folder));
     let is_stale = |name: &String| files.iter().all(|file| file.name != *name);
-    // An edited manifest must not name files outside of the folder.
-    let is_here = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
-    let names =
-        old.hashed.into_iter().chain(others).chain([old_name.to_owned()]).filter(is_stale).filter(is_here);
+    // Ignore paths outside the directory, in case the manifest was edited.
+    let is_plain_name = |name: &String| Path::new(name).file_name().is_some_and(|only| only == name.as_str());
+    let names = old
+        .hashed
+        .into_iter()
+        .chain(others)
+        .chain([old_name.to_owned()])
+        .filter(is_stale)
+        .filter(is_plain_name);
     names.map(PathBuf::from).collect()
 }
 
-/// The manifest of the runs in `folder` under its other name, if `files` would replace it and leave the runs.
+/// If `files` would replace the manifest of `ceiling run` but not its tables, returns that manifest renamed to
+/// [`RUNS_MANIFEST`].
 pub(super) fn displaced_manifest(folder: &Path, files: &[OutputFile]) -> Option<OutputFile> {
     let has = |name: &str| files.iter().any(|file| file.name == name);
     let bytes = fs::read(folder.join(MANIFEST)).ok().filter(|_| has(MANIFEST) && !has(RUNS))?;
-    let is_of_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
-    is_of_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
+    let lists_runs = ListedFiles::of(&bytes)?.hashed.iter().any(|name| name == RUNS);
+    lists_runs.then(|| OutputFile { name: RUNS_MANIFEST.to_owned(), bytes })
 }
 
-/// The files that a manifest lists. Each command has a table of its own, which comes first.
+/// The files that a manifest lists. The first hashed file identifies the command that wrote them.
 struct ListedFiles {
     hashed: Vec<String>,
-    /// Earlier versions did not list them.
+    /// `None` for older manifests, which do not list these files.
     others: Option<Vec<String>>,
 }
 
 impl ListedFiles {
     fn of(manifest: &[u8]) -> Option<ListedFiles> {
-        let whole: Value = serde_json::from_slice(manifest).ok()?;
-        let hashed = whole[HASHED].as_object()?.keys().cloned().collect();
+        let document: Value = serde_json::from_slice(manifest).ok()?;
+        let hashed = document[HASHED].as_object()?.keys().cloned().collect();
         let names =
             |list: &Vec<Value>| list.iter().filter_map(|name| Some(name.as_str()?.to_owned())).collect();
-        Some(ListedFiles { hashed, others: whole[OTHERS].as_array().map(names) })
+        Some(ListedFiles { hashed, others: document[OTHERS].as_array().map(names) })
     }
 }
 
-/// The charts in a folder, recognised by the text that names their source, and the file with the times of runs.
-fn others_in(folder: &Path) -> Vec<String> {
+/// Finds the unhashed files for an older manifest: the charts, which are recognized by their footer, and `timing.csv`.
+fn unhashed_files_in(folder: &Path) -> Vec<String> {
     let paths = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     let is_chart = |path: &PathBuf| {
         path.extension().is_some_and(|extension| extension == "svg")
-            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, SOURCE_OF_CHARTS).is_some())
+            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, CHART_FOOTER).is_some())
     };
     let charts = paths.filter(is_chart).flat_map(|path| [path.with_extension("png"), path]);
     let names = charts.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));

@@ -1,16 +1,18 @@
-//! Markdown text: what users wrote stays text in reports in Markdown.
+//! Escapes user-supplied text for Markdown reports.
 
-/// A text without any meaning in Markdown or HTML.
+/// Escapes every character that has a meaning in Markdown or HTML.
 pub(super) fn escaped(text: &str) -> String {
     let mut safe = String::new();
-    for letter in text.chars() {
-        match letter {
+    for character in text.chars() {
+        match character {
             '<' => safe += "&lt;",
             '>' => safe += "&gt;",
             '&' => safe += "&amp;",
-            '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '~' | '$' | '#' | '@' => safe.extend(['\\', letter]),
-            letter if letter.is_control() => safe.push(' '),
-            letter => safe.push(letter),
+            '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '~' | '$' | '#' | '@' => {
+                safe.extend(['\\', character])
+            }
+            character if character.is_control() => safe.push(' '),
+            character => safe.push(character),
         }
     }
     safe
@@ -21,8 +23,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_stands_for_itself() {
-        let told = escaped("a|b_c\n<script> `x` & [l](u) $1 \\");
-        assert_eq!(told, "a\\|b\\_c &lt;script&gt; \\`x\\` &amp; \\[l\\](u) \\$1 \\\\");
+    fn markdown_and_html_syntax_is_escaped() {
+        let text = escaped("a|b_c\n<script> `x` & [l](u) $1 \\");
+        assert_eq!(text, "a\\|b\\_c &lt;script&gt; \\`x\\` &amp; \\[l\\](u) \\$1 \\\\");
     }
 }

@@ -1,9 +1,9 @@
-//! Report: tables, CSV, charts and the manifest, for people and other programs; and files that are written completely
-//! or not at all. It computes no results.
+//! Formats results as answers, tables, CSV, JSON, charts and a manifest, and writes them to disk atomically. This
+//! module runs no simulations.
 
 mod annotation;
 mod caveats;
-mod ceilings;
+pub(crate) mod ceilings;
 mod cell_list;
 #[cfg(feature = "charts")]
 pub use ceiling_charts as charts;
@@ -13,26 +13,28 @@ mod dataset;
 mod decisions;
 mod explanation;
 mod file;
-mod folder;
 mod groups;
 #[cfg(feature = "charts")]
 mod headline_chart;
 mod headline_metric;
-mod latency_parts;
+mod latency_components;
 pub(crate) mod manifest;
 mod markdown_text;
-mod metric_words;
+mod metric_labels;
+mod output_folder;
 #[cfg(feature = "files")]
 pub(crate) mod overview;
 #[cfg(feature = "charts")]
 mod panel_bars;
+mod phrases;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
+mod rate_unit;
 pub(crate) mod recorded;
 mod records;
 #[cfg(feature = "charts")]
 mod replicates;
-mod resource_sorts;
+mod resource_types;
 pub(crate) mod result_folder;
 mod run_answer;
 mod run_cache;
@@ -54,7 +56,6 @@ pub(crate) mod table;
 mod trace;
 #[cfg(feature = "charts")]
 mod turnover;
-mod verdict_words;
 mod verdicts;
 
 pub use annotation::{Annotation, Severity};
@@ -75,10 +76,10 @@ pub use dataset::{Column, Dataset, Sort, Values};
 pub use decisions::{decisions, decisions_csv};
 pub use explanation::{explanation, explanation_csv, explanation_json, explanation_table};
 pub use file::{append_to_file, byte_count, write_file};
-pub use folder::{OutputError, OutputFile, OutputFolder, new_file_in, reason};
 pub use groups::groups;
-pub use latency_parts::latency_part_names;
+pub use latency_components::latency_part_names;
 pub use manifest::{TraceRecord, manifest, with_combination, with_manifest, with_text};
+pub use output_folder::{OutputError, OutputFile, OutputFolder, new_file_in, reason};
 #[cfg(feature = "charts")]
 pub(crate) use pictures::ceiling_svg;
 #[cfg(feature = "charts")]
@@ -101,5 +102,5 @@ pub use trace::{SpanNames, perfetto_json, spans_jsonl, trace_entries, trace_tabl
 pub use verdicts::{Judged, verdicts, verdicts_csv};
 
 /// The former name of [`ForeignFile`].
-#[deprecated(note = "it is called `ForeignFile`")]
+#[deprecated(note = "renamed to `ForeignFile`")]
 pub type Stranger = ForeignFile;

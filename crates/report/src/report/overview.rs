@@ -1,4 +1,4 @@
-//! Overview: the four measures that compare topologies over their sizes, and the short table of them.
+//! The short summary of a comparison of topologies: latency, CPU utilization, redundant work and synthesis paths.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_study::analysis::Estimate;
@@ -8,17 +8,18 @@ use ceiling_study::internal::Support;
 use super::table::{Notation, aligned, count};
 use super::{Study, SweepStudy, run_answers};
 
-/// The most topologies that the short table shows, and the most rows.
+/// The size limits of the summary table.
 const TOPOLOGY_COUNT_MAX: usize = 4;
 const ROW_COUNT_MAX: usize = 12;
 
 impl Study<'_> {
-    /// Whether it has several topologies and several sizes.
+    /// Returns `true` if the study has several topologies and several agent counts.
     pub(super) fn is_comparison(&self) -> bool {
         self.topologies().len() > 1 && self.loaded.scenario.agent_counts.len() > 1
     }
 
-    /// Whether the four measures answer its question: it asks for the ceilings of a few topologies that learn.
+    /// Returns `true` if the summary answers the study's question: it has a `[ceiling]` table and compares a few
+    /// topologies whose agents can learn.
     pub(super) fn has_overview(&self) -> bool {
         self.is_comparison()
             && self.loaded.file.ceiling.is_some()
@@ -27,8 +28,8 @@ impl Study<'_> {
     }
 }
 
-/// The CPU utilization of the busiest hub, store or agent.
-pub(super) fn busiest_cpu(cell: &CellResult) -> Option<Estimate> {
+/// The highest CPU utilization of any hub, store or agent inbox.
+pub(super) fn peak_cpu(cell: &CellResult) -> Option<Estimate> {
     let is_cpu = |load: &&ResourceLoad| {
         matches!(load.kind, ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox)
     };
@@ -38,25 +39,28 @@ pub(super) fn busiest_cpu(cell: &CellResult) -> Option<Estimate> {
     Estimate::of(&busiest.collect::<Option<Vec<f64>>>()?)
 }
 
-/// One screen for a comparison: the answer and the short table. `None` unless the four measures answer the question.
+/// Returns the answer and the summary table, which fit on one screen. Returns `None` if the summary does not answer the
+/// study's question.
 pub fn overview(study: &SweepStudy<'_>) -> Option<String> {
     let first = Some(study.first()).filter(|first| !study.is_swept() && first.has_overview())?;
     let statements =
-        if first.loaded.statements.is_empty() { "" } else { ", and the expectations and claims" };
+        if first.loaded.statements.is_empty() { "" } else { ", and the verdicts on expectations and claims" };
     let (answer, table) = (run_answers(study), overview_table(&first));
-    Some(format!("{answer}\n{table}`--verbose` prints every size with its intervals{statements}\n"))
+    Some(format!(
+        "{answer}\n{table}Use `--verbose` to see all agent counts with confidence intervals{statements}.\n"
+    ))
 }
 
-/// The four measures of each topology at a few sizes.
+/// Formats the summary metrics of each topology at a few agent counts.
 fn overview_table(study: &Study<'_>) -> String {
     let heading = [
         "topology",
         "agents",
         "latency",
-        "busiest CPU",
+        "peak CPU",
         "redundant work",
-        "paths realised",
-        "of potential",
+        "realized paths",
+        "potential paths",
         "",
     ];
     let mut rows = vec![heading.map(str::to_owned).to_vec()];
@@ -68,7 +72,7 @@ fn overview_table(study: &Study<'_>) -> String {
             let mean = |metric| cell.estimate_of(metric).map(|estimate| estimate.mean);
             let measures = [
                 mean(MetricKey::TaskLatencyMean).map(|latency_s| Notation::Seconds.number(latency_s, 3)),
-                busiest_cpu(cell).map(|cpu| format!("{:.1} %", 100.0 * cpu.mean)),
+                peak_cpu(cell).map(|cpu| format!("{:.1} %", 100.0 * cpu.mean)),
                 mean(MetricKey::RedundantSolves).map(|ratio| format!("{:.1} %", 100.0 * ratio)),
                 mean(MetricKey::PathsRealised).map(pairs),
                 mean(MetricKey::PathsPotential).map(pairs),
@@ -85,14 +89,16 @@ fn overview_table(study: &Study<'_>) -> String {
         }
     }
     aligned(&rows, &[true])
-        + "\nredundant work: tasks that solve a solved problem again; paths: pairs of agents that share an outcome\n"
+        + "\nredundant work: tasks that solve an already solved problem\n\
+           paths: pairs of agents in which one reused (realized) or could reuse (potential) the other's outcome\n"
 }
 
 fn pairs(pair_count: f64) -> String {
     if pair_count < 1e3 { format!("{pair_count:.0}") } else { count(pair_count) }
 }
 
-/// The sizes that fit the table: both ends, the largest that any topology supports below its ceiling, then the largest others.
+/// Chooses the agent counts for the table, in this priority: the smallest and the largest, the largest that any
+/// topology supports below its ceiling, and then the rest in descending order.
 fn shown_sizes(study: &Study<'_>) -> Vec<u32> {
     let all = &study.loaded.scenario.agent_counts;
     let topologies = study.topologies();

@@ -1,17 +1,17 @@
-//! Panel bars: the panels of a line chart as bars, where nothing lies between the points: names of a sweep, or a single size.
+//! Converts the panels of a line chart to bars when the x axis is not continuous: for a sweep over names, or for a
+//! single agent count.
 
 use super::charts::{
     Axis, BarRow, Colour, Guide, IntervalBar, IntervalBars, Key, Panel, Part, Point, Reading, Sample, Scale,
     Series, Stroke, worded,
 };
 
-/// The series of `panels` as bars: a row for each of the `names` in each panel, with a bar for each series. `None`
-/// without a panel.
+/// Draws a row for each of `names` in each panel, with a bar per series. Returns `None` if there are no panels.
 pub(super) fn sweep_bars(panels: &[Panel], names: &[String]) -> Option<IntervalBars> {
     let first = panels.first()?;
     let rows = panels.iter().flat_map(|panel| {
-        let row = |(place, name): (usize, &String)| {
-            let bars = panel.series.iter().map(|series| bar(series, series.points.get(place), panel));
+        let row = |(index, name): (usize, &String)| {
+            let bars = panel.series.iter().map(|series| bar(series, series.points.get(index), panel));
             BarRow::new(name, bars).with_detail(panel.title.clone())
         };
         names.iter().enumerate().map(row).collect::<Vec<BarRow>>()
@@ -20,7 +20,7 @@ pub(super) fn sweep_bars(panels: &[Panel], names: &[String]) -> Option<IntervalB
     Some(IntervalBars::new(first.y.clone()).with_rows(rows).with_parts(parts))
 }
 
-/// A panel whose series have one point each, as a bar for each. Its limits are marks on the bars that they concern.
+/// Draws a bar for each single-point series of `panel`. Limits become marks on the bars that they apply to.
 pub(super) fn single_bars(panel: &Panel) -> IntervalBars {
     let limits = || {
         panel.guides.iter().filter_map(|guide| match guide {
@@ -34,7 +34,7 @@ pub(super) fn single_bars(panel: &Panel) -> IntervalBars {
         let point = series.points.first();
         let is_unsettled = point.is_some_and(|point| matches!(point.reading, Reading::Unsettled(_)));
         let row = BarRow::about(&series.label, bar(series, point, panel).with_marks(own.map(|(at, ..)| at)));
-        row.with_detail(if is_unsettled { "work left at the end" } else { "" })
+        row.with_detail(if is_unsettled { "no steady state or censored" } else { "" })
     });
     let has_interval =
         panel.series.iter().flat_map(|series| &series.points).any(|point| point.interval.is_some());
@@ -43,7 +43,7 @@ pub(super) fn single_bars(panel: &Panel) -> IntervalBars {
     IntervalBars::new(linear(panel)).with_rows(rows).with_keys(keys)
 }
 
-/// Panels whose series have one point each, on the axis of the `first`: a row for each, with a bar for each series.
+/// Draws a row per panel, with a bar for each single-point series. All rows use the axis of `first`.
 pub(super) fn grouped_bars(first: &Panel, panels: &[Panel]) -> IntervalBars {
     let row = |panel: &Panel| {
         BarRow::new(&panel.title, measured(panel).map(|series| bar(series, series.points.first(), panel)))
@@ -57,12 +57,12 @@ pub(super) fn grouped_bars(first: &Panel, panels: &[Panel]) -> IntervalBars {
     IntervalBars::new(linear(first)).with_rows(panels.iter().map(row)).with_parts(parts)
 }
 
-/// The series that are no closed forms and no ideals.
+/// The simulated series, without theoretical or ideal curves.
 fn measured(panel: &Panel) -> impl Iterator<Item = &Series> {
     panel.series.iter().filter(|series| series.stroke == Stroke::Solid)
 }
 
-/// Bars begin at zero.
+/// The panel's axis on a linear scale, because bars must start at zero.
 fn linear(panel: &Panel) -> Axis {
     Axis { scale: Scale::Linear, ..panel.y.clone() }
 }

@@ -1,4 +1,4 @@
-//! Recorded: reads results back from the files of a run.
+//! Reads the results of `ceiling run` back from disk.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,49 +15,49 @@ use super::manifest::{MANIFEST, RUNS, RUNS_MANIFEST};
 use super::reason;
 use super::spreadsheet_text;
 
-/// Results that could not be read.
+/// An error while reading saved results.
 #[derive(Debug, thiserror::Error)]
 pub enum ResultsError {
-    /// There are none.
-    #[error("{} holds no results of `ceiling run`", path.display())]
+    /// The path has no results.
+    #[error("{} contains no results of `ceiling run`", path.display())]
     Missing {
-        /// Where they were looked for.
+        /// The path that was searched.
         path: PathBuf,
     },
-    /// They cannot be read.
+    /// A file or directory cannot be read.
     #[error("{}: {}", path.display(), reason(source))]
     Unreadable {
-        /// Which file.
+        /// Its path.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: io::Error,
     },
-    /// They are no files of a run.
+    /// A result file is missing, modified or malformed.
     #[error("{}: {what}", path.display())]
     Invalid {
-        /// Which file.
+        /// Its path.
         path: PathBuf,
-        /// What is wrong, with its line.
+        /// The problem, with a line number if there is one.
         what: String,
     },
 }
 
-/// The part of `manifest.json` that is needed here.
+/// The fields of `manifest.json` that are needed here.
 #[derive(Deserialize)]
 struct ManifestFile {
     scenario: String,
     seed: u64,
     version: String,
-    /// The tables that were written with it, with their hashes.
+    /// The hash of each table.
     #[serde(default)]
     files_blake3: BTreeMap<String, String>,
 }
 
-/// The results in `folder`, with the name of the scenario; or those in each of its folders, sorted, with the names of
-/// the folders.
+/// Reads the results in `folder`, named after their scenario. If `folder` has none, reads those in its subdirectories,
+/// sorted and named after the subdirectories.
 ///
 /// # Errors
-/// If there are none, or if they are no files of a run.
+/// Fails if there are no results, or if their files are invalid.
 pub fn recorded_studies(folder: &Path) -> Result<Vec<(String, RecordedStudy)>, ResultsError> {
     if has_results(folder) {
         let study = study(folder)?;
@@ -80,21 +80,21 @@ pub fn recorded_studies(folder: &Path) -> Result<Vec<(String, RecordedStudy)>, R
     if studies.is_empty() { Err(missing()) } else { Ok(studies) }
 }
 
-/// The hidden folder of a killed run has no results.
+/// Hidden directories are skipped, because a killed run can leave its staging directory.
 fn is_hidden(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'))
 }
 
-/// Whether there are results of a run, even if some files are missing.
+/// Returns `true` if `folder` has results of `ceiling run`, even incomplete ones.
 fn has_results(folder: &Path) -> bool {
-    let tells_of_runs = || match fs::read(folder.join(MANIFEST)) {
+    let manifest_lists_runs = || match fs::read(folder.join(MANIFEST)) {
         Ok(bytes) => match serde_json::from_slice::<ManifestFile>(&bytes) {
             Ok(manifest) => manifest.files_blake3.contains_key(RUNS),
             Err(_) => true,
         },
         Err(_) => false,
     };
-    folder.join(RUNS).is_file() || tells_of_runs()
+    folder.join(RUNS).is_file() || manifest_lists_runs()
 }
 
 fn study(folder: &Path) -> Result<RecordedStudy, ResultsError> {
@@ -118,16 +118,16 @@ fn study(folder: &Path) -> Result<RecordedStudy, ResultsError> {
     Ok(RecordedStudy { scenario, seed, version, columns, axis_count, cells })
 }
 
-pub(super) const MISSING: &str = "it is missing";
+pub(super) const MISSING: &str = "the file is missing";
 
-pub(super) const DAMAGED: &str = "it is not as the run has left it, whose hash is in manifest.json: it is damaged, of another \
-                       run, or a spreadsheet has saved it";
+pub(super) const DAMAGED: &str = "the file does not match its hash in manifest.json: it is corrupt, comes \
+                                  from another run, or was saved by a spreadsheet";
 
-/// Whether a text has this hash, as it is or with its original line ends, which version control, editors and Windows
-/// may have changed.
+/// Returns `true` if `text` has this hash, either as it is or after normalizing line endings, which version control and
+/// editors may change.
 pub fn is_hash_of(hash: &str, text: &str) -> bool {
-    let is_of = |text: &str| blake3::hash(text.as_bytes()).to_hex().as_str() == hash;
-    is_of(text) || is_of(&(text.replace("\r\n", "\n").trim_end_matches('\n').to_owned() + "\n"))
+    let matches = |text: &str| blake3::hash(text.as_bytes()).to_hex().as_str() == hash;
+    matches(text) || matches(&(text.replace("\r\n", "\n").trim_end_matches('\n').to_owned() + "\n"))
 }
 
 pub(super) fn text(path: &Path) -> Result<String, ResultsError> {
@@ -137,17 +137,17 @@ pub(super) fn text(path: &Path) -> Result<String, ResultsError> {
     };
     let bytes = fs::read(path).map_err(what)?;
     text_of(&bytes).ok_or_else(|| {
-        let what = "it is not the UTF-8 text that a run leaves: another program has saved it".to_owned();
+        let what = "the file is not UTF-8; another program may have saved it".to_owned();
         ResultsError::Invalid { path: path.to_owned(), what }
     })
 }
 
-/// The rows of `runs.csv`: the columns before the topology are the swept keys.
+/// The rows of `runs.csv`. The columns before `topology` are the sweep axes.
 struct Rows {
     columns: Vec<String>,
-    /// The places of the topology, the size, the replicate and the status.
-    places: [usize; 4],
-    /// The places of metrics.
+    /// The column indices of `topology`, `agents`, `replicate` and `status`.
+    key_columns: [usize; 4],
+    /// The column indices of the metrics.
     metrics: Vec<usize>,
     records: Vec<StringRecord>,
 }
@@ -157,21 +157,22 @@ impl Rows {
         let mut reader = Reader::from_reader(text.as_bytes());
         let header = reader.headers().map_err(|error| error.to_string())?;
         let columns: Vec<String> = header.iter().map(str::to_owned).collect();
-        let place = |name: &str| {
-            let place = columns.iter().position(|column| column == name);
-            place.ok_or_else(|| format!("it has no column `{name}`"))
+        let index_of = |name: &str| {
+            let index = columns.iter().position(|column| column == name);
+            index.ok_or_else(|| format!("column `{name}` is missing"))
         };
-        let places = [place("topology")?, place("agents")?, place("replicate")?, place("status")?];
-        let of_metric = |(place, name): (usize, &String)| MetricKey::named(name).map(|_| place);
+        let key_columns =
+            [index_of("topology")?, index_of("agents")?, index_of("replicate")?, index_of("status")?];
+        let of_metric = |(index, name): (usize, &String)| MetricKey::named(name).map(|_| index);
         let metrics = columns.iter().enumerate().filter_map(of_metric).collect();
         let records =
             reader.into_records().collect::<Result<Vec<_>, _>>().map_err(|error| error.to_string())?;
-        Ok(Rows { columns, places, metrics, records })
+        Ok(Rows { columns, key_columns, metrics, records })
     }
 
-    /// The columns, how many of them are swept, and the cells.
+    /// Returns the column names, the number of sweep axes, and the cells.
     fn cells(self) -> Result<(Vec<String>, usize, Vec<RecordedCell>), String> {
-        let axis_count = self.places[0];
+        let axis_count = self.key_columns[0];
         let mut cells: Vec<RecordedCell> = Vec::new();
         for record in &self.records {
             let (key, run) = self.run(record)?;
@@ -185,26 +186,26 @@ impl Rows {
 
     fn run(&self, record: &StringRecord) -> Result<(CellKey, RecordedRun), String> {
         let line = record.position().map_or(0, csv::Position::line);
-        let field = |place: usize| record.get(place).unwrap_or_default();
-        let [topology, agents, replicate, status] = self.places;
-        let refused = |place: usize| {
-            format!("line {line}: `{}` is no value of column `{}`", field(place), self.columns[place])
+        let field = |index: usize| record.get(index).unwrap_or_default();
+        let [topology, agents, replicate, status] = self.key_columns;
+        let invalid = |index: usize| {
+            format!("line {line}: invalid value `{}` in column `{}`", field(index), self.columns[index])
         };
-        let whole = |place: usize| field(place).parse::<u64>().map_err(|_| refused(place));
-        let is_figure = |place: &&usize| {
-            let text = field(**place);
+        let integer = |index: usize| field(index).parse::<u64>().map_err(|_| invalid(index));
+        let is_number = |index: &&usize| {
+            let text = field(**index);
             text.is_empty() || text.parse::<f64>().is_ok_and(f64::is_finite)
         };
-        if let Some(place) = self.metrics.iter().find(|place| !is_figure(place)) {
-            return Err(refused(*place));
+        if let Some(index) = self.metrics.iter().find(|index| !is_number(index)) {
+            return Err(invalid(*index));
         }
         let key = CellKey {
-            axes: (0..topology).map(|place| spreadsheet_text::unescaped(field(place)).to_owned()).collect(),
+            axes: (0..topology).map(|index| spreadsheet_text::unescaped(field(index)).to_owned()).collect(),
             topology: spreadsheet_text::unescaped(field(topology)).to_owned(),
-            agent_count: whole(agents)?,
+            agent_count: integer(agents)?,
         };
-        let status_now = RunStatus::named(field(status)).ok_or_else(|| refused(status))?;
-        let run = RecordedRun { replicate: whole(replicate)?, status: status_now, fields: record.clone() };
+        let status_now = RunStatus::named(field(status)).ok_or_else(|| invalid(status))?;
+        let run = RecordedRun { replicate: integer(replicate)?, status: status_now, fields: record.clone() };
         Ok((key, run))
     }
 }
@@ -220,25 +221,25 @@ mod tests {
     }
 
     #[test]
-    fn runs_are_put_together_to_cells_and_what_stands_before_the_topology_is_swept() {
+    fn runs_are_grouped_into_cells_and_leading_columns_are_sweep_axes() {
         let cells = cells("1,hub,5,0,complete,0.5\n1,hub,5,1,censored,\n2,hub,5,0,complete,0.25\n");
-        let cells = cells.expect("it is what a run leaves");
-        let told: Vec<(&str, usize)> =
+        let cells = cells.expect("the rows are valid");
+        let summary: Vec<(&str, usize)> =
             cells.iter().map(|cell| (cell.key.axes[0].as_str(), cell.runs.len())).collect();
-        assert_eq!(told, [("1", 2), ("2", 1)]);
+        assert_eq!(summary, [("1", 2), ("2", 1)]);
         assert_eq!([0, 1].map(|run| cells[0].runs[run].figure(5)), [Some(0.5), None]);
     }
 
     #[test]
-    fn what_no_run_leaves_is_refused_with_its_line() {
-        let told = |rows: &str| cells(rows).expect_err("no run leaves it");
-        assert_eq!(told("1,hub,x,0,complete,1\n"), "line 2: `x` is no value of column `agents`");
-        assert_eq!(told("1,hub,5,0,asleep,1\n"), "line 2: `asleep` is no value of column `status`");
+    fn invalid_values_are_reported_with_their_line() {
+        let error = |rows: &str| cells(rows).expect_err("the rows are invalid");
+        assert_eq!(error("1,hub,x,0,complete,1\n"), "line 2: invalid value `x` in column `agents`");
+        assert_eq!(error("1,hub,5,0,asleep,1\n"), "line 2: invalid value `asleep` in column `status`");
         assert_eq!(
-            told("1,hub,5,0,complete,1\n1,hub,5,1,complete,NaN\n"),
-            "line 3: `NaN` is no value of column `task_latency_s_mean`"
+            error("1,hub,5,0,complete,1\n1,hub,5,1,complete,NaN\n"),
+            "line 3: invalid value `NaN` in column `task_latency_s_mean`"
         );
-        assert!(told("1,hub\n").contains("line: 2"));
-        assert_eq!(Rows::of("a,b\n").err().as_deref(), Some("it has no column `topology`"));
+        assert!(error("1,hub\n").contains("line: 2"));
+        assert_eq!(Rows::of("a,b\n").err().as_deref(), Some("column `topology` is missing"));
     }
 }

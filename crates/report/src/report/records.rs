@@ -1,4 +1,4 @@
-//! Records: the results of a study as tables for other programs.
+//! The datasets of `ceiling run`, from which its CSV and JSON output is written.
 
 use ceiling_core::metrics::{Metric, MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
 use ceiling_study::analysis::Estimate;
@@ -29,22 +29,22 @@ impl<R> OfCell for (&CellResult, R) {
     }
 }
 
-/// Begins a table with the columns for topology and size.
+/// Starts a table with the columns `topology` and `agents`.
 pub(super) fn of_cells<R: OfCell>(study: &Study<'_>, rows: impl IntoIterator<Item = R>) -> Rows<R> {
     Rows::new(rows).text("topology", "The topology's name.", |row| study.topology_name(row.cell())).count(
         "agents",
-        "How many agents there are.",
+        "Number of agents.",
         |row| row.cell().cell.agent_count.into(),
     )
 }
 
-/// Begins a table with the columns for topology, size and replicate.
+/// Starts a table with the columns `topology`, `agents` and `replicate`.
 pub(super) fn of_runs<'a, R>(
     study: &Study<'_>,
     rows: impl IntoIterator<Item = (&'a CellResult, R)>,
     run: impl Fn(&R) -> &'a RunResult,
 ) -> Rows<(&'a CellResult, R)> {
-    let meaning = "Which repetition it is, with random numbers of its own.";
+    let meaning = "The replicate number. Each replicate has its own random numbers.";
     of_cells(study, rows).count("replicate", meaning, |row| run(&row.1).replicate.into())
 }
 
@@ -52,28 +52,34 @@ pub(super) fn all_runs<'a>(study: &Study<'a>) -> impl Iterator<Item = CellRun<'a
     study.cells.iter().flat_map(|cell| cell.runs.iter().map(move |run| (cell, run)))
 }
 
-/// A column of `runs.csv` with a count: its name, its meaning and its value.
+/// A counter in `runs.csv`: its name, its description and its accessor.
 type CountColumn = (&'static str, &'static str, fn(&RunCounts) -> u64);
 
 const COUNTS: [CountColumn; 10] = [
-    ("released_count", "Workflows released.", |counts| counts.released),
+    ("released_count", "Workflows that arrived.", |counts| counts.released),
     ("completed_count", "Workflows completed.", |counts| counts.completed),
     ("lost_count", "Workflows lost.", |counts| counts.lost),
-    ("in_progress_count", "Workflows under way at the end.", |counts| counts.in_progress),
-    ("censored_count", "Of these, those released in the window.", |counts| counts.censored),
-    ("sent_count", "Messages sent, attempts counted each.", |counts| counts.sent),
+    ("in_progress_count", "Workflows in progress at the end of the run.", |counts| counts.in_progress),
+    (
+        "censored_count",
+        "Workflows that arrived in the measurement window and were unfinished at the end of the run.",
+        |counts| counts.censored,
+    ),
+    ("sent_count", "Messages sent, including retries.", |counts| counts.sent),
     ("delivered_count", "Messages that reached their receiver.", |counts| counts.delivered),
-    ("dropped_count", "Messages lost or refused.", |counts| counts.dropped),
-    ("in_flight_count", "Messages on the wire at the end.", |counts| counts.in_flight),
+    ("dropped_count", "Messages lost or rejected.", |counts| counts.dropped),
+    ("in_flight_count", "Messages in transit at the end of the run.", |counts| counts.in_flight),
     ("events_count", "Events simulated.", |counts| counts.events),
 ];
 
-/// A row per run, with columns for the messages of `kinds`.
+/// Returns a row per run, with traffic columns for each message type in `kinds`.
 pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
     let mut rows = of_runs(study, all_runs(study), |run| run)
         .text("status", "How the run ended.", |(_, run)| run.summary.status.name())
-        .number("warm_up_s", "s", "Simulated time before the window.", |(_, run)| Some(run.summary.warm_up_s))
-        .text("digest", "A hash of the course of the run.", |(_, run)| {
+        .number("warm_up_s", "s", "Simulated time before the measurement window.", |(_, run)| {
+            Some(run.summary.warm_up_s)
+        })
+        .text("digest", "A hash of the run's event sequence.", |(_, run)| {
             format!("{:016x}", run.summary.digest)
         });
     for (name, meaning, count) in COUNTS {
@@ -82,63 +88,72 @@ pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
     let value = |(_, run): &CellRun<'_>, metric| run.summary.figures.value(metric);
     rows = rows.released_metrics(value).text(
         "hottest_station",
-        "The busiest station of any kind.",
+        "The station with the highest utilization.",
         |(_, run)| &run.summary.hottest_station,
     );
     for kind in kinds {
         let traffic =
             |run: &RunResult| run.summary.traffic.iter().find(|traffic| traffic.kind == *kind).copied();
         rows = rows
-            .number(format!("{kind}_messages_per_task"), "1", "Messages of this kind.", |(_, run)| {
-                traffic(run)?.messages_per_task
-            })
-            .number(format!("{kind}_bytes_per_task"), "B", "Bytes of such messages.", |(_, run)| {
-                traffic(run)?.bytes_per_task
-            })
-            .number(format!("{kind}_cpu_s_per_task"), "s", "CPU spent on such messages.", |(_, run)| {
-                traffic(run)?.cpu_s_per_task
-            });
+            .number(
+                format!("{kind}_messages_per_task"),
+                "1",
+                "Messages of this type per completed task.",
+                |(_, run)| traffic(run)?.messages_per_task,
+            )
+            .number(
+                format!("{kind}_bytes_per_task"),
+                "B",
+                "Bytes in messages of this type per completed task.",
+                |(_, run)| traffic(run)?.bytes_per_task,
+            )
+            .number(
+                format!("{kind}_cpu_s_per_task"),
+                "s",
+                "CPU time spent on messages of this type per completed task.",
+                |(_, run)| traffic(run)?.cpu_s_per_task,
+            );
     }
     rows.newer_metrics(value).finish()
 }
 
-/// `runs.csv`: a row per run, with columns for the messages of `kinds`.
+/// Returns [`runs`] as the contents of `runs.csv`.
 pub fn runs_csv(study: &Study<'_>, kinds: &[&'static str]) -> Vec<u8> {
     runs(study, kinds).to_csv()
 }
 
-/// A row per cell and metric, with the half-width of its 95 % interval.
+/// Returns a row per cell and metric, with the mean and the half-width of its 95 % confidence interval.
 pub fn summary(study: &Study<'_>) -> Dataset {
     let rows =
-        study.cells.iter().flat_map(|cell| cell_figures(study, cell).into_iter().map(move |one| (cell, one)));
+        study.cells.iter().flat_map(|cell| cell_metrics(study, cell).into_iter().map(move |one| (cell, one)));
     of_cells(study, rows)
-        .text("status", "How the runs ended, the worst of them.", |(cell, _)| cell.status().name())
-        .text("metric", "What is measured.", |(_, one)| one.name)
-        .text("unit", "Its unit.", |(_, one)| one.unit)
+        .text("status", "The worst status among the replicates.", |(cell, _)| cell.status().name())
+        .text("metric", "The metric's name.", |(_, one)| one.name)
+        .text("unit", "The metric's unit.", |(_, one)| one.unit)
         .estimate(|(_, one)| one.estimate)
-        .count("replicates", "Runs that it is made of.", |(cell, _)| cell.runs.len() as u64)
+        .count("replicates", "Number of replicates.", |(cell, _)| cell.runs.len() as u64)
         .finish()
 }
 
-/// `summary.csv`: a row per cell and metric, with the half-width of its 95 % interval.
+/// Returns [`summary`] as the contents of `summary.csv`.
 pub fn summary_csv(study: &Study<'_>) -> Vec<u8> {
     summary(study).to_csv()
 }
 
-/// A figure of a cell over its replicates.
-struct CellFigure {
+/// A metric of a cell, estimated over its replicates.
+struct CellMetric {
     name: &'static str,
     unit: &'static str,
     estimate: Option<Estimate>,
 }
 
-/// Every metric of a cell, and the figures that are derived from several cells.
-fn cell_figures(study: &Study<'_>, cell: &CellResult) -> Vec<CellFigure> {
+/// Returns all metrics of a cell, including those derived by comparison with another cell.
+fn cell_metrics(study: &Study<'_>, cell: &CellResult) -> Vec<CellMetric> {
     let (released, newer) = MetricKey::ALL.split_at(Metric::ALL.len());
     let of_metric = |metric: &MetricKey| {
         let estimate = study.estimate(cell, *metric);
-        let is_told = estimate.is_some() || metric.is_always_written();
-        is_told.then(|| CellFigure { name: metric.name(), unit: metric.unit(), estimate })
+        let is_written = estimate.is_some() || metric.is_always_written();
+        is_written.then(|| CellMetric { name: metric.name(), unit: metric.unit(), estimate })
     };
     let derived = [
         (Derived::WAIT_DUE_TO_BINDING, "s", study.wait_due_to_binding(cell)),
@@ -146,22 +161,21 @@ fn cell_figures(study: &Study<'_>, cell: &CellResult) -> Vec<CellFigure> {
     ];
     let derived = derived
         .into_iter()
-        .filter_map(|(name, unit, derived)| Some(CellFigure { name, unit, estimate: derived?.estimate }));
+        .filter_map(|(name, unit, derived)| Some(CellMetric { name, unit, estimate: derived?.estimate }));
     released.iter().filter_map(of_metric).chain(derived).chain(newer.iter().filter_map(of_metric)).collect()
 }
 
-/// The same as JSON: an array of cells, each with its metrics by name, and with the verdicts on statements, if there
-/// are any.
+/// Returns the summary as JSON: the cells with their metrics, and the verdicts on any expectations and claims.
 pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
     let cells: Vec<Value> = study
         .cells
         .iter()
         .map(|cell| {
-            let metrics = cell_figures(study, cell).into_iter().map(|CellFigure { name, unit, estimate }| {
-                let figure = estimate.map(|Estimate { mean, half_width, .. }| {
+            let metrics = cell_metrics(study, cell).into_iter().map(|CellMetric { name, unit, estimate }| {
+                let value = estimate.map(|Estimate { mean, half_width, .. }| {
                     json!({ "mean": mean, "half_width": half_width, "unit": unit })
                 });
-                (name.to_owned(), figure.unwrap_or(Value::Null))
+                (name.to_owned(), value.unwrap_or(Value::Null))
             });
             json!({
                 "topology": study.topology_name(cell),
@@ -173,15 +187,15 @@ pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
         })
         .collect();
     let scenario = &study.loaded.scenario;
-    let mut whole = json!({ "scenario": scenario.name, "seed": scenario.seed, "cells": cells });
+    let mut document = json!({ "scenario": scenario.name, "seed": scenario.seed, "cells": cells });
     if !judged.is_empty() {
-        whole["statements"] = verdicts_json(judged, &study.topology_names());
+        document["statements"] = verdicts_json(judged, &study.topology_names());
     }
-    serde_json::to_string_pretty(&whole).expect("numbers and names can be written as JSON") + "\n"
+    serde_json::to_string_pretty(&document).expect("numbers and names can be written as JSON") + "\n"
 }
 
-/// The largest swarm of each topology over simulated time, with 95 % half-widths. Of a sweep of more than 100
-/// combinations there are no timelines: the table has no rows.
+/// Returns the time series of each topology at the largest agent count, with 95 % half-widths. The table is empty for a
+/// sweep of more than 100 combinations, which records no timelines.
 pub fn timeline(study: &Study<'_>) -> Dataset {
     let bins = study.cells.iter().flat_map(|cell| (0..timeline_bin_count(cell)).map(move |bin| (cell, bin)));
     let bins: Vec<(&CellResult, usize)> = bins.collect();
@@ -199,67 +213,72 @@ pub fn timeline(study: &Study<'_>) -> Dataset {
             .number(format!("{name}_mean"), unit, "Mean over the replicates.", |row| {
                 Some(of_runs(row, value)?.mean)
             })
-            .number(format!("{name}_half_width"), unit, "Half-width of its 95 % interval.", |row| {
-                of_runs(row, value)?.half_width
-            });
+            .number(
+                format!("{name}_half_width"),
+                unit,
+                "Half-width of the mean's 95 % confidence interval.",
+                |row| of_runs(row, value)?.half_width,
+            );
     }
     rows.finish()
 }
 
-/// `timeline.csv`: the largest swarm of each topology over simulated time.
+/// Returns [`timeline`] as the contents of `timeline.csv`.
 pub fn timeline_csv(study: &Study<'_>) -> Vec<u8> {
     timeline(study).to_csv()
 }
 
-/// For each run in which agents were interested in outcomes, the share of them that an outcome had reached, by the time
-/// since its emission.
+/// Returns the fraction of interested agents that an outcome has reached, by time since its publication. Runs without
+/// interested agents are omitted.
 pub fn propagation(study: &Study<'_>) -> Dataset {
     let runs =
         measured_runs(study).filter(|(_, run)| run.summary.figures.value(MetricKey::Coverage).is_some());
-    let shares = runs.flat_map(|(cell, run)| {
+    let fractions = runs.flat_map(|(cell, run)| {
         let ratios = run.summary.spread.iter().flat_map(|spread| &spread.reached_ratios);
         Propagation::BOUNDS_S.iter().zip(ratios).map(move |(after_s, ratio)| (cell, (run, *after_s, *ratio)))
     });
-    of_runs(study, shares, |(run, ..)| run)
-        .number("after_s", "s", "Time since the emission of an outcome.", |(_, (_, after_s, _))| {
+    of_runs(study, fractions, |(run, ..)| run)
+        .number("after_s", "s", "Time since the outcome was published.", |(_, (_, after_s, _))| {
             Some(*after_s)
         })
-        .number("reached_ratio", "1", "Share of the interested agents reached.", |(_, (.., ratio))| {
+        .number("reached_ratio", "1", "Fraction of the interested agents reached.", |(_, (.., ratio))| {
             Some(*ratio)
         })
         .finish()
 }
 
-/// `propagation.csv`: the share of interested agents that outcomes had reached, by the time since their emission.
+/// Returns [`propagation`] as the contents of `propagation.csv`.
 pub fn propagation_csv(study: &Study<'_>) -> Vec<u8> {
     propagation(study).to_csv()
 }
 
-/// The paths realised in each run, each time that the number of tasks per agent had doubled, so that topologies can be
-/// compared at equal amounts of work.
+/// Returns the realized paths of each run at every doubling of the tasks per agent, so that topologies can be compared
+/// at equal amounts of work.
 pub fn synthesis_paths(study: &Study<'_>) -> Dataset {
     let counts = measured_runs(study).flat_map(|(cell, run)| {
         let paths = run.summary.spread.iter().flat_map(|spread| &spread.paths);
         paths.map(move |count| (cell, (run, count)))
     });
     of_runs(study, counts, |(run, _)| run)
-        .count("tasks_per_agent", "Tasks completed per agent by then.", |(_, (_, count))| {
-            count.tasks_per_agent
-        })
+        .count(
+            "tasks_per_agent",
+            "Tasks completed per agent when the paths were counted.",
+            |(_, (_, count))| count.tasks_per_agent,
+        )
         .count(
             "realised_count",
-            "Pairs of agents, one of which had decided by an outcome of the other.",
+            "Pairs of agents in which one had reused an outcome of the other.",
             |(_, (_, count))| count.realised,
         )
         .finish()
 }
 
-/// `synthesis_paths.csv`: the paths realised in each run, at equal amounts of work.
+/// Returns [`synthesis_paths`] as the contents of `synthesis_paths.csv`.
 pub fn synthesis_paths_csv(study: &Study<'_>) -> Vec<u8> {
     synthesis_paths(study).to_csv()
 }
 
-/// The runs that have figures, with their cells.
+/// The runs that are not unstable, with their cells.
 fn measured_runs<'a>(study: &Study<'a>) -> impl Iterator<Item = CellRun<'a>> {
     all_runs(study).filter(|(_, run)| run.summary.status != RunStatus::Unstable)
 }
@@ -276,7 +295,7 @@ pub(super) const TIMELINE: [TimelineColumn; 5] = [
     ("throughput_hz", |bin| Some(bin.throughput_hz)),
 ];
 
-/// How many bins all runs of a cell have; none if it is unstable.
+/// The number of timeline bins that all runs of a cell have, or 0 if the cell is unstable.
 pub(super) fn timeline_bin_count(cell: &CellResult) -> usize {
     if cell.status() == RunStatus::Unstable {
         return 0;
@@ -284,22 +303,23 @@ pub(super) fn timeline_bin_count(cell: &CellResult) -> usize {
     cell.runs.iter().map(|run| run.summary.timeline.len()).min().unwrap_or(0)
 }
 
-/// The time and the memory that runs took on this machine. It has no hash.
+/// Returns the wall-clock time and memory that the runs used. These depend on the machine, so the manifest does not
+/// hash them.
 pub fn timing(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Dataset {
     let wall_s = |run: &RunResult| run.wall_ns as f64 / 1e9;
     of_runs(study, all_runs(study), |run| run)
         .count("events_count", "Events simulated.", |(_, run)| run.summary.counts.events)
-        .number("wall_s", "s", "Time that the run took.", |(_, run)| Some(wall_s(run)))
-        .number("events_hz", "1/s", "Events simulated in a second.", |(_, run)| {
+        .number("wall_s", "s", "Wall-clock time of the run.", |(_, run)| Some(wall_s(run)))
+        .number("events_hz", "1/s", "Events simulated per second of wall-clock time.", |(_, run)| {
             Some(run.summary.counts.events as f64 / wall_s(run)).filter(|rate| rate.is_finite())
         })
-        .number("process_memory_bytes_max", "B", "The most memory that the process had.", |_| {
+        .number("process_memory_bytes_max", "B", "Peak memory of the process.", |_| {
             memory_bytes_max.map(|bytes| bytes as f64)
         })
         .finish()
 }
 
-/// `timing.csv`: the time and the memory that runs took on this machine. It has no hash.
+/// Returns [`timing`] as the contents of `timing.csv`.
 pub fn timing_csv(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Vec<u8> {
     timing(study, memory_bytes_max).to_csv()
 }
@@ -310,11 +330,11 @@ mod tests {
     use crate::report::samples::Sample;
 
     fn rows(bytes: Vec<u8>) -> Vec<String> {
-        String::from_utf8(bytes).expect("records are text").lines().map(str::to_owned).collect()
+        String::from_utf8(bytes).expect("the CSV is UTF-8").lines().map(str::to_owned).collect()
     }
 
     #[test]
-    fn every_kind_has_its_messages_its_bytes_and_its_cpu() {
+    fn every_message_type_has_count_bytes_and_cpu_columns() {
         let rows = rows(runs_csv(&Sample::with_problems().study(), &["publish"]));
         let of_publish: Vec<&str> = rows[0].split(',').filter(|name| name.starts_with("publish_")).collect();
         let expected = ["publish_messages_per_task", "publish_bytes_per_task", "publish_cpu_s_per_task"];
@@ -322,12 +342,12 @@ mod tests {
     }
 
     #[test]
-    fn wait_due_to_binding_is_paired_by_replicate_and_told_where_there_is_a_reference() {
+    fn wait_due_to_binding_is_paired_by_replicate_and_needs_a_reference() {
         let rows_of = |sample: &Sample| {
             let rows = rows(summary_csv(&sample.study())).into_iter();
             rows.filter(|row| row.contains(Derived::WAIT_DUE_TO_BINDING)).collect::<Vec<String>>()
         };
-        // Peers are no hub, and nobody is uncoordinated: there is nothing to compare them with.
+        // The peer topology has no late-binding counterpart, so it has no row.
         let expected = [10, 100, 1000]
             .map(|n| format!("\"hub, early\",{n},complete,wait_due_to_binding_s_mean,s,5,0,2"));
         assert_eq!(rows_of(&Sample::with_steps()), expected);
@@ -352,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn propagation_has_the_runs_in_which_anybody_was_interested() {
+    fn propagation_lists_only_runs_with_interested_agents() {
         let rows = rows(propagation_csv(&Sample::with_problems().study()));
         assert_eq!(rows.len(), 1 + 2 * 3 * 2 * Propagation::BOUNDS_S.len());
         assert_eq!(rows[0], "topology,agents,replicate,after_s,reached_ratio");
@@ -361,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_are_told_each_time_that_the_work_has_doubled() {
+    fn paths_are_reported_at_each_doubling_of_the_work() {
         let rows = rows(synthesis_paths_csv(&Sample::with_problems().study()));
         let of_run: Vec<&String> =
             rows.iter().filter(|row| row.starts_with("hub that remembers,100,1,")).collect();

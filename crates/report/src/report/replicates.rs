@@ -1,15 +1,15 @@
-//! Replicates: the note in charts on the number of runs behind each point.
+//! The note in a chart's footer on the number of replicates.
 
 use ceiling_study::experiment::CellResult;
 
-/// The number of runs behind each `point`, which differs if replicates were added for precision.
+/// States the number of replicates per `point`. It is a range if `--precision` added replicates to some cells.
 pub(super) fn replicates<'a>(cells: impl IntoIterator<Item = &'a CellResult>, point: &str) -> String {
     let counts: Vec<usize> = cells.into_iter().map(|cell| cell.runs.len()).collect();
     match (counts.iter().min(), counts.iter().max()) {
-        (Some(1), Some(1)) => format!("1 run of each {point}"),
-        (Some(fewest), Some(most)) if fewest < most => format!("{fewest} to {most} runs of each {point}"),
-        (Some(count), _) => format!("{count} runs of each {point}"),
-        (None, _) => format!("no runs of any {point}"),
+        (Some(1), Some(1)) => format!("1 replicate per {point}"),
+        (Some(fewest), Some(most)) if fewest < most => format!("{fewest} to {most} replicates per {point}"),
+        (Some(count), _) => format!("{count} replicates per {point}"),
+        (None, _) => format!("no replicates"),
     }
 }
 
@@ -19,11 +19,11 @@ mod tests {
     use crate::report::samples::Sample;
 
     #[test]
-    fn points_of_unequal_precision_say_so() {
+    fn unequal_replicate_counts_are_shown_as_a_range() {
         let mut sample = Sample::with_problems();
-        assert_eq!(replicates(&sample.cells, "cell"), "2 runs of each cell");
+        assert_eq!(replicates(&sample.cells, "cell"), "2 replicates per cell");
         sample.cells[0].runs.pop();
-        assert_eq!(replicates(&sample.cells, "cell"), "1 to 2 runs of each cell");
-        assert_eq!(replicates(&sample.cells[..1], "cell"), "1 run of each cell");
+        assert_eq!(replicates(&sample.cells, "cell"), "1 to 2 replicates per cell");
+        assert_eq!(replicates(&sample.cells[..1], "cell"), "1 replicate per cell");
     }
 }

@@ -1,4 +1,4 @@
-//! Result folder: the manifest and the tables that a command has left, as text.
+//! Reads the manifest and the tables of a result directory as text, for the HTML page.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,14 +11,14 @@ use super::ResultsError;
 use super::manifest::{CHARTS, HASHED, MANIFEST, OTHERS};
 use super::recorded::{DAMAGED, MISSING, is_hash_of, text};
 
-/// The table with the means of runs. It is large, so a repository may leave it out.
+/// The summary table. It is large, so a repository may not commit it.
 const SUMMARY: &str = "summary.csv";
 
-/// The tables that pages show.
+/// The tables that the page shows.
 const TABLES: [&str; 3] = [SUMMARY, "ceilings.csv", "verdicts.csv"];
 
-/// The chart with which a page opens.
-const FIGURE: &str = "ceiling.svg";
+/// The chart that the page shows first.
+const OVERVIEW_CHART: &str = "ceiling.svg";
 
 /// The results of one command.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,27 +26,27 @@ const FIGURE: &str = "ceiling.svg";
 pub struct ResultFolder {
     /// `manifest.json`.
     pub manifest: Value,
-    /// What the tables hold, by the names of their files.
+    /// The CSV text of each table, by file name.
     pub tables: BTreeMap<String, String>,
     /// `ceiling.svg`, if the command drew it.
     pub(crate) figure: Option<String>,
 }
 
-/// The result folders at a path, some of which may lack files that their manifests list.
+/// The result directories under a path, and the files that their manifests list but that are missing.
 #[derive(Debug, Default)]
 pub struct FolderScan {
-    /// The folders that have all their tables.
+    /// The directories that have all their tables.
     pub folders: Vec<ResultFolder>,
-    /// The missing `summary.csv` of each of the other folders.
+    /// The path of each missing `summary.csv`. These directories are not in `folders`.
     pub missing_summaries: Vec<PathBuf>,
-    /// The missing `ceiling.svg` of any of `folders`.
+    /// The path of each missing `ceiling.svg`. These directories are still in `folders`.
     pub missing_figures: Vec<PathBuf>,
 }
 
-/// The results of `ceiling run` and `ceiling find` in `folder`, or in each of its folders, sorted.
+/// Reads the results of `ceiling run` and `ceiling find` in `folder`, or in its subdirectories in sorted order.
 ///
 /// # Errors
-/// If there are none, if a table is missing, or if a file is damaged.
+/// Fails if there are no results, if a table is missing, or if a file is corrupt.
 pub fn result_folders(folder: &Path) -> Result<Vec<ResultFolder>, ResultsError> {
     let scan = scan_result_folders(folder)?;
     match scan.missing_summaries.into_iter().next() {
@@ -70,7 +70,7 @@ pub fn scan_result_folders(folder: &Path) -> Result<FolderScan, ResultsError> {
         _ => ResultsError::Unreadable { path: folder.to_owned(), source },
     })?;
     let folders: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
-    // A search at several values of a sweep leaves a folder for each.
+    // A search over a sweep writes one subdirectory per combination.
     let within = folders.iter().filter(|path| !path.join(MANIFEST).is_file());
     let within = within.flat_map(|path| fs::read_dir(path).into_iter().flatten().flatten());
     let within: Vec<PathBuf> = within.map(|entry| entry.path()).collect();
@@ -79,7 +79,7 @@ pub fn scan_result_folders(folder: &Path) -> Result<FolderScan, ResultsError> {
     folders.sort();
     for path in &folders {
         match scan.add(path) {
-            // Other commands leave folders, too.
+            // Skip the directories of other commands, which have none of these tables.
             Ok(()) | Err(ResultsError::Missing { .. }) => (),
             Err(error) => return Err(error),
         }
@@ -106,10 +106,10 @@ impl FolderScan {
             return Err(ResultsError::Missing { path: folder.to_owned() });
         }
         let mut figure = None;
-        if manifest[OTHERS].as_array().is_some_and(|names| names.contains(&FIGURE.into())) {
-            let path = folder.join(FIGURE);
+        if manifest[OTHERS].as_array().is_some_and(|names| names.contains(&OVERVIEW_CHART.into())) {
+            let path = folder.join(OVERVIEW_CHART);
             if path.exists() {
-                figure = Some(verified_text(path, manifest[CHARTS][FIGURE].as_str())?);
+                figure = Some(verified_text(path, manifest[CHARTS][OVERVIEW_CHART].as_str())?);
             } else {
                 self.missing_figures.push(path);
             }
@@ -119,7 +119,7 @@ impl FolderScan {
     }
 }
 
-/// Reads a file, and rejects it if it does not have `hash`.
+/// Reads a file, and rejects it if it does not match `hash`.
 fn verified_text(path: PathBuf, hash: Option<&str>) -> Result<String, ResultsError> {
     let text = text(&path)?;
     if hash.is_some_and(|hash| !is_hash_of(hash, &text)) {

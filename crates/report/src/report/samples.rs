@@ -1,4 +1,4 @@
-//! Samples: studies whose figures are made up, for the tests of reports.
+//! Studies with invented results, for testing reports.
 
 use ceiling_core::metrics::{
     Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceKind, ResourceLoad,
@@ -10,7 +10,7 @@ use ceiling_study::experiment::{Cell, CellResult, RunResult};
 
 use super::Study;
 
-/// Sizes of the swarms of every sample.
+/// The agent counts of every sample.
 const SIZES: [u32; 3] = [10, 100, 1000];
 
 const HEAD: &str = r#"
@@ -68,14 +68,14 @@ name = "peers"
 [topology.coordination.peer]
 "#;
 
-/// A scenario and what its cells are said to have come to.
+/// A scenario with invented results for its cells.
 pub(super) struct Sample {
     loaded: Loaded,
     pub(super) cells: Vec<CellResult>,
 }
 
 impl Sample {
-    /// A hub that forgets, one that remembers, routing, and agents on their own.
+    /// Four topologies: a hub without memory, a hub with memory, outcome routing, and independent agents.
     pub(super) fn with_problems() -> Sample {
         Sample::of(&[HEAD, PROBLEMS, HUB, HUB_MEMORY, ROUTING, INDEPENDENT].concat(), |topology, run| {
             let mut summary = summary(topology, run);
@@ -84,24 +84,24 @@ impl Sample {
         })
     }
 
-    /// A hub, and agents on their own, whose tasks have no problems.
+    /// A hub and independent agents, with tasks that have no problems.
     pub(super) fn without_problems() -> Sample {
         Sample::of(&[HEAD, HUB, INDEPENDENT].concat(), |topology, run| summary(topology * 3, run))
     }
 
-    /// A hub that gives steps to agents early, one that gives them to whoever is idle, and peers.
+    /// A hub with early binding, a hub with late binding, and peers.
     pub(super) fn with_steps() -> Sample {
         Sample::of(&[HEAD, STEPS].concat(), |topology, run| {
             let mut summary = summary(topology, run);
-            // Of the wait, 5 s a run are due to binding; how much there is besides differs from run to run.
+            // Early binding adds 5 s of waiting to each run. The rest of the wait varies between replicates.
             let wait_s = [5.0, 0.0, 7.0][topology] + 100.0 * f64::from(run.replicate);
             summary.figures.set(MetricKey::WaitForAgentMean, wait_s);
             summary
         })
     }
 
-    /// Runs that found nothing at all.
-    pub(super) fn without_figures() -> Sample {
+    /// Runs without any metric values.
+    pub(super) fn without_values() -> Sample {
         Sample::of(&[HEAD, PROBLEMS, HUB, ROUTING].concat(), |_, _| RunSummary {
             figures: Figures::default(),
             traffic: Vec::new(),
@@ -116,7 +116,7 @@ impl Sample {
 
     fn of(text: &str, summary: impl Fn(usize, Run) -> RunSummary) -> Sample {
         let loaded = Loaded::from_sources(Sources::from_text("sample.toml", text), "sample", &mut NoFiles);
-        let loaded = loaded.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)));
+        let loaded = loaded.unwrap_or_else(|errors| panic!("{}", errors.render(false)));
         let topologies = 0..loaded.scenario.topologies.len();
         let grid = topologies.flat_map(|topology| SIZES.map(|agent_count| Cell { topology, agent_count }));
         let result = |replicate, cell: Cell| RunResult {
@@ -129,7 +129,7 @@ impl Sample {
     }
 }
 
-/// Which run of a topology.
+/// Identifies one run of a topology.
 #[derive(Clone, Copy)]
 struct Run {
     agent_count: u32,
@@ -137,7 +137,7 @@ struct Run {
 }
 
 impl Run {
-    /// A value that differs a little from replicate to replicate.
+    /// Varies `value` slightly between replicates.
     fn about(self, value: f64) -> f64 {
         value * (1.0 + 0.02 * f64::from(self.replicate))
     }
@@ -147,7 +147,7 @@ impl Run {
     }
 }
 
-/// What every run has. Topologies 0 and 1 have a hub, 2 routes, 3 sends nothing.
+/// The results common to all samples. Topologies 0 and 1 have a hub, 2 uses routing, and 3 sends no messages.
 fn summary(topology: usize, run: Run) -> RunSummary {
     let mut figures = Figures::default();
     let busy_ratio = [0.9, 0.9, 0.004, 0.0][topology] * run.n() / 1000.0;
@@ -213,7 +213,7 @@ fn summary(topology: usize, run: Run) -> RunSummary {
     }
 }
 
-/// What a run has where tasks have problems. Only topologies 1 and 2 share what they find out.
+/// Adds the learning metrics. Only topologies 1 and 2 share outcomes.
 fn learn(topology: usize, run: Run, summary: &mut RunSummary) {
     let is_sharing = topology == 1 || topology == 2;
     let pairs = run.n() * (run.n() - 1.0) / 2.0;
@@ -236,7 +236,7 @@ fn learn(topology: usize, run: Run, summary: &mut RunSummary) {
     let reached = |bound_s: &f64| {
         steps.iter().rev().find(|(after_s, _)| after_s <= bound_s).map_or(0.0, |(_, ratio)| *ratio)
     };
-    // The hub that remembers is slow: in the largest swarm not every agent has completed a task.
+    // The hub with memory is slow: at the largest agent count, it completes less than one task per agent.
     let tasks_max = match (topology, run.agent_count) {
         (1, 1000) => 0,
         (1, 100) => 2,

@@ -1,4 +1,4 @@
-//! Sensitivity report: how parameters move the ceilings, as a table, as CSV and as JSON.
+//! Reports how each parameter affects the ceiling, as a table, CSV and JSON.
 
 use ceiling_scenario::Variation;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity, relative_change};
@@ -6,21 +6,21 @@ use ceiling_study::experiment::{Ending, FoundBeside, FoundCeiling, Sensitivity, 
 use serde_json::{Value, json};
 
 use super::Study;
-use super::ceilings::in_agents;
+use super::ceilings::{bottleneck, in_agents};
 use super::dataset::{Dataset, Rows};
-use super::table::{Notation, grouped};
-use super::verdict_words::{agents, failing, violations};
+use super::phrases::{agents, failing, limit_label, violations};
+use super::table::{ceiling_estimate, grouped};
 
-/// The effect of another value of a parameter.
+/// The effect of changing a parameter.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Effect {
     /// The relative change of the ceiling.
     Moved(Estimate),
-    /// The runs are the same, event by event.
+    /// The runs are identical, event for event.
     Unmoved,
-    /// There is no ceiling, for this reason.
+    /// The search found no ceiling, and ended this way.
     NoCeiling(Ending),
-    /// The scenario does not allow the value.
+    /// The changed value is invalid in this scenario.
     Refused,
 }
 
@@ -30,15 +30,15 @@ pub(super) struct Row<'a> {
     pub(super) effects: Vec<(&'a Variation, Effect)>,
 }
 
-/// The parameters of a topology, sorted by their effect.
+/// The parameters of a topology, classified by their effect.
 pub(super) struct Sorted<'a> {
-    /// Those with a significant effect, the largest first.
+    /// Parameters with a significant effect, largest first.
     pub(super) moving: Vec<Row<'a>>,
-    /// Those whose effect is not significant.
-    pub(super) doubtful: Vec<Row<'a>>,
-    /// Those without any effect on the events of a run.
+    /// Parameters whose effect is not significant.
+    pub(super) insignificant: Vec<Row<'a>>,
+    /// Parameters that do not change any event.
     pub(super) idle: Vec<Row<'a>>,
-    /// Those of which the scenario allows no other value.
+    /// Parameters for which no changed value is valid.
     pub(super) refused: Vec<Row<'a>>,
 }
 
@@ -54,7 +54,7 @@ impl Effect {
         }
     }
 
-    fn is_beyond_chance(self) -> bool {
+    fn is_significant(self) -> bool {
         match self {
             Effect::Moved(estimate) => !could_be_zero(estimate),
             Effect::NoCeiling(_) => true,
@@ -70,7 +70,7 @@ impl Effect {
         }
     }
 
-    /// The word that stands for it in records.
+    /// The name in CSV and JSON.
     fn name(self) -> &'static str {
         match self {
             Effect::Moved(_) => "moved",
@@ -87,40 +87,41 @@ impl Effect {
         }
     }
 
-    /// The effect in words.
-    pub(super) fn words(self) -> String {
+    /// The text in tables and charts.
+    pub(super) fn label(self) -> String {
         match self {
             Effect::Moved(estimate) => signed(estimate),
             Effect::Unmoved => "0 %".to_owned(),
             Effect::NoCeiling(Ending::HoldsThroughout) => "no ceiling".to_owned(),
-            Effect::NoCeiling(Ending::NeverHolds) => "carries no agent".to_owned(),
-            Effect::NoCeiling(Ending::BudgetSpent) => "events spent".to_owned(),
+            Effect::NoCeiling(Ending::NeverHolds) => "supports no agents".to_owned(),
+            Effect::NoCeiling(Ending::BudgetSpent) => "budget exhausted".to_owned(),
             Effect::NoCeiling(
                 Ending::Precise | Ending::WholeNumbers | Ending::OutOfRange | Ending::NoCurve,
-            ) => "not to be found".to_owned(),
+            ) => "no estimate".to_owned(),
             Effect::Refused => "–".to_owned(),
         }
     }
 }
 
 fn signed(estimate: Estimate) -> String {
-    let half_width = estimate.half_width.map(|half_width| format!(" ±{:.1}", 100.0 * half_width));
+    let half_width = estimate.half_width.map(|half_width| format!(" ± {:.1}", 100.0 * half_width));
     format!("{:+.1}{} %", 100.0 * estimate.mean, half_width.unwrap_or_default())
 }
 
 impl<'a> Sorted<'a> {
     pub(super) fn of(sensitivity: &'a Sensitivity) -> Sorted<'a> {
         let mut sorted =
-            Sorted { moving: Vec::new(), doubtful: Vec::new(), idle: Vec::new(), refused: Vec::new() };
+            Sorted { moving: Vec::new(), insignificant: Vec::new(), idle: Vec::new(), refused: Vec::new() };
         for tried in &sensitivity.tried {
             let effect = |(variation, found): &'a (Variation, Option<FoundBeside>)| {
                 (variation, Effect::of(found.as_ref(), &sensitivity.base))
             };
             let effects: Vec<(&Variation, Effect)> = tried.found.iter().map(effect).collect();
-            let is_any = |is_it: &dyn Fn(Effect) -> bool| effects.iter().any(|(_, effect)| is_it(*effect));
+            let is_any =
+                |predicate: &dyn Fn(Effect) -> bool| effects.iter().any(|(_, effect)| predicate(*effect));
             let list = match () {
-                () if is_any(&Effect::is_beyond_chance) => &mut sorted.moving,
-                () if is_any(&|effect| effect.estimate().is_some()) => &mut sorted.doubtful,
+                () if is_any(&Effect::is_significant) => &mut sorted.moving,
+                () if is_any(&|effect| effect.estimate().is_some()) => &mut sorted.insignificant,
                 () if is_any(&|effect| effect == Effect::Unmoved) => &mut sorted.idle,
                 () => &mut sorted.refused,
             };
@@ -136,7 +137,7 @@ impl Row<'_> {
         self.effects.iter().map(|(_, effect)| effect.size()).fold(0.0, f64::max)
     }
 
-    /// Percent per percent, between the values that were tried.
+    /// The change in the ceiling per change in the parameter, both relative, between the values that were tested.
     fn elasticity(&self) -> Option<f64> {
         let known = self.effects.iter().filter_map(|(variation, effect)| match effect {
             Effect::Moved(estimate) => Some((variation.change, estimate.mean)),
@@ -156,7 +157,7 @@ impl Row<'_> {
         for is_higher in [false, true] {
             let found = self.effects.iter().find(|(variation, _)| (variation.change > 0.0) == is_higher);
             fields.extend(match found {
-                Some((variation, effect)) => [changed(variation), effect.words()],
+                Some((variation, effect)) => [changed(variation), effect.label()],
                 None => ["–".to_owned(), "–".to_owned()],
             });
         }
@@ -165,7 +166,7 @@ impl Row<'_> {
     }
 }
 
-/// The value, with its relative change unless that is a tenth.
+/// The changed value, followed by its relative change unless that is ± 10 %.
 pub(super) fn changed(variation: &Variation) -> String {
     let percent = 100.0 * variation.change;
     match percent.abs() {
@@ -174,10 +175,19 @@ pub(super) fn changed(variation: &Variation) -> String {
     }
 }
 
-/// The ceilings and the parameters that move them, then one line each for the other parameters.
+/// Formats a table of the parameters that affect each ceiling, followed by the ceilings and lists of the other
+/// parameters.
 pub fn sensitivity_table(study: &Study<'_>, sensitivities: &[Sensitivity]) -> String {
-    let columns =
-        ["topology", "parameter", "is", "lower", "moves N* by", "higher", "moves N* by", "% of N* per %"];
+    let columns = [
+        "topology",
+        "parameter",
+        "value",
+        "lower",
+        "ceiling change",
+        "higher",
+        "ceiling change",
+        "elasticity",
+    ];
     let mut rows = vec![columns.map(str::to_owned).to_vec()];
     let mut notes = String::new();
     for sensitivity in sensitivities {
@@ -186,53 +196,57 @@ pub fn sensitivity_table(study: &Study<'_>, sensitivities: &[Sensitivity]) -> St
         rows.extend(sorted.moving.iter().map(|row| row.fields(name)));
         notes += &format!("{name}: {}\n", ceiling(study, &sensitivity.base));
         let lists = [
-            ("could be chance", &sorted.doubtful),
-            ("moves nothing", &sorted.idle),
-            ("can only be as it is", &sorted.refused),
+            ("no significant effect", &sorted.insignificant),
+            ("no effect", &sorted.idle),
+            ("cannot be varied", &sorted.refused),
         ];
-        for (words, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
+        for (class, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
             let labels: Vec<&str> = list.iter().map(|row| row.tried.parameter.label.as_str()).collect();
-            notes += &format!("{name}, {words}: {}\n", labels.join(", "));
+            notes += &format!("{name}: {class}: {}\n", labels.join(", "));
         }
     }
-    let table = if rows.len() > 1 { grouped(&rows, &[true, true]) + "\n" } else { String::new() };
+    let legend = "\nelasticity: % change in the ceiling per 1 % increase in the parameter\n\n";
+    let table = if rows.len() > 1 { grouped(&rows, &[true, true]) + legend } else { String::new() };
     table + &notes
 }
 
-/// The ceiling of a topology in words, or why it has none.
+/// States the ceiling of a topology, or why it has none.
 fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
     let largest = study.loaded.scenario.ceiling.agent_count_max;
-    let first =
-        base.broke_first.as_ref().map_or_else(String::new, |first| format!(": first to break is {first}"));
-    let station =
-        base.station.as_ref().map_or_else(String::new, |station| format!(", hottest the {station}"));
+    let limit = base.broke_first.as_ref().map(|first| format!(" Limit: {}.", limit_label(first.text())));
+    let limit = limit.unwrap_or_default();
+    let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
     if let Some(check) = base.check().filter(|check| !check.violations.is_empty()) {
         let failure = failing(&agents(check.value), &violations(&check.violations));
-        return format!("{failure}; changes of N* concern the limits alone");
+        return format!("{failure}. The changes in the ceiling consider only the limits.");
     }
     match (base.estimate, base.ending) {
         (Some(estimate), _) => {
-            let found = Notation::Plain.short_estimate(in_agents(base, estimate));
+            let found = ceiling_estimate(in_agents(base, estimate));
             format!(
-                "N* is {found} agents{first}{station}; changes are paired over up to {} runs",
+                "the ceiling is {found} agents.{limit}{bottleneck} Changes are estimated from up to \
+                     {} paired replicates.",
                 estimate.count
             )
         }
-        (None, Ending::HoldsThroughout) => format!("no ceiling up to {largest} agents, so nothing moves it"),
+        (None, Ending::HoldsThroughout) => {
+            format!("no ceiling up to the search limit of {}, so no parameter was varied.", agents(largest))
+        }
         (None, Ending::NeverHolds) => {
-            format!("carries not even one agent{first}, so there is nothing to move")
+            format!("does not support even 1 agent, so no parameter was varied.{limit}")
         }
         (None, Ending::BudgetSpent) => {
-            "no ceiling was found before the events of the search were spent: raise `ceiling.events_max`"
+            "the search exhausted its event budget before it found a ceiling. Increase \
+                 `ceiling.events_max`."
                 .to_owned()
         }
         (None, Ending::Precise | Ending::WholeNumbers | Ending::OutOfRange | Ending::NoCurve) => {
-            "no ceiling was found".to_owned()
+            "the search found no ceiling.".to_owned()
         }
     }
 }
 
-/// A row per topology, parameter and variation.
+/// Returns a row per topology, parameter and changed value.
 pub fn sensitivity(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Dataset {
     let tried = sensitivities.iter().flat_map(|one| one.tried.iter().map(move |tried| (one, tried)));
     let rows = tried.flat_map(|(one, tried)| {
@@ -254,27 +268,42 @@ pub fn sensitivity(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Dataset 
         .text("topology", "The topology's name.", |row| {
             &study.loaded.scenario.topologies[row.one.topology].name
         })
-        .text("parameter", "What is varied.", |row| &row.tried.parameter.label)
-        .text("value", "What it is.", |row| &row.tried.parameter.text)
-        .text("varied_value", "What it is for once.", |row| &row.variation.text)
-        .number("parameter_change_ratio", "1", "By how much it is larger.", |row| Some(row.variation.change))
-        .text("outcome", "What became of the ceiling.", |row| row.effect)
-        .number("ceiling_agents_mean", "1", "The ceiling then.", |row| row.mean)
-        .number("ceiling_change_ratio_mean", "1", "By how much it is larger.", |row| Some(row.moved?.mean))
-        .number("ceiling_change_ratio_half_width", "1", "Half-width of its 95 % interval.", |row| {
-            row.moved?.half_width
+        .text("parameter", "The parameter that is changed.", |row| &row.tried.parameter.label)
+        .text("value", "The parameter's value in the scenario.", |row| &row.tried.parameter.text)
+        .text("varied_value", "The changed value.", |row| &row.variation.text)
+        .number("parameter_change_ratio", "1", "Relative change in the parameter.", |row| {
+            Some(row.variation.change)
         })
-        .number("elasticity_mean", "1", "Change of the ceiling ÷ change of the parameter.", |row| {
-            Some(elastic(row)?.mean)
+        .text("outcome", "The effect on the ceiling, or how the search ended if it found none.", |row| {
+            row.effect
         })
-        .number("elasticity_half_width", "1", "Half-width of its 95 % interval.", |row| {
-            elastic(row)?.half_width
+        .number("ceiling_agents_mean", "1", "The ceiling with the changed value.", |row| row.mean)
+        .number("ceiling_change_ratio_mean", "1", "Relative change in the ceiling.", |row| {
+            Some(row.moved?.mean)
         })
-        .number("replicates", "1", "Pairs of runs that it is made of.", |row| Some(row.moved?.count as f64))
+        .number(
+            "ceiling_change_ratio_half_width",
+            "1",
+            "Half-width of the change's 95 % confidence interval.",
+            |row| row.moved?.half_width,
+        )
+        .number(
+            "elasticity_mean",
+            "1",
+            "Relative change in the ceiling ÷ relative change in the parameter.",
+            |row| Some(elastic(row)?.mean),
+        )
+        .number(
+            "elasticity_half_width",
+            "1",
+            "Half-width of the elasticity's 95 % confidence interval.",
+            |row| elastic(row)?.half_width,
+        )
+        .number("replicates", "1", "Number of paired replicates.", |row| Some(row.moved?.count as f64))
         .finish()
 }
 
-/// The ceiling with one parameter at another value.
+/// The ceiling after changing one parameter.
 struct Varied<'a> {
     one: &'a Sensitivity,
     tried: &'a Tried,
@@ -284,7 +313,7 @@ struct Varied<'a> {
     moved: Option<Estimate>,
 }
 
-/// `sensitivity.csv`: a row per topology, parameter and variation.
+/// Returns [`sensitivity`] as the contents of `sensitivity.csv`.
 pub fn sensitivity_csv(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Vec<u8> {
     sensitivity(study, sensitivities).to_csv()
 }
@@ -296,7 +325,7 @@ fn ceiling_mean(found: Option<&FoundBeside>, base: &FoundCeiling) -> Option<f64>
     }
 }
 
-/// The same as JSON: an array of topologies, each with its ceiling and its parameters.
+/// Returns a JSON array with the ceiling and the parameter effects of each topology.
 pub fn sensitivity_json(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Value {
     let of_topology = |sensitivity: &Sensitivity| {
         let parameters = sensitivity.tried.iter().map(|tried| {

@@ -1,25 +1,24 @@
-//! Spreadsheet text: keeps spreadsheets from taking names in tables for formulas, which they would calculate or
-//! execute.
+//! Escapes CSV fields that a spreadsheet would evaluate as formulas.
 //!
-//! A text that would be a formula, such as `=1+1`, gets an apostrophe before it, which is removed when the table is
-//! read again. Numbers stay as they are, also with a sign.
+//! A field such as `=1+1` gets a leading apostrophe, which is removed when the table is read back. Numbers are not
+//! escaped, even if they have a sign.
 
 use std::borrow::Cow;
 
-/// The first characters of formulas.
+/// The characters that start a formula.
 const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
 
-/// A text as it is written to a table.
+/// Escapes text for a CSV field.
 pub(super) fn escaped(text: &str) -> Cow<'_, str> {
     if is_formula(text) { format!("'{text}").into() } else { text.into() }
 }
 
-/// The text of a field that was read from a table.
+/// Reverses [`escaped`].
 pub(super) fn unescaped(cell: &str) -> &str {
     cell.strip_prefix('\'').filter(|text| is_formula(text)).unwrap_or(cell)
 }
 
-/// Whether a spreadsheet would take it for a formula, or for an escaped one.
+/// Returns `true` if `text` looks like a formula, or like an escaped formula.
 fn is_formula(text: &str) -> bool {
     text.trim_start_matches('\'').starts_with(FORMULA) && text.parse::<f64>().is_err()
 }
@@ -29,7 +28,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_formula_becomes_a_text_and_a_name_again() {
+    fn formulas_are_escaped_and_round_trip() {
         for (text, cell) in [
             ("=1+1", "'=1+1"),
             ("@SUM(A1)", "'@SUM(A1)"),

@@ -1,4 +1,4 @@
-//! Study: a scenario with the results of its cells, from which all reports are made.
+//! A scenario with the results of its cells, which is the input of all reports.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationChoice;
@@ -13,21 +13,21 @@ use ceiling_study::experiment::CellResult;
 pub struct Study<'a> {
     /// The scenario, as written and as run.
     pub loaded: &'a Loaded,
-    /// The results, by topology and size.
+    /// The results, by topology and agent count.
     pub cells: &'a [CellResult],
 }
 
-/// A figure of a cell that is derived from several cells.
+/// A metric of a cell that is derived by comparison with another cell.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Derived {
-    /// Its mean; `None` if one of the cells has no data.
+    /// The estimate, or `None` if either cell has no data.
     pub estimate: Option<Estimate>,
 }
 
 impl Derived {
-    /// What the wait due to binding is called in records.
+    /// The metric name of [`Study::wait_due_to_binding`] in CSV and JSON.
     pub const WAIT_DUE_TO_BINDING: &'static str = "wait_due_to_binding_s_mean";
-    /// What the amplification of errors is called in records.
+    /// The metric name of [`Study::error_amplification`] in CSV and JSON.
     pub const ERROR_AMPLIFICATION: &'static str = "error_amplification_ratio";
 }
 
@@ -37,7 +37,7 @@ impl<'a> Study<'a> {
         &self.loaded.scenario.topologies[cell.cell.topology].name
     }
 
-    /// The names of all topologies of the scenario, run or not.
+    /// The names of all topologies in the scenario, including those that were not run.
     pub fn topology_names(&self) -> Vec<&'a str> {
         self.loaded.scenario.topologies.iter().map(|topology| topology.name.as_str()).collect()
     }
@@ -47,20 +47,21 @@ impl<'a> Study<'a> {
         self.loaded.scenario.knowledge.is_some()
     }
 
-    /// Whether work waits as a run begins.
+    /// Whether the runs start with a backlog.
     pub fn has_backlog(&self) -> bool {
         self.loaded.scenario.workload.backlog.is_some()
     }
 
-    /// Whether at the end of every run of a cell nothing waited for an agent any more, if a backlog waited at its beginning.
-    /// Where more work comes beside it, a run tells that only as long as it comes.
+    /// Returns `true` if every replicate of the cell cleared its queue of waiting work. A run can detect this only
+    /// before arrivals stop.
     pub(super) fn has_caught_up(&self, cell: &CellResult) -> bool {
         let closes_at_s = self.loaded.scenario.closes_at(cell.cell.agent_count).as_s();
         let has_caught_up = |caught_up_s: f64| caught_up_s < closes_at_s;
         cell.runs.iter().all(|run| run.summary.figures.value(MetricKey::CaughtUp).is_some_and(has_caught_up))
     }
 
-    /// The kinds of messages that its planes send, each once, in the order of the registries.
+    /// The message types that the scenario's coordination and learning strategies send, without duplicates, in registry
+    /// order.
     pub fn kinds(&self) -> Vec<&'static str> {
         let topologies = &self.loaded.file.topology;
         let coordinates = |name: &str| topologies.iter().any(|topology| topology.coordination.name() == name);
@@ -85,8 +86,8 @@ impl<'a> Study<'a> {
         cell.estimate_of(metric)
     }
 
-    /// How much longer steps wait for an agent because of early binding: the wait in a cell less that with late binding
-    /// of the same work, paired by replicate. `None` if there is no topology to compare with.
+    /// The extra time that steps wait for an agent because of early binding: the cell's wait minus the wait with late
+    /// binding, paired by replicate. `None` if no topology provides that comparison.
     pub fn wait_due_to_binding(&self, cell: &CellResult) -> Option<Derived> {
         let late = late_binding(self.loaded, cell.cell.topology)?;
         let pairs = self.paired(cell, late, MetricKey::WaitForAgentMean)?;
@@ -94,21 +95,20 @@ impl<'a> Study<'a> {
         Some(Derived { estimate: Estimate::of(&differences) })
     }
 
-    /// How many times as many answers are wrong as in the same swarm without sharing, paired by replicate; of agents that
-    /// mislead others by mistake theirs are left out. `None` if there
-    /// is no topology to compare with.
+    /// The ratio of wrong answers in this cell to those in the same swarm without sharing, paired by replicate. The
+    /// answers of agents that mislead unintentionally are excluded. `None` if no topology provides that comparison.
     pub fn error_amplification(&self, cell: &CellResult) -> Option<Derived> {
         let silent = without_sharing(self.loaded, cell.cell.topology)?;
-        let is_by_mistake = cell.estimate_of(MetricKey::WrongOfOthers).is_some();
-        let metric = if is_by_mistake { MetricKey::WrongOfOthers } else { MetricKey::WrongAnswers };
+        let is_unintentional = cell.estimate_of(MetricKey::WrongOfOthers).is_some();
+        let metric = if is_unintentional { MetricKey::WrongOfOthers } else { MetricKey::WrongAnswers };
         let pairs = self.paired(cell, silent, metric)?;
         Some(Derived { estimate: Estimate::of_ratio(&pairs) })
     }
 
-    /// A metric in the replicates of a cell, each beside that of the same replicate of another topology.
+    /// Pairs the metric in each replicate of a cell with the same replicate of another topology.
     fn paired(&self, cell: &CellResult, topology: usize, metric: MetricKey) -> Option<Vec<(f64, f64)>> {
         let reference = self.cell_of(topology, cell.cell.agent_count)?;
-        // Where replicates were added for precision, one may have more of them.
+        // With `--precision`, one cell may have more replicates. The extra ones are ignored.
         Some(cell.values_of(metric).into_iter().zip(reference.values_of(metric)).collect())
     }
 
@@ -119,12 +119,12 @@ impl<'a> Study<'a> {
         indices
     }
 
-    /// The results of one topology at one size.
+    /// The results of one topology at one agent count.
     pub fn cell_of(&self, topology: usize, agent_count: u32) -> Option<&'a CellResult> {
         self.of_topology(topology).find(|cell| cell.cell.agent_count == agent_count)
     }
 
-    /// The results of one topology, by size.
+    /// The results of one topology, by agent count.
     pub fn of_topology(&self, index: usize) -> impl Iterator<Item = &'a CellResult> {
         self.cells.iter().filter(move |cell| cell.cell.topology == index)
     }

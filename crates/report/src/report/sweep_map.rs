@@ -1,7 +1,7 @@
-//! Sweep map: a metric of every topology over the size of the swarm and the value that is swept, with lines
-//! where it passes the levels that the scenario asks for.
+//! A heat map of a metric over the agent count and a swept value, for each topology, with contour lines at the levels
+//! that the scenario requests.
 //!
-//! A cell without a figure has no colour, and a mark for the reason.
+//! A cell without a value has no color, and a mark shows the reason.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::quantities::listed;
@@ -9,23 +9,23 @@ use ceiling_scenario::{Axis as SweptAxis, LevelFile, SweepMap, SweepMapFile, Swe
 
 use super::charts::{Axis, CellMark, Chart, Colour, Heading, Key, MapCell, MapChart, MapPanel, Sample, Unit};
 use super::sweep_axis::SweepAxis;
-use super::{Study, metric_words};
+use super::{Study, metric_labels};
 
-/// With fewer sizes than this there is no map.
+/// The fewest agent counts for which a map is drawn.
 const SIZES_MIN: usize = 2;
 /// Values that span at least this ratio get a log axis.
 const LOG_SPAN_MIN: f64 = 10.0;
 
-/// What the marks of cells mean.
+/// The legend entries for cell marks.
 const MARKS: [(CellMark, &str); 4] = [
-    (CellMark::Crossed, "unstable: no figure"),
+    (CellMark::Crossed, "unstable: no data"),
     (CellMark::Hatched, "no steady state"),
     (CellMark::Dotted, "censored: latencies are lower bounds"),
-    (CellMark::Dashed, "no figure"),
+    (CellMark::Dashed, "no data"),
 ];
 
-/// The map of an axis, if there is anything to show: `studies` are those at its values, as far as they were run.
-/// `heading` adds the words that all charts of the sweep have to a title.
+/// Builds the map for `axis`, or returns `None` if there is no data. `studies` has an entry for each value of the axis,
+/// which is `None` if it was not run. `heading` completes a title with the sweep's subtitle and footer.
 pub(super) fn sweep_map(
     studies: &[Option<Study<'_>>],
     axis: &SweptAxis,
@@ -41,17 +41,17 @@ pub(super) fn sweep_map(
     if sizes.len() < SIZES_MIN || !has_value {
         return None;
     }
-    let is_there =
+    let is_used =
         |mark: CellMark| panels.iter().flat_map(|panel| &panel.cells).any(|cell| cell.mark == Some(mark));
-    let keys = MARKS.into_iter().filter(|(mark, _)| is_there(*mark));
+    let keys = MARKS.into_iter().filter(|(mark, _)| is_used(*mark));
     let keys = keys.map(|(mark, label)| Key::new(label, Sample::Cell(mark))).collect();
     let chart = MapChart {
-        x: Axis::log("agents N", Unit::Count),
+        x: Axis::log("agents", Unit::Count),
         xs: sizes.iter().copied().map(f64::from).collect(),
         y: rows.axis,
-        ys: rows.places,
+        ys: rows.positions,
         y_names: rows.names,
-        value: Axis::log(metric_words::label(map.metric), metric_words::unit(map.metric)),
+        value: Axis::log(metric_labels::label(map.metric), metric_labels::unit(map.metric)),
         levels: map.levels,
         panels,
         keys,
@@ -61,58 +61,60 @@ pub(super) fn sweep_map(
 
 /// The question that the map answers.
 fn title(axis: &SweptAxis, map: &SweepMapFile, metric: MetricKey) -> String {
-    let what = metric_words::phrase(metric);
+    let label = metric_labels::phrase(metric);
     let levels = map.contours.iter().map(LevelFile::text);
     let levels: Vec<String> = levels.collect();
     let levels: Vec<&str> = levels.iter().map(String::as_str).collect();
     match levels.as_slice() {
-        [] => format!("How does {what} depend on N and {}?", axis.label()),
-        levels => format!("Where does {what} pass {}?", listed(levels, "and").replace('`', "")),
+        [] => format!("How does {label} depend on the number of agents and {}?", axis.label()),
+        levels => format!("Where does {label} cross {}?", listed(levels, "and").replace('`', "")),
     }
 }
 
-/// The rows of a map, from the lowest.
+/// The rows of a map, from the bottom up.
 struct Rows {
     axis: Axis,
-    /// The position of each, ascending.
-    places: Vec<f64>,
-    /// The name of each, if it is no number.
+    /// The position of each row, ascending.
+    positions: Vec<f64>,
+    /// The label of each row. Empty if the values are numbers.
     names: Vec<String>,
-    /// The index of each among the values of the sweep.
+    /// The index of each row's value in the sweep.
     values: Vec<usize>,
 }
 
 impl Rows {
-    /// Numbers are on a numeric axis; names are below each other in their order.
+    /// Numbers go on a numeric axis. Other values are listed from the top in sweep order.
     fn of(sweep: &SweptAxis) -> Self {
-        let numbers = sweep.numbers().map(|(numbers, _)| numbers).filter(|numbers| are_distinct(numbers));
+        let numbers = super::sweep_axis::numbers(sweep)
+            .map(|(numbers, _)| numbers)
+            .filter(|numbers| are_distinct(numbers));
         let Some(numbers) = numbers else {
             return Rows {
                 axis: Axis::linear(sweep.label(), Unit::Count),
-                places: (1..=sweep.values.len()).map(|place| place as f64).collect(),
+                positions: (1..=sweep.values.len()).map(|position| position as f64).collect(),
                 names: sweep.values.iter().rev().map(SweptValue::text).collect(),
                 values: (0..sweep.values.len()).rev().collect(),
             };
         };
         let mut values: Vec<usize> = (0..numbers.len()).collect();
         values.sort_by(|one, other| numbers[*one].total_cmp(&numbers[*other]));
-        let places: Vec<f64> = values.iter().map(|value| numbers[*value]).collect();
-        let (lowest, highest) = (places[0], places[places.len() - 1]);
+        let positions: Vec<f64> = values.iter().map(|value| numbers[*value]).collect();
+        let (lowest, highest) = (positions[0], positions[positions.len() - 1]);
         let unit = SweepAxis::of(sweep).axis.unit;
         let axis = match lowest > 0.0 && highest >= LOG_SPAN_MIN * lowest {
             true => Axis::log(sweep.label(), unit),
             false => Axis::linear(sweep.label(), unit),
         };
-        Rows { axis, places, names: Vec::new(), values }
+        Rows { axis, positions, names: Vec::new(), values }
     }
 }
 
-/// Two spellings of one number would be two rows at one place.
+/// Two spellings of one number would put two rows at the same position.
 fn are_distinct(numbers: &[f64]) -> bool {
     (1..numbers.len()).all(|index| !numbers[..index].contains(&numbers[index]))
 }
 
-/// A panel for each topology that has figures, or is too unstable for any.
+/// A panel for each topology that has values or unstable cells.
 fn panels(first: &Study<'_>, studies: &[Option<Study<'_>>], map: &SweepMap, rows: &Rows) -> Vec<MapPanel> {
     let scenario = &first.loaded.scenario;
     let panel = |topology: usize| {
@@ -126,10 +128,10 @@ fn panels(first: &Study<'_>, studies: &[Option<Study<'_>>], map: &SweepMap, rows
             cells: rows.values.iter().flat_map(of_row).collect(),
         }
     };
-    let says_something = |panel: &MapPanel| {
+    let has_data = |panel: &MapPanel| {
         panel.cells.iter().any(|cell| cell.value.is_some() || cell.mark == Some(CellMark::Crossed))
     };
-    first.topologies().into_iter().map(panel).filter(says_something).collect()
+    first.topologies().into_iter().map(panel).filter(has_data).collect()
 }
 
 fn cell(study: Option<&Study<'_>>, metric: MetricKey, topology: usize, agent_count: u32) -> MapCell {
@@ -154,15 +156,15 @@ mod tests {
     use super::*;
     use crate::report::samples::Sample;
 
-    /// The map of a sweep over the made-up cells, as many times as it has values.
+    /// Builds the map of a sweep in which every value has the sample's results.
     fn map_of(sample: &Sample, sweep: &str) -> Option<(String, MapChart)> {
         let sweep: SweepFile = toml::from_str(sweep).expect("a sweep");
-        let axis = sweep.axis[0].resolved().expect("its values can be told");
+        let axis = sweep.axis[0].resolved().expect("the axis is valid");
         let studies: Vec<_> = axis.values.iter().map(|_| Some(sample.study())).collect();
         let chart = sweep_map(&studies, &axis, sweep.map.as_ref()?, |title| Heading::new(title, "", ""))?;
         match chart.body {
             Body::Map(map) => Some((chart.heading.title, *map)),
-            _ => panic!("a map is a map"),
+            _ => panic!("the chart is a map"),
         }
     }
 
@@ -170,23 +172,23 @@ mod tests {
                               map = { metric = 'task_latency_s_p99', contours = ['1 s', '2 min'] }\n";
 
     #[test]
-    fn the_title_is_the_question_and_rows_ascend() {
-        let (title, map) = map_of(&Sample::without_problems(), OF_LATENCY).expect("there are figures");
-        assert_eq!(title, "Where does task latency (p99) pass 1 s and 2 min?");
+    fn the_title_is_a_question_and_rows_ascend() {
+        let (title, map) = map_of(&Sample::without_problems(), OF_LATENCY).expect("the sample has values");
+        assert_eq!(title, "Where does task latency (p99) cross 1 s and 2 min?");
         assert_eq!((map.ys, map.y.scale), (vec![1e-3, 1e-2, 0.1], Scale::Log));
         assert_eq!((map.levels, map.panels.len(), map.panels[0].cells.len()), (vec![1.0, 120.0], 2, 9));
         assert!(map.keys.is_empty());
     }
 
     #[test]
-    fn a_cell_without_a_figure_has_no_colour_and_says_why() {
+    fn a_cell_without_a_value_is_marked_with_the_reason() {
         let mut sample = Sample::without_problems();
         for (cell, status) in
             [(0, RunStatus::Unstable), (1, RunStatus::NoSteadyState), (2, RunStatus::Censored)]
         {
             sample.cells[cell].runs[0].summary.status = status;
         }
-        let (_, map) = map_of(&sample, OF_LATENCY).expect("there are figures");
+        let (_, map) = map_of(&sample, OF_LATENCY).expect("the sample has values");
         let row = &map.panels[0].cells[..3];
         let marks: Vec<Option<CellMark>> = row.iter().map(|cell| cell.mark).collect();
         assert_eq!(marks, [CellMark::Crossed, CellMark::Hatched, CellMark::Dotted].map(Some));
@@ -195,29 +197,29 @@ mod tests {
     }
 
     #[test]
-    fn who_has_no_such_figure_has_no_panel() {
+    fn a_topology_without_the_metric_has_no_panel() {
         let sweep =
             OF_LATENCY.replace("task_latency_s_p99", "hub_cpu_ratio").replace("['1 s', '2 min']", "['80 %']");
-        let (title, map) = map_of(&Sample::without_problems(), &sweep).expect("the hub has figures");
-        assert_eq!(title, "Where does hub CPU pass 80 %?");
+        let (title, map) = map_of(&Sample::without_problems(), &sweep).expect("the hub has values");
+        assert_eq!(title, "Where does hub CPU cross 80 %?");
         assert_eq!(
             map.panels.iter().map(|panel| panel.title.as_str()).collect::<Vec<&str>>(),
             ["hub that forgets"]
         );
-        assert!(map_of(&Sample::without_figures(), &sweep).is_none());
+        assert!(map_of(&Sample::without_values(), &sweep).is_none());
     }
 
     #[test]
-    fn names_are_rows_in_their_order_from_the_top() {
+    fn named_values_are_listed_from_the_top() {
         let sweep =
             "axis = [{ key = 'a', values = ['push', 'pull', 'both'] }]\nmap = { metric = 'throughput_hz' }\n";
-        let (title, map) = map_of(&Sample::without_problems(), sweep).expect("there are figures");
-        assert_eq!(title, "How does throughput depend on N and a?");
+        let (title, map) = map_of(&Sample::without_problems(), sweep).expect("the sample has values");
+        assert_eq!(title, "How does throughput depend on the number of agents and a?");
         assert_eq!(map.y_names, ["both", "pull", "push"]);
     }
 
     #[test]
-    fn who_asks_for_no_map_gets_none() {
+    fn no_map_is_drawn_unless_requested() {
         assert!(
             map_of(&Sample::without_problems(), "axis = [{ key = 'a', values = [1, 2, 3] }]\n").is_none()
         );

@@ -1,11 +1,11 @@
-//! Sweep panels: divides a sweep among the panels of a chart: its first axis that has numbers is x, and each
-//! combination of the others is a panel of its own.
+//! Divides a sweep among the panels of a chart. The first numeric axis becomes x, and each combination of the other
+//! axes gets a panel.
 
 use ceiling_scenario::{Axis, Combine, LoadedSweep};
 
-/// More panels than this are too small to be read.
+/// The most panels that remain legible.
 const PANELS_MAX: usize = 6;
-/// With more points than this on a line they cannot be distinguished.
+/// The most points on a line that remain distinguishable.
 const VALUES_MAX: usize = 1000;
 
 /// The combinations of one panel.
@@ -17,12 +17,13 @@ pub(super) struct SweepPanel {
     pub(super) combinations: Vec<Option<usize>>,
 }
 
-/// The index of the axis that is x.
+/// The index of the sweep axis that is plotted on x.
 pub(super) fn x_of(axes: &[Axis]) -> usize {
     axes.iter().position(|axis| axis.numbers().is_some()).unwrap_or(0)
 }
 
-/// The panels of a sweep, or a note if there are too many.
+/// Returns the panels of a sweep. The error is a note if the sweep is too large to draw, and `None` if nothing is
+/// swept.
 pub(super) fn sweep_panels(loaded: &LoadedSweep) -> Result<Vec<SweepPanel>, Option<String>> {
     let axes = loaded.axes();
     if axes.is_empty() {
@@ -32,15 +33,16 @@ pub(super) fn sweep_panels(loaded: &LoadedSweep) -> Result<Vec<SweepPanel>, Opti
     let value_count = axes[x].values.len();
     if value_count > VALUES_MAX {
         return Err(Some(format!(
-            "no charts: an axis of {value_count} values, of which {VALUES_MAX} could be drawn"
+            "no charts: a sweep axis has {value_count} values, but a chart can show at most \
+                 {VALUES_MAX}"
         )));
     }
     let is_zipped = loaded.sweep().is_some_and(|sweep| sweep.combine == Combine::Zipped);
     let mut found: Vec<(Vec<usize>, SweepPanel)> = Vec::new();
     for combination in 0..loaded.combination_count() {
         let mut others = loaded.value_indices(combination);
-        let place = others.remove(x);
-        // What goes along with x is told by x.
+        let x_index = others.remove(x);
+        // Zipped axes vary together with x, so they need no panels.
         let others = if is_zipped { Vec::new() } else { others };
         let index = found.iter().position(|(known, _)| *known == others).unwrap_or_else(|| {
             let sweep_panel =
@@ -49,10 +51,12 @@ pub(super) fn sweep_panels(loaded: &LoadedSweep) -> Result<Vec<SweepPanel>, Opti
             found.len() - 1
         });
         if found.len() > PANELS_MAX {
-            let what = "the other axes have more combinations than a chart has room for";
-            return Err(Some(format!("no charts: beside `{}`, {what} ({PANELS_MAX})", axes[x].name())));
+            return Err(Some(format!(
+                "no charts: the axes other than `{}` have more than {PANELS_MAX} combinations, and each needs a panel",
+                axes[x].name()
+            )));
         }
-        found[index].1.combinations[place] = Some(combination);
+        found[index].1.combinations[x_index] = Some(combination);
     }
     Ok(found.into_iter().map(|(_, sweep_panel)| sweep_panel).collect())
 }

@@ -1,9 +1,8 @@
-//! Sweep pictures: the charts of a sweep: metrics of its topologies against the swept value.
+//! The charts of a sweep, which plot metrics against the swept value.
 //!
-//! One file for each subject, one panel for each of its measures, at the largest size. With two or three
-//! sizes each measure is a file of its own, with a panel for each size. A map over sizes and values is drawn
-//! besides, if the scenario asks for one. Of several axes one is x; then each measure is a file of its own, with a
-//! panel for each combination of the others, at the largest size.
+//! By default each subject is one file with a panel per metric, at the largest agent count. With two or three agent
+//! counts, each metric is a file with a panel per count. With several axes, each metric is a file with a panel per
+//! combination of the other axes. A heat map is added if the scenario requests one.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::{Axis as SweptAxis, Loaded};
@@ -15,7 +14,9 @@ use super::charts::{
 };
 use super::headline_metric::HeadlineMetric;
 use super::panel_bars::sweep_bars;
-use super::pictures::{asked, marked, rendered, unsettled_key};
+use super::phrases::agents;
+use super::pictures::{marked, rendered, unsettled_key, with_question_as_title};
+use super::rate_unit::RateUnit;
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
 use super::sweep_map::sweep_map;
@@ -23,14 +24,14 @@ use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::turnover::turnover;
 use super::{OutputFile, Study, SweepStudy};
 
-/// More sizes than this are too many panels.
+/// The most agent counts that each get a panel.
 const SIZES_MAX: usize = 3;
 
-/// The measures of one file.
+/// The metrics of one chart file.
 struct Subject {
     name: &'static str,
     title: &'static str,
-    /// Whether the measures can be compared, so that their axes are one.
+    /// Whether the metrics share a y axis.
     shares_y: bool,
     measures: &'static [Measure],
 }
@@ -41,7 +42,7 @@ struct Measure {
     title: &'static str,
     metric: MetricKey,
     axis: fn() -> Axis,
-    /// A horizontal line at this share.
+    /// The level of a horizontal reference line.
     line: Option<f64>,
 }
 
@@ -60,42 +61,42 @@ const SUBJECTS: [Subject; 6] = [
         title: "Throughput",
         shares_y: true,
         measures: &[Measure::new("tasks", "tasks completed", MetricKey::Throughput, || {
-            Axis::linear("tasks completed", Unit::Named("tasks/s".to_owned()))
+            Axis::linear("throughput", Unit::Named("tasks/s".to_owned()))
         })],
     },
     Subject {
         name: "provider",
-        title: "What of the provider's limits is taken",
+        title: "Utilization of the provider's limits",
         shares_y: true,
         measures: &[
-            Measure::new("calls", "calls", MetricKey::ProviderBusy, allowed),
-            Measure::new("tokens", "tokens", MetricKey::ProviderTokens, allowed),
-            Measure::new("requests", "requests", MetricKey::ProviderRequests, allowed),
+            Measure::new("calls", "calls", MetricKey::ProviderBusy, utilization),
+            Measure::new("tokens", "tokens", MetricKey::ProviderTokens, utilization),
+            Measure::new("requests", "requests", MetricKey::ProviderRequests, utilization),
         ],
     },
     Subject {
         name: "redundant_work",
-        title: "Work that was done before",
+        title: "Redundant work and reuse",
         shares_y: false,
         measures: &[
             Measure::new("solves", "redundant solves", MetricKey::RedundantSolves, per_task),
             Measure::new("reuse", "reuse", MetricKey::Reuse, || {
-                Axis::linear("share of decisions", Unit::Ratio).covering(0.0, 1.0)
+                Axis::linear("fraction of steps", Unit::Ratio).covering(0.0, 1.0)
             }),
         ],
     },
     Subject {
         name: "coordination",
-        title: "What coordination takes",
+        title: "Coordination overhead",
         shares_y: false,
         measures: &[
             Measure::new("cpu", "CPU per task", MetricKey::CoordinationCpu, || {
-                Axis::log("core time", Unit::Seconds)
+                Axis::log("CPU time", Unit::Seconds)
             }),
             Measure {
                 line: Some(0.8),
-                ..Measure::new("hottest", "hottest station", MetricKey::HottestStation, || {
-                    Axis::linear("busy share of its cores", Unit::Ratio).covering(0.0, 1.0)
+                ..Measure::new("hottest", "station utilization", MetricKey::HottestStation, || {
+                    Axis::linear("CPU utilization", Unit::Ratio).covering(0.0, 1.0)
                 })
             },
         ],
@@ -105,8 +106,8 @@ const SUBJECTS: [Subject; 6] = [
         title: "Tokens and their cost",
         shares_y: false,
         measures: &[
-            Measure::new("input", "tokens read", MetricKey::InputTokens, per_task),
-            Measure::new("output", "tokens written", MetricKey::OutputTokens, per_task),
+            Measure::new("input", "input tokens", MetricKey::InputTokens, per_task),
+            Measure::new("output", "output tokens", MetricKey::OutputTokens, per_task),
             Measure::new("price", "cost", MetricKey::Cost, per_task),
         ],
     },
@@ -116,8 +117,8 @@ fn task_latency() -> Axis {
     Axis::log("task latency", Unit::Seconds)
 }
 
-fn allowed() -> Axis {
-    Axis::linear("of those allowed", Unit::Ratio).covering(0.0, 1.0)
+fn utilization() -> Axis {
+    Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0)
 }
 
 fn per_task() -> Axis {
@@ -125,7 +126,7 @@ fn per_task() -> Axis {
 }
 
 impl Subject {
-    /// The title of a measure's panel; empty if there is only one.
+    /// The title of a measure's panel. Empty if the subject has only one measure.
     fn panel_title(&self, measure: &Measure) -> String {
         if self.measures.len() > 1 { measure.title.to_owned() } else { String::new() }
     }
@@ -145,10 +146,11 @@ impl Measure {
     }
 }
 
-/// The charts of a sweep, each as SVG and PNG, or why there are none; neither where nothing is swept.
+/// Renders the charts of a sweep, each as SVG and PNG. If the sweep is too large to draw, returns a note instead.
+/// Returns neither if nothing is swept.
 ///
 /// # Errors
-/// If one cannot be drawn.
+/// Fails if a chart cannot be drawn.
 pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option<String>), ChartError> {
     let axes = study.loaded.axes();
     let sweep_panels = match sweep_panels(study.loaded) {
@@ -166,11 +168,13 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
         x: SweepAxis::of(x),
         studies,
         sweep_panels,
+        rate_unit: study.rate_unit(),
     };
     let written = study.loaded.sweep().and_then(|sweep| sweep.map.as_ref());
     let studies = || charts.studies_of(&charts.sweep_panels[0]);
     let map = written.and_then(|written| sweep_map(&studies(), x, written, |title| charts.heading(title)));
-    let answer = map.clone().map(|map| Chart { heading: asked(map.heading), ..map });
+    let map = map.map(|map| charts.rate_unit.convert_map(map));
+    let answer = map.clone().map(|map| Chart { heading: with_question_as_title(map.heading), ..map });
     let mut files = Vec::new();
     if let Some(answer) = answer.or_else(|| charts.answer()) {
         files.extend(rendered("answer", answer)?);
@@ -186,16 +190,17 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     Ok((files, None))
 }
 
-/// What all charts of a sweep have in common.
+/// The inputs that all charts of a sweep share.
 struct SweepCharts<'a> {
-    /// The scenario at its first combination, with the statements about all of them.
+    /// The scenario at its first combination, with all expectations and claims.
     first: &'a Loaded,
-    /// Its name with its overrides.
+    /// The scenario's name, with its overrides.
     name: String,
     axes: &'a [SweptAxis],
     x: SweepAxis,
     studies: Vec<Study<'a>>,
     sweep_panels: Vec<SweepPanel>,
+    rate_unit: RateUnit,
 }
 
 impl<'a> SweepCharts<'a> {
@@ -209,8 +214,8 @@ impl<'a> SweepCharts<'a> {
                     .sweep_panels
                     .iter()
                     .map(|sweep_panel| self.panel(measure, sweep_panel, *largest, sweep_panel.title.clone()));
-                let panels: Vec<Panel> = panels.filter(has_a_figure).collect();
-                let title = format!("{}: {}, {largest} agents", subject.title, measure.title);
+                let panels: Vec<Panel> = panels.filter(has_values).collect();
+                let title = format!("{}: {}, {}", subject.title, measure.title, agents(*largest));
                 Some((subject.file_name(measure), self.chart(&title, panels, true)?))
             };
             return subject.measures.iter().filter_map(of_measure).collect();
@@ -221,42 +226,41 @@ impl<'a> SweepCharts<'a> {
                 .measures
                 .iter()
                 .map(|measure| self.panel(measure, sweep_panel, *largest, subject.panel_title(measure)));
-            let panels: Vec<Panel> = panels.filter(has_a_figure).collect();
-            let title = format!("{}, {largest} agents", subject.title);
+            let panels: Vec<Panel> = panels.filter(has_values).collect();
+            let title = format!("{}, {}", subject.title, agents(*largest));
             let chart = self.chart(&title, panels, subject.shares_y);
             return chart.map(|chart| (subject.name.to_owned(), chart)).into_iter().collect();
         }
         let of_measure = |measure: &Measure| {
-            let panels =
-                sizes.iter().map(|size| self.panel(measure, sweep_panel, *size, format!("N = {size}")));
-            let panels: Vec<Panel> = panels.filter(has_a_figure).collect();
+            let panels = sizes.iter().map(|size| self.panel(measure, sweep_panel, *size, agents(*size)));
+            let panels: Vec<Panel> = panels.filter(has_values).collect();
             let chart = self.chart(&format!("{}: {}", subject.title, measure.title), panels, true)?;
             Some((subject.file_name(measure), chart))
         };
         subject.measures.iter().filter_map(of_measure).collect()
     }
 
-    /// The chart of the headline metric, at the largest size.
+    /// The chart of the headline metric, at the largest agent count.
     fn answer(&self) -> Option<Chart> {
         let largest = *self.studies[0].loaded.scenario.agent_counts.last()?;
         let cells = || self.studies.iter().flat_map(|study| study.cells);
-        let figures = |metric: MetricKey| cells().flat_map(move |cell| cell.values_of(metric));
-        let has_figure = |metric: MetricKey| figures(metric).any(|figure| figure != 0.0);
-        let subject = HeadlineMetric::of(self.first, has_figure)?.of_all_work();
-        let axis = subject.axis(figures(subject.metric));
+        let values = |metric: MetricKey| cells().flat_map(move |cell| cell.values_of(metric));
+        let is_nonzero = |metric: MetricKey| values(metric).any(|value| value != 0.0);
+        let subject = HeadlineMetric::of(self.first, is_nonzero)?.of_all_work();
+        let axis = subject.axis(values(subject.metric));
         let panels = self.sweep_panels.iter().map(|sweep_panel| {
             let panel = Panel::new(sweep_panel.title.clone(), axis.clone());
             self.filled(panel, subject.metric, subject.limits.clone(), sweep_panel, largest)
         });
-        let title = format!("{}, {largest} agents", subject.caption());
-        let chart = self.chart(&title, panels.filter(has_a_figure).collect(), true)?;
-        Some(Chart { heading: asked(chart.heading), ..chart })
+        let title = format!("{}, {}", subject.caption(), agents(largest));
+        let chart = self.chart(&title, panels.filter(has_values).collect(), true)?;
+        Some(Chart { heading: with_question_as_title(chart.heading), ..chart })
     }
 
-    /// The studies of a panel, as far as they were run.
+    /// The study at each x value of a panel, or `None` if it was not run.
     fn studies_of(&self, sweep_panel: &SweepPanel) -> Vec<Option<Study<'a>>> {
-        let of_place = |combination: &Option<usize>| combination.map(|combination| self.studies[combination]);
-        sweep_panel.combinations.iter().map(of_place).collect()
+        let study_at = |combination: &Option<usize>| combination.map(|combination| self.studies[combination]);
+        sweep_panel.combinations.iter().map(study_at).collect()
     }
 
     fn chart(&self, title: &str, panels: Vec<Panel>, shares_y: bool) -> Option<Chart> {
@@ -278,9 +282,9 @@ impl<'a> SweepCharts<'a> {
         let scenario = &self.studies[0].loaded.scenario;
         let replicates = replicates(self.studies.iter().flat_map(|study| study.cells), "point");
         // If the turnover itself is swept, the axis shows it.
-        let tells =
+        let is_turnover =
             |key: &String| matches!(key.as_str(), "workload.problems.turnover" | "workload.problems.per");
-        let is_swept = self.axes.iter().flat_map(|axis| axis.keys.all()).any(tells);
+        let is_swept = self.axes.iter().flat_map(|axis| axis.keys.all()).any(is_turnover);
         let turnover = if is_swept { String::new() } else { turnover(scenario) };
         let names: Vec<String> = self.axes.iter().map(SweptAxis::name).collect();
         let source = format!(
@@ -299,7 +303,7 @@ impl<'a> SweepCharts<'a> {
         interval.into_iter().chain(unsettled_key(&cells))
     }
 
-    /// What the whiskers of bars mean.
+    /// The legend entry for error bars.
     fn interval_key(&self) -> Option<Key> {
         self.has_intervals().then(|| Key::new("95 % interval", Sample::Interval))
     }
@@ -308,14 +312,14 @@ impl<'a> SweepCharts<'a> {
         self.studies.iter().flat_map(|study| study.cells).any(|cell| cell.runs.len() > 1)
     }
 
-    /// A measure of every topology that has it, at one size.
+    /// A panel with one measure for all topologies, at one agent count.
     fn panel(&self, measure: &Measure, sweep_panel: &SweepPanel, agent_count: u32, title: String) -> Panel {
         let line = measure.line.map(|at| Guide::horizontal(at, format!("{:.0} %", at * 100.0)));
         let panel = Panel::new(title, (measure.axis)());
         self.filled(panel, measure.metric, line, sweep_panel, agent_count)
     }
 
-    /// The panel with a metric of every topology that has it, and with guides.
+    /// Adds `guides` and a series per topology that has `metric` to the panel.
     fn filled(
         &self,
         panel: Panel,
@@ -329,15 +333,15 @@ impl<'a> SweepCharts<'a> {
             .map(|topology| self.series(metric, &panel.y, sweep_panel, (topology, agent_count)))
             .filter(|series| series.points.iter().any(|point| point.reading != Reading::Missing));
         let series: Vec<Series> = series.collect();
-        panel.with_series(series).with_guides(guides)
+        self.rate_unit.convert_panel(panel.with_series(series).with_guides(guides))
     }
 
     fn series(&self, metric: MetricKey, axis: &Axis, sweep_panel: &SweepPanel, of: (usize, u32)) -> Series {
         let studies = self.studies_of(sweep_panel);
-        let places = self.x.places.iter().zip(&studies);
-        let points = places.map(|(place, study)| match study {
-            Some(study) => point(study, metric, of.0, of.1, *place),
-            None => Point::missing(*place),
+        let positions = self.x.positions.iter().zip(&studies);
+        let points = positions.map(|(position, study)| match study {
+            Some(study) => point(study, metric, of.0, of.1, *position),
+            None => Point::missing(*position),
         });
         let mut points: Vec<Point> = points.map(|point| within(point, axis.covers)).collect();
         points.sort_by(|one, other| one.x.total_cmp(&other.x));
@@ -346,25 +350,24 @@ impl<'a> SweepCharts<'a> {
     }
 }
 
-/// Whether any point has a figure.
-fn has_a_figure(panel: &Panel) -> bool {
+fn has_values(panel: &Panel) -> bool {
     let mut points = panel.series.iter().flat_map(|series| &series.points);
     points.any(|point| point.value().is_some())
 }
 
-fn point(study: &Study<'_>, metric: MetricKey, topology: usize, agent_count: u32, place: f64) -> Point {
-    let Some(cell) = study.cell_of(topology, agent_count) else { return Point::missing(place) };
+fn point(study: &Study<'_>, metric: MetricKey, topology: usize, agent_count: u32, position: f64) -> Point {
+    let Some(cell) = study.cell_of(topology, agent_count) else { return Point::missing(position) };
     match study.estimate(cell, metric) {
         Some(Estimate { mean, half_width: Some(half_width), .. }) => {
-            marked(Point::at(place, mean).with_half_width(half_width), cell)
+            marked(Point::at(position, mean).with_half_width(half_width), cell)
         }
-        Some(Estimate { mean, .. }) => marked(Point::at(place, mean), cell),
-        None if cell.status() == RunStatus::Unstable => Point::absent(place, "unstable"),
-        None => Point::missing(place),
+        Some(Estimate { mean, .. }) => marked(Point::at(position, mean), cell),
+        None if cell.status() == RunStatus::Unstable => Point::absent(position, "unstable"),
+        None => Point::missing(position),
     }
 }
 
-/// The same point, with its interval cut at the ends of the axis.
+/// Clamps the point's interval to the range of the axis.
 fn within(point: Point, covers: Option<(f64, f64)>) -> Point {
     let (lowest, highest) = covers.unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
     let interval = point.interval.map(|(lower, upper)| (lower.max(lowest), upper.min(highest)));

@@ -1,7 +1,7 @@
-//! Sweep study: the studies of all combinations that a scenario sweeps, reported as one.
+//! Combines the studies of all combinations of a sweep into one report.
 //!
-//! Each study is reported in turn by the functions for a single one, after the values of the axes. Without a sweep
-//! there is one study, which is reported as it is.
+//! Each study is formatted by the functions for a single study, preceded by its axis values. Without a sweep there is
+//! one study and no axis values.
 
 use ceiling_scenario::{Axis, Loaded, LoadedSweep, SweptValue};
 use ceiling_study::experiment::{CellResult, Searched};
@@ -9,8 +9,8 @@ use serde_json::{Map, Value};
 
 use super::dataset::Dataset;
 use super::records::runs;
-use super::table::verdicts;
-use super::{Study, summary_json, table, verdicts_csv};
+use super::table::{table_in, verdicts};
+use super::{Study, summary_json, verdicts_csv};
 
 /// A scenario at every combination of its sweep, with the results of its cells.
 #[derive(Clone, Copy)]
@@ -19,15 +19,16 @@ pub struct SweepStudy<'a> {
     pub loaded: &'a LoadedSweep,
     /// The results of each combination.
     pub results: &'a [Vec<CellResult>],
-    /// The results of searches for statements, if there were any.
+    /// The results of the searches that expectations and claims required, if any.
     pub searched: Option<&'a Searched>,
 }
 
-/// The name of a table, and a function that makes it from a study; `None` if the study has no such rows.
+/// A table's name and a function that builds it from a study. The function returns `None` if the table does not apply.
 pub type DatasetOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Dataset>);
 
 impl<'a> SweepStudy<'a> {
-    /// The study at the first combination. Name, seed and sizes are the same in all, since they cannot be swept.
+    /// The study at the first combination. The name, seed and agent counts cannot be swept, so they apply to all
+    /// combinations.
     pub fn first(&self) -> Study<'a> {
         Study { loaded: self.loaded.base(), cells: &self.results[0] }
     }
@@ -37,8 +38,8 @@ impl<'a> SweepStudy<'a> {
         !self.loaded.axes().is_empty()
     }
 
-    /// Visits the study at every combination in turn, with the values of the axes as they are written. A scenario
-    /// is in memory only while it is visited.
+    /// Calls `visit` with the axis values and the study of each combination. Only one resolved scenario is in memory at
+    /// a time.
     pub fn visit(&self, mut visit: impl FnMut(&[String], &Study<'_>)) {
         for (combination, cells) in self.results.iter().enumerate() {
             let variant: Loaded = self.loaded.combination(combination);
@@ -48,34 +49,34 @@ impl<'a> SweepStudy<'a> {
         }
     }
 
-    /// Some tables, each with all combinations under one header, the values of the axes before each row. One that no
-    /// combination has is left out.
+    /// Builds each of `tables` over all combinations, with a leading column per axis. A table that applies to no
+    /// combination is omitted.
     pub fn datasets(&self, tables: &[DatasetOf<'_>]) -> Vec<(&'static str, Dataset)> {
         let names: Vec<String> = self.loaded.axes().iter().map(Axis::name).collect();
         let mut joined: Vec<Option<Dataset>> = vec![None; tables.len()];
         self.visit(|values, study| {
             for (joined, (_, of)) in joined.iter_mut().zip(tables) {
                 if let Some(table) = of(study) {
-                    joined.get_or_insert_default().append(table.behind(&names, values));
+                    joined.get_or_insert_default().append(table.with_leading_columns(&names, values));
                 }
             }
         });
         tables.iter().zip(joined).filter_map(|((name, _), joined)| Some((*name, joined?))).collect()
     }
 
-    /// One table, with a column for each axis before its own.
+    /// Builds one table over all combinations, with a leading column per axis.
     pub fn dataset(&self, of: &dyn Fn(&Study<'_>) -> Dataset) -> Dataset {
         let table = self.datasets(&[("", &|study| Some(of(study)))]).pop();
         table.map(|(_, table)| table).unwrap_or_default()
     }
 
-    /// `runs.csv`: a row per run, with the messages of all planes that are in any study.
+    /// Returns the contents of `runs.csv`, with traffic columns for the message types of all combinations.
     pub fn runs_csv(&self) -> Vec<u8> {
         let kinds = self.kinds();
         self.dataset(&|study| runs(study, &kinds)).to_csv()
     }
 
-    /// The kinds of messages that the planes send at any combination, each once.
+    /// The message types sent in any combination, without duplicates.
     pub fn kinds(&self) -> Vec<&'static str> {
         let mut kinds: Vec<&str> = Vec::new();
         self.visit(|_, study| {
@@ -88,31 +89,32 @@ impl<'a> SweepStudy<'a> {
         kinds
     }
 
-    /// The tables of all studies, each below the values of its combination, and then the verdicts on statements.
+    /// Formats the table of each combination under its axis values, followed by the verdicts on expectations and
+    /// claims.
     pub fn table(&self) -> String {
-        let mut tables = Vec::new();
+        let (mut tables, rate_unit) = (Vec::new(), self.rate_unit());
         self.visit(|values, study| {
             let values = self.loaded.axes().iter().zip(values);
             let values: Vec<String> =
                 values.map(|(axis, value)| format!("{} = {value}", axis.name())).collect();
             let heading = if values.is_empty() { String::new() } else { values.join(", ") + "\n\n" };
-            tables.push(heading + &table(study));
+            tables.push(heading + &table_in(study, rate_unit));
         });
-        tables.join("\n") + &verdicts(&self.judged())
+        tables.join("\n") + &verdicts(&self.judged(), rate_unit)
     }
 
-    /// `verdicts.csv`, if anything is stated.
+    /// Returns the contents of `verdicts.csv`, or `None` without expectations and claims.
     pub fn verdicts_csv(&self) -> Option<Vec<u8>> {
         let judged = self.judged();
         (!judged.is_empty()).then(|| verdicts_csv(&judged, &self.first().topology_names()))
     }
 
-    /// The summary as JSON: of a sweep, a list with one for each combination.
+    /// Returns the summary as JSON. For a sweep, it is an array with one summary per combination.
     pub fn summary_json(&self) -> String {
         if !self.is_swept() {
             return summary_json(&self.first(), &self.judged());
         }
-        // Numbers that are read and written again might not be the same: the text is taken as it is.
+        // Splice the text instead of parsing it, because floats might not round-trip.
         let mut list: Vec<String> = Vec::new();
         self.visit(|values, study| {
             let axes = self.loaded.axes().iter().map(Axis::name).zip(values.iter().cloned().map(Value::from));

@@ -1,12 +1,13 @@
-//! Turnover: the note in charts on the turnover of problems.
+//! The note in a chart's footer on problem turnover.
 
 use ceiling_model::workload::Pace;
 use ceiling_numbers::trimmed;
 use ceiling_scenario::Model;
 
-/// The turnover of problems, as an addition to a chart's source; empty if tasks have no problems. Figures depend on it:
-/// if problems are replaced after a number of tasks of each client, a larger swarm meets a problem more often before
-/// that; if after a number of tasks of the swarm, it does not.
+/// Describes the problem turnover for a chart's footer. Empty if tasks have no problems.
+///
+/// Results depend on this setting. With turnover per client, a larger swarm sees each problem more often before it is
+/// replaced. With turnover per swarm, it does not.
 pub(super) fn turnover(scenario: &Model) -> String {
     let Some(catalogue) = &scenario.workload.catalogue else { return String::new() };
     let step = match catalogue.pace {
@@ -14,7 +15,7 @@ pub(super) fn turnover(scenario: &Model) -> String {
         Pace::PerSwarm => "task of the swarm",
     };
     match trimmed(catalogue.turnover * 100.0, 3).as_str() {
-        "0" => " · problems stay".to_owned(),
-        percent => format!(" · {percent} % of the problems replaced per {step}"),
+        "0" => " · no problem turnover".to_owned(),
+        percent => format!(" · {percent} % of problems replaced per {step}"),
     }
 }

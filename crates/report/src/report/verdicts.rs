@@ -1,6 +1,6 @@
-//! Verdicts: the verdicts on all statements of a scenario, and their records.
+//! Judges the expectations and claims of a scenario, and converts the verdicts to and from CSV and JSON.
 //!
-//! A statement about several sizes, or several combinations of a sweep, has the worst of their verdicts.
+//! A check that covers several agent counts or sweep combinations gets the worst of their verdicts.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Statement, StatementKind, Subject};
@@ -13,23 +13,23 @@ use super::SweepStudy;
 use super::dataset::{Dataset, Rows};
 use super::spreadsheet_text::unescaped;
 
-/// A statement with its judgement.
+/// An expectation or claim with its verdict.
 #[derive(Clone, Debug)]
 pub struct Judged<'a> {
-    /// The statement.
+    /// The expectation or claim.
     pub statement: &'a Statement,
-    /// The judgement by the results.
+    /// The verdict, with the measured value and the margin.
     pub judgement: Judgement,
-    /// The size at which the judgement was made; all sizes for a slope, none if it was not run.
+    /// The agent count that decided the verdict. A slope has all counts, and a check that was not run has none.
     pub agent_counts: Vec<u32>,
-    /// The combination of the sweep at which it was made: the axes with their values; empty without a sweep.
+    /// The sweep combination that decided the verdict, such as `cores = 8`. Empty without a sweep.
     pub combination: String,
-    /// Of a claim about several combinations: those at which it holds.
+    /// For a claim that covers several combinations, the combinations at which it holds.
     pub holds_at: String,
 }
 
 impl<'a> Judged<'a> {
-    /// Judges a statement by its evidence at some combinations, each with its values in words.
+    /// Judges a check on the evidence from each labeled combination.
     fn by(
         statement: &'a Statement,
         combinations: impl IntoIterator<Item = (String, Vec<Evidence>)>,
@@ -39,16 +39,16 @@ impl<'a> Judged<'a> {
         let mut worst = Judged { statement, judgement: not_run, agent_counts, combination, holds_at };
         let (mut holds_at, mut count) = (Vec::new(), 0);
         for (combination, evidence) in combinations {
-            let mut of_it = Verdict::NotRun;
+            let mut combination_verdict = Verdict::NotRun;
             for Evidence { agent_counts, values, side } in evidence {
                 let judgement = Judgement::of(&values, side, &statement.bounds);
-                of_it = of_it.max(judgement.verdict);
+                combination_verdict = combination_verdict.max(judgement.verdict);
                 if judgement.is_worse_than(&worst.judgement) {
                     worst = Judged { judgement, agent_counts, combination: combination.clone(), ..worst };
                 }
             }
             count += 1;
-            holds_at.extend((of_it == Verdict::Holds).then_some(combination));
+            holds_at.extend((combination_verdict == Verdict::Holds).then_some(combination));
         }
         if statement.kind == StatementKind::Claim && count > 1 {
             worst.holds_at = holds_at.join("; ");
@@ -56,20 +56,20 @@ impl<'a> Judged<'a> {
         worst
     }
 
-    /// The verdicts that `verdicts.csv` has on `statements`; `None` if it is of other statements.
+    /// Reads the verdicts on `statements` from `verdicts.csv`. Returns `None` if the file records different checks.
     pub fn recorded(statements: &'a [Statement], verdicts_csv: &[u8]) -> Option<Vec<Judged<'a>>> {
         let rows: Result<Vec<VerdictRow>, _> = csv::Reader::from_reader(verdicts_csv).deserialize().collect();
         let rows = rows.ok().filter(|rows| rows.len() == statements.len())?;
         statements.iter().zip(rows).map(|(statement, row)| row.judged(statement)).collect()
     }
 
-    /// Whether it must hold and does not, or has no data.
+    /// Returns `true` for an expectation that does not hold or has no data.
     pub fn is_failure(&self) -> bool {
         self.statement.kind == StatementKind::Expectation && self.judgement.verdict.fails()
     }
 
-    /// How many replicates of the scenario would decide it, if any number would. Searches have replicates of their own,
-    /// and are left out.
+    /// The number of replicates that would settle an undecided verdict. `None` for checks based on a search, which
+    /// chooses its own replicates.
     pub fn deciding_count(&self) -> Option<u32> {
         match self.judgement.verdict {
             Verdict::Undecided { replicate_count } if !self.statement.measure.is_searched() => {
@@ -79,7 +79,7 @@ impl<'a> Judged<'a> {
         }
     }
 
-    /// The sizes in words: `200`, or `10 to 1000` for a slope.
+    /// The agent counts as text: `200`, or `10 to 1000` for a slope.
     pub fn sizes(&self) -> String {
         match self.agent_counts.as_slice() {
             [] => String::new(),
@@ -90,26 +90,26 @@ impl<'a> Judged<'a> {
 }
 
 impl<'a> SweepStudy<'a> {
-    /// Every statement of the scenario, judged by all results.
+    /// Judges every expectation and claim on all results.
     pub fn judged(&self) -> Vec<Judged<'a>> {
         let judged = self.first().loaded.statements.iter().enumerate().map(|(index, statement)| {
             let all = 0..self.results.len();
-            let about = all.filter(|combination| self.loaded.is_at(*combination, &statement.at));
-            Judged::by(statement, about.map(|combination| self.evidence(index, combination)))
+            let applicable = all.filter(|combination| self.loaded.is_at(*combination, &statement.at));
+            Judged::by(statement, applicable.map(|combination| self.evidence(index, combination)))
         });
         judged.collect()
     }
 
-    /// The statements about one combination, judged by its results alone.
+    /// Judges the checks that apply to one combination, using only its results.
     pub(super) fn judged_at(&self, combination: usize) -> Vec<Judged<'a>> {
         let statements = self.first().loaded.statements.iter().enumerate();
-        let about_it = statements.filter(|(_, statement)| self.loaded.is_at(combination, &statement.at));
-        about_it
+        let applicable = statements.filter(|(_, statement)| self.loaded.is_at(combination, &statement.at));
+        applicable
             .map(|(index, statement)| Judged::by(statement, [self.evidence(index, combination)]))
             .collect()
     }
 
-    /// The evidence for a statement at a combination: from its cells, or from a search.
+    /// The evidence for a check at one combination, from a search or from the cells.
     fn evidence(&self, statement: usize, combination: usize) -> (String, Vec<Evidence>) {
         let found = self.searched.and_then(|searched| searched.evidence(statement, combination));
         let read = || {
@@ -120,7 +120,7 @@ impl<'a> SweepStudy<'a> {
     }
 }
 
-/// What is read back of a row of `verdicts.csv`.
+/// The columns of `verdicts.csv` that are read back.
 #[derive(Deserialize)]
 struct VerdictRow {
     says: String,
@@ -139,9 +139,9 @@ struct VerdictRow {
 }
 
 impl VerdictRow {
-    /// The row as a judgement of `statement`, if it is one.
+    /// Converts the row to a verdict on `statement`, or returns `None` if it records a different check.
     fn judged(self, statement: &Statement) -> Option<Judged<'_>> {
-        let is_it = unescaped(&self.says) == statement.says
+        let is_same_check = unescaped(&self.says) == statement.says
             && unescaped(&self.bounds) == statement.bounds.to_string();
         let verdicts = [
             Verdict::NotRun,
@@ -153,7 +153,7 @@ impl VerdictRow {
         let verdict = verdicts.into_iter().find(|verdict| verdict.name() == self.verdict)?;
         let estimate = self.value.map(|mean| Estimate { mean, half_width: self.half_width, count: 0 });
         let side = if self.is_lower_bound { Side::AtLeast } else { Side::Exact };
-        is_it.then(|| Judged {
+        is_same_check.then(|| Judged {
             statement,
             judgement: Judgement {
                 estimate,
@@ -169,49 +169,66 @@ impl VerdictRow {
     }
 }
 
-/// A row per statement.
+/// Returns a row per expectation and claim.
 pub fn verdicts(judged: &[Judged<'_>], topologies: &[&str]) -> Dataset {
     Rows::new(judged)
-        .text("kind", "Whether it is expected or claimed.", |judged| judged.statement.kind.name())
-        .text("says", "The statement in words.", |judged| &judged.statement.says)
-        .text("source", "Whose claim it is.", |judged| judged.statement.source.clone().unwrap_or_default())
-        .text("topology", "What it is about.", |judged| subject(judged.statement.subject, topologies))
-        .text("metric", "What is measured.", |judged| {
+        .text("kind", "Whether the check is an expectation or a claim.", |judged| {
+            judged.statement.kind.name()
+        })
+        .text("says", "The text of the expectation or claim.", |judged| &judged.statement.says)
+        .text("source", "The source of the claim.", |judged| {
+            judged.statement.source.clone().unwrap_or_default()
+        })
+        .text("topology", "The topology, or the ratio or difference of two topologies.", |judged| {
+            subject(judged.statement.subject, topologies)
+        })
+        .text("metric", "The metric's name.", |judged| {
             judged.statement.measure.metric().map_or("", MetricKey::name)
         })
-        .text("aggregation", "What is made of the metric.", |judged| judged.statement.measure.aggregation())
-        .text("agents", "At which sizes.", |judged| judged.sizes())
-        .text("combination", "At which values of what is swept.", |judged| &judged.combination)
-        .number("value", "", "What the results say.", |judged| Some(judged.judgement.estimate?.mean))
-        .number("half_width", "", "Half-width of its 95 % interval.", |judged| {
+        .text(
+            "aggregation",
+            "How the metric is aggregated, such as its slope over the agent counts.",
+            |judged| judged.statement.measure.aggregation(),
+        )
+        .text("agents", "The agent count that decided the verdict, or the range for a slope.", |judged| {
+            judged.sizes()
+        })
+        .text("combination", "The sweep combination that decided the verdict.", |judged| &judged.combination)
+        .number("value", "", "The measured value.", |judged| Some(judged.judgement.estimate?.mean))
+        .number("half_width", "", "Half-width of the value's 95 % confidence interval.", |judged| {
             judged.judgement.estimate?.half_width
         })
-        .text("bounds", "What it has to be.", |judged| judged.statement.bounds.to_string())
-        .text("verdict", "Whether it holds.", |judged| judged.judgement.verdict.name())
-        .number("margin", "", "How far the value is from the bound.", |judged| judged.judgement.margin)
-        .number("margin_ratio", "1", "The same in proportion to the bound.", |judged| {
+        .text("bounds", "The bounds that the value must meet.", |judged| judged.statement.bounds.to_string())
+        .text("verdict", "Whether the check holds.", |judged| judged.judgement.verdict.name())
+        .number("margin", "", "Distance from the value to the bound.", |judged| judged.judgement.margin)
+        .number("margin_ratio", "1", "The margin as a fraction of the bound.", |judged| {
             judged.judgement.margin_ratio
         })
         .truth("is_lower_bound", "Whether the true value may be larger.", |judged| {
             judged.judgement.side == Side::AtLeast
         })
-        .number("replicates_needed", "1", "Replicates that would decide it.", |judged| {
-            judged.deciding_count().map(f64::from)
-        })
-        .optional_text("holds_at", "Of a claim about several combinations: where it holds.", |judged| {
-            &judged.holds_at
-        })
+        .number(
+            "replicates_needed",
+            "1",
+            "Number of replicates that would settle an undecided verdict.",
+            |judged| judged.deciding_count().map(f64::from),
+        )
+        .optional_text(
+            "holds_at",
+            "For a claim that covers several combinations, those at which it holds.",
+            |judged| &judged.holds_at,
+        )
         .finish()
 }
 
-/// `verdicts.csv`: a row per statement.
+/// Returns [`verdicts`] as the contents of `verdicts.csv`.
 pub fn verdicts_csv(judged: &[Judged<'_>], topologies: &[&str]) -> Vec<u8> {
     verdicts(judged, topologies).to_csv()
 }
 
-/// The same as JSON.
+/// Returns the verdicts as a JSON array.
 pub(super) fn verdicts_json(judged: &[Judged<'_>], topologies: &[&str]) -> Value {
-    let of_one = |judged: &Judged<'_>| {
+    let to_json = |judged: &Judged<'_>| {
         let Judged { statement, judgement, .. } = judged;
         let estimate = judgement.estimate;
         json!({
@@ -234,10 +251,10 @@ pub(super) fn verdicts_json(judged: &[Judged<'_>], topologies: &[&str]) -> Value
             "replicates_needed": judged.deciding_count(),
         })
     };
-    judged.iter().map(of_one).collect()
+    judged.iter().map(to_json).collect()
 }
 
-/// The names of one topology or two.
+/// Names one topology, or the ratio or difference of two.
 fn subject(subject: Subject, topologies: &[&str]) -> String {
     match subject {
         Subject::Topology(one) => topologies[one].to_owned(),

@@ -8,11 +8,11 @@ use crate::report::{CeilingStudy, Dataset, ceiling_table, ceilings};
 pub struct Ceilings<'a>(pub(crate) CeilingStudy<'a>);
 
 impl Study {
-    /// Searches for the largest number of agents that each topology supports, as `ceiling find` does. Of a sweep, it
-    /// searches the first combination.
+    /// Searches for the largest number of agents that each topology supports, as `ceiling find` does. For a sweep, it
+    /// searches only the first combination.
     ///
     /// # Errors
-    /// If a run has no result.
+    /// Fails if a run fails.
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
         let topologies = 0..self.base().scenario.topologies.len();
         self.search_topologies(topologies, &execution()).map(Ceilings).map_err(StudyError::Search)

@@ -1,4 +1,4 @@
-//! Files: what the commands leave in a folder of results, in the same bytes for every front end.
+//! Builds the files that each command writes to a result directory. All front ends get identical bytes.
 
 #[cfg(feature = "charts")]
 use ceiling_charts::ChartError;
@@ -19,11 +19,11 @@ use crate::report::{ceiling_pictures, pictures, sensitivity_pictures, sweep_pict
 pub type NamedTable = (&'static str, Dataset);
 
 impl Study {
-    /// The files of `ceiling run`. If there are no charts, a note says why. `memory_bytes` is what the runs took, if that
-    /// is known.
+    /// Builds the files of `ceiling run`, with a note if charts were skipped. `memory_bytes` is the peak memory of the
+    /// process, if known.
     ///
     /// # Errors
-    /// If a chart cannot be drawn.
+    /// Fails if a chart cannot be drawn.
     #[doc(hidden)]
     pub fn files_of_runs(
         &self,
@@ -35,6 +35,7 @@ impl Study {
         let (charts, note) = run_charts(runs, &self.for_charts(runs.loaded.base()))?;
         files.extend(charts);
         let files = with_manifest(&runs.first(), &self.traces, precision, files);
+        let files = with_text(files, "rate_unit", runs.rate_unit().manifest_value().unwrap_or_default());
         Ok((self.with_overrides(with_text(files, "answer", run_answers(runs).trim_end())), note))
     }
 
@@ -51,10 +52,10 @@ impl Study {
         Ok(self.with_overrides(with_manifest(&without_cells, &self.traces, None, files)))
     }
 
-    /// The files of `ceiling explain`; without `sensitivities` only those on where the time goes.
+    /// Builds the files of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.
     ///
     /// # Errors
-    /// If a chart cannot be drawn.
+    /// Fails if a chart cannot be drawn.
     #[doc(hidden)]
     pub fn files_of_explanation(
         &self,
@@ -67,12 +68,12 @@ impl Study {
         Ok(self.with_overrides(with_manifest(cells, &self.traces, None, files)))
     }
 
-    /// Names the `--set` overrides in the manifest among `files`, from which the page shows them.
+    /// Records the `--set` overrides in the manifest among `files`, so that the page can show them.
     fn with_overrides(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
         with_text(files, "overrides", &self.loaded.overrides().join("\n"))
     }
 
-    /// A scenario whose name has the overrides, for the line at the foot of its charts.
+    /// A copy of the scenario with the overrides appended to its name, for chart footers.
     pub(crate) fn for_charts(&self, loaded: &Loaded) -> Loaded {
         let mut named = loaded.clone();
         named.scenario.name = self.loaded.name_with_overrides();
@@ -120,14 +121,14 @@ pub fn ceiling_tables(found: &CeilingStudy<'_>) -> Vec<NamedTable> {
     tables
 }
 
-/// The tables of `ceiling explain`; without `sensitivities` only that of where the time goes.
+/// The tables of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.
 pub fn explanation_tables(cells: &Cells<'_>, sensitivities: Option<&[Sensitivity]>) -> Vec<NamedTable> {
     let mut tables = vec![("explain.csv", explanation(cells))];
     tables.extend(sensitivities.map(|all| ("sensitivity.csv", sensitivity(cells, all))));
     tables
 }
 
-/// The charts: against the axes of a sweep, otherwise against the number of agents. If there are none, a note says why.
+/// Plots against the sweep axes, or against the agent count without a sweep. Returns a note if charts were skipped.
 #[cfg(feature = "charts")]
 fn run_charts(
     study: &SweepStudy<'_>,
@@ -139,12 +140,15 @@ fn run_charts(
         pictures(&Cells { loaded: named, ..study.first() }).map(|files| (files, None))
     };
     let note = || {
-        Some("no charts: they have no room for so much; choose fewer topologies with `--topology`".to_owned())
+        Some(
+            "no charts: the results do not fit in a chart; select fewer topologies with `--topology`"
+                .to_owned(),
+        )
     };
     Ok(if_they_fit(charts)?.unwrap_or_else(|| (Vec::new(), note())))
 }
 
-/// `None` for charts that have too much in them: that must not cost the tables.
+/// Returns `None` if the charts are too crowded to draw, so that the tables are still written.
 #[cfg(feature = "charts")]
 fn if_they_fit<T>(charts: Result<T, ChartError>) -> Result<Option<T>, StudyError> {
     match charts {

@@ -18,6 +18,6 @@ pub use results::Results;
 pub use search::crossovers;
 pub use study::{Study, StudyError, execution};
 
-/// A commented scenario to start from, which runs in two seconds: `ceiling init` writes it.
+/// The commented example scenario that `ceiling init` writes. It runs in about two seconds.
 #[cfg(feature = "files")]
 pub const STARTER: &str = include_str!("starter.toml");

@@ -1,4 +1,4 @@
-//! Program: which version of the simulator this is, and how this machine computes. Finished runs of others are not used.
+//! Identifies this build and its numerical behavior on this machine. Cached runs are reused only if both match.
 
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
@@ -13,17 +13,17 @@ use crate::report::{Program, SweepStudy};
 /// If its self-test fails, which is a bug.
 pub fn this_program() -> Result<Program, String> {
     let sources = blake3::Hash::from_hex(SOURCES_BLAKE3);
-    let sources = sources.map_err(|error| format!("the hash of the sources: {error}"))?;
-    let self_test = self_test().map_err(|what| format!("the self-test: {what}"))?;
+    let sources = sources.map_err(|error| format!("invalid source hash: {error}"))?;
+    let self_test = self_test().map_err(|error| format!("the self-test failed: {error}"))?;
     Ok(Program { sources: *sources.as_bytes(), self_test })
 }
 
-/// Hash of the results of the starter scenario at its smallest size. If it differs between two machines, they compute
+/// Hash of the results of the starter scenario at 10 agents. If it differs between two machines, they compute
 /// different results.
 fn self_test() -> Result<[u8; 32], String> {
     let sources = Sources::from_text("starter.toml", STARTER).with_overrides(["agents=[10]", "replicates=1"]);
     let loaded =
-        LoadedSweep::from_sources(sources, "starter", NoFiles).map_err(|mistakes| mistakes.render(false))?;
+        LoadedSweep::from_sources(sources, "starter", NoFiles).map_err(|errors| errors.render(false))?;
     let plan = Plan::new(&loaded.base().scenario, &[]).map_err(|error| error.to_string())?;
     let on_one_thread = Execution { job_count: 1, ..execution() };
     let results = [execute(&plan, &on_one_thread).map_err(|error| error.to_string())?];

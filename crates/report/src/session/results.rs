@@ -1,4 +1,4 @@
-//! Results: what a study has found, as typed tables.
+//! The results of a study, as typed tables.
 
 use ceiling_scenario::LoadedSweep;
 use ceiling_study::experiment::CellResult;
@@ -26,7 +26,7 @@ impl<'a> Results<'a> {
         self.study().dataset(&summary)
     }
 
-    /// A row for each statement of the scenario, if it has any that runs can decide.
+    /// One row for each expectation and claim, or `None` if the scenario has none.
     pub fn verdicts(&self) -> Option<Dataset> {
         let judged = self.study().judged();
         (!judged.is_empty()).then(|| verdicts(&judged, &self.study().first().topology_names()))

@@ -1,4 +1,4 @@
-//! Search: the ceilings of a study's topologies over the size, a load or any other number, and their crossovers.
+//! Searches a study's topologies for ceilings (over the agent count, a load or any other key) and for crossovers.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Loaded, Model, VariedKey};
@@ -11,14 +11,14 @@ use super::Study;
 use crate::report::{CeilingRow, CrossoverRow, Searched};
 
 impl Study {
-    /// Searches one topology of `loaded`, which is a combination of this study, for the value at which its limits break.
-    /// Other numbers than the size need a study without a sweep: [`Study::at`] makes one.
+    /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study. A
+    /// search over a key other than the agent count needs a study without a sweep, which [`Study::at`] provides.
     ///
     /// # Errors
-    /// If a run fails.
+    /// Fails if a run fails.
     ///
     /// # Panics
-    /// If there is no such topology.
+    /// Panics if the topology does not exist.
     #[doc(hidden)]
     pub fn search_topology(
         &self,
@@ -67,10 +67,10 @@ impl Study {
     }
 }
 
-/// Searches for the size at which each two of `topologies` change places in a metric.
+/// Searches for the agent count at which each pair of `topologies` swaps rank in `metric`.
 ///
 /// # Errors
-/// If a run fails.
+/// Fails if a run fails.
 pub fn crossovers(
     scenario: &Model,
     topologies: &[usize],
@@ -78,8 +78,8 @@ pub fn crossovers(
     execution: &Execution<'_>,
 ) -> Result<Vec<CrossoverRow>, ExperimentError> {
     let (question, mut rows) = (&scenario.ceiling, Vec::new());
-    for (place, one) in topologies.iter().enumerate() {
-        for other in &topologies[place + 1..] {
+    for (index, one) in topologies.iter().enumerate() {
+        for other in &topologies[index + 1..] {
             let (pair, sizes) = ((*one, *other), 1..=question.agent_count_max);
             let found = find_crossover(scenario, pair, metric, sizes, question, execution)?;
             rows.push(CrossoverRow { topologies: pair, metric, found });

@@ -1,4 +1,4 @@
-//! Study: a scenario that was opened, with all the files that it reads.
+//! Loads a scenario and its input files, and runs it.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -17,53 +17,53 @@ use thiserror::Error;
 use super::Results;
 use crate::report::{CeilingRow, CeilingStudy, Searched, TraceRecord};
 
-/// A scenario, ready to be run.
+/// A loaded scenario that is ready to run.
 pub struct Study {
-    /// Its text, with what was changed on top of it.
+    /// The scenario's text and overrides.
     sources: Sources,
-    /// Where it is, or as if it were there.
+    /// The scenario's path, which is nominal if it was loaded from text.
     path: PathBuf,
-    /// Where the files are that it names.
-    places: FilesIn,
-    /// The scenario, at every combination of what it sweeps.
+    /// Locates the files that the scenario refers to.
+    input_files: FilesIn,
+    /// The scenario at every combination of its sweep.
     #[doc(hidden)]
     pub loaded: LoadedSweep,
-    /// The traces that it replays, without duplicates. Only a sweep has more than one.
+    /// The traces that the scenario replays, without duplicates. Only a sweep can have more than one.
     #[doc(hidden)]
     pub traces: Vec<TraceRecord>,
-    /// Hashes of all files that it reads, over all combinations.
+    /// The hashes of all input files, over all combinations.
     #[doc(hidden)]
     pub files: Vec<FileHash>,
-    /// Number of failed calls in each trace that has any; they are left out and make no tasks.
+    /// The number of failed calls in each trace that has any. Failed calls are skipped and create no tasks.
     #[doc(hidden)]
     pub calls_failed: BTreeMap<String, u64>,
 }
 
-/// Why a study cannot be opened or run.
+/// An error while loading or running a study.
 #[derive(Debug, Error)]
 pub enum StudyError {
-    /// The scenario has mistakes, each with its place and a remedy.
+    /// The scenario is invalid. Each error has a location and a hint.
     #[error("{0}")]
     Mistakes(Mistakes),
     /// A trace cannot be read.
     #[error("{file}: {error}")]
     Trace {
-        /// Its path.
+        /// The path of the trace.
         file: String,
-        /// Why.
+        /// The underlying error.
         error: SourceError,
     },
-    /// Nothing to run.
+    /// The selection of cells is invalid or empty.
     #[error(transparent)]
     Plan(#[from] PlanError),
-    /// A run has failed.
+    /// A run failed.
     #[error("{}", .0.error)]
     Run(SweepError),
-    /// A run of a search has failed.
+    /// A run failed during a search.
     #[error(transparent)]
     Search(ExperimentError),
     /// A chart cannot be drawn.
-    #[error("a chart: {0}")]
+    #[error("cannot draw a chart: {0}")]
     Chart(String),
 }
 
@@ -77,10 +77,10 @@ impl Study {
         Study::from_sources(Sources::read(path).map_err(StudyError::Mistakes)?, path)
     }
 
-    /// Opens a scenario from its text. The files that it names are looked for in `folder`.
+    /// Opens a scenario from its text. Relative paths in the scenario are resolved against `folder`.
     ///
     /// # Errors
-    /// If the scenario is invalid.
+    /// Fails if the scenario is invalid.
     pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
         Study::from_sources(Sources::from_text("scenario", text), &folder.as_ref().join("scenario"))
     }
@@ -93,42 +93,42 @@ impl Study {
         Study::with_files(sources, path, FilesIn::new(path.parent().unwrap_or(Path::new(""))))
     }
 
-    /// The same scenario from other sources, such as with more overrides.
+    /// Reloads the study from different `sources`, for example with more overrides.
     ///
     /// # Errors
-    /// If the scenario is invalid.
+    /// Fails if the scenario is invalid.
     pub fn with_sources(&self, sources: Sources) -> Result<Study, StudyError> {
-        Study::with_files(sources, &self.path, self.places.renewed())
+        Study::with_files(sources, &self.path, self.input_files.renewed())
     }
 
-    /// The same, with the files that it names among `files`.
+    /// Like [`Study::from_sources`], but reads the scenario's input files through `files`.
     ///
     /// # Errors
-    /// If the scenario is invalid.
+    /// Fails if the scenario is invalid.
     #[doc(hidden)]
     pub fn with_files(sources: Sources, path: &Path, files: FilesIn) -> Result<Study, StudyError> {
         let stem = path.file_stem().map_or_else(|| "scenario".into(), |stem| stem.to_string_lossy());
-        let places = files.clone();
+        let input_files = files.clone();
         let (tables, calls_failed) = (files.tables_read(), files.calls_failed());
         let loaded = LoadedSweep::from_sources(sources.clone(), &stem, files);
         let loaded = loaded.map_err(StudyError::Mistakes)?;
         let (mut traces, mut files) = (Vec::new(), Vec::new());
         files.extend(tables.hashes().into_iter().map(|(name, blake3)| FileHash { name, blake3 }));
         for file in loaded.traces() {
-            let (trace, blake3) = record_trace(&places.place(file))?;
+            let (trace, blake3) = record_trace(&input_files.place(file))?;
             files.push(FileHash { name: file.clone(), blake3 });
             if !traces.contains(&trace) {
                 traces.push(trace);
             }
         }
         let path = path.to_owned();
-        Ok(Study { sources, path, places, loaded, traces, files, calls_failed: calls_failed.counts() })
+        Ok(Study { sources, path, input_files, loaded, traces, files, calls_failed: calls_failed.counts() })
     }
 
-    /// Runs every topology at every size, on all cores. The results do not depend on the number of cores.
+    /// Runs every topology at every agent count, on all cores. The results do not depend on the number of cores.
     ///
     /// # Errors
-    /// If a run fails.
+    /// Fails if a run fails.
     pub fn run(&self) -> Result<Results<'_>, StudyError> {
         self.run_topologies(&[])
     }
@@ -160,57 +160,58 @@ impl Study {
         Ok(CeilingStudy { loaded, searched: Searched::Agents, ceilings: ceilings?, crossovers: Vec::new() })
     }
 
-    /// The study of one combination of what is swept.
+    /// Returns the study for one combination of the sweep.
     ///
     /// # Errors
-    /// If a file that it reads has changed since.
+    /// Fails if an input file has changed since the study was loaded.
     #[doc(hidden)]
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {
         let loaded = self.loaded.combination(combination);
         self.with_sources(self.resolved(&loaded).unwrap_or_else(|| self.sources.clone()))
     }
 
-    /// Its scenario at a combination of what is swept, with another assignment; `None` if the result is invalid.
+    /// Applies one more override to `loaded`, a combination of this study. Returns `None` if the result is invalid.
     #[doc(hidden)]
     pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Model> {
-        // Statements may name sizes and values that this combination does not have.
-        let mut unstated = loaded.clone();
-        unstated.file.expect.clear();
-        unstated.file.claim.clear();
-        let sources = self.resolved(&unstated)?.with_override(assignment);
-        let varied = Loaded::from_sources(sources, &loaded.scenario.name, &mut self.places.clone());
+        // Drop the checks, which may refer to agent counts and sweep values that this combination does not have.
+        let mut without_checks = loaded.clone();
+        without_checks.file.expect.clear();
+        without_checks.file.claim.clear();
+        let sources = self.resolved(&without_checks)?.with_override(assignment);
+        let varied = Loaded::from_sources(sources, &loaded.scenario.name, &mut self.input_files.clone());
         varied.ok().map(|varied| varied.scenario)
     }
 
-    /// A resolved scenario as text. It names its trace without folder, so the path is restored.
+    /// Serializes a resolved scenario. The resolved form names its trace without a directory, so this restores the
+    /// path.
     fn resolved(&self, loaded: &Loaded) -> Option<Sources> {
         let sources = Sources::from_text(self.sources.name(), loaded.as_toml());
         let ArrivalsFile::Trace(trace) = &loaded.file.workload.arrivals else { return Some(sources) };
-        let is_it =
+        let is_same_trace =
             |file: &&String| Path::new(file.as_str()).file_name() == trace.file.as_ref().map(OsStr::new);
-        let file = self.loaded.traces().iter().find(is_it)?;
+        let file = self.loaded.traces().iter().find(is_same_trace)?;
         Some(sources.with_override(&format!("workload.arrivals.trace.file={file:?}")))
     }
 
-    /// Its text, with what was changed on top of it.
+    /// The scenario's text and overrides.
     #[doc(hidden)]
     pub fn sources(&self) -> &Sources {
         &self.sources
     }
 
-    /// Where it is, or as if it were there.
+    /// The scenario's path, which is nominal if it was loaded from text.
     #[doc(hidden)]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Where the file is that it names so.
+    /// Resolves a file name in the scenario to a path.
     #[doc(hidden)]
     pub fn place(&self, file: &str) -> PathBuf {
-        self.places.place(file)
+        self.input_files.place(file)
     }
 
-    /// The scenario at every combination of what it sweeps.
+    /// The scenario at every combination of its sweep.
     #[doc(hidden)]
     pub fn loaded(&self) -> &LoadedSweep {
         &self.loaded
@@ -222,13 +223,13 @@ impl Study {
         self.loaded.base()
     }
 
-    /// The traces that it replays.
+    /// The traces that the scenario replays.
     #[doc(hidden)]
     pub fn traces(&self) -> &[TraceRecord] {
         &self.traces
     }
 
-    /// Hashes of all files that it reads.
+    /// The hashes of all input files.
     #[doc(hidden)]
     pub fn files(&self) -> &[FileHash] {
         &self.files
@@ -241,7 +242,7 @@ impl Study {
     }
 }
 
-/// On all cores, without a clock, and with nothing kept.
+/// The default execution settings: all cores, no timing and no run cache.
 pub fn execution() -> Execution<'static> {
     Execution {
         job_count: std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get),
@@ -254,7 +255,7 @@ pub fn execution() -> Execution<'static> {
     }
 }
 
-/// The name and hash of a trace. The name is without folder, since results must not depend on where files are.
+/// Returns the name and hash of a trace. The name has no directory, because results must not depend on file locations.
 fn record_trace(path: &Path) -> Result<(TraceRecord, [u8; 32]), StudyError> {
     let mut hasher = blake3::Hasher::new();
     reopen(path)

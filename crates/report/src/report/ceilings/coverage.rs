@@ -1,4 +1,4 @@
-//! Coverage: how often the interval of a ceiling contains the theoretical value, over many seeds.
+//! Reports how often, over many seeds, the confidence interval of a ceiling contains the theoretical value.
 
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{Ending, FoundCeiling};
@@ -24,12 +24,12 @@ pub struct Trial {
     pub estimate: Option<Estimate>,
     /// How the search ended.
     pub ending: Ending,
-    /// Events that the search handled.
+    /// The number of events that the search simulated.
     pub event_count: u64,
 }
 
 impl Trial {
-    /// The part of a search's result that is kept.
+    /// Extracts the trial from the result of a search.
     pub fn from_search(found: &FoundCeiling) -> Trial {
         Trial { estimate: found.estimate, ending: found.ending, event_count: found.event_count }
     }
@@ -59,18 +59,20 @@ fn coverage(coverages: &[Coverage]) -> Dataset {
     Rows::new(rows)
         .text("topology", "The topology's name.", |(one, ..)| &one.topology)
         .text("seed", "The seed of the search.", |(_, seed, _)| seed.to_string())
-        .number("ceiling", "", "What was found.", |(.., trial)| Some(trial.estimate?.mean))
-        .number("half_width", "", "Half-width of its 95 % interval.", |(.., trial)| {
+        .number("ceiling", "", "The ceiling that the search found.", |(.., trial)| Some(trial.estimate?.mean))
+        .number("half_width", "", "Half-width of the ceiling's 95 % confidence interval.", |(.., trial)| {
             trial.estimate?.half_width
         })
-        .count("replicates", "Runs at each size.", |(.., trial)| {
+        .count("replicates", "Number of replicates in the estimate.", |(.., trial)| {
             trial.estimate.map_or(0, |one| one.count as u64)
         })
         .text("ending", "How the search ended.", |(.., trial)| trial.ending.name())
-        .number("truth", "", "What theory says.", |(one, ..)| Some(one.truth))
-        .truth("is_covered", "Whether the interval holds the truth.", |(one, _, trial)| {
-            trial.covers(one.truth)
-        })
+        .number("truth", "", "The ceiling predicted by theory.", |(one, ..)| Some(one.truth))
+        .truth(
+            "is_covered",
+            "Whether the confidence interval contains the theoretical value.",
+            |(one, _, trial)| trial.covers(one.truth),
+        )
         .count("events", "Events simulated.", |(.., trial)| trial.event_count)
         .finish()
 }
@@ -80,27 +82,27 @@ pub fn coverage_csv(coverages: &[Coverage]) -> Vec<u8> {
     coverage(coverages).to_csv()
 }
 
-/// A row per topology: in how many of the trials the interval contained the true value, and its mean width.
+/// Formats a row per topology: how many intervals contained the theoretical value, and their mean half-width.
 pub fn coverage_table(coverages: &[Coverage]) -> String {
     let names =
-        ["topology", "truth", "mean ceiling", "mean half-width", "seeds", "covered"].map(str::to_owned);
+        ["topology", "theory", "mean ceiling", "mean half-width", "seeds", "covered"].map(str::to_owned);
     let rows = coverages.iter().map(|coverage| {
         let truth = Estimate { mean: coverage.truth, half_width: None, count: 1 };
         let found = coverage.mean_of(|one| Some(one.mean));
         let width = coverage.mean_of(|one| Some(one.half_width? / coverage.truth));
         let width = width.map(|width| Estimate { half_width: None, ..width });
-        let told = |estimate: Option<Estimate>, notation: Notation| {
+        let format_estimate = |estimate: Option<Estimate>, notation: Notation| {
             estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
         };
         let (count, covered) = (coverage.trials.len(), coverage.covered_count());
-        let share = 100.0 * covered as f64 / count as f64;
+        let covered_percent = 100.0 * covered as f64 / count as f64;
         vec![
             coverage.topology.clone(),
-            told(Some(truth), Notation::Plain),
-            told(found, Notation::Plain),
-            told(width, Notation::Percent),
+            format_estimate(Some(truth), Notation::Plain),
+            format_estimate(found, Notation::Plain),
+            format_estimate(width, Notation::Percent),
             count.to_string(),
-            format!("{covered} ({share:.1} %)"),
+            format!("{covered} ({covered_percent:.1} %)"),
         ]
     });
     let rows: Vec<Vec<String>> = [names.to_vec()].into_iter().chain(rows).collect();
@@ -117,16 +119,16 @@ mod tests {
     }
 
     #[test]
-    fn an_interval_covers_what_lies_within_and_none_covers_nothing() {
+    fn a_trial_covers_only_values_inside_its_interval() {
         assert!(trial(27.0, 1.0).covers(27.8) && !trial(27.0, 0.5).covers(27.8));
         assert!(!Trial { estimate: None, ..trial(27.8, 1.0) }.covers(27.8));
     }
 
     #[test]
-    fn the_table_counts_what_the_records_hold() {
+    fn the_table_and_the_csv_agree() {
         let trials = vec![(1, trial(27.9, 0.3)), (2, trial(28.9, 0.3))];
         let coverage = [Coverage { topology: "hub".to_owned(), truth: 27.8, trials }];
-        let csv = String::from_utf8(coverage_csv(&coverage)).expect("it is text");
+        let csv = String::from_utf8(coverage_csv(&coverage)).expect("the CSV is UTF-8");
         assert_eq!(csv.lines().nth(1), Some("hub,1,27.9,0.3,10,precise,27.8,true,7"));
         let table = coverage_table(&coverage);
         assert!(table.contains("1 (50.0 %)") && table.contains("1.08 %"), "{table}");

@@ -1,4 +1,4 @@
-//! Ceilings: the results of searches, as a table, as records and as charts.
+//! Reports the results of ceiling searches as answers, tables, datasets and charts.
 
 mod answer;
 mod coverage;
@@ -9,6 +9,7 @@ mod table;
 
 use std::borrow::Cow;
 
+pub(super) use answer::bottleneck;
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
@@ -20,18 +21,18 @@ pub use records::{
     ceilings, ceilings_csv, ceilings_json, crossings, crossings_csv, crossovers, crossovers_csv, evaluations,
     evaluations_csv,
 };
-pub use table::ceiling_table;
+pub use table::{ceiling_table, verbose_ceiling_table};
 
-use super::table::Notation;
+use super::table::{Notation, ceiling_estimate, with_separators};
 
 /// The variable of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Searched {
-    /// The largest swarm that is carried.
+    /// The number of agents that a topology supports or needs.
     Agents,
-    /// The value of a key up to which, or down to which, a swarm is carried.
+    /// The highest (or lowest) value of a key that meets the limits at a fixed agent count (`--over`).
     Load(VariedKey),
-    /// The smallest or largest value of a key, within a range, with which a swarm is carried.
+    /// The value of a key, within a range, that is needed to meet the limits (`--knob`).
     Need(VariedKey, (f64, f64)),
 }
 
@@ -44,7 +45,7 @@ pub struct CeilingStudy<'a> {
     pub searched: Searched,
     /// The result for each topology.
     pub ceilings: Vec<CeilingRow>,
-    /// Where pairs of topologies change places.
+    /// The crossover of each pair of topologies.
     pub crossovers: Vec<CrossoverRow>,
 }
 
@@ -57,12 +58,12 @@ pub struct CeilingRow {
     pub found: FoundCeiling,
 }
 
-/// Where two topologies change places in a metric.
+/// The agent count at which two topologies swap rank in a metric.
 #[derive(Clone, Debug)]
 pub struct CrossoverRow {
     /// Indices of the topologies.
     pub topologies: (usize, usize),
-    /// In which metric.
+    /// The metric that is compared.
     pub metric: MetricKey,
     /// The result of the search.
     pub found: FoundCrossover,
@@ -84,7 +85,7 @@ impl CeilingStudy<'_> {
         &self.loaded.scenario.topologies[topology].name
     }
 
-    /// The unit of the variable, after a blank; empty without a unit.
+    /// The unit of the search variable with a leading space, or an empty string.
     fn unit(&self) -> String {
         match &self.searched {
             Searched::Load(key) | Searched::Need(key, _) if !key.unit.is_empty() => format!(" {}", key.unit),
@@ -92,17 +93,21 @@ impl CeilingStudy<'_> {
         }
     }
 
-    /// An estimate of what was searched, as it is written.
-    fn told(&self, found: &FoundCeiling, estimate: Estimate) -> Estimate {
-        if self.searched == Searched::Agents { in_agents(found, estimate) } else { estimate }
+    /// Formats an estimate of the search variable, without its unit.
+    fn format_estimate(&self, found: &FoundCeiling, estimate: Estimate) -> String {
+        ceiling_estimate(if self.searched == Searched::Agents {
+            in_agents(found, estimate)
+        } else {
+            estimate
+        })
     }
 
-    /// The scalability law, for searches over the size.
-    fn law(&self, row: &CeilingRow) -> Option<ScalabilityLaw> {
+    /// The fitted Universal Scalability Law, if the search was for the largest agent count.
+    fn scalability_fit(&self, row: &CeilingRow) -> Option<ScalabilityLaw> {
         if self.searched == Searched::Agents && !row.found.is_need { row.found.law() } else { None }
     }
 
-    /// The closed-form ceiling, for searches over the size.
+    /// The ceiling predicted by theory, if the search was over the agent count.
     fn closed_form(&self, row: &CeilingRow) -> Option<f64> {
         let scenario = &*self.scenario();
         let of_topology =
@@ -110,18 +115,18 @@ impl CeilingStudy<'_> {
         if self.searched == Searched::Agents { of_topology() } else { None }
     }
 
-    /// The knee of the asymptotes by theory, for searches over the size.
-    fn knee(&self, row: &CeilingRow) -> Option<f64> {
+    /// The capacity predicted by theory, if the search was over the agent count.
+    fn predicted_capacity(&self, row: &CeilingRow) -> Option<f64> {
         let scenario = &*self.scenario();
         let of_topology = || saturation(scenario, &scenario.topologies[row.topology]);
         if self.searched == Searched::Agents { of_topology() } else { None }
     }
 }
 
-/// From here on numbers of agents are written without decimals.
+/// Agent counts from this value upward are shown without decimals.
 const WHOLE_MIN: f64 = 100.0;
 
-/// A ceiling in agents as it is written everywhere: where decimals are left out, it is rounded as in
+/// Rounds a ceiling in agents for display. If decimals are dropped, it rounds to the safe side, like
 /// [`FoundCeiling::whole`].
 pub(super) fn in_agents(found: &FoundCeiling, estimate: Estimate) -> Estimate {
     match found.whole() {
@@ -130,10 +135,10 @@ pub(super) fn in_agents(found: &FoundCeiling, estimate: Estimate) -> Estimate {
     }
 }
 
-/// A value that was run, or one that was worked out, without needless digits.
+/// Formats a value without an interval: an integer in full, and anything else with three significant digits.
 fn exact(value: f64) -> String {
     let is_whole = value == libm::round(value);
-    if is_whole { value.to_string() } else { Notation::Plain.number(value, 3) }
+    with_separators(&if is_whole { value.to_string() } else { Notation::Plain.number(value, 3) })
 }
 
 #[cfg(test)]
@@ -141,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_have_no_needless_digits() {
-        assert_eq!([1.0, 2.5, 248.3, 100_000.0].map(exact), ["1", "2.50", "248", "100000"]);
+    fn integers_have_no_decimals_and_thousands_are_grouped() {
+        assert_eq!([1.0, 2.5, 248.3, 100_000.0].map(exact), ["1", "2.50", "248", "100,000"]);
     }
 }

@@ -1,4 +1,4 @@
-//! Pictures: ceilings as bars with intervals, and the throughputs with the laws fitted to them.
+//! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
 use ceiling_study::experiment::Ending;
 
@@ -7,12 +7,13 @@ use super::super::charts::{
     Axis, BarRow, Chart, ChartError, Colour, IntervalBar, IntervalBars, Key, LineChart, Panel, Point, Sample,
     Series, Stroke, Unit,
 };
-use super::super::pictures::{asked, heading_of_search, rendered};
-use super::{CeilingRow, CeilingStudy, Searched};
+use super::super::pictures::{heading_of_search, rendered, with_question_as_title};
+use super::{CeilingRow, CeilingStudy, Searched, exact};
+use crate::report::phrases::limit_label;
 
-/// Ceilings that span a larger ratio than this are drawn as dots on a log axis.
+/// If the largest ceiling exceeds the smallest by this factor, they are drawn as dots on a log axis.
 const BAR_SPAN_MAX: f64 = 30.0;
-/// Points of a fitted law from its smallest to its largest size.
+/// The number of points on a fitted curve.
 const LAW_POINT_COUNT: u32 = 60;
 
 /// The charts of ceilings, each as SVG and PNG.
@@ -21,8 +22,9 @@ const LAW_POINT_COUNT: u32 = 60;
 /// If a chart cannot be drawn.
 pub fn ceiling_pictures(study: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
     let ceilings = ceilings(study);
-    let answer = ceilings.clone().map(|chart| Chart { heading: asked(chart.heading), ..chart });
-    let charts = [("answer", answer), ("ceilings", ceilings), ("throughput_law", laws(study))];
+    let answer =
+        ceilings.clone().map(|chart| Chart { heading: with_question_as_title(chart.heading), ..chart });
+    let charts = [("answer", answer), ("ceilings", ceilings), ("throughput_law", scalability_chart(study))];
     let mut files = Vec::new();
     for (name, chart) in charts.into_iter().filter_map(|(name, chart)| Some((name, chart?))) {
         files.extend(rendered(name, chart)?);
@@ -30,33 +32,34 @@ pub fn ceiling_pictures(study: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, Cha
     Ok(files)
 }
 
-/// A bar for each topology; `None` if the search was over whole numbers only.
+/// Draws a bar per topology. Returns `None` if no search produced an estimate.
 fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
-    let is_there = |row: &CeilingRow| row.found.estimate.is_some();
-    if !study.ceilings.iter().any(is_there) {
+    let has_estimate = |row: &CeilingRow| row.found.estimate.is_some();
+    if !study.ceilings.iter().any(has_estimate) {
         return None;
     }
     let title = match study.ceilings.iter().all(|row| row.found.is_need) {
-        true => "Agents that each topology needs",
-        false => "Agents that each topology supports",
+        true => "Agents needed by each topology",
+        false => "Agents supported by each topology",
     };
-    let axis = if spans_far(study) { Axis::log } else { Axis::linear };
+    let axis = if needs_log_axis(study) { Axis::log } else { Axis::linear };
     let (x, title) = match &study.searched {
-        Searched::Agents => (axis("agents N*".to_owned(), Unit::Count), title.to_owned()),
-        Searched::Load(key) | Searched::Need(key, _) => {
-            (axis(key.key.clone(), Unit::Named(key.unit.clone())), format!("Where it breaks: {}", key.key))
-        }
+        Searched::Agents => (axis("agents".to_owned(), Unit::Count), title.to_owned()),
+        Searched::Load(key) | Searched::Need(key, _) => (
+            axis(key.key.clone(), Unit::Named(key.unit.clone())),
+            format!("Value of {} at which a limit is reached", key.key),
+        ),
     };
     let rows = study.ceilings.iter().map(|row| {
-        // What is limited, without its level: there is no room for more below a name.
+        // Show only the limited metric, because its level does not fit below the name.
         let detail = row.found.broke_first.as_ref().map(|first| {
-            first.text().split(['<', '>', '≤', '≥']).next().unwrap_or_default().trim().to_owned()
+            limit_label(first.text()).split(['<', '>', '≤', '≥']).next().unwrap_or_default().trim().to_owned()
         });
         BarRow::about(study.name(row.topology), bar(study, row)).with_detail(detail.unwrap_or_default())
     });
     let mut keys = vec![Key::new("95 % interval", Sample::Interval)];
     if study.ceilings.iter().any(|row| study.closed_form(row).is_some()) {
-        keys.push(Key::new("closed form", Sample::Stroke));
+        keys.push(Key::new("predicted by theory", Sample::Stroke));
     }
     Some(Chart::intervals(
         heading_of_search(&study.loaded.scenario, &title),
@@ -64,8 +67,8 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
     ))
 }
 
-/// Whether the ratio of the largest to the smallest ceiling is so large that the smallest bar could not be seen.
-fn spans_far(study: &CeilingStudy<'_>) -> bool {
+/// Returns `true` if the ceilings differ so much that the smallest bar would be invisible on a linear axis.
+fn needs_log_axis(study: &CeilingStudy<'_>) -> bool {
     let means = study.ceilings.iter().filter_map(|row| Some(row.found.estimate?.mean));
     let ends = means.fold((f64::INFINITY, 0.0), |(lowest, highest): (f64, f64), mean| {
         (lowest.min(mean), highest.max(mean))
@@ -77,56 +80,44 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
     let (found, colour) = (&row.found, Colour::Topology(row.topology));
     let at = found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default();
     if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
-        let place = format!("{}{}", super::exact(check.value), study.unit());
-        return IntervalBar::absent(format!("the work does not succeed at {place}"), colour);
+        let value = format!("{}{}", exact(check.value), study.unit());
+        return IntervalBar::absent(format!("the work fails at {value}"), colour);
     }
     match (found.estimate, found.ending, found.holds_at) {
         (Some(estimate), ..) => {
             let half = estimate.half_width.unwrap_or(0.0);
             let needs = if found.is_need { "needs " } else { "" };
-            let note =
-                format!("{needs}{}{}{at}", brief(study.told(found, estimate).mean, half), study.unit());
+            let note = format!("{needs}{}{}{at}", study.format_estimate(found, estimate), study.unit());
             let bar = IntervalBar::to(estimate.mean, colour).with_note(note);
             bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
         }
         (None, Ending::HoldsThroughout, Some(up_to)) => {
-            IntervalBar::beyond(up_to, colour).with_note(format!("at least {up_to}"))
+            IntervalBar::beyond(up_to, colour).with_note(format!("at least {}", exact(up_to)))
         }
-        (None, Ending::BudgetSpent, Some(up_to)) => {
-            IntervalBar::beyond(up_to, colour).with_note(format!("above {up_to}: events spent"))
-        }
-        (None, Ending::NeverHolds, _) => IntervalBar::absent("nothing holds", colour),
-        (None, ..) => IntervalBar::absent("no crossing", colour),
+        (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, colour)
+            .with_note(format!("at least {} (event budget exhausted)", exact(up_to))),
+        (None, Ending::NeverHolds, _) => IntervalBar::absent("limits never met", colour),
+        (None, ..) => IntervalBar::absent("no estimate", colour),
     }
 }
 
-/// A value and its half-width, with one digit of the half-width behind the point at most. A whole value stays whole.
-fn brief(value: f64, half: f64) -> String {
-    if half == 0.0 {
-        return super::exact(value);
-    }
-    let decimals = ceiling_numbers::decimals(half, &[10.0, 1.0, 0.1, 0.01]);
-    let value_decimals = if value == libm::round(value) { 0 } else { decimals };
-    format!("{value:.value_decimals$} ± {half:.decimals$}")
-}
-
-/// Throughput against size: measured, and by the scalability law.
-fn laws(study: &CeilingStudy<'_>) -> Option<Chart> {
+/// Draws measured throughput against the agent count, with the fitted scalability law.
+fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
     if study.searched != Searched::Agents || study.ceilings.iter().all(|row| row.found.is_need) {
         return None;
     }
-    // One size shows no course.
+    // A single point does not make a line.
     let several = study.ceilings.iter().filter(|row| row.found.throughputs().len() > 1);
     let measured = several.map(|row| {
         let points = row.found.throughputs().into_iter().map(|(size, rate)| Point::at(size, rate));
         Series::new(study.name(row.topology), Colour::Topology(row.topology)).with_points(points)
     });
     let fitted = study.ceilings.iter().filter_map(|row| {
-        let law = study.law(row)?;
+        let law = study.scalability_fit(row)?;
         let largest = row.found.throughputs().last()?.0;
         let size = |step: u32| {
-            let share = f64::from(step) / f64::from(LAW_POINT_COUNT);
-            libm::exp(share * libm::log(largest))
+            let fraction = f64::from(step) / f64::from(LAW_POINT_COUNT);
+            libm::exp(fraction * libm::log(largest))
         };
         let points = (0..=LAW_POINT_COUNT).map(size).map(|size| Point::at(size, law.throughput(size)));
         Some(Series::new("", Colour::Topology(row.topology)).with_points(points).dashed())
@@ -135,12 +126,12 @@ fn laws(study: &CeilingStudy<'_>) -> Option<Chart> {
     if series.is_empty() {
         return None;
     }
-    let y = Axis::log("tasks completed", Unit::Named("tasks/s".to_owned()));
-    let lines = LineChart::new(Axis::log("agents N", Unit::Count))
-        .with_panels([Panel::new("", y).with_series(series)])
-        .with_keys([Key::new("scalability law", Sample::Line(Stroke::Dashed))]);
+    let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
+    let lines = LineChart::new(Axis::log("agents", Unit::Count))
+        .with_panels([study.rate_unit().convert_panel(Panel::new("", y).with_series(series))])
+        .with_keys([Key::new("fitted Universal Scalability Law", Sample::Line(Stroke::Dashed))]);
     Some(Chart::lines(
-        heading_of_search(&study.loaded.scenario, "Throughput and the scalability law fitted to it"),
+        heading_of_search(&study.loaded.scenario, "Throughput and the fitted Universal Scalability Law"),
         lines,
     ))
 }

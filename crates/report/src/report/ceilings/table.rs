@@ -1,189 +1,176 @@
-//! Table: the ceilings, for people.
+//! The terminal output of `ceiling find`: the answers, the table of ceilings, and the details for `--verbose`.
 
-use ceiling_core::quantities::listed;
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::experiment::Ending;
 
-use super::super::table::{Notation, aligned};
-use super::answer::answers;
+use super::answer::{answers, bottleneck};
 use super::{CeilingRow, CeilingStudy, CrossoverRow, Searched, exact};
+use crate::report::phrases::limit_label;
+use crate::report::table::{aligned, ceiling_estimate, with_separators};
 
-/// The ceiling of each topology, the scalability laws, and the crossovers.
+/// Formats the answer and a table row for each topology, followed by any crossovers and notes.
 pub fn ceiling_table(study: &CeilingStudy<'_>) -> String {
-    let columns: Vec<Column> = COLUMNS.into_iter().filter(|column| is_shown(study, column)).collect();
-    let heading = columns.iter().map(|column| match column.heading {
-        VALUE => value_heading(study),
-        heading => heading.to_owned(),
+    [answers(study), main_table(study), crossovers(study), notes(study)].concat()
+}
+
+/// Like [`ceiling_table`], with details on the searches, the predictions of theory and the fitted scalability law.
+pub fn verbose_ceiling_table(study: &CeilingStudy<'_>) -> String {
+    let details = details_table(study) + &scalability_table(study);
+    [answers(study), main_table(study), crossovers(study), details, notes(study)].concat()
+}
+
+fn main_table(study: &CeilingStudy<'_>) -> String {
+    // The trailing empty column keeps the capacity right-aligned.
+    let heading =
+        ["topology", &value_heading(study), "limit", "bottleneck", "capacity", ""].map(str::to_owned);
+    let rows = study.ceilings.iter().map(|row| {
+        let limit = row.found.broke_first.as_ref();
+        vec![
+            study.name(row.topology).to_owned(),
+            value(study, row),
+            limit.map_or_else(dash, |limit| limit_label(limit.text())),
+            limit.and_then(|_| bottleneck(&row.found)).unwrap_or_else(dash),
+            row.found.capacity().map_or_else(dash, |capacity| exact(capacity) + &study.unit()),
+            String::new(),
+        ]
     });
-    let mut rows: Vec<Vec<String>> = vec![heading.collect()];
-    rows.extend(study.ceilings.iter().map(|row| {
-        let field = |column: &Column| (column.field)(study, row).unwrap_or_else(dash);
-        columns.iter().map(field).collect()
-    }));
-    let is_left: Vec<bool> = columns.iter().map(|column| column.is_words).collect();
-    [answers(study), "\n".to_owned(), aligned(&rows, &is_left), laws(study), crossovers(study), notes(study)]
-        .concat()
+    let rows: Vec<Vec<String>> = std::iter::once(heading.to_vec()).chain(rows).collect();
+    format!("\n{}", aligned(&rows, &[true, false, true, true]))
 }
 
-/// A column of the first table.
-#[derive(Clone, Copy)]
-struct Column {
-    heading: &'static str,
-    is_words: bool,
-    /// Whether it is only for searches over the size.
-    is_of_sizes: bool,
-    field: fn(&CeilingStudy<'_>, &CeilingRow) -> Option<String>,
-}
-
-/// The column whose heading is the variable of the search.
-const VALUE: &str = "ceiling N*";
-
-const COLUMNS: [Column; 10] = [
-    Column::of("topology", true, |study, row| Some(study.name(row.topology).to_owned())),
-    Column::of(VALUE, false, |study, row| Some(value(study, row))),
-    Column::of_sizes("agents", |_, row| whole(row)),
-    Column::of("breaks first", true, |_, row| Some(row.found.broke_first.as_ref()?.text().to_owned())),
-    Column::of("at", true, |_, row| row.found.station.clone().filter(|_| row.found.broke_first.is_some())),
-    Column::of("full at", false, |study, row| {
-        Some(format!("{}{}", exact(row.found.capacity()?), study.unit()))
-    }),
-    Column::of_sizes("closed form", |study, row| Some(exact(study.closed_form(row)?))),
-    Column::of_sizes("knee", |study, row| Some(exact(study.knee(row)?))),
-    Column::of("replicates", false, |_, row| Some(replicate_count(row).to_string())),
-    Column::of("search", true, |_, row| Some(ended(row.found.ending).to_owned())),
-];
-
-impl Column {
-    const fn of(
-        heading: &'static str,
-        is_words: bool,
-        field: fn(&CeilingStudy<'_>, &CeilingRow) -> Option<String>,
-    ) -> Column {
-        Column { heading, is_words, is_of_sizes: false, field }
+fn details_table(study: &CeilingStudy<'_>) -> String {
+    // Theory predicts only agent counts.
+    let theory_column_count = if study.searched == Searched::Agents { 2 } else { 0 };
+    let line = |name: &str, theory: [String; 2], replicates: &str, ending: &str| {
+        let theory = theory.into_iter().take(theory_column_count);
+        std::iter::once(name.to_owned())
+            .chain(theory)
+            .chain([replicates, ending].map(str::to_owned))
+            .collect()
+    };
+    let theory = ["ceiling predicted by theory", "capacity predicted by theory"].map(str::to_owned);
+    let mut rows: Vec<Vec<String>> = vec![line("topology", theory, "replicates", "search result")];
+    for row in &study.ceilings {
+        let theory = [study.closed_form(row), study.predicted_capacity(row)];
+        let theory = theory.map(|value| value.map_or_else(dash, exact));
+        let replicates = replicate_count(row).to_string();
+        rows.push(line(study.name(row.topology), theory, &replicates, ending_label(row.found.ending)));
     }
-
-    const fn of_sizes(
-        heading: &'static str,
-        field: fn(&CeilingStudy<'_>, &CeilingRow) -> Option<String>,
-    ) -> Column {
-        Column { heading, is_words: false, is_of_sizes: true, field }
-    }
-}
-
-fn is_shown(study: &CeilingStudy<'_>, column: &Column) -> bool {
-    study.searched == Searched::Agents || !column.is_of_sizes
+    format!("\n{}", aligned(&rows, &[true]))
 }
 
 fn value_heading(study: &CeilingStudy<'_>) -> String {
     match &study.searched {
         Searched::Agents if study.ceilings.iter().all(|row| row.found.is_need) => "agents needed".to_owned(),
-        Searched::Agents => VALUE.to_owned(),
-        Searched::Load(key) => last_words(&key.key),
-        Searched::Need(key, _) => format!("{} needed", last_words(&key.key)),
+        Searched::Agents => "ceiling (agents)".to_owned(),
+        Searched::Load(key) => format!("ceiling ({})", short_key(&key.key)),
+        Searched::Need(key, _) => format!("{} needed", short_key(&key.key)),
     }
 }
 
-/// The most agents that are carried, as a whole number.
-fn whole(row: &CeilingRow) -> Option<String> {
-    let found = Some(&row.found).filter(|found| found.violation().is_none())?;
-    found.whole().map(|whole| whole.to_string()).or_else(|| Some(found.holds_at?.to_string()))
-}
-
-/// The most runs that any value took.
+/// The largest number of replicates at any value that the search evaluated.
 fn replicate_count(row: &CeilingRow) -> usize {
     row.found.evaluations.iter().map(|one| one.runs.len()).max().unwrap_or(0)
 }
 
-/// The last words of a key; with `mean` or `median` also the word before.
-fn last_words(key: &str) -> String {
+/// The last two segments of a key, such as `hub cores`.
+fn short_key(key: &str) -> String {
     let steps: Vec<&str> = key.split('.').collect();
     steps[steps.len().saturating_sub(2)..].join(" ")
 }
 
-/// The ceiling with its interval, or why there is none.
+/// The ceiling with its interval, or the bounds that the search established.
 fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let (found, unit) = (&row.found, study.unit());
     if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
         return format!("work fails at {}{unit}", exact(check.value));
     }
     if let Some(estimate) = found.estimate {
-        return format!("{}{unit}", Notation::Plain.short_estimate(study.told(found, estimate)));
+        return format!("{}{unit}", study.format_estimate(found, estimate));
     }
     let at = |value: Option<f64>| value.map_or_else(dash, |value| format!("{}{unit}", exact(value)));
     match (found.ending, &study.searched) {
         (Ending::HoldsThroughout, Searched::Need(_, (min, _))) => format!("{min}{unit} is enough"),
-        (Ending::HoldsThroughout, _) if found.is_need => format!("{} at most", at(found.holds_at)),
-        (Ending::HoldsThroughout, _) => format!("none up to {}", at(found.holds_at)),
+        (Ending::HoldsThroughout, _) if found.is_need => format!("at most {}", at(found.holds_at)),
+        (Ending::HoldsThroughout, _) => format!("at least {}", at(found.holds_at)),
         (Ending::NeverHolds, Searched::Agents) if !found.is_need => {
-            format!("not even {}", at(found.breaks_at))
+            format!("below {}", at(found.breaks_at))
         }
-        (Ending::NeverHolds, _) => format!("none, not at {}", at(found.breaks_at)),
+        (Ending::NeverHolds, _) => format!("limits not met at {}", at(found.breaks_at)),
         (Ending::Precise | Ending::WholeNumbers, _) => at(found.holds_at),
         (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) if found.breaks_at.is_some() => {
-            format!("from {} to {}", at(found.holds_at), at(found.breaks_at))
+            format!("between {} and {}", at(found.holds_at), at(found.breaks_at))
         }
         (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) => {
-            format!("above {}", at(found.holds_at))
+            format!("at least {}", at(found.holds_at))
         }
     }
 }
 
-fn ended(ending: Ending) -> &'static str {
+fn ending_label(ending: Ending) -> &'static str {
     match ending {
-        Ending::Precise => "precise",
-        Ending::BudgetSpent => "events spent",
-        Ending::HoldsThroughout => "nothing breaks",
-        Ending::NeverHolds => "nothing holds",
-        Ending::WholeNumbers => "to whole numbers",
-        Ending::OutOfRange => "no such value",
-        Ending::NoCurve => "no crossing",
+        Ending::Precise => "precision reached",
+        Ending::BudgetSpent => "event budget exhausted",
+        Ending::HoldsThroughout => "no crossing in range",
+        Ending::NeverHolds => "limits never met",
+        Ending::WholeNumbers => "resolved to an integer",
+        Ending::OutOfRange => "next value is invalid",
+        Ending::NoCurve => "no estimate",
     }
 }
 
-/// The largest relative error of a law that counts as a fit.
-const LAW_ERROR_RATIO_MAX: f64 = 0.1;
+/// The largest relative error at which a fit is accepted.
+const FIT_ERROR_RATIO_MAX: f64 = 0.1;
 
-/// The scalability law of each topology that has one, and where it does not fit.
-fn laws(study: &CeilingStudy<'_>) -> String {
-    let names = ["topology", "contention α", "coherency β", "alone γ", "peak at N", "tasks/s there"];
-    let names = names.into_iter().chain(["sizes", "off by up to"]);
-    let laws = study.ceilings.iter().filter_map(|row| Some((study.name(row.topology), study.law(row)?)));
+/// The Universal Scalability Law fitted to each topology, with a note on poor fits.
+fn scalability_table(study: &CeilingStudy<'_>) -> String {
+    let rate_unit = study.rate_unit();
+    let [gamma, peak] = ["γ", "peak"].map(|name| format!("{name} ({})", rate_unit.tasks_label()));
+    let names =
+        ["topology", "contention α", "coherency β", &gamma, "peak (agents)", &peak, "points", "max. error"];
+    let laws =
+        study.ceilings.iter().filter_map(|row| Some((study.name(row.topology), study.scalability_fit(row)?)));
     let laws: Vec<(&str, ScalabilityLaw)> = laws.collect();
     if laws.is_empty() {
         return String::new();
     }
     let rows = laws.iter().map(|(name, law)| {
-        let peak = law.peak().filter(|_| law.error_ratio_max <= LAW_ERROR_RATIO_MAX);
-        let peaks = [peak, peak.map(|peak| law.throughput(peak))];
+        let peak = law.peak().filter(|_| law.error_ratio_max <= FIT_ERROR_RATIO_MAX);
+        let peaks = [peak, peak.map(|peak| law.throughput(peak) * rate_unit.seconds())];
         let mut fields = vec![(*name).to_owned()];
-        fields.extend([law.alpha, law.beta, law.gamma].map(fitted));
+        fields.extend([
+            fitted(law.alpha, 1.0),
+            fitted(law.beta, 1.0),
+            fitted(law.gamma, rate_unit.seconds()),
+        ]);
         fields.extend(peaks.map(|value| value.map_or_else(dash, four_digits)));
         fields.extend([law.point_count.to_string(), percent(law.error_ratio_max)]);
         fields
     });
-    let rows: Vec<Vec<String>> = [names.map(str::to_owned).collect()].into_iter().chain(rows).collect();
+    let rows: Vec<Vec<String>> = [names.map(str::to_owned).to_vec()].into_iter().chain(rows).collect();
     let is_left: Vec<bool> = (0..rows[0].len()).map(|column| column == 0).collect();
-    let unfit = laws.iter().filter(|(_, law)| law.error_ratio_max > LAW_ERROR_RATIO_MAX);
+    let unfit = laws.iter().filter(|(_, law)| law.error_ratio_max > FIT_ERROR_RATIO_MAX);
     let unfit: Vec<&str> = unfit.map(|(name, _)| *name).collect();
     let note = match unfit.is_empty() {
         true => String::new(),
         false => format!(
-            "the law does not fit {}: where something is full, throughput bends sharply\n",
-            listed(&unfit, "and")
+            "poor fit ({}): throughput flattens more sharply at saturation than the law can model\n",
+            unfit.join(", ")
         ),
     };
-    format!("\nX(N) = γN ÷ (1 + α(N − 1) + βN(N − 1))\n{}{note}", aligned(&rows, &is_left))
+    let title = "Universal Scalability Law for N agents (standard errors in parentheses)";
+    format!("\n{title}\nthroughput = γN ÷ (1 + α(N − 1) + βN(N − 1))\n{}{note}", aligned(&rows, &is_left))
 }
 
-/// A share in percent, with two digits.
+/// Formats a ratio in percent, with two significant digits.
 fn percent(ratio: f64) -> String {
     format!("{} %", two_digits(100.0 * ratio))
 }
 
-/// A parameter and its standard error in brackets.
-fn fitted(fitted: Fitted) -> String {
-    let error = fitted.standard_error.map(|error| format!(" ({})", two_digits(error)));
-    format!("{}{}", four_digits(fitted.value), error.unwrap_or_default())
+/// Formats a coefficient and its standard error, both multiplied by `factor`.
+fn fitted(fitted: Fitted, factor: f64) -> String {
+    let error = fitted.standard_error.map(|error| format!(" ({})", two_digits(error * factor)));
+    format!("{}{}", four_digits(fitted.value * factor), error.unwrap_or_default())
 }
 
 fn four_digits(value: f64) -> String {
@@ -200,12 +187,19 @@ fn in_digits(value: f64, digits: usize) -> String {
     if rounded != 0.0 && rounded.abs() < 1e-3 { format!("{rounded:e}") } else { rounded.to_string() }
 }
 
-/// Where topologies change places.
+/// The table of the agent counts at which two topologies swap rank.
 fn crossovers(study: &CeilingStudy<'_>) -> String {
     if study.crossovers.is_empty() {
         return String::new();
     }
-    let names = ["change places in", "smaller below", "smaller above", "at N", "replicates", "search"];
+    let names = [
+        "metric",
+        "lower with fewer agents",
+        "lower with more agents",
+        "crossover (agents)",
+        "replicates",
+        "search result",
+    ];
     let rows = study.crossovers.iter().map(|row| crossover(study, row));
     let rows: Vec<Vec<String>> = [names.map(str::to_owned).to_vec()].into_iter().chain(rows).collect();
     format!("\n{}", aligned(&rows, &[true, true, true, false, false, true]))
@@ -214,38 +208,38 @@ fn crossovers(study: &CeilingStudy<'_>) -> String {
 fn crossover(study: &CeilingStudy<'_>, row: &CrossoverRow) -> Vec<String> {
     let (found, (one, other)) = (&row.found, row.topologies);
     let below = found.is_first_smaller.map(|is_first| if is_first { one } else { other });
-    // Above is another only where they change places.
+    // Without a crossover, the other topology never becomes the lower one.
     let above = found.is_first_smaller.filter(|_| found.estimate.is_some());
     let above = above.map(|is_first| if is_first { other } else { one });
     let name =
         |topology: Option<usize>| topology.map_or_else(dash, |topology| study.name(topology).to_owned());
     let at = match (found.estimate, found.ending) {
-        (Some(estimate), _) => Notation::Plain.short_estimate(estimate),
+        (Some(estimate), _) => ceiling_estimate(estimate),
         (None, Ending::HoldsThroughout) => {
-            format!("none up to {}", found.holds_at.map_or_else(dash, |at| at.to_string()))
+            format!("none up to {}", found.holds_at.map_or_else(dash, exact))
         }
         (None, _) => dash(),
     };
     vec![
-        row.metric.name().to_owned(),
+        row.metric.spoken(),
         name(below),
         name(above),
         at,
         found.per_replicate.len().to_string(),
-        ended(found.ending).to_owned(),
+        ending_label(found.ending).to_owned(),
     ]
 }
 
-/// Explanations of columns whose headings are not clear.
+/// Notes on missing metrics, undetected warm-ups, censored runs and exhausted budgets.
 fn notes(study: &CeilingStudy<'_>) -> String {
     let question = &study.loaded.scenario.ceiling;
     let mut notes = Vec::new();
     for row in &study.ceilings {
         for limit in &row.found.unmeasured {
             notes.push(format!(
-                "{}: no run has a figure for {limit:?}",
+                "{}: the limit {limit:?} was not checked, because no run has a value for its metric",
                 study.name(row.topology),
-                limit = limit.text
+                limit = limit_label(&limit.text)
             ));
         }
         let without_start = row.found.values_without_start();
@@ -253,21 +247,24 @@ fn notes(study: &CeilingStudy<'_>) -> String {
             let (name, unit, count) = (study.name(row.topology), study.unit(), without_start.len());
             let (first, last) = (exact(*first), exact(*last));
             notes.push(format!(
-                "{name}: no end of the warm-up was found at {count} of the values tried, between {first}{unit} and {last}{unit}: half of those runs is left out; longer runs show it"
+                "{name}: the end of the warm-up was not detected at {count} of the values tested ({first}{unit} to \
+                 {last}{unit}), so the first half of those runs was discarded. Increase `duration`."
             ));
         }
         if row.found.is_censored {
             let name = study.name(row.topology);
             notes.push(format!(
-                "{name}: tasks were not done at the end of the drain: latencies are lower bounds, and the ceiling may be lower"
+                "{name}: some tasks were unfinished at the end of the drain period, so latencies are lower bounds \
+                 and the ceiling may be lower."
             ));
         }
     }
     if study.ceilings.iter().any(|row| row.found.ending == Ending::BudgetSpent) {
-        let count = question.event_count_max;
+        let [per_topology, per_run] = [question.event_count_max, study.loaded.scenario.budget.events]
+            .map(|count| with_separators(&count.to_string()));
         notes.push(format!(
-            "events spent: {count} for each topology, or {} for a run, are not enough; `--events-max` and `[budget]` allow more",
-            study.loaded.scenario.budget.events
+            "The search exhausted its event budget of {per_topology} per topology (`--events-max`) or {per_run} \
+             per run (`[budget]`)."
         ));
     }
     let text: String = notes.iter().map(|note| format!("{note}\n")).collect();

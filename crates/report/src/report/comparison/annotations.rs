@@ -1,4 +1,4 @@
-//! Annotations: the regressions, at the lines of their topologies.
+//! Reports regressions as GitHub annotations at the lines that define their topologies.
 
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 
@@ -6,14 +6,14 @@ use super::rows::{Row, regressions, rows};
 use super::sentences::{comparison_lacking, counted, lacking, verdict};
 use crate::report::{Annotation, Severity};
 
-/// A place in a scenario: the file, and a line in it.
-type Place = (String, usize);
+/// A scenario file and a line number.
+type Location = (String, usize);
 
-/// One annotation for all missing cells, and one for each cell that got worse, the worst first, as many as GitHub
-/// shows. `place` finds the line of a topology in its scenario, each by its name.
+/// Returns one annotation for all missing cells and one per regressed cell, worst first, up to GitHub's limit. `locate`
+/// maps a scenario name and a topology name to the topology's line.
 pub fn comparison_annotations(
     comparison: &Comparison,
-    place: impl Fn(&str, &str) -> Option<Place>,
+    locate: impl Fn(&str, &str) -> Option<Location>,
 ) -> Vec<Annotation> {
     if comparison.verdict() == ComparisonVerdict::NoBaseline {
         return vec![error(None, "no comparable baseline", reasons(comparison))];
@@ -23,24 +23,25 @@ pub fn comparison_annotations(
         let title = format!("ceiling: {}", comparison_lacking(comparison));
         annotations.push(error(None, &title, lacking(comparison).join("\n")));
     }
-    let room = Annotation::COUNT_MAX - annotations.len();
+    let available = Annotation::COUNT_MAX - annotations.len();
     let count = comparison.cells().filter(|cell| cell.verdict() == ComparisonVerdict::Regressed).count();
-    let shown = if count > room { room - 1 } else { count };
-    annotations.extend(worst_cells(comparison, shown).iter().map(|row| annotation(row, &place)));
+    let shown = if count > available { available - 1 } else { count };
+    annotations.extend(worst_cells(comparison, shown).iter().map(|row| annotation(row, &locate)));
     if shown < count {
-        let title = format!("ceiling: {} beside these regressed", counted(count - shown, "cell"));
+        let title =
+            format!("ceiling: {} regressed in addition to those shown", counted(count - shown, "cell"));
         annotations.push(error(None, &title, verdict(comparison)));
     }
     annotations
 }
 
-fn annotation(row: &Row<'_>, place: impl Fn(&str, &str) -> Option<Place>) -> Annotation {
-    let title = format!("ceiling: {} regressed", row.place());
+fn annotation(row: &Row<'_>, locate: impl Fn(&str, &str) -> Option<Location>) -> Annotation {
+    let title = format!("ceiling: {} regressed", row.cell_label());
     let lines = regressions(row.study, row.paired, row.cell);
-    error(place(&row.paired.scenario, &row.cell.key.topology), &title, lines.join("\n"))
+    error(locate(&row.paired.scenario, &row.cell.key.topology), &title, lines.join("\n"))
 }
 
-/// The worst row of each of the first `count` cells that got worse.
+/// Returns the worst row of each regressed cell, for the `count` worst cells.
 fn worst_cells(comparison: &Comparison, count: usize) -> Vec<Row<'_>> {
     let mut worst: Vec<Row<'_>> = Vec::new();
     for row in rows(comparison).into_iter().filter(|row| row.standing() == Standing::Regressed) {
@@ -51,17 +52,17 @@ fn worst_cells(comparison: &Comparison, count: usize) -> Vec<Row<'_>> {
     worst
 }
 
-fn error(place: Option<Place>, title: &str, message: String) -> Annotation {
-    Annotation { severity: Severity::Error, place, title: title.to_owned(), message }
+fn error(locate: Option<Location>, title: &str, message: String) -> Annotation {
+    Annotation { severity: Severity::Error, place: locate, title: title.to_owned(), message }
 }
 
 fn reasons(comparison: &Comparison) -> String {
     let studies = comparison.studies.iter();
-    let told = studies.filter_map(|study| {
+    let lines = studies.filter_map(|study| {
         let reason = study.outcome.as_ref().err()?;
         Some(format!("{}: {reason}; {}", study.name, reason.help()))
     });
-    told.collect::<Vec<String>>().join("\n")
+    lines.collect::<Vec<String>>().join("\n")
 }
 
 #[cfg(test)]
@@ -72,7 +73,7 @@ mod tests {
 
     use super::*;
 
-    /// A cell for each latency.
+    /// A study with one cell per latency.
     fn study(latencies: impl Iterator<Item = u64>) -> RecordedStudy {
         let cell = |(agent_count, latency): (u64, u64)| RecordedCell {
             key: CellKey { axes: Vec::new(), topology: "hub".to_owned(), agent_count },
@@ -97,26 +98,28 @@ mod tests {
         let new = study((0..cell_count).map(|index| 110 + index));
         let gate = Gate { metrics: vec![MetricKey::TaskLatencyMean], increase_max: 0.05, ..Gate::default() };
         let comparison = Comparison::of(&[("one".to_owned(), Some(base), Some(new))], gate);
-        let place = |scenario: &str, topology: &str| Some((format!("{scenario}-{topology}.toml"), 7));
-        comparison_annotations(&comparison, place).iter().map(ToString::to_string).collect()
+        let locate = |scenario: &str, topology: &str| Some((format!("{scenario}-{topology}.toml"), 7));
+        comparison_annotations(&comparison, locate).iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn as_many_cells_as_are_shown_have_one_each() {
-        let told = annotations(10);
-        assert_eq!(told.len(), 10);
-        let worst = "::error file=one-hub.toml,line=7,title=ceiling%3A hub with 10 agents regressed::";
-        assert!(told[0].starts_with(worst), "{}", told[0]);
+    fn each_regressed_cell_gets_an_annotation_up_to_the_limit() {
+        let lines = annotations(10);
+        assert_eq!(lines.len(), 10);
+        let worst = "::error file=one-hub.toml,line=7,title=ceiling%3A hub (10 agents) regressed::";
+        assert!(lines[0].starts_with(worst), "{}", lines[0]);
     }
 
     #[test]
-    fn of_more_cells_the_last_annotation_tells_how_many() {
-        let told = annotations(12);
-        assert_eq!(told.len(), 10);
+    fn the_last_annotation_counts_the_cells_over_the_limit() {
+        let lines = annotations(12);
+        assert_eq!(lines.len(), 10);
         assert!(
-            told[9].contains("title=ceiling%3A 3 cells beside these regressed::regressed: 12 changes"),
+            lines[9].contains(
+                "title=ceiling%3A 3 cells regressed in addition to those shown::regressed: 12 changes"
+            ),
             "{}",
-            told[9]
+            lines[9]
         );
     }
 }

@@ -1,4 +1,4 @@
-//! JSON: the whole of a comparison for other programs.
+//! Formats a comparison as JSON.
 
 use ceiling_core::metrics::Better;
 use ceiling_study::analysis::{
@@ -7,17 +7,18 @@ use ceiling_study::analysis::{
 };
 use serde_json::{Map, Value, json};
 
-use super::rows::word;
+use super::rows::verdict_name;
 use super::sentences::verdict;
 
-/// Every cell and metric that was compared. A number that is infinite (a change from nothing) is `null`.
+/// Returns every compared cell and metric as JSON. An infinite number, such as a relative change from zero, becomes
+/// `null`.
 pub fn comparison_json(comparison: &Comparison) -> String {
     let gate = &comparison.gate;
     let deltas = gate.metrics.iter().map(|metric| (*metric, gate.delta_min(*metric)));
     let deltas = deltas.filter(|(_, delta)| *delta > 0.0);
     let deltas: Map<String, Value> =
         deltas.map(|(metric, delta)| (metric.name().to_owned(), json!(delta))).collect();
-    let whole = json!({
+    let document = json!({
         "verdict": name(comparison.verdict()),
         "sentence": verdict(comparison),
         "max_increase": gate.increase_max,
@@ -27,14 +28,14 @@ pub fn comparison_json(comparison: &Comparison) -> String {
         "tests": comparison.test_count,
         "studies": comparison.studies.iter().map(study).collect::<Vec<Value>>(),
     });
-    serde_json::to_string_pretty(&whole).expect("numbers and names can be written as JSON") + "\n"
+    serde_json::to_string_pretty(&document).expect("numbers and names can be written as JSON") + "\n"
 }
 
-/// A verdict as one word for programs.
+/// The verdict as a JSON value.
 fn name(verdict: ComparisonVerdict) -> String {
     match verdict {
         ComparisonVerdict::Within => "changed".to_owned(),
-        verdict => word(verdict).replace(' ', "_"),
+        verdict => verdict_name(verdict).replace(' ', "_"),
     }
 }
 
@@ -104,7 +105,7 @@ fn standing(standing: Standing) -> &'static str {
     }
 }
 
-/// A metric with figures in more runs of one side.
+/// Describes a metric that has values in more runs on one side than on the other.
 fn one_sided(one_sided: &OneSided) -> Value {
     json!({
         "metric": one_sided.metric.name(),

@@ -1,41 +1,36 @@
-//! JUnit: a comparison as test results, as build servers read them: a suite for each topology, a case for each
-//! cell.
+//! Formats a comparison as JUnit XML, with a suite per topology and a test case per cell.
 //!
-//! Written by hand, since it is a few lines: it keeps to what either of the schemas in tests/data/junit allows
-//! (one of them knows no `disabled`, which libraries write). Its times are 0 and it names no host, so that the same
-//! comparison gives the same bytes.
+//! The XML is written by hand so that it satisfies both schemas in `tests/data/junit`. Libraries write a `disabled`
+//! attribute, which one of the schemas rejects. Times are 0 and no host is named, so the output is reproducible.
 
 use std::fmt::Write;
 
-use ceiling_study::analysis::{Comparison, Incomparable, PairedStudy};
+use ceiling_study::analysis::{CellKey, Comparison, Incomparable, PairedStudy};
 
 use super::rows::regressions;
-use super::sentences::{place, verdict};
+use super::sentences::verdict;
 
-/// A suite.
 struct Suite {
     name: String,
     cases: Vec<Case>,
 }
 
-/// A case.
 struct Case {
     name: String,
     outcome: CaseOutcome,
 }
 
-/// How it went.
 enum CaseOutcome {
     Passed,
-    /// The regressions, a line for each.
+    /// One line per regression.
     Failed(Vec<String>),
-    /// The new results do not have it.
+    /// The cell is missing from the new results.
     Missing,
-    /// Why it was not compared.
+    /// The reason why the cell was not compared.
     Skipped(String),
 }
 
-/// Every cell that was compared, and those that could not be as skipped.
+/// Returns a JUnit report with a test case per cell. Cells that could not be compared are marked as skipped.
 pub fn comparison_junit(comparison: &Comparison) -> String {
     let suites = suites(comparison);
     let cases = || suites.iter().flat_map(|suite| &suite.cases);
@@ -57,7 +52,7 @@ fn suites(comparison: &Comparison) -> Vec<Suite> {
     for study in &comparison.studies {
         match &study.outcome {
             Err(Incomparable::OnlyBaseline { .. }) if !allows_missing => {
-                let case = Case { name: "all of it".to_owned(), outcome: CaseOutcome::Missing };
+                let case = Case { name: "all cells".to_owned(), outcome: CaseOutcome::Missing };
                 suites.push(Suite { name: study.name.clone(), cases: vec![case] });
             }
             Err(reason) => {
@@ -65,13 +60,13 @@ fn suites(comparison: &Comparison) -> Vec<Suite> {
                 let case = Case { name: "no comparable baseline".to_owned(), outcome };
                 suites.push(Suite { name: study.name.clone(), cases: vec![case] });
             }
-            Ok(paired) => suites.extend(suites_of(&study.name, paired, allows_missing)),
+            Ok(paired) => suites.extend(study_suites(&study.name, paired, allows_missing)),
         }
     }
     suites
 }
 
-fn suites_of(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<Suite> {
+fn study_suites(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<Suite> {
     let mut suites: Vec<Suite> = Vec::new();
     let mut push = |topology: &str, case: Case| {
         let name = format!("{study}: {topology}");
@@ -81,22 +76,30 @@ fn suites_of(study: &str, paired: &PairedStudy, allows_missing: bool) -> Vec<Sui
         }
     };
     for cell in &paired.cells {
-        let name = place(&cell.key, &paired.axes);
+        let name = case_name(&cell.key, &paired.axes);
         let lines = regressions(study, paired, cell);
         let outcome = if lines.is_empty() { CaseOutcome::Passed } else { CaseOutcome::Failed(lines) };
         push(&cell.key.topology, Case { name, outcome });
     }
     for missing in &paired.missing {
         let side = if missing.is_in_baseline { "in the baseline" } else { "in the new results" };
-        let name = place(&missing.key, &paired.axes);
+        let name = case_name(&missing.key, &paired.axes);
         let outcome = if missing.is_in_baseline && !allows_missing {
             CaseOutcome::Missing
         } else {
-            CaseOutcome::Skipped(format!("it has runs only {side}"))
+            CaseOutcome::Skipped(format!("the cell exists only {side}"))
         };
         push(&missing.key.topology, Case { name, outcome });
     }
     suites
+}
+
+/// The name of a cell's test case. CI servers track history by this name, so it must not change.
+fn case_name(key: &CellKey, axes: &[String]) -> String {
+    let values: String =
+        axes.iter().zip(&key.axes).map(|(axis, value)| format!(", {axis} = {value}")).collect();
+    let noun = if key.agent_count == 1 { "agent" } else { "agents" };
+    format!("{} with {} {noun}{values}", key.topology, key.agent_count)
 }
 
 impl Suite {
@@ -134,7 +137,7 @@ impl Case {
                 escaped(&lines.join("\n"))
             ),
             CaseOutcome::Missing => {
-                let message = "the new results lack it";
+                let message = "the cell is missing from the new results";
                 format!(
                     ">\n      <failure type=\"missing\" message=\"{message}\">{message}</failure>\n    </testcase>\n"
                 )
@@ -146,24 +149,24 @@ impl Case {
     }
 }
 
-/// A text in XML 1.0, which cannot hold most control characters at all.
+/// Escapes text for XML 1.0. Most control characters are not allowed there, and are replaced.
 fn escaped(text: &str) -> String {
     let mut safe = String::new();
-    for letter in text.chars() {
-        match letter {
+    for character in text.chars() {
+        match character {
             '<' => safe += "&lt;",
             '>' => safe += "&gt;",
             '&' => safe += "&amp;",
             '"' => safe += "&quot;",
             '\'' => safe += "&apos;",
             '\n' | '\t' | '\r' => {
-                // As a reference, it is kept in attributes too.
-                let _ = write!(safe, "&#{};", u32::from(letter));
+                // A character reference preserves whitespace in attributes too.
+                let _ = write!(safe, "&#{};", u32::from(character));
             }
-            letter if letter.is_control() || matches!(letter, '\u{fffe}' | '\u{ffff}') => {
+            character if character.is_control() || matches!(character, '\u{fffe}' | '\u{ffff}') => {
                 safe.push('\u{fffd}');
             }
-            letter => safe.push(letter),
+            character => safe.push(character),
         }
     }
     safe
@@ -174,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_text_ends_its_element() {
+    fn markup_and_control_characters_are_escaped() {
         assert_eq!(escaped("<a b=\"c\"> & \u{1b}[1m\n"), "&lt;a b=&quot;c&quot;&gt; &amp; \u{fffd}[1m&#10;");
     }
 }

@@ -1,4 +1,4 @@
-//! Markdown: a comparison for a pull request or a build summary.
+//! Formats a comparison as Markdown, for a pull request or a build summary.
 
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 
@@ -6,59 +6,61 @@ use super::rows::{Row, rows};
 use super::sentences::{counted, lacking, notes, verdict};
 use crate::report::markdown_text::escaped;
 
-/// The verdict, all changes and the notes, in at most `bytes_max` bytes: lines that do not fit are counted. In GitHub's
-/// flavour, with tables; changes within the gate are folded.
+/// Returns the verdict, the changes and the notes as GitHub-flavored Markdown of at most `bytes_max` bytes. Lines that
+/// do not fit are counted instead. Changes within the threshold are collapsed.
 pub fn comparison_markdown(comparison: &Comparison, bytes_max: usize) -> String {
     let mut text = format!("### {} ceiling: {}\n", mark(comparison.verdict()), escaped(&verdict(comparison)));
     let listed = |lines: Vec<String>| -> Vec<String> {
         lines.into_iter().map(|line| format!("- {}\n", escaped(&line))).collect()
     };
-    let lacking = fitting(&listed(lacking(comparison)), (bytes_max / 4).saturating_sub(text.len()), "note");
+    let lacking = truncated(&listed(lacking(comparison)), (bytes_max / 4).saturating_sub(text.len()), "note");
     if !lacking.is_empty() {
         text += &format!("\n{lacking}");
     }
-    // Notes take no more than half, so that there is always room for changes.
-    let notes = fitting(&listed(notes(comparison)), (bytes_max / 2).saturating_sub(text.len()), "note");
+    // Notes get at most half of the space, so that changes always fit.
+    let notes = truncated(&listed(notes(comparison)), (bytes_max / 2).saturating_sub(text.len()), "note");
     let has_studies = comparison.studies.len() > 1;
     let rows = rows(comparison);
     let (worse, within): (Vec<&Row<'_>>, Vec<&Row<'_>>) =
         rows.iter().partition(|row| row.standing() >= Standing::Unproven);
     let lines = |rows: Vec<&Row<'_>>| rows.iter().map(|row| line(row, has_studies)).collect::<Vec<String>>();
-    let room = |text: &str| bytes_max.saturating_sub(text.len() + notes.len() + FRAME_BYTES);
+    let available_bytes = |text: &str| bytes_max.saturating_sub(text.len() + notes.len() + FRAME_BYTES);
     if !worse.is_empty() {
-        text += HEAD;
-        text += &fitting(&lines(worse), room(&text), "change");
+        text += TABLE_HEADER;
+        text += &truncated(&lines(worse), available_bytes(&text), "change");
     }
-    let folded = if within.is_empty() { String::new() } else { folded(&lines(within), room(&text)) };
+    let folded =
+        if within.is_empty() { String::new() } else { folded(&lines(within), available_bytes(&text)) };
     let notes = if notes.is_empty() { notes } else { format!("\n{notes}") };
     text + &notes + &folded
 }
 
-/// A folded block with changes within the gate, as far as there is room.
-fn folded(lines: &[String], room: usize) -> String {
-    let summary = format!("{} within the gate", counted(lines.len(), "change"));
-    let table = fitting(lines, room, "change");
-    format!("\n<details><summary>{summary}</summary>\n{HEAD}{table}\n</details>\n")
+/// A collapsed block with the changes within the threshold, in at most `available_bytes` plus the frame.
+fn folded(lines: &[String], available_bytes: usize) -> String {
+    let summary = format!("{} within the threshold", counted(lines.len(), "change"));
+    let table = truncated(lines, available_bytes, "change");
+    format!("\n<details><summary>{summary}</summary>\n{TABLE_HEADER}{table}\n</details>\n")
 }
 
-const HEAD: &str = "\n| | cell | metric | baseline | now | change | |\n|---|---|---|---:|---:|---:|---|\n";
-/// The largest size of the frame around the lines: two table heads and the fold.
+const TABLE_HEADER: &str =
+    "\n| | cell | metric | baseline | new | change | |\n|---|---|---|---:|---:|---:|---|\n";
+/// An upper bound on the markup around the rows: two table headers and the `<details>` element.
 const FRAME_BYTES: usize = 320;
-/// The largest size of the line that counts what was left out.
-const LEFT_OUT_BYTES: usize = 60;
+/// An upper bound on the size of the line that counts omitted lines.
+const OMISSION_NOTE_BYTES: usize = 60;
 
-/// As many of the lines as there is room for, and how many are left out.
-fn fitting(lines: &[String], room: usize, one: &str) -> String {
-    if lines.iter().map(String::len).sum::<usize>() <= room {
+/// Joins as many lines as fit in `available_bytes`, and appends the number of omitted lines.
+fn truncated(lines: &[String], available_bytes: usize, noun: &str) -> String {
+    if lines.iter().map(String::len).sum::<usize>() <= available_bytes {
         return lines.concat();
     }
     let mut text = String::new();
-    let room = room.saturating_sub(LEFT_OUT_BYTES);
-    let fits = |text: &String, line: &&String| text.len() + line.len() <= room;
-    let mut left = lines.iter();
-    while let Some(line) = left.next() {
+    let available_bytes = available_bytes.saturating_sub(OMISSION_NOTE_BYTES);
+    let fits = |text: &String, line: &&String| text.len() + line.len() <= available_bytes;
+    let mut remaining = lines.iter();
+    while let Some(line) = remaining.next() {
         if !fits(&text, &line) {
-            text += &format!("\n{} left out: no room\n", counted(left.len() + 1, one));
+            text += &format!("\n{} omitted to fit the size limit\n", counted(remaining.len() + 1, noun));
             break;
         }
         text += line;
@@ -81,8 +83,8 @@ fn line(row: &Row<'_>, has_studies: bool) -> String {
         Standing::Within | Standing::Identical => "",
     };
     let [base, new] = row.values();
-    let place = if has_studies { format!("{}: {}", row.study, row.place()) } else { row.place() };
-    let fields = [place, row.what(), base, new, row.by_how_much(), row.judgement()];
+    let cell = if has_studies { format!("{}: {}", row.study, row.cell_label()) } else { row.cell_label() };
+    let fields = [cell, row.metric_label(), base, new, row.relative_change(), row.judgement()];
     let fields: Vec<String> = fields.iter().map(|field| escaped(field)).collect();
     format!("| {mark} | {} |\n", fields.join(" | "))
 }
@@ -92,11 +94,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_does_not_fit_is_counted() {
+    fn lines_that_do_not_fit_are_counted() {
         let lines: Vec<String> = (0..100).map(|index| format!("| {index:>8} |\n")).collect();
-        assert_eq!(fitting(&lines, 1300, "change").lines().count(), 100);
-        let text = fitting(&lines, 500, "change");
-        // Each takes 13 bytes: 33 of them fit beside what tells of the others.
-        assert!(text.len() <= 500 && text.ends_with("\n\n67 changes left out: no room\n"), "{text}");
+        assert_eq!(truncated(&lines, 1300, "change").lines().count(), 100);
+        let text = truncated(&lines, 500, "change");
+        // Each line takes 13 bytes, so 33 lines fit in addition to the note on omitted lines.
+        assert!(
+            text.len() <= 500 && text.ends_with("\n\n67 changes omitted to fit the size limit\n"),
+            "{text}"
+        );
     }
 }

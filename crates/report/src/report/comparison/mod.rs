@@ -1,4 +1,4 @@
-//! Comparison: the comparison with a baseline, as reports for people and other programs.
+//! Reports a comparison with a baseline as a table, Markdown, JSON, JUnit XML or GitHub annotations.
 
 mod annotations;
 mod json;

@@ -1,4 +1,4 @@
-//! Rows: the changes, the worst first, in fields for any table.
+//! Turns the changes of a comparison into table rows, worst first.
 
 use std::cmp::Ordering;
 
@@ -8,7 +8,7 @@ use ceiling_study::analysis::{
     CellComparison, Change, Comparison, ComparisonVerdict, OneSided, PairedStudy, Standing,
 };
 
-use super::sentences::place;
+use super::sentences::cell_label;
 use crate::report::table::numbers::Notation;
 
 /// A change in a cell.
@@ -17,18 +17,18 @@ pub(super) struct Row<'a> {
     pub(super) study: &'a str,
     pub(super) paired: &'a PairedStudy,
     pub(super) cell: &'a CellComparison,
-    what: Changed<'a>,
+    changed: Changed<'a>,
 }
 
-/// The figure that changed.
+/// The value that changed.
 #[derive(Clone, Copy)]
 enum Changed<'a> {
     /// The status of the runs.
     Status,
     /// A metric.
     Metric(&'a Change),
-    /// How many runs have a figure of a metric.
-    Figures(&'a OneSided),
+    /// The number of runs in which a metric has a value.
+    ValueCount(&'a OneSided),
 }
 
 /// All changes, the worst first.
@@ -40,7 +40,7 @@ pub(super) fn rows(comparison: &Comparison) -> Vec<Row<'_>> {
     rows
 }
 
-/// The regressions of a cell, the worst first, a sentence for each.
+/// Describes each regression of a cell in one line, worst first.
 pub(super) fn regressions(study: &str, paired: &PairedStudy, cell: &CellComparison) -> Vec<String> {
     let rows = rows_of(study, paired, cell);
     let mut worse: Vec<Row<'_>> =
@@ -52,74 +52,73 @@ pub(super) fn regressions(study: &str, paired: &PairedStudy, cell: &CellComparis
 fn rows_of<'a>(study: &'a str, paired: &'a PairedStudy, cell: &'a CellComparison) -> Vec<Row<'a>> {
     let status = (cell.statuses[0] != cell.statuses[1]).then_some(Changed::Status);
     let changes = cell.changes.iter().filter(|change| change.standing != Standing::Identical);
-    let figures = cell.one_sided.iter().map(Changed::Figures);
-    let all = status.into_iter().chain(figures).chain(changes.map(Changed::Metric));
-    all.map(|what| Row { study, paired, cell, what }).collect()
+    let one_sided = cell.one_sided.iter().map(Changed::ValueCount);
+    let all = status.into_iter().chain(one_sided).chain(changes.map(Changed::Metric));
+    all.map(|changed| Row { study, paired, cell, changed }).collect()
 }
 
 impl Row<'_> {
-    /// Orders the worst first; equally bad ones stay in their order.
+    /// Sorts the worst change first.
     fn by_severity(&self, other: &Row<'_>) -> Ordering {
-        let worsening = |row: &Row<'_>| match row.what {
+        let worsening = |row: &Row<'_>| match row.changed {
             Changed::Metric(change) => change.worsening().unwrap_or(f64::NEG_INFINITY),
-            Changed::Status | Changed::Figures(_) => f64::INFINITY,
+            Changed::Status | Changed::ValueCount(_) => f64::INFINITY,
         };
         let alarm = other.standing().cmp(&self.standing());
         alarm.then_with(|| worsening(other).total_cmp(&worsening(self)))
     }
 
-    /// Whether it is a regression.
+    /// Classifies the change as identical, within the threshold, inconclusive or a regression.
     pub(super) fn standing(&self) -> Standing {
-        match self.what {
+        match self.changed {
             Changed::Metric(change) => change.standing,
-            Changed::Figures(one_sided) => one_sided.standing(),
+            Changed::ValueCount(one_sided) => one_sided.standing(),
             Changed::Status if self.cell.has_worse_status() => Standing::Regressed,
             Changed::Status => Standing::Within,
         }
     }
 
-    /// The cell in words.
-    pub(super) fn place(&self) -> String {
-        place(&self.cell.key, &self.paired.axes)
+    pub(super) fn cell_label(&self) -> String {
+        cell_label(&self.cell.key, &self.paired.axes)
     }
 
-    /// The name of the figure.
-    pub(super) fn what(&self) -> String {
-        match self.what {
+    /// The label of the metric, or `status`.
+    pub(super) fn metric_label(&self) -> String {
+        match self.changed {
             Changed::Metric(change) => change.metric.spoken(),
-            Changed::Figures(one_sided) => one_sided.metric.spoken(),
+            Changed::ValueCount(one_sided) => one_sided.metric.spoken(),
             Changed::Status => "status".to_owned(),
         }
     }
 
-    /// Before and now.
+    /// The baseline value and the new value.
     pub(super) fn values(&self) -> [String; 2] {
-        match self.what {
+        match self.changed {
             Changed::Metric(change) => [change.base, change.new].map(|value| number(change.metric, value)),
-            Changed::Figures(one_sided) => [0, 1].map(|side| figures(one_sided, side, self.cell)),
+            Changed::ValueCount(one_sided) => [0, 1].map(|side| mean_or_count(one_sided, side, self.cell)),
             Changed::Status => self.cell.statuses.map(|status| status.name().replace('_', " ")),
         }
     }
 
-    /// The size of the change with the half-width of its interval; empty if it is not the change of a metric.
-    pub(super) fn by_how_much(&self) -> String {
-        match self.what {
-            Changed::Metric(change) => by_how_much(change),
-            Changed::Figures(_) | Changed::Status => String::new(),
+    /// The relative change with its half-width. Empty unless the value of a metric changed.
+    pub(super) fn relative_change(&self) -> String {
+        match self.changed {
+            Changed::Metric(change) => relative_change(change),
+            Changed::ValueCount(_) | Changed::Status => String::new(),
         }
     }
 
-    /// Whether it is a regression, in words.
+    /// The text of the verdict column.
     pub(super) fn judgement(&self) -> String {
-        match (self.standing(), self.what) {
+        match (self.standing(), self.changed) {
             (Standing::Unproven, Changed::Metric(Change { replicates_needed: Some(count), .. })) => {
-                format!("not proven: {count} replicates might")
+                format!("inconclusive: try {count} replicates")
             }
-            (Standing::Unproven, _) => "not proven".to_owned(),
-            (Standing::Regressed, Changed::Figures(OneSided { figure_counts: [_, 0], .. })) => {
-                "regressed: no figure any more".to_owned()
+            (Standing::Unproven, _) => "inconclusive".to_owned(),
+            (Standing::Regressed, Changed::ValueCount(OneSided { figure_counts: [_, 0], .. })) => {
+                "regressed: no longer has a value".to_owned()
             }
-            (Standing::Regressed, Changed::Figures(_)) => "regressed: no figure in some runs".to_owned(),
+            (Standing::Regressed, Changed::ValueCount(_)) => "regressed: no value in some runs".to_owned(),
             (Standing::Regressed, _) => "regressed".to_owned(),
             (Standing::Within | Standing::Identical, _) => String::new(),
         }
@@ -128,14 +127,14 @@ impl Row<'_> {
     /// The change in one sentence, for reports without a table.
     fn sentence(&self) -> String {
         let [base, new] = self.values();
-        let change = self.by_how_much();
+        let change = self.relative_change();
         let change = if change.is_empty() { change } else { format!(" ({change})") };
-        format!("{}: {base} → {new}{change}", self.what())
+        format!("{}: {base} → {new}{change}", self.metric_label())
     }
 }
 
-/// A verdict in the words of the command.
-pub(super) fn word(verdict: ComparisonVerdict) -> &'static str {
+/// The name of a verdict. The JSON report derives its values from these names.
+pub(super) fn verdict_name(verdict: ComparisonVerdict) -> &'static str {
     match verdict {
         ComparisonVerdict::Identical => "identical",
         ComparisonVerdict::Within => "within the gate",
@@ -145,7 +144,7 @@ pub(super) fn word(verdict: ComparisonVerdict) -> &'static str {
     }
 }
 
-/// Significant digits of a figure: a change of one percent must be seen.
+/// Significant digits of a metric value: enough to show a change of 1 %.
 const DIGITS: usize = 4;
 
 fn number(metric: MetricKey, value: f64) -> String {
@@ -161,28 +160,33 @@ fn number(metric: MetricKey, value: f64) -> String {
     }
 }
 
-/// The mean of a metric's figures, unless not all runs have one.
-fn figures(one_sided: &OneSided, side: usize, cell: &CellComparison) -> String {
+/// The mean of a metric on one side, or the number of runs with a value if some runs have none.
+fn mean_or_count(one_sided: &OneSided, side: usize, cell: &CellComparison) -> String {
     match (one_sided.figure_counts[side], one_sided.means[side]) {
         (count, Some(mean)) if count == cell.replicate_count => number(one_sided.metric, mean),
-        (0, _) => "no figure".to_owned(),
+        (0, _) => "no value".to_owned(),
         (count, _) => format!("in {count} of {} runs", cell.replicate_count),
     }
 }
 
-fn by_how_much(change: &Change) -> String {
+fn relative_change(change: &Change) -> String {
     let ratio = change.ratio();
     if !ratio.is_finite() {
-        return "from nothing".to_owned();
+        return "from zero".to_owned();
     }
     let half_width = change.difference.half_width.filter(|half_width| *half_width > 0.0);
-    let interval = half_width.map(|half_width| format!(" ± {}", points(half_width / change.base.abs())));
+    let interval =
+        half_width.map(|half_width| format!(" ± {}", percent_digits(half_width / change.base.abs())));
     let sign = if ratio < 0.0 { "−" } else { "+" };
-    format!("{sign}{} %{}", points(ratio.abs()), interval.map_or_else(String::new, |text| text + " %"))
+    format!(
+        "{sign}{} %{}",
+        percent_digits(ratio.abs()),
+        interval.map_or_else(String::new, |text| text + " %")
+    )
 }
 
-/// Percent with two decimals below ten, and fewer above.
-fn points(ratio: f64) -> String {
+/// Formats a ratio in percent, with two decimals below 10 % and fewer above.
+fn percent_digits(ratio: f64) -> String {
     fixed(ratio * 100.0, &[100.0, 10.0])
 }
 
@@ -191,18 +195,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_take_the_unit_of_their_metric() {
-        let told = [
+    fn values_are_formatted_in_the_unit_of_their_metric() {
+        let formatted = [
             number(MetricKey::TaskLatencyP99, 0.012_345),
             number(MetricKey::Throughput, 12.0),
             number(MetricKey::HubCpu, 0.8123),
             number(MetricKey::LoadImbalance, 1.5),
         ];
-        assert_eq!(told, ["12.35 ms", "12.00 /s", "81.23 %", "1.500"]);
+        assert_eq!(formatted, ["12.35 ms", "12.00 /s", "81.23 %", "1.500"]);
     }
 
     #[test]
-    fn shares_have_few_digits() {
-        assert_eq!([0.000_123, 0.012_34, 0.1234, 1.5].map(points), ["0.01", "1.23", "12.3", "150"]);
+    fn percentages_have_at_most_two_decimals() {
+        assert_eq!([0.000_123, 0.012_34, 0.1234, 1.5].map(percent_digits), ["0.01", "1.23", "12.3", "150"]);
     }
 }

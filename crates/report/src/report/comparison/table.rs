@@ -1,4 +1,4 @@
-//! Table: a comparison for people, the verdict first.
+//! Formats a comparison for the terminal, with the verdict first.
 
 use ceiling_study::analysis::Comparison;
 
@@ -6,7 +6,7 @@ use super::rows::{Row, rows};
 use super::sentences::{lacking, notes, verdict};
 use crate::report::table::aligned;
 
-/// More changes are counted, not listed.
+/// Further changes are counted instead of listed.
 const ROWS_MAX: usize = 20;
 
 /// The verdict, the worst changes, and the notes.
@@ -19,20 +19,20 @@ pub fn comparison_table(comparison: &Comparison) -> String {
     }
     if !rows.is_empty() {
         let has_studies = comparison.studies.len() > 1;
-        let head = ["cell", "metric", "baseline", "now", "change", ""].map(str::to_owned).to_vec();
+        let head = ["cell", "metric", "baseline", "new", "change", ""].map(str::to_owned).to_vec();
         let shown = rows.iter().take(ROWS_MAX).map(|row| fields(row, has_studies));
         let lines = aligned(&std::iter::once(head).chain(shown).collect::<Vec<_>>(), &[true, true]);
         text += &format!("\n{lines}");
     }
     if let Some(hidden) = rows.len().checked_sub(ROWS_MAX).filter(|hidden| *hidden > 0) {
-        text += &format!("and {hidden} more, none worse than these\n");
+        text += &format!("and {hidden} more, all less severe\n");
     }
     let notes: String = notes(comparison).into_iter().map(|note| note + "\n").collect();
     if notes.is_empty() { text } else { format!("{text}\n{notes}") }
 }
 
 fn fields(row: &Row<'_>, has_studies: bool) -> Vec<String> {
-    let place = if has_studies { format!("{}: {}", row.study, row.place()) } else { row.place() };
+    let cell = if has_studies { format!("{}: {}", row.study, row.cell_label()) } else { row.cell_label() };
     let [base, new] = row.values();
-    vec![place, row.what(), base, new, row.by_how_much(), row.judgement()]
+    vec![cell, row.metric_label(), base, new, row.relative_change(), row.judgement()]
 }

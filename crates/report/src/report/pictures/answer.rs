@@ -1,22 +1,22 @@
-//! Answer: the scenario's question, answered by one chart for a slide.
+//! The one chart that answers the scenario's question, sized for a slide.
 
 use ceiling_charts::{Chart, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
 use ceiling_study::experiment::CellResult;
 
-use super::against_size::{agents, lines_over, of_topologies, run_keys, within_shares};
+use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
-use super::one_size::as_bars;
+use super::single_agent_count::as_bars;
 use crate::report::Study;
 use crate::report::headline_metric::HeadlineMetric;
 
-/// More lines of utilization than this cover each other where they reach the limit.
+/// With more topologies than this, utilization lines overlap near the limit, so ceilings are drawn as bars.
 const CEILING_LINE_COUNT_MAX: usize = 3;
 
-/// More lines of another metric than this cannot be told apart: the largest size is drawn as bars.
+/// With more topologies than this, lines are hard to distinguish, so the largest agent count is drawn as bars.
 const LINE_COUNT_MAX: usize = 6;
 
-/// The ceilings if the scenario asks for those of many topologies, or else its headline metric.
+/// Draws the ceilings if the scenario asks for those of many topologies, and the headline metric otherwise.
 pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     let loaded = study.loaded;
     let topology_count = study.topologies().len();
@@ -25,13 +25,13 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     if study.has_overview() {
         return super::ceiling::ceiling(study);
     }
-    // Lines of utilization look healthy where the work fails.
+    // Utilization can look healthy even though the work fails.
     let fails = |topology| study.supported_sizes(topology).all.iter().any(super::supported::fails);
     if asks_for_ceilings
         && (topology_count > CEILING_LINE_COUNT_MAX || study.topologies().into_iter().any(fails))
     {
         let chart = super::supported::supported(study);
-        return Some(Chart { heading: asked(chart.heading), ..chart });
+        return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
     match loaded.scenario.agent_counts[..] {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
@@ -43,31 +43,31 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     }
 }
 
-/// The headline metric against the number of agents.
+/// Plots the headline metric against the agent count.
 fn headline(study: &Study<'_>) -> Option<Chart> {
-    let has_figure = |metric: MetricKey| {
-        let lines = of_topologies(study, metric);
+    let has_values = |metric: MetricKey| {
+        let lines = topology_series(study, metric);
         lines
             .iter()
             .flat_map(|line| &line.points)
             .any(|point| point.value().is_some_and(|value| value != 0.0))
     };
-    let subject = HeadlineMetric::of(study.loaded, has_figure)?;
-    let cells = subject.cells(study.cells);
+    let subject = HeadlineMetric::of(study.loaded, has_values)?;
+    let (cells, rate_unit) = (subject.cells(study.cells), study.rate_unit());
     let study = &Study { loaded: study.loaded, cells: &cells };
     let series = match subject.is_share() {
-        true => within_shares(of_topologies(study, subject.metric)),
-        false => of_topologies(study, subject.metric),
+        true => clamp_fractions(topology_series(study, subject.metric)),
+        false => topology_series(study, subject.metric),
     };
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
     let panel = Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());
-    let lines = lines_over(agents(), [panel])?.with_keys(run_keys(study));
-    let what = format!("{}{} against the number of agents", subject.caption(), subject.whose(study.loaded));
-    Some(Chart::lines(asked(heading(study, &what)), lines))
+    let lines = lines_over(agents(), [rate_unit.convert_panel(panel)])?.with_keys(run_keys(study));
+    let title = format!("{}{} by number of agents", subject.caption(), subject.group_suffix(study.loaded));
+    Some(Chart::lines(with_question_as_title(heading(study, &title)), lines))
 }
 
-/// The same heading with the scenario's question as its title, if it has one.
-pub(in crate::report) fn asked(heading: Heading) -> Heading {
+/// Promotes the scenario's question, if it has one, from subtitle to title.
+pub(in crate::report) fn with_question_as_title(heading: Heading) -> Heading {
     match heading.subtitle.is_empty() {
         true => heading,
         false => Heading { title: heading.subtitle, subtitle: heading.title, ..heading },

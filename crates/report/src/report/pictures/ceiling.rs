@@ -1,21 +1,23 @@
-//! Ceiling: latency, CPU, redundant work and synthesis paths over one axis of agents, with each topology's ceiling.
+//! The overview chart: latency, CPU utilization, redundant work and synthesis paths by agent count, with a line at each
+//! topology's ceiling.
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Heading, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
-use super::against_size::{
-    lines_over, of_topologies, point, points, run_keys, within_shares, without_reasons,
+use super::by_agent_count::{
+    clamp_fractions, lines_over, point, points, run_keys, topology_series, without_reasons,
 };
 use super::heading;
 use super::supported::Finding;
 use crate::report::Study;
 use crate::report::headline_chart::limits;
-use crate::report::overview::busiest_cpu;
+use crate::report::overview::peak_cpu;
+use crate::report::phrases::limit_label;
 
-/// The most topologies among which arrows point to ceilings beyond the axis.
+/// With more topologies than this, ceilings beyond the axis get no arrows.
 const ARROW_COUNT_MAX: usize = 4;
 
-/// The longest list of names at a line.
+/// The maximum length of the list of names that labels a ceiling.
 const LABEL_LENGTH_MAX: usize = 24;
 
 /// More agents than any scenario can have.
@@ -43,27 +45,28 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(Heading::new(title, subtitle(study, &findings), source), lines).with_size(size))
 }
 
-/// The findings and the limits that define them.
+/// Lists the ceilings and the limits that define them.
 fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
     let stated: Vec<&Finding> = findings.iter().collect();
-    let limits: Vec<&str> = study.loaded.scenario.ceiling.limits.iter().map(|limit| &*limit.text).collect();
+    let limits = study.loaded.scenario.ceiling.limits.iter();
+    let limits: Vec<String> = limits.map(|limit| limit_label(&limit.text)).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
-    let words = |finding: &Finding| match &finding.cause {
-        // The CPU panel shows such a bottleneck.
-        Some(cause) if !cause.ends_with(" CPU") => format!("{} ({cause})", finding.words),
-        _ => finding.words.clone(),
+    let summary = |finding: &Finding| match &finding.cause {
+        // A CPU bottleneck is already visible in the CPU panel.
+        Some(cause) if !cause.ends_with(" CPU") => format!("{} ({cause})", finding.summary),
+        _ => finding.summary.clone(),
     };
-    let groups = groups(&stated, words)
+    let groups = groups(&stated, summary)
         .into_iter()
-        .map(|same| format!("{}: {}", names(&same, usize::MAX), words(same[0])));
+        .map(|same| format!("{}: {}", names(&same, usize::MAX), summary(same[0])));
     groups.chain([format!("limit: {limits}")]).collect::<Vec<_>>().join("  ·  ")
 }
 
-/// The findings, with those that have the same `words` in one group.
-fn groups<'a>(findings: &[&'a Finding], words: impl Fn(&Finding) -> String) -> Vec<Vec<&'a Finding>> {
+/// Groups the findings that have the same `summary`.
+fn groups<'a>(findings: &[&'a Finding], summary: impl Fn(&Finding) -> String) -> Vec<Vec<&'a Finding>> {
     let mut groups: Vec<Vec<&Finding>> = Vec::new();
     for finding in findings {
-        match groups.iter_mut().find(|group| words(group[0]) == words(finding)) {
+        match groups.iter_mut().find(|group| summary(group[0]) == summary(finding)) {
             Some(group) => group.push(finding),
             None => groups.push(vec![finding]),
         }
@@ -71,29 +74,29 @@ fn groups<'a>(findings: &[&'a Finding], words: impl Fn(&Finding) -> String) -> V
     groups
 }
 
-/// The names of a group, or their number if several take more than `length_max` bytes.
+/// Lists the names in a group, or counts them if the list would exceed `length_max` bytes.
 fn names(group: &[&Finding], length_max: usize) -> String {
     let names = group.iter().map(|finding| &*finding.name).collect::<Vec<_>>().join(", ");
     if group.len() == 1 || names.len() <= length_max { names } else { format!("{} topologies", group.len()) }
 }
 
 /// A vertical line at each ceiling. Topologies with the same ceiling share one.
-fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guide> {
+fn marks(study: &Study<'_>, findings: &[Finding], is_labeled: bool) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
     let marked: Vec<&Finding> = findings.iter().filter(|finding| finding.is_bounded).collect();
-    let words = |finding: &Finding| finding.words.clone();
+    let summary = |finding: &Finding| finding.summary.clone();
     let colour = |same: &[&Finding]| if same.len() == 1 { same[0].colour } else { Colour::Guide };
     let mark = |same: Vec<&Finding>| {
         let label =
-            is_labelled.then(|| format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].words));
+            is_labeled.then(|| format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].summary));
         Some(Guide::vertical(same[0].at?, label.unwrap_or_default(), colour(&same)))
     };
-    let mut guides: Vec<Guide> = groups(&marked, words).into_iter().filter_map(mark).collect();
-    if is_labelled && study.loaded.scenario.grows_with_agents() && findings.len() <= ARROW_COUNT_MAX {
+    let mut guides: Vec<Guide> = groups(&marked, summary).into_iter().filter_map(mark).collect();
+    if is_labeled && study.loaded.scenario.grows_with_agents() && findings.len() <= ARROW_COUNT_MAX {
         // A guide beyond the axis is drawn as an arrow at its edge.
         let unbounded = findings.iter().filter(|finding| !finding.is_bounded && finding.at.is_some());
-        guides.extend(groups(&unbounded.collect::<Vec<_>>(), words).into_iter().map(|same| {
-            let label = format!("{}: {}", names(&same, LABEL_LENGTH_MAX), same[0].words);
+        guides.extend(groups(&unbounded.collect::<Vec<_>>(), summary).into_iter().map(|same| {
+            let label = format!("{}: {}", names(&same, LABEL_LENGTH_MAX), same[0].summary);
             Guide::vertical(BEYOND_ANY_SIZE, label, colour(&same))
         }));
     }
@@ -101,13 +104,13 @@ fn marks(study: &Study<'_>, findings: &[Finding], is_labelled: bool) -> Vec<Guid
 }
 
 fn latency(study: &Study<'_>) -> Panel {
-    let series = of_topologies(study, MetricKey::TaskLatencyMean);
+    let series = topology_series(study, MetricKey::TaskLatencyMean);
     Panel::new("Latency", Axis::log("mean per task", Unit::Seconds)).with_series(series)
 }
 
 fn cpu(study: &Study<'_>) -> Panel {
     let series = study.topologies().into_iter().map(|topology| {
-        let points = study.of_topology(topology).map(|cell| point(cell, busiest_cpu(cell)));
+        let points = study.of_topology(topology).map(|cell| point(cell, peak_cpu(cell)));
         Series::new(&study.loaded.scenario.topologies[topology].name, Colour::Topology(topology))
             .with_points(points)
     });
@@ -120,19 +123,20 @@ fn cpu(study: &Study<'_>) -> Panel {
             }
             _ => None,
         });
-    let axis = Axis::linear("utilization of the hub, or of the busiest node", Unit::Ratio).covering(0.0, 1.0);
-    Panel::new("CPU", axis).with_series(within_shares(series.collect())).with_guides(limit)
+    let axis =
+        Axis::linear("utilization of the most loaded hub, store or inbox", Unit::Ratio).covering(0.0, 1.0);
+    Panel::new("CPU", axis).with_series(clamp_fractions(series.collect())).with_guides(limit)
 }
 
 fn redundant_work(study: &Study<'_>) -> Panel {
-    let axis = Axis::linear("tasks that solve a solved problem again", Unit::Ratio);
+    let axis = Axis::linear("tasks that solve an already solved problem", Unit::Ratio);
     Panel::new("Redundant work", axis)
-        .with_series(within_shares(of_topologies(study, MetricKey::RedundantSolves)))
+        .with_series(clamp_fractions(topology_series(study, MetricKey::RedundantSolves)))
 }
 
-/// Realised paths of each topology, below the largest potential that any has.
+/// Plots the realized paths of each topology, and the largest potential of any topology.
 fn synthesis_paths(study: &Study<'_>) -> Panel {
-    let mut series = of_topologies(study, MetricKey::PathsRealised);
+    let mut series = topology_series(study, MetricKey::PathsRealised);
     let total = |points: &Vec<Point>| points.iter().filter_map(Point::value).sum::<f64>();
     let potentials =
         study.topologies().into_iter().map(|topology| points(study, topology, MetricKey::PathsPotential));
@@ -143,9 +147,7 @@ fn synthesis_paths(study: &Study<'_>) -> Panel {
             Series::new("potential", Colour::Ideal).with_points(without_reasons(points)).dotted()
         }),
     );
-    let axis = Axis::log(
-        "pairs of agents that shared an outcome (realised), and that could (potential)",
-        Unit::Count,
-    );
+    let axis =
+        Axis::log("pairs of agents that shared an outcome (realized) or could have (potential)", Unit::Count);
     Panel::new("Synthesis paths", axis).with_series(series)
 }

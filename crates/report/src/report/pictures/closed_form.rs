@@ -1,14 +1,14 @@
-//! Closed form: the closed form for a topology, dashed beside the simulation.
+//! Dashed curves that show the closed-form prediction next to the simulated results.
 //!
-//! It takes the time of decisions from the workload. If tasks have problems, that time depends on what agents know, so
-//! there is no closed form.
+//! The prediction takes the step duration from the workload. If tasks have problems, the duration depends on what
+//! agents have learned, so there is no prediction.
 
-use ceiling_charts::{Colour, Guide, Point, Series};
-use ceiling_study::analysis::{Prediction, predict, saturation};
+use ceiling_charts::{Colour, Point, Series};
+use ceiling_study::analysis::{Prediction, predict};
 
 use crate::report::Study;
 
-/// The closed form of every topology that has one, with enough points to show its knee.
+/// A curve for each topology that has a closed form, with enough points to show the bend at saturation.
 pub(super) fn closed_forms(study: &Study<'_>, value: impl Fn(Prediction) -> Option<f64>) -> Vec<Series> {
     let scenario = &study.loaded.scenario;
     let sizes = fine_sizes(&scenario.agent_counts);
@@ -22,26 +22,12 @@ pub(super) fn closed_forms(study: &Study<'_>, value: impl Fn(Prediction) -> Opti
     with_closed_form(study).into_iter().filter_map(line).collect()
 }
 
-/// The saturation of each topology by theory, if it is within the sizes of the chart.
-pub(super) fn knees(study: &Study<'_>) -> Vec<Guide> {
-    let scenario = &study.loaded.scenario;
-    let (first, last) = (scenario.agent_counts.first().copied(), scenario.agent_counts.last().copied());
-    let is_shown = |knee: &f64| {
-        first.is_some_and(|n| f64::from(n) < *knee) && last.is_some_and(|n| *knee < f64::from(n))
-    };
-    let guide = |index: usize| {
-        let knee = saturation(scenario, &scenario.topologies[index]).filter(is_shown)?;
-        Some(Guide::vertical(knee, format!("capacity {knee:.0}"), Colour::Topology(index)))
-    };
-    with_closed_form(study).into_iter().filter_map(guide).collect()
-}
-
 /// The topologies that may have a closed form.
 fn with_closed_form(study: &Study<'_>) -> Vec<usize> {
     if study.has_problems() { Vec::new() } else { study.topologies() }
 }
 
-/// Sizes between the smallest and the largest, some thirty to a decade.
+/// Agent counts from the smallest to the largest, about 30 per decade.
 pub(super) fn fine_sizes(agent_counts: &[u32]) -> Vec<u32> {
     let (Some(first), Some(last)) = (agent_counts.first(), agent_counts.last()) else { return Vec::new() };
     let mut sizes = vec![*first];
@@ -57,14 +43,13 @@ mod tests {
     use crate::report::samples::Sample;
 
     #[test]
-    fn theory_is_silent_about_agents_that_learn() {
-        assert!(!knees(&Sample::without_problems().study()).is_empty());
-        assert!(knees(&Sample::with_problems().study()).is_empty());
+    fn there_is_no_prediction_if_agents_learn() {
+        assert!(!closed_forms(&Sample::without_problems().study(), |form| Some(form.utilisation)).is_empty());
         assert!(closed_forms(&Sample::with_problems().study(), |form| Some(form.utilisation)).is_empty());
     }
 
     #[test]
-    fn fine_sizes_hold_both_ends() {
+    fn fine_sizes_include_both_ends() {
         let sizes = fine_sizes(&[10, 1000]);
         assert_eq!((sizes.first(), sizes.last()), (Some(&10), Some(&1000)));
     }

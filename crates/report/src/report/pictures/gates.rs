@@ -1,24 +1,27 @@
-//! Gates: how busy the people at human gates are, and what workflows wait for them, against N.
+//! Plots the utilization of human gates and the wait at them against the agent count.
 
 use ceiling_charts::{Axis, Chart, Guide, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
-use super::against_size::{agents, lines_over, of_topologies, run_keys, within_shares};
+use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use crate::report::Study;
 
 pub(super) fn gates(study: &Study<'_>) -> Option<Chart> {
-    let busy = within_shares(of_topologies(study, MetricKey::GateBusy));
+    let busy = clamp_fractions(topology_series(study, MetricKey::GateBusy));
     if busy.is_empty() {
         return None;
     }
-    let share = Axis::linear("busy share of the people", Unit::Ratio).covering(0.0, 1.0);
-    let time = Axis::log("wait of one visit, mean", Unit::Seconds);
+    let utilization = Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0);
+    let time = Axis::log("mean wait per visit", Unit::Seconds);
     let panels = [
-        Panel::new("busiest gate", share).with_series(busy).with_guides([Guide::limit(1.0, "all are busy")]),
-        Panel::new("longest queue", time).with_series(of_topologies(study, MetricKey::GateWaitMean)),
+        Panel::new("most utilized gate", utilization)
+            .with_series(busy)
+            .with_guides([Guide::limit(1.0, "saturated")]),
+        Panel::new("gate with the longest wait", time)
+            .with_series(topology_series(study, MetricKey::GateWaitMean)),
     ];
     let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges().with_keys(run_keys(study));
-    let heading = heading(study, "How busy are the people, and how long are they waited for?");
+    let heading = heading(study, "Utilization and waiting time at human gates");
     Some(Chart::lines(heading, lines).with_size(Size::WIDE))
 }

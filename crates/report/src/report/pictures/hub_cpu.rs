@@ -1,40 +1,42 @@
-//! Hub CPU: how busy the hub is, and the station that is hottest, against N.
+//! Plots the CPU utilization of the hub and of the most utilized station against the agent count.
 
 use ceiling_charts::{Axis, Chart, Guide, Panel, Point, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
-use super::against_size::{agents, keys, lines_over, of_topologies, within_shares};
+use super::by_agent_count::{agents, clamp_fractions, keys, lines_over, topology_series};
 use super::closed_form::closed_forms;
 use super::heading;
 use crate::report::Study;
 
-/// Hub CPU at which one should have acted: the line that "The Coordination Ceiling in Agentic AI" draws.
+/// The hub utilization that "The Coordination Ceiling in Agentic AI" gives as the threshold for action.
 const CPU_LINE: f64 = 0.8;
 
-/// If nothing is busier than this there is no chart.
-const SEEN_MIN: f64 = 0.01;
+/// A panel is dropped if utilization never reaches this value.
+const VISIBLE_MIN: f64 = 0.01;
 
 pub(super) fn hub_cpu(study: &Study<'_>) -> Option<Chart> {
     let forms = closed_forms(study, |prediction| Some(prediction.utilisation));
     let has_closed_form = !forms.is_empty();
-    let share = || Axis::linear("busy share of its cores", Unit::Ratio).covering(0.0, 1.0);
+    let axis = || Axis::linear("CPU utilization", Unit::Ratio).covering(0.0, 1.0);
     let line = || Guide::horizontal(CPU_LINE, "80 %");
-    // A topology without a hub has no line there: it is not a hub at 0 %.
+    // A topology without a hub gets no line, rather than a line at 0 %.
     let busy = |metric: MetricKey| {
-        let lines = within_shares(of_topologies(study, metric));
+        let lines = clamp_fractions(topology_series(study, metric));
         let mut values = lines.iter().flat_map(|line| &line.points).filter_map(Point::value);
-        if values.any(|value| value >= SEEN_MIN) { lines } else { Vec::new() }
+        if values.any(|value| value >= VISIBLE_MIN) { lines } else { Vec::new() }
     };
     let mut hub = busy(MetricKey::HubCpu);
     if !hub.is_empty() {
         hub.extend(forms);
     }
-    let hottest = busy(MetricKey::HottestStation);
+    let peak = busy(MetricKey::HottestStation);
     let panels = [
-        Panel::new("hub", share()).with_series(hub).with_guides([line()]),
-        Panel::new("hottest station, inboxes included", share()).with_series(hottest).with_guides([line()]),
+        Panel::new("hub", axis()).with_series(hub).with_guides([line()]),
+        Panel::new("most utilized station, including inboxes", axis())
+            .with_series(peak)
+            .with_guides([line()]),
     ];
     let lines = lines_over(agents(), panels)?.side_by_side().with_keys(keys(study, has_closed_form));
-    let heading = heading(study, "CPU of the hub and of the hottest station");
+    let heading = heading(study, "CPU utilization of the hub and of the most utilized station");
     Some(Chart::lines(heading, lines).with_size(Size::WIDE))
 }

@@ -1,16 +1,16 @@
-//! Links: pairs of stations that exchanged a message, against N; beside all pairs of agents, and the links of
-//! a hub. What one side says of the other, that its links grow with N², shows as a slope.
+//! Plots the number of links (pairs of stations that exchanged a message) against the agent count. Reference lines show
+//! all pairs of agents and the links of a hub, so quadratic growth is visible as a steeper slope.
 
 use ceiling_charts::{Axis, Chart, Colour, Heading, Panel, Point, Series, Unit};
 use ceiling_core::metrics::MetricKey;
 
-use super::against_size::{agents, lines_over, of_topologies, run_keys};
+use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::closed_form::fine_sizes;
 use super::heading;
 use crate::report::Study;
 
 pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
-    let series = of_topologies(study, MetricKey::Links);
+    let series = topology_series(study, MetricKey::Links);
     let sends_any =
         |line: &Series| line.points.iter().any(|point| point.value().is_some_and(|links| links > 0.0));
     if study.loaded.scenario.agent_counts.len() < 2 || !series.iter().any(sends_any) {
@@ -21,37 +21,37 @@ pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
     let series = series.into_iter().chain([all_pairs(study)]).chain(hub);
     let panel = Panel::new("", Axis::log("pairs of stations", Unit::Count)).with_series(series);
     let lines = lines_over(agents(), [panel])?.with_keys(run_keys(study));
-    Some(Chart::lines(words(study), lines))
+    Some(Chart::lines(chart_heading(study), lines))
 }
 
-fn words(study: &Study<'_>) -> Heading {
-    let heading = heading(study, "Who exchanged messages with whom: links against the number of agents");
+fn chart_heading(study: &Study<'_>) -> Heading {
+    let heading = heading(study, "Communication links by number of agents");
     with_error(heading, study, MetricKey::LinksError)
 }
 
-/// The heading with a note on the standard error, which is `metric`, if any count is an estimate.
+/// Adds a note on the standard error to the heading if any count is estimated. `metric` is that standard error.
 pub(super) fn with_error(heading: Heading, study: &Study<'_>, metric: MetricKey) -> Heading {
     let errors = study.cells.iter().flat_map(|cell| cell.values_of(metric));
     let error = errors.fold(0.0, f64::max);
     if error <= 0.0 {
         return heading;
     }
-    let estimated = format!("counts above 4 million are estimates, give or take {:.1} %", error * 100.0);
+    let estimated = format!("counts above 4 million are estimates (± {:.1} %)", error * 100.0);
     let parts = [heading.subtitle, estimated].into_iter().filter(|part| !part.is_empty());
     Heading { subtitle: parts.collect::<Vec<String>>().join(" · "), ..heading }
 }
 
-/// All pairs of N agents, dotted.
+/// A dotted reference line for the number of all pairs of agents.
 pub(super) fn all_pairs(study: &Study<'_>) -> Series {
     guide(study, "all pairs, N(N−1)/2", pairs_of)
 }
 
-/// How many pairs of so many agents there are.
+/// The number of pairs among `agent_count` agents.
 pub(super) fn pairs_of(agent_count: f64) -> f64 {
     agent_count * (agent_count - 1.0) / 2.0
 }
 
-/// The links of a hub to N agents, dotted.
+/// A dotted reference line for a hub, which has one link per agent.
 pub(super) fn links_of_hub(study: &Study<'_>) -> Series {
     guide(study, "links of a hub, N", |agent_count| agent_count)
 }
@@ -80,13 +80,13 @@ mod tests {
     }
 
     #[test]
-    fn links_stand_beside_all_pairs_and_those_of_a_hub() {
+    fn links_are_drawn_with_reference_lines_for_all_pairs_and_a_hub() {
         let expected = ["hub that forgets", "independent", "all pairs, N(N−1)/2", "links of a hub, N"];
         assert_eq!(labels(&Sample::without_problems()), expected);
     }
 
     #[test]
-    fn a_guide_reaches_from_the_smallest_swarm_to_the_largest() {
+    fn a_reference_line_spans_all_agent_counts() {
         let sample = Sample::without_problems();
         let points = all_pairs(&sample.study()).points;
         assert_eq!(points.first(), Some(&Point::at(10.0, 45.0)));
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_no_figures_has_no_links() {
-        assert!(labels(&Sample::without_figures()).is_empty());
+    fn a_study_without_results_has_no_links_chart() {
+        assert!(labels(&Sample::without_values()).is_empty());
     }
 }

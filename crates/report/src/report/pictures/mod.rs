@@ -1,32 +1,32 @@
-//! Pictures: the charts of a study, one file per subject. Every topology has one colour in all of them.
+//! The charts of a study, one file per subject. Each topology has the same color in all of them.
 //!
-//! A chart without anything to show is not drawn. Charts on learning are only drawn if tasks have problems.
+//! Charts without data are skipped. Charts about learning are drawn only if tasks have problems.
 
-mod against_size;
 mod answer;
 mod backlog;
+mod by_agent_count;
 mod ceiling;
 mod closed_form;
 mod gates;
 mod hub_cpu;
 mod latency;
+mod latency_breakdown;
 mod links;
 mod load;
-mod one_size;
 mod propagation;
 mod provider;
 mod redundant_work;
 mod resources;
 mod sensitivity;
+mod single_agent_count;
 mod supported;
 mod synthesis_paths;
 mod throughput;
-mod time_parts;
 mod timeline;
 mod traffic;
 
-pub(super) use against_size::{marked, unsettled_key};
-pub(super) use answer::asked;
+pub(super) use answer::with_question_as_title;
+pub(super) use by_agent_count::{marked, unsettled_key};
 use ceiling_scenario::Model;
 pub use sensitivity::sensitivity_pictures;
 
@@ -35,10 +35,10 @@ use super::replicates::replicates;
 use super::turnover::turnover;
 use super::{OutputFile, Study};
 
-/// The charts of `study`, each as SVG and PNG.
+/// Renders the charts of `study`, each as SVG and PNG.
 ///
 /// # Errors
-/// If one cannot be drawn.
+/// Fails if a chart cannot be drawn.
 pub fn pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
     let mut files = Vec::new();
     for (name, chart) in charts(study) {
@@ -47,24 +47,25 @@ pub fn pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
     Ok(files)
 }
 
-/// The figure of the four measures with the ceilings, as SVG; `None` unless several topologies ran at several sizes.
+/// Renders the overview chart as SVG. Returns `None` unless several topologies ran at several agent counts.
 pub(crate) fn ceiling_svg(study: &Study<'_>) -> Option<String> {
     render_svg(&ceiling::ceiling(study)?).ok()
 }
 
-/// The chart of where a task's time goes, as SVG and PNG; none where there is nothing to show.
+/// Renders the latency breakdown as SVG and PNG. Returns no files if there is no data.
 ///
 /// # Errors
-/// If it cannot be drawn.
+/// Fails if the chart cannot be drawn.
 pub fn time_parts_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
-    let files = time_parts::time_parts(study).map(|chart| rendered("time_parts", chart)).transpose()?;
+    let files =
+        latency_breakdown::time_parts(study).map(|chart| rendered("time_parts", chart)).transpose()?;
     Ok(files.into_iter().flatten().collect())
 }
 
-/// A chart as SVG and PNG. If many topologies leave no room for the picture, the chart is made larger.
+/// Renders a chart as SVG and PNG, enlarging it if the labels leave too little space for the plot.
 ///
 /// # Errors
-/// If it cannot be drawn.
+/// Fails if the chart cannot be drawn.
 pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartError> {
     let Size { width_px, height_px } = chart.size;
     if width_px.max(height_px) > 2 * SIDE_PX_MAX {
@@ -85,14 +86,14 @@ pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartEr
     ])
 }
 
-/// No chart is made much larger.
+/// A chart is not enlarged further once a side reaches this size.
 const SIDE_PX_MAX: u32 = 8_000;
 
-/// Makes a chart, if there is anything to show.
-type Picture = fn(&Study<'_>) -> Option<Chart>;
+/// Builds a chart, or returns `None` if there is no data for it.
+type ChartBuilder = fn(&Study<'_>) -> Option<Chart>;
 
-/// Of every scenario.
-const PICTURES: [(&str, Picture); 12] = [
+/// The charts for every scenario.
+const CHARTS: [(&str, ChartBuilder); 12] = [
     ("ceiling", ceiling::ceiling),
     ("answer", answer::answer),
     ("backlog", backlog::backlog),
@@ -103,12 +104,12 @@ const PICTURES: [(&str, Picture); 12] = [
     ("provider", provider::provider),
     ("throughput", throughput::throughput),
     ("links", links::links),
-    ("time_parts", time_parts::time_parts),
+    ("time_parts", latency_breakdown::time_parts),
     ("timeline", timeline::timeline),
 ];
 
-/// Of scenarios in which tasks have problems.
-const PICTURES_OF_LEARNING: [(&str, Picture); 5] = [
+/// The additional charts for scenarios in which tasks have problems.
+const LEARNING_CHARTS: [(&str, ChartBuilder); 5] = [
     ("redundant_work", redundant_work::redundant_work),
     ("synthesis_paths", synthesis_paths::synthesis_paths),
     ("load", load::load),
@@ -116,20 +117,20 @@ const PICTURES_OF_LEARNING: [(&str, Picture); 5] = [
     ("propagation", propagation::propagation),
 ];
 
-/// Those that are drawn as bars at a single size.
+/// The charts that are drawn as bars if there is only one agent count.
 const AS_BARS: [&str; 5] = ["answer", "latency", "hub_cpu", "resources", "throughput"];
 
 fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
-    let of_learning = PICTURES_OF_LEARNING.into_iter().filter(|_| study.has_problems());
-    let all = PICTURES.into_iter().chain(of_learning);
+    let learning = LEARNING_CHARTS.into_iter().filter(|_| study.has_problems());
+    let all = CHARTS.into_iter().chain(learning);
     let fitting = |name, chart| match study.loaded.scenario.agent_counts[..] {
-        [agent_count] if AS_BARS.contains(&name) => one_size::as_bars(chart, agent_count),
+        [agent_count] if AS_BARS.contains(&name) => single_agent_count::as_bars(chart, agent_count),
         _ => chart,
     };
     all.filter_map(|(name, picture)| Some((name, fitting(name, picture(study)?)))).collect()
 }
 
-/// The words around a chart of `study`: its question below the title, its seed at the foot.
+/// A heading with the scenario's question as subtitle, and the version, seed and replicates in the footer.
 fn heading(study: &Study<'_>, title: &str) -> Heading {
     let scenario = &study.loaded.scenario;
     let replicates = replicates(study.cells, "cell");
@@ -143,14 +144,14 @@ fn heading(study: &Study<'_>, title: &str) -> Heading {
     Heading::new(title, scenario.question.clone(), source)
 }
 
-/// The same for searches, whose charts have notes of their own on the replicates.
+/// A heading for the chart of a search. Its footer has no replicate count, which varies within a search.
 pub(in crate::report) fn heading_of_search(scenario: &Model, title: &str) -> Heading {
     let version = env!("CARGO_PKG_VERSION");
     let source = format!("coordination-ceiling {version} · {} · seed {}", scenario.name, scenario.seed);
     Heading::new(title, scenario.question.clone(), source)
 }
 
-/// A size in short: 3000 is 3k.
+/// Abbreviates a round count: 3000 becomes `3k`.
 fn short_count(count: u32) -> String {
     match count {
         _ if count.is_multiple_of(1_000_000) => format!("{}M", count / 1_000_000),
@@ -169,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn what_problems_bring_is_drawn_where_tasks_have_problems() {
+    fn learning_charts_are_drawn_only_if_tasks_have_problems() {
         let always = [
             "ceiling",
             "answer",
@@ -187,10 +188,10 @@ mod tests {
     }
 
     #[test]
-    fn every_chart_says_how_problems_come_and_go() {
+    fn every_footer_states_the_problem_turnover() {
         let sample = Sample::with_problems();
         for (name, chart) in charts(&sample.study()) {
-            let expected = "2 runs of each cell · 10 % of the problems replaced per task of each client";
+            let expected = "2 replicates per cell · 10 % of problems replaced per task of each client";
             assert!(chart.heading.source.ends_with(expected), "{name}: {}", chart.heading.source);
         }
         let sample = Sample::without_problems();
@@ -198,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_study_without_figures_has_no_empty_frames() {
-        assert_eq!(names(&Sample::without_figures()), [""; 0]);
+    fn a_study_without_results_has_no_charts() {
+        assert_eq!(names(&Sample::without_values()), [""; 0]);
     }
 }

@@ -1,18 +1,18 @@
-//! Propagation: what share of the interested agents an outcome has reached, against the time since its
-//! emission, in the largest swarm. Where a line levels off is its coverage.
+//! Plots the fraction of interested agents that an outcome has reached against the time since it was published, at the
+//! largest agent count. Each line levels off at the topology's coverage.
 
 use ceiling_charts::{Axis, Chart, Colour, Heading, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, Propagation, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
-use super::against_size::{interval_key, lines_over, with_estimate, within_share};
+use super::by_agent_count::{clamp_fraction, interval_key, lines_over, with_estimate};
 use super::heading;
 use crate::report::Study;
 
 /// Changes smaller than this, relative to the largest value, are not visible.
 const VISIBLE: f64 = 0.005;
-/// If no line reaches this share, a second panel shows them enlarged.
+/// If no line reaches this fraction, a second panel zooms in.
 const ENLARGED_BELOW: f64 = 0.25;
 
 pub(super) fn propagation(study: &Study<'_>) -> Option<Chart> {
@@ -23,41 +23,47 @@ pub(super) fn propagation(study: &Study<'_>) -> Option<Chart> {
         .map(|(cell, ratios)| {
             let points = bounds
                 .clone()
-                .map(|bound| within_share(with_estimate(Propagation::BOUNDS_S[bound], ratios[bound])));
+                .map(|bound| clamp_fraction(with_estimate(Propagation::BOUNDS_S[bound], ratios[bound])));
             let series = Series::new(study.topology_name(cell), Colour::Topology(cell.cell.topology));
             series.with_points(points.collect::<Vec<Point>>()).without_markers()
         })
         .collect();
     let highest = series.iter().flat_map(|line| &line.points).filter_map(Point::value).fold(0.0, f64::max);
-    let share = || Axis::linear("interested agents reached", Unit::Ratio);
-    let whole = Panel::new("", share().covering(0.0, 1.0)).with_series(series.clone());
-    let x = Axis::log("time since emission", Unit::Seconds);
-    let heading = words(study, lines[0].0.cell.agent_count);
+    let axis = || Axis::linear("interested agents reached", Unit::Ratio);
+    let full_scale = Panel::new("", axis().covering(0.0, 1.0)).with_series(series.clone());
+    let x = Axis::log("time since publication", Unit::Seconds);
+    let heading = chart_heading(study, lines[0].0.cell.agent_count);
     if highest >= ENLARGED_BELOW {
-        let lines = lines_over(x, [whole])?.with_keys(interval_key(study));
+        let lines = lines_over(x, [full_scale])?.with_keys(interval_key(study));
         return Some(Chart::lines(heading, lines));
     }
-    let panels =
-        [Panel { title: "of all".to_owned(), ..whole }, Panel::new("enlarged", share()).with_series(series)];
+    let panels = [
+        Panel { title: "full scale".to_owned(), ..full_scale },
+        Panel::new("zoomed in", axis()).with_series(series),
+    ];
     let lines = lines_over(x, panels)?.side_by_side().with_own_ranges();
     Some(Chart::lines(heading, lines.with_keys(interval_key(study))).with_size(Size::WIDE))
 }
 
-/// The title, and which topologies are not drawn because they have no figures at this size.
-fn words(study: &Study<'_>, agent_count: u32) -> Heading {
-    let title = format!("How soon an outcome reaches those interested in it, among {agent_count} agents");
+/// The title, with a note on the topologies that are not drawn because they are unstable at this agent count.
+fn chart_heading(study: &Study<'_>, agent_count: u32) -> Heading {
+    let title = format!(
+        "Time for an outcome to reach interested agents, {}",
+        crate::report::phrases::agents(agent_count)
+    );
     let heading = heading(study, &title);
-    let is_lost =
+    let is_unstable =
         |cell: &&CellResult| cell.cell.agent_count == agent_count && cell.status() == RunStatus::Unstable;
-    let lost: Vec<&str> = study.cells.iter().filter(is_lost).map(|cell| study.topology_name(cell)).collect();
-    if lost.is_empty() {
+    let unstable: Vec<&str> =
+        study.cells.iter().filter(is_unstable).map(|cell| study.topology_name(cell)).collect();
+    if unstable.is_empty() {
         return heading;
     }
-    Heading { subtitle: format!("{} · unstable: {}", heading.subtitle, lost.join("; ")), ..heading }
+    Heading { subtitle: format!("{} · unstable: {}", heading.subtitle, unstable.join("; ")), ..heading }
 }
 
-/// The cells of the largest size at which outcomes reached any agent, with the share that was reached within each
-/// bound.
+/// Returns the cells at the largest agent count at which outcomes propagated, each with the fraction reached by each
+/// time bound.
 fn largest_reached<'a>(study: &Study<'a>) -> Vec<(&'a CellResult, Vec<Estimate>)> {
     let cells = study.cells.iter().filter_map(|cell| Some((cell, reached(cell)?)));
     let mut lines: Vec<(&CellResult, Vec<Estimate>)> = cells.collect();
@@ -66,7 +72,7 @@ fn largest_reached<'a>(study: &Study<'a>) -> Vec<(&'a CellResult, Vec<Estimate>)
     lines
 }
 
-/// The share reached within each bound; `None` if no agent was reached.
+/// The fraction reached by each time bound, or `None` if no agent was reached.
 fn reached(cell: &CellResult) -> Option<Vec<Estimate>> {
     let is_any_reached = cell.values_of(MetricKey::Coverage).iter().any(|coverage| *coverage > 0.0);
     let ratios: Option<Vec<&Vec<f64>>> = cell
@@ -82,7 +88,7 @@ fn reached(cell: &CellResult) -> Option<Vec<Estimate>> {
     (0..Propagation::BOUNDS_S.len()).map(at).collect()
 }
 
-/// The range from the last bound without a reached agent to the first after which nothing changes.
+/// The time bounds from the last at which no agent is reached to the first after which the lines are flat.
 fn useful_bounds(lines: &[(&CellResult, Vec<Estimate>)]) -> Option<std::ops::RangeInclusive<usize>> {
     let last = Propagation::BOUNDS_S.len() - 1;
     let highest = lines.iter().map(|(_, ratios)| ratios[last].mean).fold(0.0, f64::max);
@@ -94,7 +100,7 @@ fn useful_bounds(lines: &[(&CellResult, Vec<Estimate>)]) -> Option<std::ops::Ran
     let is_done = |bound: &usize| means(*bound).all(|(mean, end)| end - mean <= VISIBLE * highest);
     let lower = (0..last).rev().find(is_empty).unwrap_or(0);
     let upper = (0..=last).find(is_done).unwrap_or(last);
-    // One more of either, to show that the lines begin and end level.
+    // Include one more bound, to show that the lines have leveled off.
     Some(lower..=(upper + 1).clamp(lower + 1, last))
 }
 
@@ -119,24 +125,25 @@ mod tests {
     }
 
     #[test]
-    fn time_before_the_first_and_behind_the_last_is_left_out() {
+    fn the_time_axis_is_trimmed_to_where_the_lines_change() {
         let points = lines().panels[0].series[0].points.clone();
         assert_eq!(points.first().map(|point| point.x), Some(0.05623));
         assert_eq!(points.last().map(|point| point.x), Some(177.8));
     }
 
     #[test]
-    fn where_nothing_is_known_of_the_largest_swarms_smaller_ones_are_drawn() {
+    fn a_smaller_agent_count_is_drawn_if_the_largest_is_unstable() {
         let mut sample = Sample::with_problems();
         for cell in sample.cells.iter_mut().filter(|cell| cell.cell.agent_count == 1000) {
             cell.runs[1].summary.status = RunStatus::Unstable;
         }
-        let of_routing = |cell: &&mut CellResult| cell.cell.topology == 2 && cell.cell.agent_count == 100;
-        for cell in sample.cells.iter_mut().filter(of_routing) {
+        let is_routing = |cell: &&mut CellResult| cell.cell.topology == 2 && cell.cell.agent_count == 100;
+        for cell in sample.cells.iter_mut().filter(is_routing) {
             cell.runs[0].summary.status = RunStatus::Unstable;
         }
-        let heading = propagation(&sample.study()).expect("outcomes spread in smaller swarms").heading;
-        assert!(heading.title.ends_with("among 100 agents"), "{heading:?}");
+        let heading =
+            propagation(&sample.study()).expect("outcomes propagate at smaller agent counts").heading;
+        assert!(heading.title.ends_with(", 100 agents"), "{heading:?}");
         assert_eq!(heading.subtitle, "Made up? · unstable: routing, dht");
     }
 

@@ -1,24 +1,23 @@
-//! Redundant work: how often agents solve what was solved already, and how often they need not, against N.
-//! Concurrent duplicates are no more than a trace beside it: they are left to the CSV files.
+//! Plots redundant solves and reuse against the agent count. Concurrent duplicates are negligible by comparison, and
+//! appear only in the CSV files.
 
 use ceiling_charts::{Axis, Chart, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
-use super::against_size::{agents, lines_over, of_topologies, run_keys, within_shares};
+use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use crate::report::Study;
 
 pub(super) fn redundant_work(study: &Study<'_>) -> Option<Chart> {
     let per_task = Axis::linear("per completed task", Unit::Count);
-    let of_decisions = Axis::linear("of all decisions", Unit::Ratio).covering(0.0, 1.0);
+    let per_step = Axis::linear("fraction of steps", Unit::Ratio).covering(0.0, 1.0);
     let panels = [
         Panel::new("redundant solves", per_task)
-            .with_series(of_topologies(study, MetricKey::RedundantSolves)),
-        Panel::new("decided by reuse", of_decisions)
-            .with_series(within_shares(of_topologies(study, MetricKey::Reuse))),
+            .with_series(topology_series(study, MetricKey::RedundantSolves)),
+        Panel::new("reuse", per_step).with_series(clamp_fractions(topology_series(study, MetricKey::Reuse))),
     ];
     let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges();
     let lines = lines.with_keys(run_keys(study));
-    let heading = heading(study, "How often is a problem solved again that was solved already?");
+    let heading = heading(study, "Redundant work and reuse by number of agents");
     Some(Chart::lines(heading, lines).with_size(Size::WIDE))
 }

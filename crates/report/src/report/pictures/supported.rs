@@ -1,25 +1,25 @@
-//! Supported: how many agents each topology supports or needs, among the sizes that were run, as bars.
+//! A bar chart of the number of agents that each topology supports or needs, based on the agent counts that were run.
 
 use ceiling_charts::{Axis, BarRow, Chart, Colour, IntervalBar, IntervalBars, Key, Sample, Unit};
 use ceiling_study::internal::{SizeJudgement, Support};
 
 use super::heading;
 use crate::report::Study;
-use crate::report::verdict_words::resource;
+use crate::report::phrases::{integer, limit_label, resource};
 
-/// The ceiling of one topology, as charts state it.
+/// The ceiling of one topology, as charts show it.
 pub(super) struct Finding {
     pub(super) name: String,
     pub(super) colour: Colour,
-    /// The estimated ceiling, or else the last supported size; `None` if no size is supported.
+    /// The estimated ceiling, or else the last supported agent count. `None` if no count is supported.
     pub(super) at: Option<f64>,
-    /// The next size that was run, if the ceiling is somewhere before it.
+    /// The next agent count that was run, if the ceiling lies between `at` and that count.
     until: Option<f64>,
-    /// Whether the runs show a size that is not supported after `at`.
+    /// Whether some agent count beyond `at` is known to be unsupported.
     pub(super) is_bounded: bool,
-    /// `≈ 200`, `1000 to 3000`, `3000 or more`.
-    pub(super) words: String,
-    /// What breaks first.
+    /// The ceiling as text: `≈ 200`, `1,000 to 3,000`, or `3,000 or more`.
+    pub(super) summary: String,
+    /// The bottleneck, or the limit that is violated first.
     pub(super) cause: Option<String>,
 }
 
@@ -33,10 +33,14 @@ impl Finding {
         let bound = next.filter(|next| next.judgement.support() == Support::Unsupported);
         let [last, until] = [last, bound].map(|size| size.map(|size| f64::from(size.agent_count())));
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
-        let words = match (estimate, last, until) {
-            (Some(estimate), ..) => format!("≈ {estimate}"),
-            (None, Some(last), Some(until)) => format!("{} to {}", last.min(until), last.max(until)),
-            (None, Some(last), None) => format!("{last} or {}", if grows { "more" } else { "fewer" }),
+        let summary = match (estimate, last, until) {
+            (Some(estimate), ..) => format!("≈ {}", integer(estimate)),
+            (None, Some(last), Some(until)) => {
+                format!("{} to {}", integer(last.min(until)), integer(last.max(until)))
+            }
+            (None, Some(last), None) => {
+                format!("{} or {}", integer(last), if grows { "more" } else { "fewer" })
+            }
             (None, None, _) if is_unknown => "unknown".to_owned(),
             (None, None, _) => none_supported(&sizes.all, grows),
         };
@@ -46,13 +50,14 @@ impl Finding {
             at: estimate.or(last),
             until: until.filter(|_| estimate.is_none()),
             is_bounded: estimate.is_some() || until.is_some(),
-            words,
+            summary,
             cause: next.or(sizes.all.first().filter(|_| last.is_none())).and_then(cause),
         }
     }
 
     fn bar(&self) -> IntervalBar {
-        let note = self.cause.iter().fold(self.words.clone(), |words, cause| format!("{words}: {cause}"));
+        let note =
+            self.cause.iter().fold(self.summary.clone(), |summary, cause| format!("{summary}: {cause}"));
         match (self.at, self.until) {
             (None, _) => IntervalBar::absent(note, self.colour),
             (Some(at), Some(until)) => {
@@ -63,46 +68,46 @@ impl Finding {
     }
 }
 
-/// The finding if no size is supported: `fewer than 10`, `none`.
+/// Describes the ceiling if no agent count is supported: `fewer than 10`, or `none`.
 fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool) -> String {
     match if grows { sizes.first() } else { sizes.last() } {
         Some(size) if !fails(size) && size.agent_count() > 1 => {
-            format!("{} than {}", if grows { "fewer" } else { "more" }, size.agent_count())
+            format!("{} than {}", if grows { "fewer" } else { "more" }, integer(size.agent_count()))
         }
         _ => "none".to_owned(),
     }
 }
 
-/// Whether the work fails at a size for another reason than overload.
+/// Returns `true` if the work fails at this agent count for a reason other than overload.
 pub(super) fn fails(size: &SizeJudgement<'_>) -> bool {
     size.judgement.violations.iter().any(|violation| !violation.is_overload())
 }
 
-/// Why a size is not supported, in a few words.
+/// Briefly states why an agent count is not supported.
 fn cause(size: &SizeJudgement<'_>) -> Option<String> {
     let judgement = &size.judgement;
     if fails(size) {
         return Some("the work fails".to_owned());
     }
     match judgement.exceeded() {
-        Some(check) => Some(check.resource.as_ref().map_or_else(|| check.limit.text.clone(), resource)),
-        None if judgement.doubt.is_some() => Some(format!("unknown for {}", size.agent_count())),
+        Some(check) => Some(check.resource.as_ref().map_or_else(|| limit_label(&check.limit.text), resource)),
+        None if judgement.doubt.is_some() => Some(format!("undecided at {}", integer(size.agent_count()))),
         None => judgement.bottleneck.as_ref().map(resource),
     }
 }
 
-/// A row for each topology.
+/// Draws a bar per topology.
 pub(super) fn supported(study: &Study<'_>) -> Chart {
     let findings: Vec<Finding> =
         study.topologies().into_iter().map(|topology| Finding::of(study, topology)).collect();
     let rows = findings.iter().map(|finding| BarRow::about(&finding.name, finding.bar()));
     let has_ranges = findings.iter().any(|finding| finding.until.is_some());
     let key = has_ranges
-        .then(|| Key::new("between two sizes that were run; ceiling find narrows it", Sample::Interval));
+        .then(|| Key::new("range between the agent counts run (ceiling find narrows it)", Sample::Interval));
     let bars = IntervalBars::new(Axis::log("agents", Unit::Count)).with_rows(rows).with_keys(key);
     let title = match study.loaded.scenario.grows_with_agents() {
-        true => "Agents that each topology supports, and its bottleneck",
-        false => "Agents that each topology needs, and its bottleneck",
+        true => "Agents supported by each topology, and its bottleneck",
+        false => "Agents needed by each topology, and its bottleneck",
     };
     Chart::intervals(heading(study, title), bars)
 }

@@ -1,12 +1,12 @@
-//! Synthesis paths: pairs of agents of which one can come to use what the other found out, and pairs of
-//! which one did, against N; beside all pairs there are, and the links of a hub.
+//! Plots synthesis paths against the agent count: the pairs of agents in which one can reuse the other's outcome
+//! (potential), and those in which one did (realized). Reference lines show all pairs and the links of a hub.
 
 use ceiling_charts::{Axis, Chart, Colour, Heading, Key, Panel, Point, Sample, Series, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
-use super::against_size::{agents, lines_over, point, points, run_keys, without_reasons};
+use super::by_agent_count::{agents, lines_over, point, points, run_keys, without_reasons};
 use super::heading;
 use super::links::{all_pairs, links_of_hub, pairs_of, with_error};
 use crate::report::Study;
@@ -14,11 +14,11 @@ use crate::report::Study;
 pub(super) fn synthesis_paths(study: &Study<'_>) -> Option<Chart> {
     let sharing = sharing(study);
     let tasks_per_agent = tasks_per_agent(study, &sharing)?;
-    let realised = study.topologies().into_iter().map(|topology| {
+    let realized = study.topologies().into_iter().map(|topology| {
         let name = study.loaded.scenario.topologies[topology].name.clone();
         let is_sharing = sharing.contains(&topology);
         let cells = study.of_topology(topology);
-        let points = cells.map(|cell| realised(cell, is_sharing, tasks_per_agent));
+        let points = cells.map(|cell| realized_point(cell, is_sharing, tasks_per_agent));
         Series::new(name, Colour::Topology(topology)).with_points(points.collect::<Vec<Point>>())
     });
     let potential = sharing.iter().map(|topology| {
@@ -27,13 +27,13 @@ pub(super) fn synthesis_paths(study: &Study<'_>) -> Option<Chart> {
     });
     let potential: Vec<Series> = potential.collect();
     let guides = guides(study, &potential);
-    let series: Vec<Series> = realised.chain(potential).chain(guides).collect();
+    let series: Vec<Series> = realized.chain(potential).chain(guides).collect();
     let panel = Panel::new("", Axis::log("pairs of agents", Unit::Count)).with_series(series);
     let keys =
-        [Key::new("realised", Sample::MarkedLine), Key::new("potential", Sample::Line(Stroke::Dashed))];
+        [Key::new("realized", Sample::MarkedLine), Key::new("potential", Sample::Line(Stroke::Dashed))];
     let keys = keys.into_iter().chain(run_keys(study));
     let lines = lines_over(agents(), [panel])?.with_keys(keys);
-    Some(Chart::lines(words(study, tasks_per_agent), lines))
+    Some(Chart::lines(chart_heading(study, tasks_per_agent), lines))
 }
 
 fn tasks(tasks_per_agent: u64) -> String {
@@ -43,12 +43,12 @@ fn tasks(tasks_per_agent: u64) -> String {
     }
 }
 
-fn words(study: &Study<'_>, tasks_per_agent: u64) -> Heading {
+fn chart_heading(study: &Study<'_>, tasks_per_agent: u64) -> Heading {
     let heading = heading(study, &format!("Synthesis paths after {}", tasks(tasks_per_agent)));
     with_error(heading, study, MetricKey::PathsRealisedError)
 }
 
-/// The topologies in which any agent can come to use what another found out.
+/// The topologies in which an agent can reuse another agent's outcome.
 fn sharing(study: &Study<'_>) -> Vec<usize> {
     let can_share = |topology: &usize| {
         let points = points(study, *topology, MetricKey::PathsPotential);
@@ -57,27 +57,27 @@ fn sharing(study: &Study<'_>) -> Vec<usize> {
     study.topologies().into_iter().filter(can_share).collect()
 }
 
-/// The largest number of completed tasks per agent that all cells reached, those without any left out. Paths grow with
-/// the work, so only equal amounts of it can be compared.
+/// The largest number of completed tasks per agent that every cell with data reached. Paths grow with the work done, so
+/// cells are only comparable at equal amounts of work.
 fn tasks_per_agent(study: &Study<'_>, sharing: &[usize]) -> Option<u64> {
     let cells = study.cells.iter().filter(|cell| sharing.contains(&cell.cell.topology));
     cells.filter_map(tasks_reached).min()
 }
 
-/// The largest number at which every run of a cell has counted its paths.
+/// The largest number of tasks per agent at which every replicate of the cell counted its paths.
 fn tasks_reached(cell: &CellResult) -> Option<u64> {
     if cell.status() == RunStatus::Unstable {
         return None;
     }
-    let of_run = |run: &ceiling_study::experiment::RunResult| {
+    let run_count = |run: &ceiling_study::experiment::RunResult| {
         let last = run.summary.spread.as_ref().and_then(|spread| spread.paths.last());
         last.map_or(0, |count| count.tasks_per_agent)
     };
-    cell.runs.iter().map(of_run).min().filter(|count| *count > 0)
+    cell.runs.iter().map(run_count).min().filter(|count| *count > 0)
 }
 
-/// The paths realised in a cell after so many tasks per agent.
-fn realised(cell: &CellResult, is_sharing: bool, tasks_per_agent: u64) -> Point {
+/// The paths realized in a cell after `tasks_per_agent` tasks per agent.
+fn realized_point(cell: &CellResult, is_sharing: bool, tasks_per_agent: u64) -> Point {
     let agent_count = f64::from(cell.cell.agent_count);
     if cell.status() == RunStatus::Unstable {
         return Point::absent(agent_count, "unstable");
@@ -96,8 +96,8 @@ fn realised(cell: &CellResult, is_sharing: bool, tasks_per_agent: u64) -> Point 
     point(cell, counts.collect::<Option<Vec<f64>>>().and_then(|counts| Estimate::of(&counts)))
 }
 
-/// All pairs of N agents, and the links of a hub to N agents. If the line of a topology is the same as that of all
-/// pairs, only the name is added to it.
+/// The reference lines for all pairs and for a hub. If a topology's line coincides with all pairs, that reference line
+/// is reduced to its label.
 fn guides(study: &Study<'_>, potential: &[Series]) -> [Series; 2] {
     let mut all_pairs = all_pairs(study);
     let is_all = |point: &Point| point.value() == Some(pairs_of(point.x));
@@ -127,15 +127,15 @@ mod tests {
     }
 
     #[test]
-    fn paths_are_compared_after_as_many_tasks_as_every_cell_completed() {
-        // The hub that remembers got to 2 tasks per agent in its slowest cell, the others further.
+    fn paths_are_compared_at_the_amount_of_work_that_every_cell_reached() {
+        // "hub that remembers" reached 2 tasks per agent in its slowest cell. The other topologies reached more.
         let chart = synthesis_paths(&Studied::with_problems().study()).expect("agents share");
         assert_eq!(chart.heading.title, "Synthesis paths after 2 tasks per agent");
         assert_eq!(readings(2), [Reading::Value(20.0), Reading::Value(200.0), Reading::Value(2000.0)]);
     }
 
     #[test]
-    fn a_cell_that_did_too_little_is_left_out_and_says_so() {
+    fn a_cell_with_too_little_work_is_marked_absent() {
         assert_eq!(readings(1)[2], Reading::Absent("less than 1 task per agent".to_owned()));
     }
 
@@ -145,12 +145,12 @@ mod tests {
         let dashed: Vec<&Series> = series.iter().filter(|line| line.stroke == Stroke::Dashed).collect();
         assert_eq!(dashed.len(), 2);
         let all_pairs =
-            series.iter().find(|line| line.label.starts_with("all pairs")).expect("they are named");
+            series.iter().find(|line| line.label.starts_with("all pairs")).expect("the line has a label");
         assert_eq!(all_pairs.points, [Point::at(1000.0, 499_500.0)]);
     }
 
     #[test]
-    fn who_never_shares_has_no_paths_at_any_size() {
+    fn a_topology_that_never_shares_has_no_paths() {
         assert_eq!(readings(0), [Reading::Value(0.0), Reading::Value(0.0), Reading::Value(0.0)]);
     }
 }

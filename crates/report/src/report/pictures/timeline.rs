@@ -1,11 +1,11 @@
-//! Timeline: the largest swarm of every topology over simulated time.
+//! Plots each topology over simulated time, at the largest agent count.
 
 use ceiling_charts::{Axis, Chart, Colour, Panel, Point, Series, Timeline, Unit};
 use ceiling_core::metrics::TimelineBin;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
-use super::against_size::{with_estimate, within_share};
+use super::by_agent_count::{clamp_fraction, with_estimate};
 use super::heading;
 use crate::report::Study;
 use crate::report::records::{TIMELINE, timeline_bin_count};
@@ -13,19 +13,19 @@ use crate::report::records::{TIMELINE, timeline_bin_count};
 pub(super) fn timeline(study: &Study<'_>) -> Option<Chart> {
     let cells = || study.cells.iter().filter(|cell| timeline_bin_count(cell) > 0);
     let panels = [
-        Panel::new("hub CPU", Axis::linear("busy share", Unit::Ratio).covering(0.0, 1.0)),
-        Panel::new("queue at the hub", Axis::linear("jobs waiting", Unit::Count)),
-        Panel::new("tasks in progress", Axis::linear("released, not completed", Unit::Count)),
-        Panel::new("agents deciding", Axis::linear("busy share", Unit::Ratio).covering(0.0, 1.0)),
+        Panel::new("hub CPU", Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0)),
+        Panel::new("hub queue length", Axis::linear("jobs waiting", Unit::Count)),
+        Panel::new("tasks in progress", Axis::linear("arrived but not completed", Unit::Count)),
+        Panel::new("agents", Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0)),
         Panel::new("throughput", Axis::linear("completed", Unit::Named("tasks/s".to_owned()))),
     ];
     let panels = panels.into_iter().zip(TIMELINE).map(|(panel, (_, value))| {
-        let is_share = panel.y.unit == Unit::Ratio;
+        let is_fraction = panel.y.unit == Unit::Ratio;
         let series: Vec<Series> =
-            cells().filter_map(|cell| over_time(study, cell, value, is_share)).collect();
-        panel.with_series(series)
+            cells().filter_map(|cell| over_time(study, cell, value, is_fraction)).collect();
+        study.rate_unit().convert_panel(panel.with_series(series))
     });
-    let panels: Vec<Panel> = panels.filter(is_seen).collect();
+    let panels: Vec<Panel> = panels.filter(is_visible).collect();
     let largest = study.loaded.scenario.agent_counts.last().copied().unwrap_or(0);
     let runs = cells().flat_map(|cell| &cell.runs);
     let warm_up_s = runs.map(|run| run.summary.warm_up_s).fold(0.0, f64::max);
@@ -38,21 +38,24 @@ pub(super) fn timeline(study: &Study<'_>) -> Option<Chart> {
         end_s: study.loaded.scenario.closes_at(largest).as_s(),
         sets_apart: false,
     };
-    Some(Chart::timeline(heading(study, &format!("{largest} agents over simulated time")), timeline))
+    Some(Chart::timeline(
+        heading(study, &format!("Timeline with {}", crate::report::phrases::agents(largest))),
+        timeline,
+    ))
 }
 
-/// Whether any value of a panel is at least 0.01.
-fn is_seen(panel: &Panel) -> bool {
+/// Returns `true` for the throughput panel, and for any other panel with a value of at least 0.01.
+fn is_visible(panel: &Panel) -> bool {
     let mut values = panel.series.iter().flat_map(|series| &series.points).filter_map(Point::value);
     values.any(|value| value >= 0.01 || matches!(panel.y.unit, Unit::Named(_)))
 }
 
-/// A column of a cell's timeline; `None` where the topology has no such thing.
+/// One column of a cell's timeline, or `None` if it does not apply to the topology.
 fn over_time(
     study: &Study<'_>,
     cell: &CellResult,
     value: fn(&TimelineBin) -> Option<f64>,
-    is_share: bool,
+    is_fraction: bool,
 ) -> Option<Series> {
     let bins = 0..timeline_bin_count(cell);
     let points: Option<Vec<Point>> = bins
@@ -61,7 +64,7 @@ fn over_time(
             let at_s = bins.clone().next()?.at_s;
             let estimate = Estimate::of(&bins.map(value).collect::<Option<Vec<f64>>>()?)?;
             let point = with_estimate(at_s, estimate);
-            Some(if is_share { within_share(point) } else { point })
+            Some(if is_fraction { clamp_fraction(point) } else { point })
         })
         .collect();
     let series = Series::new(study.topology_name(cell), Colour::Topology(cell.cell.topology));

@@ -1,4 +1,4 @@
-//! Traffic: messages and coordination CPU per task, by kind of message, N and topology.
+//! Stacked bar charts of messages and coordination CPU per task, by message type, agent count and topology.
 
 use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{KindTraffic, RunStatus};
@@ -8,7 +8,7 @@ use ceiling_study::experiment::CellResult;
 use super::{heading, short_count};
 use crate::report::Study;
 
-/// The stacked amount of a kind.
+/// Selects the quantity to stack for a message type.
 type Amount = fn(&KindTraffic) -> Option<f64>;
 
 const MESSAGES: Amount = |traffic| traffic.messages_per_task;
@@ -18,10 +18,10 @@ const CPU: Amount = |traffic| traffic.cpu_s_per_task;
 const SIZE: Size = Size { width_px: 1200, height_px: 800 };
 
 pub(super) fn traffic(study: &Study<'_>) -> Option<Chart> {
-    let is_there = |kind: &&'static str| {
+    let is_used = |kind: &&'static str| {
         study.cells.iter().any(|cell| mean(cell, kind, MESSAGES) > 0.0 || mean(cell, kind, CPU) > 0.0)
     };
-    let kinds: Vec<&'static str> = study.kinds().into_iter().filter(is_there).collect();
+    let kinds: Vec<&'static str> = study.kinds().into_iter().filter(is_used).collect();
     if kinds.is_empty() {
         return None;
     }
@@ -37,25 +37,24 @@ pub(super) fn traffic(study: &Study<'_>) -> Option<Chart> {
         rows: vec![bars(index, MESSAGES), bars(index, CPU)],
     });
     let chart = StackedBars {
-        category_label: "agents N".to_owned(),
+        category_label: "agents".to_owned(),
         categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
-        parts: kinds.iter().enumerate().map(|(index, kind)| Part::new(worded(kind), index)).collect(),
+        parts: kinds.iter().enumerate().map(|(index, kind)| Part::new(kind_label(kind), index)).collect(),
         measures: vec![
             Measure::amounts("messages per task", Unit::Count),
-            Measure::amounts("CPU of all stations per task, minds left out", Unit::Seconds),
+            Measure::amounts("CPU time per task, excluding step execution", Unit::Seconds),
         ],
         panels: panels.collect(),
     };
-    let heading = heading(study, "What coordination and learning cost per task, by kind of message");
+    let heading = heading(study, "Coordination and learning overhead per task, by message type");
     Some(Chart::bars(heading, chart).with_size(SIZE.with_room_for(study.topologies().len())))
 }
 
-/// A kind's name as people read it.
-fn worded(kind: &str) -> String {
+fn kind_label(kind: &str) -> String {
     kind.replace('_', " ")
 }
 
-/// Mean over the runs of a cell; nothing where a run has no such kind.
+/// The mean over a cell's replicates, or 0 if a replicate lacks this message type.
 fn mean(cell: &CellResult, kind: &str, amount: Amount) -> f64 {
     let of_run = |traffic: &[KindTraffic]| traffic.iter().find(|found| found.kind == kind).and_then(amount);
     let amounts: Option<Vec<f64>> = cell.runs.iter().map(|run| of_run(&run.summary.traffic)).collect();
@@ -70,7 +69,7 @@ mod tests {
     use crate::report::samples::Sample;
 
     #[test]
-    fn kinds_that_nobody_sends_are_hidden_and_none_is_merged() {
+    fn unused_message_types_are_hidden_and_the_rest_stay_separate() {
         let Some(Chart { body: Body::Bars(bars), .. }) = traffic(&Sample::with_problems().study()) else {
             panic!("there is traffic");
         };

@@ -1,46 +1,57 @@
-//! Headline answer: the scenario's headline metric at both ends of its sizes or of its sweep.
+//! The answer that reports the headline metric at both ends of the agent counts or of a sweep.
 
 use ceiling_study::internal::{SizeJudgement, Violation};
 
 use crate::report::headline_metric::HeadlineMetric;
-use crate::report::metric_words::{phrase, value};
-use crate::report::verdict_words::{agents, failing, violations};
+use crate::report::metric_labels::{phrase, value};
+use crate::report::phrases::{agents, failing, violations};
+use crate::report::rate_unit::RateUnit;
 use crate::report::{Study, SweepStudy};
 
-/// The headline metric at one size or one value of a sweep.
+/// The headline metric at one agent count or one sweep value.
 struct Point {
-    /// `12.0 s with 10 agents`; `None` if the runs lack the metric.
+    /// Such as `12.0 s with 10 agents`. `None` if the runs have no value for the metric.
     value: Option<String>,
-    /// The clause on the violations there, if there are any.
+    /// A clause on the violations at this point, if there are any.
     failure: Option<String>,
 }
 
-/// The metric at the first and the last size, or at the largest size at the first and the last value of a sweep. Of
-/// several axes only the first varies, unless all vary together. The first violation comes before that.
-pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, asked: &HeadlineMetric) -> Option<String> {
-    let first = swept.first();
+/// Reports the metric at the smallest and the largest agent count, preceded by the first violation if there is one.
+///
+/// For a sweep, it reports the first and the last value of the first axis, at the largest agent count. The other axes
+/// stay at their first values unless they are zipped.
+pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, headline: &HeadlineMetric) -> Option<String> {
+    let (first, rate_unit) = (swept.first(), swept.rate_unit());
     let points = match swept.is_swept() {
-        true => over_sweep(swept, topology, asked),
+        true => over_sweep(swept, topology, headline, rate_unit),
         false => {
             let sizes = first.supported_sizes(topology);
-            sizes.all.iter().map(|size| point(size, asked, "with", &agents(size.agent_count()))).collect()
+            let point = |size: &SizeJudgement<'_>| {
+                point(size, headline, rate_unit, "with", &agents(size.agent_count()))
+            };
+            sizes.all.iter().map(point).collect()
         }
     };
     let failure = points.iter().find_map(|point| point.failure.as_ref());
     let values: Vec<&str> = points.iter().filter_map(|point| point.value.as_deref()).collect();
     let (from, to) = (values.first()?, values.last()?);
-    let values = if from == to { (*from).to_owned() } else { format!("{from}; {to}") };
+    let values = if from == to { (*from).to_owned() } else { format!("{from}, and {to}") };
     let cells: Vec<_> = first.of_topology(topology).collect();
     let largest = cells.last().filter(|_| swept.is_swept() && cells.len() > 1);
-    let size = largest.map(|cell| format!(" with {}:", agents(cell.cell.agent_count))).unwrap_or_default();
-    let rest = format!("{}{size} {values}.", asked.whose(first.loaded));
+    let size = largest.map(|cell| format!(" with {}", agents(cell.cell.agent_count))).unwrap_or_default();
+    let rest = format!("{}{size} is {values}.", headline.group_suffix(first.loaded));
     Some(match failure {
-        Some(failure) => format!("{failure}. {}{rest}", asked.words()),
-        None => format!("{}{rest}", phrase(asked.metric)),
+        Some(failure) => format!("{failure}. {}{rest}", headline.capitalized_label()),
+        None => format!("{}{rest}", phrase(headline.metric)),
     })
 }
 
-fn over_sweep(swept: &SweepStudy<'_>, topology: usize, asked: &HeadlineMetric) -> Vec<Point> {
+fn over_sweep(
+    swept: &SweepStudy<'_>,
+    topology: usize,
+    headline: &HeadlineMetric,
+    rate_unit: RateUnit,
+) -> Vec<Point> {
     let (mut points, mut others) = (Vec::new(), None);
     swept.visit(|values, study: &Study<'_>| {
         let own = values[1..].to_vec();
@@ -49,22 +60,36 @@ fn over_sweep(swept: &SweepStudy<'_>, topology: usize, asked: &HeadlineMetric) -
         }
         let settings =
             swept.loaded.axes().iter().zip(values).map(|(axis, value)| format!("{} = {value}", axis.name()));
-        let place = settings.collect::<Vec<_>>().join(", ");
-        points
-            .extend(study.supported_sizes(topology).all.last().map(|size| point(size, asked, "at", &place)));
+        let setting = settings.collect::<Vec<_>>().join(", ");
+        points.extend(
+            study
+                .supported_sizes(topology)
+                .all
+                .last()
+                .map(|size| point(size, headline, rate_unit, "at", &setting)),
+        );
     });
     points
 }
 
-fn point(size: &SizeJudgement<'_>, asked: &HeadlineMetric, preposition: &str, place: &str) -> Point {
-    let estimate =
-        asked.cells(std::slice::from_ref(size.cell)).first().and_then(|cell| cell.estimate_of(asked.metric));
-    // The value itself states a violation of the headline metric.
-    let others = size.judgement.violations.iter().filter(|one| one.metric() != Some(asked.metric));
+fn point(
+    size: &SizeJudgement<'_>,
+    headline: &HeadlineMetric,
+    rate_unit: RateUnit,
+    preposition: &str,
+    setting: &str,
+) -> Point {
+    let estimate = headline
+        .cells(std::slice::from_ref(size.cell))
+        .first()
+        .and_then(|cell| cell.estimate_of(headline.metric));
+    // Skip violations of the headline metric, because its value already shows them.
+    let others = size.judgement.violations.iter().filter(|one| one.metric() != Some(headline.metric));
     let others: Vec<Violation> = others.cloned().collect();
     Point {
-        value: estimate
-            .map(|estimate| format!("{} {preposition} {place}", value(asked.metric, estimate.mean))),
-        failure: (!others.is_empty()).then(|| failing(place, &violations(&others))),
+        value: estimate.map(|estimate| {
+            format!("{} {preposition} {setting}", value(headline.metric, estimate.mean, rate_unit))
+        }),
+        failure: (!others.is_empty()).then(|| failing(setting, &violations(&others))),
     }
 }

@@ -1,4 +1,4 @@
-//! Cache file: records of finished runs. It is scanned from its beginning, and appended to by the process that made it.
+//! Reads and appends to one cache file. Only the process that created a file appends to it.
 
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
@@ -8,31 +8,28 @@ use ceiling_study::experiment::Key;
 
 use super::format::{HEADER_BYTES, Next, Program, extent, next, record};
 
-/// Where the payload of a record lies.
+/// The position of a record's payload in its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct PayloadLocation {
     pub(super) at: u64,
     pub(super) bytes: usize,
 }
 
-/// What a cache file holds.
+/// The index of a cache file.
 #[derive(Debug, Default)]
 pub(super) struct Contents {
-    /// The program that wrote it; `None` if this is no cache file that can be read here.
+    /// The program that wrote the file, or `None` if its format is unknown.
     pub(super) program: Option<Program>,
-    /// Whether its writer has not written the header yet, or was killed before.
+    /// Whether the header is incomplete, because the writer has just started or was killed.
     pub(super) is_without_header: bool,
-    /// All records up to the first that is torn or damaged.
-    pub(super) records: Vec<(Key, Place)>,
-    /// Whether a damaged record follows them.
+    /// All records before the first truncated or corrupt one.
+    pub(super) records: Vec<(Key, PayloadLocation)>,
+    /// Whether reading stopped at a corrupt record.
     pub(super) is_damaged: bool,
 }
 
 impl Contents {
-    /// Reads the cache file at `path`.
-    ///
-    /// # Errors
-    /// If it cannot be read.
+    /// Scans the cache file at `path`.
     pub(super) fn of(path: &Path) -> io::Result<Contents> {
         let file = File::open(path)?;
         let mut reader = BufReader::with_capacity(1 << 16, file);
@@ -42,16 +39,18 @@ impl Contents {
             return Ok(Contents { is_without_header: header.len() < HEADER_BYTES, ..Contents::default() });
         };
         let mut contents = Contents { program: Some(program), ..Contents::default() };
-        // Its writer may be at work: asked for before the header, the length might be less than that.
+        // Get the length after reading the header. The file may still be growing, so an earlier length could be less
+        // than the header's.
         let file_bytes = reader.get_ref().metadata()?.len();
-        let mut whole_bytes = HEADER_BYTES as u64;
+        let mut valid_bytes = HEADER_BYTES as u64;
         loop {
-            match next(&mut reader, file_bytes - whole_bytes)? {
+            match next(&mut reader, file_bytes - valid_bytes)? {
                 Next::Record(found) => {
                     let (bytes, begins_at) = extent(found.payload.len());
-                    let place = Place { at: whole_bytes + begins_at, bytes: found.payload.len() };
-                    contents.records.push((found.key, place));
-                    whole_bytes += bytes;
+                    let location =
+                        PayloadLocation { at: valid_bytes + begins_at, bytes: found.payload.len() };
+                    contents.records.push((found.key, location));
+                    valid_bytes += bytes;
                 }
                 Next::End | Next::Torn => return Ok(contents),
                 Next::Damaged => return Ok(Contents { is_damaged: true, ..contents }),
@@ -60,22 +59,16 @@ impl Contents {
     }
 }
 
-/// Reads the payload at `place`.
-///
-/// # Errors
-/// If it cannot be read.
-pub(super) fn payload(mut file: &File, place: Place) -> io::Result<Vec<u8>> {
-    let mut payload = vec![0; place.bytes];
-    file.seek(SeekFrom::Start(place.at))?;
+/// Reads the payload at `location`.
+pub(super) fn payload(mut file: &File, location: PayloadLocation) -> io::Result<Vec<u8>> {
+    let mut payload = vec![0; location.bytes];
+    file.seek(SeekFrom::Start(location.at))?;
     file.read_exact(&mut payload)?;
     Ok(payload)
 }
 
-/// Removes the cache file at `path`, unless a process is writing it and so holds its lock. Where the file system has no
-/// locks, the file stays.
-///
-/// # Errors
-/// If it could be removed and is not.
+/// Removes the cache file at `path` unless a writer holds its lock, and returns whether it did. On a file system
+/// without locks, the file is never removed.
 pub(super) fn remove_unused(path: &Path) -> io::Result<bool> {
     let is_unused = File::open(path)?.try_lock().is_ok();
     if is_unused {
@@ -93,16 +86,13 @@ pub(super) struct CacheFile {
 }
 
 impl CacheFile {
-    /// Makes an empty one at `path`; `None` if another process has made one there.
-    ///
-    /// # Errors
-    /// If it cannot be made.
+    /// Creates a cache file with only a header. Returns `None` if `path` already exists.
     pub(super) fn make(path: &Path, program: &Program) -> io::Result<Option<Self>> {
         let mut file = match OpenOptions::new().write(true).create_new(true).open(path) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Ok(None),
             opened => opened?,
         };
-        // The lock only keeps others from removing the file.
+        // The lock only prevents other processes from removing the file, so failing to get it is harmless.
         let (Ok(()) | Err(TryLockError::WouldBlock | TryLockError::Error(_))) = file.try_lock();
         let header = program.header();
         file.write_all(&header)?;
@@ -113,23 +103,18 @@ impl CacheFile {
         &self.path
     }
 
-    /// Appends a record, and returns where its payload lies; `None` if it is too long for a record.
-    ///
-    /// # Errors
-    /// If it cannot be written; the file may end with a torn record then.
-    pub(super) fn append(&mut self, key: &Key, payload: &[u8]) -> io::Result<Option<Place>> {
+    /// Appends a record and returns the location of its payload, or `None` if the payload is too long. After an error,
+    /// the file may end with a truncated record.
+    pub(super) fn append(&mut self, key: &Key, payload: &[u8]) -> io::Result<Option<PayloadLocation>> {
         let Some(bytes) = record(key, payload) else { return Ok(None) };
         self.file.write_all(&bytes)?;
         let (_, begins_at) = extent(payload.len());
-        let place = Place { at: self.bytes + begins_at, bytes: payload.len() };
+        let location = PayloadLocation { at: self.bytes + begins_at, bytes: payload.len() };
         self.bytes += bytes.len() as u64;
-        Ok(Some(place))
+        Ok(Some(location))
     }
 
-    /// Waits until everything is on the disk, wherever that is.
-    ///
-    /// # Errors
-    /// If it does not get there.
+    /// Flushes the file to disk.
     pub(super) fn sync(&self) -> io::Result<()> {
         self.file.sync_all()
     }

@@ -1,4 +1,4 @@
-//! Format: the header of a cache file, and its records, each with a checksum.
+//! The binary format of a cache file: a header, followed by records with checksums.
 //!
 //! ```text
 //! file    "ceiling-cells 1\n"  32 bytes: blake3 of the sources  32 bytes: blake3 of the self-test  record…
@@ -10,53 +10,51 @@ use std::io::{self, ErrorKind, Read};
 
 use ceiling_study::experiment::Key;
 
-/// What every cache file of this format begins with.
+/// The first bytes of every cache file in this format.
 const MAGIC: &[u8; 16] = b"ceiling-cells 1\n";
 
-/// Bytes of a cache file before its first record.
 pub(super) const HEADER_BYTES: usize = MAGIC.len() + 32 + 32;
 
-/// Bytes of a record beside its payload.
+/// The size of a record without its payload.
 const FRAME_BYTES: usize = LENGTH_BYTES + KEY_BYTES + CHECK_BYTES;
 const LENGTH_BYTES: usize = 8;
 const KEY_BYTES: usize = 32;
 const CHECK_BYTES: usize = 8;
 
-/// A program, and what it computes on the machine that it runs on.
+/// Identifies a build of the simulator and its numerical behavior on a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Program {
-    /// Hash of what of its sources decides about figures.
+    /// The hash of the source files that affect results.
     pub sources: [u8; 32],
-    /// Hash of the records of a small scenario: the same on every machine on which figures are the same.
+    /// The hash of the results of a small scenario. Machines that compute identical results have the same hash.
     pub self_test: [u8; 32],
 }
 
-/// A record that was read.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Record {
     pub(super) key: Key,
     pub(super) payload: Vec<u8>,
 }
 
-/// What comes next in a cache file.
+/// The result of reading one record.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Next {
     Record(Record),
-    /// Nothing: the file ends here.
+    /// The end of the file.
     End,
-    /// Only the beginning of a record: its writer was killed.
+    /// An incomplete record at the end of the file, left by a killed writer.
     Torn,
-    /// Bytes that no writer left like that: their checksum is wrong.
+    /// A record whose length or checksum is wrong.
     Damaged,
 }
 
 impl Program {
-    /// The header of the cache files that it writes.
+    /// The header of the cache files that this program writes.
     pub(super) fn header(&self) -> Vec<u8> {
         [MAGIC.as_slice(), &self.sources, &self.self_test].concat()
     }
 
-    /// The program that wrote this header; `None` if the format is unknown or the header is cut.
+    /// Parses a header. Returns `None` if the format is unknown or the header is truncated.
     pub(super) fn of_header(header: &[u8]) -> Option<Program> {
         let (sources, rest) = header.strip_prefix(MAGIC)?.split_first_chunk()?;
         let (self_test, _) = rest.split_first_chunk()?;
@@ -64,7 +62,7 @@ impl Program {
     }
 }
 
-/// A record as it is appended; `None` where the payload is longer than a record can hold.
+/// Encodes a record. Returns `None` if the payload's length does not fit in a `u32`.
 pub(super) fn record(key: &Key, payload: &[u8]) -> Option<Vec<u8>> {
     let length = u32::try_from(payload.len()).ok()?;
     let mut bytes = Vec::with_capacity(payload.len() + FRAME_BYTES);
@@ -76,21 +74,18 @@ pub(super) fn record(key: &Key, payload: &[u8]) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// Bytes of a record whose payload has this length, and the offset of the payload in it.
+/// Returns the size of a record with `payload_bytes` of payload, and the offset of the payload in it.
 pub(super) fn extent(payload_bytes: usize) -> (u64, u64) {
     ((payload_bytes + FRAME_BYTES) as u64, (LENGTH_BYTES + KEY_BYTES) as u64)
 }
 
-/// Reads the next record from `bytes`; the file has `left` more bytes.
-///
-/// # Errors
-/// If the file cannot be read.
-pub(super) fn next(bytes: &mut impl Read, left: u64) -> io::Result<Next> {
-    if left == 0 {
+/// Reads the next record from `bytes`, of which `remaining` are unread.
+pub(super) fn next(bytes: &mut impl Read, remaining: u64) -> io::Result<Next> {
+    if remaining == 0 {
         return Ok(Next::End);
     }
     let mut head = [0; LENGTH_BYTES];
-    if !is_filled(bytes, &mut head)? {
+    if !try_fill(bytes, &mut head)? {
         return Ok(Next::Torn);
     }
     let [length, complement] =
@@ -99,26 +94,26 @@ pub(super) fn next(bytes: &mut impl Read, left: u64) -> io::Result<Next> {
         return Ok(Next::Damaged);
     }
     let (whole, _) = extent(length as usize);
-    if whole > left {
+    if whole > remaining {
         return Ok(Next::Torn);
     }
     let (mut key, mut payload, mut found) = ([0; KEY_BYTES], vec![0; length as usize], [0; CHECK_BYTES]);
-    for part in [key.as_mut_slice(), &mut payload, &mut found] {
-        if !is_filled(bytes, part)? {
+    for buffer in [key.as_mut_slice(), &mut payload, &mut found] {
+        if !try_fill(bytes, buffer)? {
             return Ok(Next::Torn);
         }
     }
     let key = Key(key);
     Ok(match check(&key, &payload) == found {
         true => Next::Record(Record { key, payload }),
-        false if whole == left => Next::Torn,
+        false if whole == remaining => Next::Torn,
         false => Next::Damaged,
     })
 }
 
-/// Fills `part`; `false` if the file ends before.
-fn is_filled(bytes: &mut impl Read, part: &mut [u8]) -> io::Result<bool> {
-    match bytes.read_exact(part) {
+/// Fills `buffer`. Returns `false` if the file ends first.
+fn try_fill(bytes: &mut impl Read, buffer: &mut [u8]) -> io::Result<bool> {
+    match bytes.read_exact(buffer) {
         Err(error) if error.kind() == ErrorKind::UnexpectedEof => Ok(false),
         outcome => outcome.map(|()| true),
     }
@@ -139,27 +134,27 @@ mod tests {
     const KEY: Key = Key([7; 32]);
 
     fn read(bytes: &[u8]) -> Next {
-        next(&mut &*bytes, bytes.len() as u64).expect("memory can be read")
+        next(&mut &*bytes, bytes.len() as u64).expect("reading from memory cannot fail")
     }
 
     #[test]
-    fn a_record_reads_back_the_same() {
-        let whole = record(&KEY, b"payload").expect("it is short");
+    fn a_record_round_trips() {
+        let whole = record(&KEY, b"payload").expect("the payload fits");
         assert_eq!(read(&whole), Next::Record(Record { key: KEY, payload: b"payload".to_vec() }));
         let (bytes, begins_at) = extent(7);
         assert_eq!((bytes, &whole[begins_at as usize..][..7]), (whole.len() as u64, b"payload".as_slice()));
     }
 
     #[test]
-    fn a_record_that_is_cut_anywhere_is_torn() {
-        let whole = record(&KEY, b"payload").expect("it is short");
+    fn a_record_truncated_anywhere_is_torn() {
+        let whole = record(&KEY, b"payload").expect("the payload fits");
         assert_eq!(read(&[]), Next::End);
         assert!((1..whole.len()).all(|length| read(&whole[..length]) == Next::Torn));
     }
 
     #[test]
-    fn a_record_in_the_middle_of_which_a_bit_is_wrong_is_damaged() {
-        let whole = record(&KEY, b"payload").expect("it is short");
+    fn a_flipped_bit_before_the_last_record_is_detected() {
+        let whole = record(&KEY, b"payload").expect("the payload fits");
         for bit in 0..8 * whole.len() {
             let mut bytes = [whole.clone(), whole.clone()].concat();
             bytes[bit / 8] ^= 1 << (bit % 8);
@@ -168,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_tells_the_program() {
+    fn a_header_identifies_the_program() {
         let program = Program { sources: [1; 32], self_test: [2; 32] };
         let header = program.header();
         assert_eq!(header.len(), HEADER_BYTES);

@@ -1,12 +1,12 @@
-//! Run cache: finished runs on disk, in files that only grow, beside the results that are made of them.
+//! Caches finished runs on disk in append-only files, next to the results.
 //!
-//! A cache file is written by one process, and no other one changes it. Its header names the program that wrote it, and
-//! records follow. A record counts if its checksum fits, so a process that is killed while it appends loses one record at
-//! most. Any number of processes may work in one folder, whether its file system has locks or not.
+//! Each cache file has a single writer. Its header identifies the program that wrote it, and records follow. A record
+//! is valid only if its checksum matches, so a killed process loses at most one record. Any number of processes can
+//! share a directory, even on a file system without locks.
 //!
 //! ```text
-//! 0001.segment            the runs that a process of `ceiling run`, `find` or `explain` has finished
-//! cell-12-0001.segment    the runs of cell 12 of a plan: who computes a cell reads no other one's
+//! 0001.segment            the runs finished by one `ceiling run`, `find` or `explain` process
+//! cell-12-0001.segment    the runs of cell 12 of a plan; a worker reads only the files of its own cell
 //! ```
 
 mod cache_file;

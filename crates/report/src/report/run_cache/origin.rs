@@ -1,8 +1,7 @@
-//! Origin: the plan of cells that were computed one by one. It is cached with them, so that `ceiling merge` needs no
-//! other file.
+//! Stores the plan together with cells that were computed separately, so that `ceiling merge` needs no other input.
 //!
-//! `ceiling merge` also reads these records from the cache files of other versions. A change to the fields of [`Origin`]
-//! or [`FileHash`] therefore needs a reader for the previous layout.
+//! `ceiling merge` also reads these records from the cache files of other versions. A change to the fields of
+//! [`Origin`] or [`FileHash`] therefore needs a reader for the previous layout.
 
 use ceiling_study::experiment::{FileHash, Key, RunCache};
 use ceiling_study::internal::{decoded, encoded};
@@ -11,39 +10,39 @@ use serde::{Deserialize, Serialize};
 use super::legacy;
 use super::store::RunStore;
 
-/// Prefix of the keys of origins; the first bytes of the plan's hash follow.
+/// The key prefix of an origin. The first bytes of the plan's hash follow.
 const ORIGIN: &[u8; 8] = b"plan\0\0\0\0";
 
-/// Prefix of the keys of finished cells; the first bytes of the plan's hash and the cell's number follow.
+/// The key prefix of a finished cell. The first bytes of the plan's hash and the cell's number follow.
 const CELL: &[u8; 8] = b"cell\0\0\0\0";
 
-/// Prefix of the keys of the files that a plan reads; the first bytes of its hash follow.
+/// The key prefix of a plan's input file hashes. The first bytes of the plan's hash follow.
 const FILES: &[u8; 8] = b"files\0\0\0";
 
-/// Bytes of the plan's hash that are in the key of a cell.
+/// The number of bytes of the plan's hash in a cell's key.
 const HASH_BYTES: usize = 16;
 
-/// The plan that cells belong to: all that it takes to resolve it again.
+/// Everything needed to rebuild the plan that a set of cells belongs to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
-    /// Hash of the resolved scenario, of the files that it reads and of the chosen topologies.
+    /// The hash of the resolved scenario, its input files and the selected topologies.
     pub plan: [u8; 32],
-    /// The name of the scenario's file.
+    /// The scenario's file name.
     pub scenario: String,
-    /// The folder that it was in, relative to the one with the cells.
+    /// The scenario's directory, relative to the directory of the cells.
     pub folder: String,
-    /// Its text.
+    /// The scenario's text.
     pub text: String,
-    /// What was changed on the command line: a flag and what follows it.
+    /// The command-line overrides, as pairs of flag and value.
     pub changes: Vec<(String, String)>,
-    /// The topologies that were chosen; none means all.
+    /// The selected topologies. Empty means all.
     pub topologies: Vec<String>,
-    /// Whether decisions were recorded.
+    /// Whether step executions were recorded (`--decisions`).
     pub logs_decisions: bool,
 }
 
 impl RunStore {
-    /// Marks the cell with this number of a plan as finished. Its runs must be in the cache by now.
+    /// Marks cell `index` of a plan as finished. Its runs must already be in the cache.
     pub fn finish_cell(&self, origin: &Origin, index: u64) {
         let key = key(ORIGIN, &origin.plan[..24]);
         if self.kept(&key).is_none() {
@@ -57,7 +56,7 @@ impl RunStore {
         self.sync();
     }
 
-    /// Keeps what was in the files that a plan reads, so that a change of one can be told by its name.
+    /// Stores the hashes of a plan's input files, so that a changed file can be reported by name.
     pub fn keep_files(&self, plan: &[u8; 32], files: &[FileHash]) {
         let key = key(FILES, &plan[..24]);
         if files.is_empty() || self.kept(&key).is_some() {
@@ -66,13 +65,13 @@ impl RunStore {
         self.keep(&key, &encoded(&files));
     }
 
-    /// What was in the files that a plan reads. Empty if there are none, or if an earlier version has computed its cells.
+    /// Returns the hashes of a plan's input files. Empty if it has none, or if an earlier version computed its cells.
     pub fn files(&self, plan: &[u8; 32]) -> Vec<FileHash> {
         let read = |bytes: Vec<u8>| legacy::files(&bytes).or_else(|| decoded(&bytes));
         self.kept(&key(FILES, &plan[..24])).and_then(read).unwrap_or_default()
     }
 
-    /// The plans of the cells in this folder.
+    /// Returns the plans of the cells in this directory.
     pub fn origins(&self) -> Vec<Origin> {
         let keys = self.keys_with_prefix(ORIGIN).into_iter();
         let records = keys.filter_map(|key| self.kept(&key));
@@ -100,10 +99,11 @@ mod tests {
     use crate::report::{Opening, Program};
 
     #[test]
-    fn files_are_found_with_the_plan_that_reads_them() {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+    fn file_hashes_are_stored_per_plan() {
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let program = Program { sources: [1; 32], self_test: [2; 32] };
-        let opened = RunStore::open(folder.path(), program, Opening::Cell(0)).expect("it can be written to");
+        let opened =
+            RunStore::open(folder.path(), program, Opening::Cell(0)).expect("the directory is writable");
         let file = |name: &str, byte| FileHash { name: name.to_owned(), blake3: [byte; 32] };
         let files = [file("calls.csv", 3), file("times.csv", 4)];
         opened.store.keep_files(&[7; 32], &files);
@@ -112,11 +112,12 @@ mod tests {
     }
 
     #[test]
-    fn finished_cells_are_found_with_their_plan() {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+    fn finished_cells_are_stored_per_plan() {
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let program = Program { sources: [1; 32], self_test: [2; 32] };
-        let store =
-            RunStore::open(folder.path(), program, Opening::Cell(2)).expect("it can be written to").store;
+        let store = RunStore::open(folder.path(), program, Opening::Cell(2))
+            .expect("the directory is writable")
+            .store;
         let origin = Origin {
             plan: [7; 32],
             scenario: "scenario.toml".to_owned(),
@@ -130,7 +131,7 @@ mod tests {
         }
         store.finish_cell(&Origin { plan: [8; 32], ..origin.clone() }, 5);
         drop(store);
-        let store = RunStore::read(folder.path(), program).expect("it can be read").store;
+        let store = RunStore::read(folder.path(), program).expect("the cache is readable").store;
         assert_eq!(store.origins()[0], origin);
         assert_eq!(store.origins().len(), 2);
         assert_eq!(store.finished_cells(&origin.plan), [2, 300]);

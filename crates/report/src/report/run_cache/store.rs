@@ -1,4 +1,4 @@
-//! Store: a folder of cache files, in which records are found by key.
+//! A key-value store on a directory of cache files.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -9,18 +9,18 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use ceiling_study::experiment::{Key, RunCache};
 
 use super::StoreError;
-use super::cache_file::{CacheFile, Contents, Place, payload, remove_unused};
+use super::cache_file::{CacheFile, Contents, PayloadLocation, payload, remove_unused};
 use super::format::Program;
 
 /// The extension of cache files.
 const EXTENSION: &str = "segment";
 
-/// The run cache in a folder of cache files.
+/// The run cache in one directory.
 #[derive(Debug)]
 pub struct RunStore {
     folder: PathBuf,
     program: Program,
-    /// Prefix of the names of the files that are read and made.
+    /// The name prefix of the files that this store reads and creates.
     prefix: String,
     state: Mutex<State>,
 }
@@ -29,68 +29,68 @@ pub struct RunStore {
 struct State {
     /// All files with records.
     paths: Vec<PathBuf>,
-    /// The index of a record's file in `paths`, and its place there.
-    places: BTreeMap<Key, (usize, Place)>,
+    /// For each key, the index of its file in `paths` and the location of its payload.
+    locations: BTreeMap<Key, (usize, PayloadLocation)>,
     /// The file that this process appends to, with its index in `paths`.
     own: Option<(usize, CacheFile)>,
     /// The file that was read last, with its index in `paths`.
     opened: Option<(usize, File)>,
-    /// The error that ended the writing.
+    /// The write error that disabled caching.
     failure: Option<io::Error>,
     is_closed: bool,
 }
 
-/// What is done with the cache files that a folder has already.
+/// How to treat the cache files that already exist in the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Opening {
-    /// They are used; those of other versions of the program are removed.
+    /// Use them, but remove those written by other versions of the program.
     Resume,
-    /// They are removed.
+    /// Remove them.
     Fresh,
-    /// They are used, and nothing is removed: other processes may work in the same folder.
+    /// Use them and remove nothing, because other processes may share the directory.
     Beside,
-    /// Other processes compute other cells in the same folder: nothing is removed, and only the files of the cell with
-    /// this number are used.
+    /// Use only the files of this cell and remove nothing, because other processes compute other cells in the
+    /// directory.
     Cell(u64),
 }
 
-/// A folder that is only read.
+/// A cache that was opened read-only.
 #[derive(Debug)]
 pub struct ReadStore {
-    /// All records, whichever program wrote them.
+    /// All records, regardless of the program that wrote them.
     pub store: RunStore,
-    /// Cache files that this program on this machine has not written.
+    /// The files written by another version, or on a machine that computes different results.
     pub strangers: Vec<ForeignFile>,
-    /// Cache files of which only the beginning can be read.
+    /// The files that contain a corrupt record. Only the records before it are used.
     pub damaged: Vec<PathBuf>,
 }
 
-/// A cache file that another version of the program has written, or this one on a machine that computes other figures.
+/// A cache file written by another version of the program, or on a machine that computes different results.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ForeignFile {
-    /// Where it is.
+    /// The path of the file.
     pub path: PathBuf,
-    /// Its writer; `None` if it is no cache file.
+    /// The program that wrote the file, or `None` if its format is unknown.
     pub program: Option<Program>,
 }
 
-/// A store, and what was found when it was opened.
+/// A cache that was opened for writing, with a report on its existing files.
 #[derive(Debug)]
 pub struct OpenedStore {
-    /// Ready to be used.
+    /// The cache.
     pub store: RunStore,
-    /// How many cache files of other versions of the program were removed.
+    /// The number of files from other versions of the program that were removed.
     pub removed_count: usize,
-    /// Cache files of which only the beginning can be read.
+    /// The files that contain a corrupt record. Only the records before it are used.
     pub damaged: Vec<PathBuf>,
 }
 
 impl RunStore {
-    /// Opens the folder at `path`, which need not exist yet, for the runs of `program`. Files that another process is
-    /// writing are never removed.
+    /// Opens or creates the cache at `path` for the runs of `program`. Files that another process is writing are never
+    /// removed.
     ///
     /// # Errors
-    /// If nothing can be kept there.
+    /// Fails if the directory cannot be created, read or written to.
     pub fn open(path: &Path, program: Program, opening: Opening) -> Result<OpenedStore, StoreError> {
         let prefix = match opening {
             Opening::Resume | Opening::Fresh | Opening::Beside => String::new(),
@@ -98,45 +98,49 @@ impl RunStore {
         };
         let store = RunStore { folder: path.to_owned(), program, prefix, state: Mutex::default() };
         let mut opened = OpenedStore { store, removed_count: 0, damaged: Vec::new() };
-        opened.fill(opening).map_err(|source| StoreError { path: path.to_owned(), done: "kept", source })?;
+        opened.load(opening).map_err(|source| StoreError {
+            path: path.to_owned(),
+            done: "cached",
+            source,
+        })?;
         Ok(opened)
     }
 
-    /// Reads what is in the folder at `path`.
+    /// Opens the cache at `path` read-only.
     ///
     /// # Errors
-    /// If it cannot be read.
+    /// Fails if the directory or one of its cache files cannot be read.
     pub fn read(path: &Path, program: Program) -> Result<ReadStore, StoreError> {
         let store =
             RunStore { folder: path.to_owned(), program, prefix: String::new(), state: Mutex::default() };
         let mut read = ReadStore { store, strangers: Vec::new(), damaged: Vec::new() };
-        read.fill().map_err(|source| StoreError { path: path.to_owned(), done: "read", source })?;
+        read.load().map_err(|source| StoreError { path: path.to_owned(), done: "read", source })?;
         Ok(read)
     }
 
-    /// Where it is.
+    /// The cache directory.
     pub fn path(&self) -> &Path {
         &self.folder
     }
 
-    /// Whether anything is kept.
+    /// Returns `true` if the cache has no records.
     pub fn is_empty(&self) -> bool {
-        self.lock().places.is_empty()
+        self.lock().locations.is_empty()
     }
 
-    /// The error that ended the writing, if there was one. It is returned once.
+    /// Takes the write error that disabled caching, if there was one.
     pub fn take_failure(&self) -> Option<StoreError> {
         let source = self.lock().failure.take()?;
-        Some(StoreError { path: self.folder.clone(), done: "kept", source })
+        Some(StoreError { path: self.folder.clone(), done: "cached", source })
     }
 
-    /// Removes the folder if nothing is in it.
+    /// Removes the directory if it is empty.
     pub fn clear_away(&self) {
-        // If it is not empty, or may not be removed, it stays.
+        // Ignore errors: they mean that the directory is not empty, or cannot be removed.
         let _ = fs::remove_dir(&self.folder);
     }
 
-    /// Waits until all records are on the disk; [`RunStore::take_failure`] returns the error if that fails.
+    /// Flushes all records to disk. If that fails, [`RunStore::take_failure`] returns the error.
     pub fn sync(&self) {
         let mut state = self.lock();
         if let Some((_, own)) = &state.own
@@ -151,7 +155,7 @@ impl RunStore {
         let state = self.lock();
         let mut first = [0; 32];
         first[..prefix.len()].copy_from_slice(prefix);
-        let keys = state.places.range(Key(first)..).map(|(key, _)| *key);
+        let keys = state.locations.range(Key(first)..).map(|(key, _)| *key);
         keys.take_while(|key| key.0.starts_with(prefix)).collect()
     }
 
@@ -161,7 +165,7 @@ impl RunStore {
 }
 
 impl ReadStore {
-    fn fill(&mut self) -> io::Result<()> {
+    fn load(&mut self) -> io::Result<()> {
         for path in cache_files_in(&self.store.folder, "")? {
             let contents = Contents::of(&path)?;
             if contents.is_without_header {
@@ -180,13 +184,13 @@ impl ReadStore {
 }
 
 impl OpenedStore {
-    fn fill(&mut self, opening: Opening) -> io::Result<()> {
+    fn load(&mut self, opening: Opening) -> io::Result<()> {
         fs::create_dir_all(&self.store.folder)?;
-        // Tests whether the folder can be written to. The file has no name, so nothing is left behind by a kill.
+        // Check that the directory is writable. The file is unnamed, so a killed process leaves nothing.
         tempfile::tempfile_in(&self.store.folder)?;
         for path in cache_files_in(&self.store.folder, &self.store.prefix)? {
-            match self.take_or_remove(path, opening) {
-                // Another process has removed it since.
+            match self.load_or_remove(path, opening) {
+                // Another process removed the file after it was listed.
                 Err(error) if error.kind() == io::ErrorKind::NotFound => (),
                 outcome => outcome?,
             }
@@ -194,10 +198,10 @@ impl OpenedStore {
         Ok(())
     }
 
-    fn take_or_remove(&mut self, path: PathBuf, opening: Opening) -> io::Result<()> {
+    fn load_or_remove(&mut self, path: PathBuf, opening: Opening) -> io::Result<()> {
         let contents = Contents::of(&path)?;
         if contents.is_without_header {
-            // Another process may be about to lock it.
+            // Another process may have just created the file, and not locked it yet.
             return Ok(());
         }
         let is_same = contents.program == Some(self.store.program);
@@ -213,7 +217,7 @@ impl OpenedStore {
     }
 }
 
-/// The paths of the cache files in a folder whose names begin with `prefix`, sorted.
+/// The sorted paths of the cache files in `folder` whose names start with `prefix`.
 pub(super) fn cache_files_in(folder: &Path, prefix: &str) -> io::Result<Vec<PathBuf>> {
     let mut paths = Vec::new();
     for entry in fs::read_dir(folder)? {
@@ -228,10 +232,10 @@ pub(super) fn cache_files_in(folder: &Path, prefix: &str) -> io::Result<Vec<Path
 }
 
 impl State {
-    /// Adds the records of a file; of records with the same key the last one counts.
+    /// Indexes the records of a file. For duplicate keys, the last record wins.
     fn take(&mut self, path: PathBuf, contents: Contents) {
         let index = self.paths.len();
-        self.places.extend(contents.records.into_iter().map(|(key, place)| (key, (index, place))));
+        self.locations.extend(contents.records.into_iter().map(|(key, location)| (key, (index, location))));
         self.paths.push(path);
     }
 
@@ -243,7 +247,7 @@ impl State {
 }
 
 impl RunStore {
-    /// Appends to this process's own file, which is made for its first record.
+    /// Appends to this process's file, creating it on first use.
     fn append(&self, state: &mut State, key: &Key, bytes: &[u8]) -> io::Result<()> {
         if state.own.is_none() {
             let own = self.new_file()?;
@@ -251,16 +255,16 @@ impl RunStore {
             state.own = Some((state.paths.len() - 1, own));
         }
         if let Some((index, own)) = &mut state.own
-            && let Some(place) = own.append(key, bytes)?
+            && let Some(location) = own.append(key, bytes)?
         {
-            state.places.insert(*key, (*index, place));
+            state.locations.insert(*key, (*index, location));
         }
         Ok(())
     }
 
-    /// An empty cache file under the first number that is free.
+    /// Creates a cache file with the first unused number.
     fn new_file(&self) -> io::Result<CacheFile> {
-        // Another process may have found the folder empty, and removed it.
+        // Another process may have removed the directory while it was empty.
         fs::create_dir_all(&self.folder)?;
         let mut number = 1_u64;
         loop {
@@ -276,13 +280,13 @@ impl RunStore {
 impl RunCache for RunStore {
     fn kept(&self, key: &Key) -> Option<Vec<u8>> {
         let mut state = self.lock();
-        let (index, place) = *state.places.get(key)?;
+        let (index, location) = *state.locations.get(key)?;
         if state.opened.as_ref().is_none_or(|(opened, _)| *opened != index) {
             state.opened = Some((index, File::open(&state.paths[index]).ok()?));
         }
-        // A record that cannot be read counts as missing: its run is done again.
+        // Treat an unreadable record as a cache miss, so that its run is repeated.
         let (_, file) = state.opened.as_ref()?;
-        payload(file, place).ok()
+        payload(file, location).ok()
     }
 
     fn keep(&self, key: &Key, bytes: &[u8]) {
@@ -302,7 +306,7 @@ mod tests {
     const PROGRAM: Program = Program { sources: [1; 32], self_test: [2; 32] };
 
     fn open(folder: &Path) -> OpenedStore {
-        RunStore::open(folder, PROGRAM, Opening::Resume).expect("it can be written to")
+        RunStore::open(folder, PROGRAM, Opening::Resume).expect("the directory is writable")
     }
 
     fn key(number: u8) -> Key {
@@ -310,20 +314,20 @@ mod tests {
     }
 
     #[test]
-    fn what_is_kept_is_there_again_and_a_torn_record_is_not() {
-        let parent = tempfile::tempdir().expect("a temporary folder");
+    fn records_survive_reopening_but_a_torn_record_does_not() {
+        let parent = tempfile::tempdir().expect("a temporary directory");
         let folder = parent.path().join("runs.cells");
         let store = open(&folder).store;
         store.keep(&key(1), b"one");
         store.keep(&key(2), b"two");
         drop(store);
         let path = folder.join("0001.segment");
-        let length = fs::metadata(&path).expect("it is there").len();
+        let length = fs::metadata(&path).expect("the path exists").len();
         fs::OpenOptions::new()
             .write(true)
             .open(&path)
             .and_then(|file| file.set_len(length - 1))
-            .expect("ours");
+            .expect("the test owns the path");
         let again = open(&folder);
         assert!(again.damaged.is_empty());
         assert_eq!(again.store.kept(&key(1)).as_deref(), Some(b"one".as_slice()));
@@ -333,65 +337,71 @@ mod tests {
         drop(again);
         assert_eq!(open(&folder).store.kept(&key(3)).as_deref(), Some(b"three".as_slice()));
         assert_eq!(
-            cache_files_in(&folder, "").expect("it is there").len(),
+            cache_files_in(&folder, "").expect("the path exists").len(),
             2,
-            "nobody touches what another one wrote"
+            "each writer appends to its own file"
         );
     }
 
     #[test]
-    fn damage_in_the_middle_ends_the_reading_and_is_told() {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+    fn reading_stops_at_a_corrupt_record_and_reports_the_file() {
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let store = open(folder.path()).store;
         for number in 0..3 {
             store.keep(&key(number), b"payload");
         }
         drop(store);
         let path = folder.path().join("0001.segment");
-        let mut bytes = fs::read(&path).expect("it is there");
+        let mut bytes = fs::read(&path).expect("the path exists");
         // The second of three records.
         let middle = bytes.len() * 2 / 3;
         bytes[middle] ^= 1;
-        fs::write(&path, bytes).expect("it is ours");
+        fs::write(&path, bytes).expect("the test owns the path");
         let again = open(folder.path());
         assert_eq!(again.damaged, [path]);
         assert!(again.store.kept(&key(0)).is_some());
         assert_eq!(again.store.kept(&key(2)), None);
         again.store.keep(&key(2), b"payload");
-        assert_eq!(cache_files_in(folder.path(), "").expect("it is there").len(), 2, "a new one goes on");
+        assert_eq!(
+            cache_files_in(folder.path(), "").expect("the path exists").len(),
+            2,
+            "new records go to a new file"
+        );
     }
 
     #[test]
-    fn two_at_the_same_time_write_to_two_files() {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+    fn concurrent_writers_use_separate_files() {
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let (one, other) = (open(folder.path()).store, open(folder.path()).store);
         one.keep(&key(1), b"one");
         other.keep(&key(2), b"two");
         drop((one, other));
         let all = open(folder.path()).store;
         assert!(all.kept(&key(1)).is_some() && all.kept(&key(2)).is_some());
-        assert_eq!(cache_files_in(folder.path(), "").expect("it is there").len(), 2);
+        assert_eq!(cache_files_in(folder.path(), "").expect("the path exists").len(), 2);
     }
 
     #[test]
-    fn what_another_version_has_left_is_removed() {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+    fn files_of_another_version_are_removed() {
+        let folder = tempfile::tempdir().expect("a temporary directory");
         open(folder.path()).store.keep(&key(1), b"one");
         let newer = Program { sources: [9; 32], ..PROGRAM };
-        let beside = RunStore::open(folder.path(), newer, Opening::Cell(0)).expect("it can be written to");
-        assert_eq!((beside.removed_count, beside.store.kept(&key(1))), (0, None));
-        beside.store.clear_away();
-        drop(beside);
-        let read = RunStore::read(folder.path(), newer).expect("it can be read");
+        let shared =
+            RunStore::open(folder.path(), newer, Opening::Cell(0)).expect("the directory is writable");
+        assert_eq!((shared.removed_count, shared.store.kept(&key(1))), (0, None));
+        shared.store.clear_away();
+        drop(shared);
+        let read = RunStore::read(folder.path(), newer).expect("the cache is readable");
         assert_eq!(read.strangers.iter().map(|file| file.program).collect::<Vec<_>>(), [Some(PROGRAM)]);
-        let opened = RunStore::open(folder.path(), newer, Opening::Resume).expect("it can be written to");
+        let opened =
+            RunStore::open(folder.path(), newer, Opening::Resume).expect("the directory is writable");
         assert_eq!(opened.removed_count, 1);
         assert_eq!(opened.store.kept(&key(1)), None);
     }
 
     #[test]
-    fn a_store_in_which_nothing_was_kept_is_cleared_away() {
-        let parent = tempfile::tempdir().expect("a temporary folder");
+    fn clear_away_removes_only_an_empty_directory() {
+        let parent = tempfile::tempdir().expect("a temporary directory");
         let folder = parent.path().join("runs.cells");
         open(&folder).store.clear_away();
         assert!(!folder.exists());

@@ -1,45 +1,45 @@
-//! Losses: what went wrong in each cell, where anything did.
+//! The table of failures and wasted work, which is shown only if any occurred.
 
 use ceiling_core::metrics::MetricKey;
 
 use super::{Notation, grouped};
 use crate::report::Study;
 
-/// What is told, with its heading, if it is not zero everywhere.
-const TOLD: [(MetricKey, &str, Notation); 11] = [
-    (MetricKey::Availability, "available", Notation::Percent),
-    (MetricKey::Halted, "stands still", Notation::Percent),
-    (MetricKey::Lost, "lost", Notation::Percent),
-    (MetricKey::GivenUp, "given up", Notation::Percent),
-    (MetricKey::Overtaken, "overtaken", Notation::Percent),
-    (MetricKey::DoneAgain, "done again", Notation::Percent),
+/// The metrics and their headings. A column is shown only if some value is not zero.
+const COLUMNS: [(MetricKey, &str, Notation); 11] = [
+    (MetricKey::Availability, "availability", Notation::Percent),
+    (MetricKey::Halted, "throughput lost", Notation::Percent),
+    (MetricKey::Lost, "work lost", Notation::Percent),
+    (MetricKey::GivenUp, "abandoned", Notation::Percent),
+    (MetricKey::Overtaken, "canceled", Notation::Percent),
+    (MetricKey::DoneAgain, "duplicates", Notation::Percent),
     (MetricKey::Redone, "redone/task", Notation::Seconds),
     (MetricKey::CallFailures, "failed calls/task", Notation::Plain),
-    (MetricKey::LostUpdates, "updates lost", Notation::Percent),
+    (MetricKey::LostUpdates, "lost updates", Notation::Percent),
     (MetricKey::Conflicts, "conflicts/task", Notation::Plain),
-    (MetricKey::Superseded, "on old context", Notation::Percent),
+    (MetricKey::Superseded, "outdated context", Notation::Percent),
 ];
 
-/// A row for each cell; `None` if nothing went wrong. The last column is empty, since that one is flush left.
+/// Formats a row per cell, or returns `None` if nothing failed. A trailing empty column keeps the numbers
+/// right-aligned.
 pub(super) fn losses(study: &Study<'_>) -> Option<String> {
-    let is_there = |metric: MetricKey| {
-        study.cells.iter().any(|cell| cell.values_of(metric).into_iter().any(|figure| figure != 0.0))
+    let is_nonzero = |metric: MetricKey| {
+        study.cells.iter().any(|cell| cell.values_of(metric).into_iter().any(|value| value != 0.0))
     };
-    let told: Vec<_> = TOLD.iter().filter(|(metric, ..)| is_there(*metric)).collect();
-    // That everything was there all the time is no loss.
-    if told.iter().all(|(metric, ..)| *metric == MetricKey::Availability) {
+    let columns: Vec<_> = COLUMNS.iter().filter(|(metric, ..)| is_nonzero(*metric)).collect();
+    // Availability is nonzero even without failures, so it does not justify the table by itself.
+    if columns.iter().all(|(metric, ..)| *metric == MetricKey::Availability) {
         return None;
     }
-    let headings = told.iter().map(|(_, heading, _)| *heading);
-    let heading =
-        ["what went wrong", "agents"].into_iter().chain(headings).chain([""]).map(str::to_owned).collect();
+    let headings = columns.iter().map(|(_, heading, _)| *heading);
+    let heading = ["failures", "agents"].into_iter().chain(headings).chain([""]).map(str::to_owned).collect();
     let rows = study.cells.iter().map(|cell| {
         let field = |(metric, _, notation): &&(MetricKey, &str, Notation)| {
             cell.estimate_of(*metric)
                 .map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
         };
         let first = [study.topology_name(cell).to_owned(), cell.cell.agent_count.to_string()];
-        first.into_iter().chain(told.iter().map(field)).chain([String::new()]).collect()
+        first.into_iter().chain(columns.iter().map(field)).chain([String::new()]).collect()
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
     Some(grouped(&rows, &[true]))
@@ -51,12 +51,12 @@ mod tests {
     use crate::report::samples::Sample;
 
     #[test]
-    fn only_what_went_wrong_is_told() {
+    fn only_failures_that_occurred_are_shown() {
         let mut sample = Sample::without_problems();
         assert_eq!(losses(&sample.study()), None);
-        let set = |sample: &mut Sample, metric: MetricKey, figure: f64| {
+        let set = |sample: &mut Sample, metric: MetricKey, value: f64| {
             let runs = sample.cells.iter_mut().flat_map(|cell| &mut cell.runs);
-            runs.for_each(|run| run.summary.figures.set(metric, figure));
+            runs.for_each(|run| run.summary.figures.set(metric, value));
         };
         set(&mut sample, MetricKey::Availability, 1.0);
         set(&mut sample, MetricKey::GivenUp, 0.0);
@@ -64,7 +64,7 @@ mod tests {
         set(&mut sample, MetricKey::Lost, 0.25);
         let table = losses(&sample.study()).expect("a quarter was lost");
         let heading = table.lines().next().unwrap_or_default();
-        assert!(heading.split_whitespace().skip(4).eq(["available", "lost"]), "{table}");
+        assert!(heading.split_whitespace().skip(2).eq(["availability", "work", "lost"]), "{table}");
         assert!(table.lines().nth(1).is_some_and(|row| row.trim_end().ends_with("25.0 %")), "{table}");
     }
 }

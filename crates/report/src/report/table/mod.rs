@@ -1,38 +1,44 @@
-//! Table: the results, for people.
+//! Formats results as aligned tables for the terminal.
 
 mod columns;
 mod losses;
 pub(super) mod numbers;
-mod utilisation;
+mod utilization;
 mod verdicts;
 
 use ceiling_core::metrics::RunStatus;
 use ceiling_study::experiment::CellResult;
-pub(super) use columns::is_slow;
-use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_fit_units};
+
+use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
 use losses::losses;
-pub(super) use numbers::{Notation, count};
+pub(super) use numbers::{Notation, ceiling_estimate, count, with_separators};
 use unicode_width::UnicodeWidthStr;
-use utilisation::utilisation;
-pub(super) use verdicts::{VerdictWords, verdicts};
+use utilization::utilization;
+pub(super) use verdicts::{VerdictFields, verdicts};
 
 use super::Study;
 use super::groups::groups_table;
+use super::rate_unit::RateUnit;
 
-/// The text for a cell without arrivals.
-const NOTHING_ARRIVED: &str = "nothing arrived";
+/// The status of a cell without arrivals.
+const NO_ARRIVALS: &str = "no arrivals";
 
-/// A table of the study: a row per cell, means with the half-widths of their 95 % intervals.
+/// Formats a row per cell, with means and the half-widths of their 95 % confidence intervals.
 pub fn table(study: &Study<'_>) -> String {
+    table_in(study, study.rate_unit())
+}
+
+/// Like [`table`], with rates in `rate_unit`.
+pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
     let columns = match study.has_problems() {
         true => columns_of_learning(study),
         false if study.has_backlog() => columns_of_backlog(study),
         false => columns_of_coordination(study),
     };
-    let columns = in_fit_units(study, columns);
+    let columns = in_rate_unit(columns, rate_unit);
     let mut rows = vec![heading(&columns)];
     rows.extend(study.cells.iter().map(|cell| row(study, cell, &columns)));
-    let further = [groups_table(study), utilisation(study), losses(study)].into_iter().flatten();
+    let further = [groups_table(study, rate_unit), utilization(study), losses(study)].into_iter().flatten();
     let further: String = further.map(|table| format!("\n{table}")).collect();
     grouped(&rows, &[true]) + &footnotes(study, &columns) + &further
 }
@@ -46,22 +52,22 @@ fn row(study: &Study<'_>, cell: &CellResult, columns: &[Column]) -> Vec<String> 
     let mut fields = vec![study.topology_name(cell).to_owned(), cell.cell.agent_count.to_string()];
     fields.extend(columns.iter().map(|column| (column.field)(study, cell).unwrap_or_else(|| "–".to_owned())));
     fields.push(match cell.status() {
-        RunStatus::Complete if !cell.has_arrivals() => NOTHING_ARRIVED.to_owned(),
+        RunStatus::Complete if !cell.has_arrivals() => NO_ARRIVALS.to_owned(),
         RunStatus::Complete => String::new(),
         status => status.name().replace('_', " "),
     });
     fields
 }
 
-/// How many places of a terminal a text takes: Chinese signs take two.
+/// The width of `text` in terminal columns. A CJK character takes two.
 pub(crate) fn width(text: &str) -> usize {
     UnicodeWidthStr::width(text)
 }
 
-/// Lines of fields in columns. `is_left` says which are flush left; it may be shorter than a row, and the last column
-/// always is.
+/// Aligns rows of fields in columns. `is_left` marks the left-aligned columns, and may be shorter than a row. The last
+/// column is always left-aligned.
 pub fn aligned(rows: &[Vec<String>], is_left: &[bool]) -> String {
-    // A line end in a name would begin a row of its own.
+    // A newline in a name would break the row.
     let on_one_line = |text: &String| text.replace(char::is_control, " ");
     let rows: Vec<Vec<String>> = rows.iter().map(|row| row.iter().map(on_one_line).collect()).collect();
     let widest = |column: usize| rows.iter().map(|row| width(&row[column])).max().unwrap_or(0);
@@ -76,7 +82,7 @@ pub fn aligned(rows: &[Vec<String>], is_left: &[bool]) -> String {
     rows.iter().map(|row| format!("{}\n", line(row).trim_end())).collect()
 }
 
-/// The same below a heading, with a gap wherever the first field changes.
+/// Like [`aligned`] for a table with a header, but with a blank line wherever the first field changes.
 pub(super) fn grouped(rows: &[Vec<String>], is_left: &[bool]) -> String {
     let text = aligned(rows, is_left);
     let begins = |index: usize| index > 1 && rows[index][0] != rows[index - 1][0];
@@ -84,26 +90,28 @@ pub(super) fn grouped(rows: &[Vec<String>], is_left: &[bool]) -> String {
     text.lines().enumerate().map(line).collect()
 }
 
-/// Explanations of columns and statuses that are not clear.
+/// Footnotes for the columns and statuses that need one.
 fn footnotes(study: &Study<'_>, columns: &[Column]) -> String {
     let statuses = [
         (
             RunStatus::Censored,
-            "censored: tasks were not done at the end of the drain: latencies are lower bounds",
+            "censored: some tasks were unfinished at the end of the drain period, so latencies are \
+                 lower bounds",
         ),
         (
             RunStatus::NoSteadyState,
-            "no steady state: the backlog or the latency still grew at the end of the run",
+            "no steady state: the queues or the latency were still growing at the end of the run",
         ),
         (
             RunStatus::Unstable,
-            "unstable: work is stuck, or the budget of events or of messages in flight was exceeded: no figures",
+            "unstable: no results, because work is stuck or the run exceeded its budget of events or \
+                 in-flight messages",
         ),
     ];
-    let is_there = |status: RunStatus| study.cells.iter().any(|cell| cell.status() == status);
-    let of_statuses = statuses.iter().filter(|(status, _)| is_there(*status)).map(|(_, note)| *note);
-    let of_columns = columns.iter().filter_map(|column| column.note);
-    let text: String = of_columns.chain(of_statuses).map(|note| format!("{note}\n")).collect();
+    let occurs = |status: RunStatus| study.cells.iter().any(|cell| cell.status() == status);
+    let status_notes = statuses.iter().filter(|(status, _)| occurs(*status)).map(|(_, note)| *note);
+    let column_notes = columns.iter().filter_map(|column| column.note);
+    let text: String = column_notes.chain(status_notes).map(|note| format!("{note}\n")).collect();
     if text.is_empty() { text } else { format!("\n{text}") }
 }
 
@@ -119,28 +127,31 @@ mod tests {
     }
 
     #[test]
-    fn what_agents_learn_is_told_where_they_can() {
+    fn learning_columns_appear_only_if_tasks_have_problems() {
         let first = ["topology", "agents", "tasks/s", "latency"];
         let rest =
-            ["p50", "p99", "coordination p99", "hub CPU", "hottest station", "messages/task", "status"];
+            ["p50", "p99", "coordination p99", "hub CPU", "station utilization", "messages/task", "status"];
         assert_eq!(headings(&Sample::without_problems()), [&first[..], &rest].concat());
-        let rest = ["p99", "reuse", "redundant/task", "hottest station", "CPU/task", "paths", "status"];
+        let rest = ["p99", "reuse", "redundant/task", "station utilization", "CPU/task", "paths", "status"];
         assert_eq!(headings(&Sample::with_problems()), [&first[..], &rest].concat());
     }
 
     #[test]
-    fn wait_due_to_binding_is_told_where_steps_are_bound_early_and_late() {
+    fn binding_delay_is_shown_if_early_and_late_binding_are_compared() {
         let table = table(&Sample::with_steps().study());
-        assert!(table.lines().next().is_some_and(|heading| heading.contains("due to binding")), "{table}");
-        assert!(table.contains("\ndue to binding: wait for an agent beyond"), "{table}");
-        let told =
+        assert!(table.lines().next().is_some_and(|heading| heading.contains("binding delay")), "{table}");
+        assert!(table.contains("\nbinding delay: extra wait for an agent"), "{table}");
+        let row_of =
             |name: &str| table.lines().find(|line| line.starts_with(name)).unwrap_or_default().to_owned();
-        assert!(told("hub, early").contains("5.00 s") && told("peers").trim_end().ends_with('–'), "{table}");
+        assert!(
+            row_of("hub, early").contains("5.00 s") && row_of("peers").trim_end().ends_with('–'),
+            "{table}"
+        );
         assert!(table.lines().all(|line| line.chars().count() <= 150), "{table}");
     }
 
     #[test]
-    fn a_table_is_no_wider_than_a_wide_terminal() {
+    fn a_table_fits_in_150_columns() {
         let table = table(&Sample::with_problems().study());
         assert!(table.lines().all(|line| line.chars().count() <= 150), "{table}");
     }

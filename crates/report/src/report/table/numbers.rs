@@ -1,32 +1,37 @@
-//! Numbers: their notation in tables, with few digits and a suitable unit.
+//! Formats numbers with few digits and a suitable unit.
 
 use ceiling_numbers::{significant, trimmed};
 use ceiling_study::analysis::Estimate;
+
+use crate::report::rate_unit::RateUnit;
 
 /// How a number is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::report) enum Notation {
     Plain,
-    /// A rate, told per hour.
-    Hourly,
+    /// A rate, followed by its unit.
+    Rate(RateUnit),
+    /// A rate without its unit, for a column whose heading has the unit.
+    BareRate(RateUnit),
     Percent,
     Seconds,
 }
 
-/// Times from here on are told in hours.
+/// Durations from this value upward are shown in hours.
 const HOURS_FROM_S: f64 = 10_000.0;
 
-/// Significant digits of a mean and of the half-width beside it.
+/// The significant digits of a mean and of its half-width.
 const MEAN_DIGITS: usize = 3;
 const HALF_WIDTH_DIGITS: usize = 2;
 
 impl Notation {
-    /// The factor and the unit for a number of this size.
+    /// The scale factor and the unit symbol for a value of this magnitude.
     fn unit(self, value: f64) -> (f64, &'static str) {
         let magnitude = value.abs();
         match self {
             Notation::Plain => (1.0, ""),
-            Notation::Hourly => (3600.0, ""),
+            Notation::Rate(unit) => (unit.seconds(), unit.suffix()),
+            Notation::BareRate(unit) => (unit.seconds(), ""),
             Notation::Percent => (100.0, " %"),
             Notation::Seconds if magnitude >= HOURS_FROM_S => (1.0 / 3600.0, " h"),
             Notation::Seconds if magnitude >= 1.0 || magnitude == 0.0 => (1.0, " s"),
@@ -36,55 +41,67 @@ impl Notation {
         }
     }
 
-    /// A number in the unit that fits it.
+    /// Formats a value with `digits` significant digits and a suitable unit.
     pub(in crate::report) fn number(self, value: f64, digits: usize) -> String {
         let (factor, symbol) = self.unit(value);
         format!("{}{symbol}", significant(value * factor, digits))
     }
 
-    /// A level with no more digits than it needs.
+    /// Formats the level of a limit or bound, without trailing zeros.
     pub(in crate::report) fn level(self, value: f64) -> String {
         let (factor, symbol) = self.unit(value);
         format!("{}{symbol}", trimmed(value * factor, 4))
     }
 
-    /// A distance, with its sign.
+    /// Formats a difference with an explicit sign.
     pub(super) fn signed(self, value: f64) -> String {
         let sign = if value < 0.0 { "−" } else { "+" };
         format!("{sign}{}", self.number(value.abs(), HALF_WIDTH_DIGITS))
     }
 
-    /// A mean and its half-width, each in the unit that fits it; both in hours if the mean is.
-    pub(super) fn estimate(self, estimate: Estimate) -> String {
-        if self == Notation::Seconds && estimate.mean >= HOURS_FROM_S {
-            return self.short_estimate(estimate);
-        }
-        let mean = self.number(estimate.mean, MEAN_DIGITS);
-        let half_width = estimate.half_width.map(|half_width| self.number(half_width, HALF_WIDTH_DIGITS));
-        match half_width.filter(|text| says_something(text)) {
-            Some(half_width) => format!("{mean} ±{half_width}"),
-            None => mean,
-        }
-    }
-
-    /// A mean and its half-width in one unit, which is written once.
+    /// Formats a mean and its half-width with a shared unit: `8.48 ± 0.32 s`. A half-width that rounds to zero is
+    /// omitted.
     pub(in crate::report) fn short_estimate(self, estimate: Estimate) -> String {
         let (factor, symbol) = self.unit(estimate.mean);
         let mean = significant(estimate.mean * factor, MEAN_DIGITS);
         let half_width =
             estimate.half_width.map(|half_width| significant(half_width * factor, HALF_WIDTH_DIGITS));
-        match half_width.filter(|text| says_something(text)) {
-            Some(half_width) => format!("{mean} ±{half_width}{symbol}"),
+        match half_width.filter(|text| is_nonzero(text)) {
+            Some(half_width) => format!("{mean} ± {half_width}{symbol}"),
             None => format!("{mean}{symbol}"),
         }
     }
 }
 
-fn says_something(number: &str) -> bool {
-    number.contains(|letter| ('1'..='9').contains(&letter))
+/// Formats a ceiling, with its half-width rounded to the same decimals but never to zero: `119 ± 1`, `27.8 ± 0.3`.
+pub(in crate::report) fn ceiling_estimate(estimate: Estimate) -> String {
+    let mean = significant(estimate.mean, MEAN_DIGITS);
+    let Some(half_width) = estimate.half_width.filter(|half_width| *half_width > 0.0) else {
+        return with_separators(&mean);
+    };
+    let decimals = mean.split_once('.').map_or(0, |(_, fraction)| fraction.len());
+    let last_digit = libm::pow(10.0, -(decimals as f64));
+    let half_width = format!("{:.decimals$}", half_width.max(last_digit));
+    format!("{} ± {}", with_separators(&mean), with_separators(&half_width))
 }
 
-/// A count in three digits: 63.5k for 63,493.
+/// Inserts thousands separators into a formatted number: `12345.6` becomes `12,345.6`.
+pub(in crate::report) fn with_separators(number: &str) -> String {
+    let start = usize::from(number.starts_with('-'));
+    let mut end = start + number[start..].bytes().take_while(u8::is_ascii_digit).count();
+    let mut text = number.to_owned();
+    while end > start + 3 {
+        end -= 3;
+        text.insert(end, ',');
+    }
+    text
+}
+
+fn is_nonzero(number: &str) -> bool {
+    number.contains(|digit| ('1'..='9').contains(&digit))
+}
+
+/// Abbreviates a count to three digits: 63,493 becomes `63.5k`.
 pub(in crate::report) fn count(value: f64) -> String {
     let units = [(1e9, "G"), (1e6, "M"), (1e3, "k")];
     match units.into_iter().find(|(size, _)| value >= *size) {
@@ -106,15 +123,30 @@ mod tests {
     }
 
     #[test]
-    fn a_short_estimate_tells_its_unit_once() {
+    fn an_estimate_shows_its_unit_once() {
         let estimate = |mean, half_width| Estimate { mean, half_width, count: 3 };
-        assert_eq!(Notation::Seconds.short_estimate(estimate(8.48, Some(0.321))), "8.48 ±0.32 s");
+        assert_eq!(Notation::Seconds.short_estimate(estimate(8.48, Some(0.321))), "8.48 ± 0.32 s");
         assert_eq!(Notation::Percent.short_estimate(estimate(0.982, Some(0.000_000_1))), "98.2 %");
         assert_eq!(Notation::Plain.short_estimate(estimate(0.226, None)), "0.226");
     }
 
     #[test]
-    fn counts_are_short() {
+    fn the_half_width_of_a_ceiling_has_the_precision_of_its_value_and_is_never_zero() {
+        let format =
+            |(mean, half_width)| ceiling_estimate(Estimate { mean, half_width: Some(half_width), count: 3 });
+        let formatted =
+            [(119.0, 1.2), (119.0, 0.2), (27.84, 0.26), (2.5, 0.001), (123_456.0, 1_234.4)].map(format);
+        assert_eq!(formatted, ["119 ± 1", "119 ± 1", "27.8 ± 0.3", "2.50 ± 0.01", "123,456 ± 1,234"]);
+    }
+
+    #[test]
+    fn thousands_are_separated() {
+        let formatted = ["999", "1000", "-1234567.8912", "0.12345"].map(with_separators);
+        assert_eq!(formatted, ["999", "1,000", "-1,234,567.8912", "0.12345"]);
+    }
+
+    #[test]
+    fn counts_are_abbreviated() {
         assert_eq!([42.0, 63_493.0, 1.25e6].map(count), ["42.0", "63.5k", "1.25M"]);
     }
 }

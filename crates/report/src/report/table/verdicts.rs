@@ -1,22 +1,24 @@
-//! Verdicts: the table of a scenario's statements: whether they hold, and by how much.
+//! The table of a scenario's expectations and claims: whether each holds, and by what margin.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Judgement, Side, Verdict};
 
 use super::aligned;
-use super::numbers::Notation;
+use super::numbers::{Notation, ceiling_estimate};
 use crate::report::Judged;
+use crate::report::phrases::{agents, integer};
+use crate::report::rate_unit::{RateUnit, is_event_rate};
 
-/// The indent of the further lines of a statement.
+/// The indent of the quote and the source below a row.
 const INDENT: &str = "   ";
 
-/// A table of the statements: the expectations, then the claims with their sources; empty without any.
-pub(in crate::report) fn verdicts(judged: &[Judged<'_>]) -> String {
-    let rows: Vec<Vec<String>> = judged.iter().map(row).collect();
+/// Formats the expectations, and then the claims with their sources. Empty if there are none.
+pub(in crate::report) fn verdicts(judged: &[Judged<'_>], rate_unit: RateUnit) -> String {
+    let rows: Vec<Vec<String>> = judged.iter().map(|judged| row(judged, rate_unit)).collect();
     let lines = aligned(&rows, &[true, true, true, false, true, true]);
     let mut text = String::new();
-    for (kind, heading) in [(StatementKind::Expectation, "expected"), (StatementKind::Claim, "claimed")] {
+    for (kind, heading) in [(StatementKind::Expectation, "expectations"), (StatementKind::Claim, "claims")] {
         let mut of_kind =
             judged.iter().zip(lines.lines()).filter(|(judged, _)| judged.statement.kind == kind).peekable();
         if of_kind.peek().is_some() {
@@ -36,37 +38,41 @@ pub(in crate::report) fn verdicts(judged: &[Judged<'_>]) -> String {
     text
 }
 
-/// A statement: its mark, what it says and where, what was found, the bound and the margin.
-fn row(judged: &Judged<'_>) -> Vec<String> {
-    let VerdictWords { mark, place, found, bounds } = VerdictWords::of(judged);
+/// The fields of a row: the mark, the statement, the setting, the measured value, the bounds and the margin.
+fn row(judged: &Judged<'_>, rate_unit: RateUnit) -> Vec<String> {
+    let VerdictFields { mark, setting, found, bounds } = VerdictFields::of(judged, rate_unit);
     let (statement, judgement) = (judged.statement, &judged.judgement);
-    let margin = margin(judgement, statement.measure.is_searched(), notation(statement));
-    vec![mark.to_string(), statement.says.clone(), place, found, bounds, margin]
+    let margin = margin(judgement, statement.measure.is_searched(), notation(statement, rate_unit));
+    vec![mark.to_string(), statement.says.clone(), setting, found, bounds, margin]
 }
 
-/// A verdict for people.
-pub(in crate::report) struct VerdictWords {
-    /// ✓, ✗, ?, –, or a blank for what was not run.
+/// The formatted fields of a verdict.
+pub(in crate::report) struct VerdictFields {
+    /// ✓, ✗, ?, –, or a space if the check was not run.
     pub(in crate::report) mark: char,
-    /// At which size, and at which values of a sweep.
-    pub(in crate::report) place: String,
-    /// The value that was found, with its interval.
+    /// The sweep values and the agent count that decided the verdict.
+    pub(in crate::report) setting: String,
+    /// The measured value with its interval.
     pub(in crate::report) found: String,
-    /// What it has to be.
+    /// The bounds that the value must meet.
     pub(in crate::report) bounds: String,
 }
 
-impl VerdictWords {
-    pub(in crate::report) fn of(judged: &Judged<'_>) -> Self {
+impl VerdictFields {
+    pub(in crate::report) fn of(judged: &Judged<'_>, rate_unit: RateUnit) -> Self {
         let Judged { statement, judgement, .. } = judged;
-        let notation = notation(statement);
-        let sizes = Some(judged.sizes()).filter(|sizes| !sizes.is_empty());
-        let places = [Some(judged.combination.clone()), sizes.map(|sizes| format!("N = {sizes}"))];
-        let places = places.into_iter().flatten().filter(|place| !place.is_empty());
-        VerdictWords {
+        let notation = notation(statement, rate_unit);
+        let sizes = match judged.agent_counts[..] {
+            [] => None,
+            [only] => Some(agents(only)),
+            [first, .., last] => Some(format!("{} to {}", integer(first), agents(last))),
+        };
+        let settings = [Some(judged.combination.clone()), sizes];
+        let settings = settings.into_iter().flatten().filter(|setting| !setting.is_empty());
+        VerdictFields {
             mark: mark(judgement.verdict),
-            place: places.collect::<Vec<String>>().join(", "),
-            found: found(judgement, notation),
+            setting: settings.collect::<Vec<String>>().join(", "),
+            found: found(judgement, statement.measure.is_searched(), notation),
             bounds: statement.bounds.words(|level| notation.level(level)),
         }
     }
@@ -82,14 +88,15 @@ fn mark(verdict: Verdict) -> char {
     }
 }
 
-/// The notation for the values of a statement. A bound above one is no share.
-fn notation(statement: &Statement) -> Notation {
+/// Chooses the notation for the values of a check. A ratio is shown in percent only if no bound exceeds 1.
+fn notation(statement: &Statement, rate_unit: RateUnit) -> Notation {
     let levels = [statement.bounds.lower, statement.bounds.upper];
-    let is_share = levels.into_iter().flatten().all(|bound| bound.level.abs() <= 1.0);
+    let is_fraction = levels.into_iter().flatten().all(|bound| bound.level.abs() <= 1.0);
     match (statement.measure, statement.subject) {
         (Measure::Figure(_), Subject::Ratio(..)) => Notation::Plain,
         (Measure::Figure(metric), _) if metric.unit() == "s" => Notation::Seconds,
-        (Measure::Figure(metric), _) if is_ratio(metric) && is_share => Notation::Percent,
+        (Measure::Figure(metric), _) if is_event_rate(metric) => Notation::Rate(rate_unit),
+        (Measure::Figure(metric), _) if is_ratio(metric) && is_fraction => Notation::Percent,
         _ => Notation::Plain,
     }
 }
@@ -98,32 +105,27 @@ fn is_ratio(metric: MetricKey) -> bool {
     metric.unit() == "1" && metric.name().contains("ratio")
 }
 
-fn found(judgement: &Judgement, notation: Notation) -> String {
+fn found(judgement: &Judgement, is_searched: bool, notation: Notation) -> String {
     let sign = match judgement.side {
         Side::AtLeast => "≥ ",
         Side::AtMost => "≤ ",
         Side::Exact | Side::Unknown => "",
     };
-    judgement
-        .estimate
-        .map(|estimate| format!("{sign}{}", notation.short_estimate(estimate)))
-        .unwrap_or_default()
+    let format =
+        |estimate| if is_searched { ceiling_estimate(estimate) } else { notation.short_estimate(estimate) };
+    judgement.estimate.map(|estimate| format!("{sign}{}", format(estimate))).unwrap_or_default()
 }
 
-/// How far inside its bound a value is; if that decides nothing, the reason.
+/// The margin by which the value meets its bound, or a hint if there is no verdict.
 fn margin(judgement: &Judgement, is_searched: bool, notation: Notation) -> String {
     match (judgement.verdict, judgement.margin) {
         (Verdict::NotRun, _) => "not run".to_owned(),
         (Verdict::NoData, _) => "no data".to_owned(),
-        (Verdict::Undecided { .. }, _) if is_searched => {
-            "a lower `ceiling.precision` might decide".to_owned()
-        }
+        (Verdict::Undecided { .. }, _) if is_searched => "try a smaller `ceiling.precision`".to_owned(),
         (Verdict::Undecided { replicate_count: Some(count) }, _) => {
-            format!("{count} replicates would decide")
+            format!("needs {count} replicates")
         }
-        (Verdict::Undecided { replicate_count: None }, _) => {
-            "no number of replicates would decide".to_owned()
-        }
+        (Verdict::Undecided { replicate_count: None }, _) => "too close to the bound to decide".to_owned(),
         (_, Some(margin)) => {
             let ratio = judgement.margin_ratio.map(|ratio| format!(" ({})", Notation::Percent.signed(ratio)));
             format!("{}{}", notation.signed(margin), ratio.unwrap_or_default())
@@ -132,32 +134,40 @@ fn margin(judgement: &Judgement, is_searched: bool, notation: Notation) -> Strin
     }
 }
 
-/// Explanations of marks that are not clear.
+/// A legend for the marks that occur.
 fn footnotes(judged: &[Judged<'_>]) -> String {
     let has = |verdict: &str| judged.iter().any(|judged| judged.judgement.verdict.name() == verdict);
     let is_bounded = |is_searched: bool, sides: &[Side]| {
-        let is_it = |judged: &Judged<'_>| {
+        let matches = |judged: &Judged<'_>| {
             judged.statement.measure.is_searched() == is_searched
                 && judged.judgement.estimate.is_some()
                 && sides.contains(&judged.judgement.side)
         };
-        judged.iter().any(is_it)
+        judged.iter().any(matches)
     };
     let notes = [
         (
             has("holds") || has("does_not_hold"),
-            "✓ ✗ the whole 95 % interval is within the bounds, or beyond one; then how far the value is from it",
+            "✓ holds, ✗ does not hold: the whole 95 % interval meets or violates the bounds. The last \
+                 column is the margin.",
         ),
-        (has("undecided"), "? undecided: the interval lies on both sides of a bound, which fails nothing"),
-        (has("no_data"), "– no data: unstable, or not measured here; an expectation fails by it"),
+        (has("undecided"), "? undecided: the interval includes a bound. This does not count as a failure."),
+        (
+            has("no_data"),
+            "– no data: the runs are unstable or lack the metric. An expectation without data fails.",
+        ),
         (
             is_bounded(false, &[Side::AtLeast, Side::AtMost, Side::Unknown]),
-            "≥ a lower bound, since some tasks were not done at the end of the drain: it proves no upper bound",
+            "≥ lower bound: some tasks were unfinished at the end of the drain period, so the true \
+                 value may be higher.",
         ),
-        (is_bounded(true, &[Side::AtLeast]), "≥ nothing breaks up to there, and nothing larger was tried"),
-        (is_bounded(true, &[Side::AtMost]), "≤ not even that many agents are supported"),
+        (
+            is_bounded(true, &[Side::AtLeast]),
+            "≥ no limit was violated up to this value, which is the largest that the search tested.",
+        ),
+        (is_bounded(true, &[Side::AtMost]), "≤ even this agent count is not supported."),
     ];
     let text: String =
-        notes.iter().filter(|(is_there, _)| *is_there).map(|(_, note)| format!("{note}\n")).collect();
+        notes.iter().filter(|(occurs, _)| *occurs).map(|(_, note)| format!("{note}\n")).collect();
     if text.is_empty() { text } else { format!("\n{text}") }
 }

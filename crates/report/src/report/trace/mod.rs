@@ -1,4 +1,5 @@
-//! Trace: the timeline of one task as a table, and all jobs at the same time in the formats of trace viewers.
+//! Formats the output of `ceiling trace`: the timeline of one task as a table, and all concurrent jobs for trace
+//! viewers.
 
 mod perfetto;
 mod spans;
@@ -11,7 +12,7 @@ pub use perfetto::perfetto_json;
 pub use spans::{SpanNames, spans_jsonl};
 pub use table::{trace_entries, trace_table};
 
-/// The parts of the task's latency, each with the time at which it began.
+/// The segments of the task's latency, each with its start time.
 fn parts(trace: &Trace) -> impl Iterator<Item = (SimTime, &TraceEntry)> {
     let mut from = trace.task.released_at;
     trace.entries.iter().map(move |entry| (std::mem::replace(&mut from, entry.until), entry))
@@ -25,7 +26,6 @@ pub(super) fn address(TaskAddress { client, number }: TaskAddress) -> String {
     }
 }
 
-/// The latency of a task.
 pub(super) fn latency_s(task: &CompletedTask) -> f64 {
     (task.completed_at - task.released_at).as_s()
 }

@@ -1,5 +1,5 @@
-//! Perfetto: a part of a run in the Trace Event Format (JSON), for ui.perfetto.dev and similar viewers: a track for
-//! each station, arrows for messages, and counters for queues.
+//! Exports part of a run in the Trace Event Format (JSON), for ui.perfetto.dev and similar viewers. Stations become
+//! tracks, messages become arrows, and queues become counters.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -9,20 +9,20 @@ use ceiling_model::swarm::{ServedJob, StationId};
 use ceiling_sim::Trace;
 use serde_json::{Value, json};
 
-use super::super::latency_parts::label;
+use super::super::latency_components::stable_name;
 use super::{address, parts};
 
 /// The process ID of the traced task.
 const TASK: u32 = 0;
 
-/// The trace as one JSON document.
+/// Returns the trace as one JSON document.
 pub fn perfetto_json(trace: &Trace) -> String {
     let mut jobs: Vec<&ServedJob> = trace.jobs.iter().collect();
     jobs.sort_by_key(|job| (job.began_at, job.ended_at, job.station));
     let cores = cores(&jobs);
     let slices = jobs.iter().zip(&cores).map(|(job, core)| slice(trace, job, *core));
     let events = task(trace).into_iter().chain(stations(trace, &jobs)).chain(slices);
-    // Event by event: as one JSON value they would take thirty times the memory of their text.
+    // Serialize one event at a time. A single JSON value would take 30 times as much memory as the text.
     let first = named("process_name", TASK, 0, &address(trace.task.task));
     let mut text = format!(r#"{{"displayTimeUnit":"ms","traceEvents":[{first}"#);
     for event in events.chain(arrows(trace, &jobs, &cores)).chain(queues(&jobs)) {
@@ -41,31 +41,31 @@ fn process(station: StationId) -> u32 {
     station.0 + 1
 }
 
-fn named(what: &str, process: u32, thread: u32, name: &str) -> Value {
-    json!({ "ph": "M", "name": what, "pid": process, "tid": thread, "args": { "name": name } })
+fn named(event: &str, process: u32, thread: u32, name: &str) -> Value {
+    json!({ "ph": "M", "name": event, "pid": process, "tid": thread, "args": { "name": name } })
 }
 
-/// The parts of the task's latency, as slices.
+/// One slice per segment of the task's latency.
 fn task(trace: &Trace) -> Vec<Value> {
     let entries = parts(trace).map(|(began, entry)| {
         json!({
-            "ph": "X", "pid": TASK, "tid": 0, "name": label(entry.part),
+            "ph": "X", "pid": TASK, "tid": 0, "name": stable_name(entry.part),
             "ts": microseconds(began), "dur": (entry.until - began).as_ns() as f64 / 1e3,
         })
     });
     entries.collect()
 }
 
-/// The names of all stations, and their order: coordinators first, then agents.
+/// Metadata events that name the stations, and sort coordinators before agents.
 fn stations(trace: &Trace, jobs: &[&ServedJob]) -> impl Iterator<Item = Value> {
     let stations: BTreeMap<u32, StationId> = jobs.iter().map(|job| (job.station.0, job.station)).collect();
-    let of_agents = |name: &str| name.starts_with("inbox ") || name.starts_with("mind ");
+    let is_agent_station = |name: &str| name.starts_with("inbox ") || name.starts_with("mind ");
     stations.into_values().flat_map(move |station| {
         let name = trace.station(station);
-        let place = if of_agents(name) { 2 } else { 1 };
+        let sort_index = if is_agent_station(name) { 2 } else { 1 };
         let order = json!({
             "ph": "M", "name": "process_sort_index", "pid": process(station), "tid": 0,
-            "args": { "sort_index": place },
+            "args": { "sort_index": sort_index },
         });
         [named("process_name", process(station), 0, name), order]
     })
@@ -101,7 +101,7 @@ fn slice(trace: &Trace, job: &ServedJob, core: u32) -> Value {
 
 /// An arrow for each message, from the job that sent it to the job that handled it, if both are in the trace.
 fn arrows(trace: &Trace, jobs: &[&ServedJob], cores: &[u32]) -> impl Iterator<Item = Value> {
-    // An arrow begins and ends within a job.
+    // An arrow must start inside a slice, so jobs of zero length cannot be senders.
     let senders = jobs.iter().zip(cores).filter(|(job, _)| job.began_at < job.ended_at);
     let senders = senders.map(|(job, core)| ((job.station.0, job.ended_at), (*job, *core)));
     let senders: BTreeMap<(u32, SimTime), (&ServedJob, u32)> = senders.collect();

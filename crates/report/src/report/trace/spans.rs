@@ -1,8 +1,8 @@
-//! Spans: the tasks of a part of a run as OpenTelemetry spans: a line of OTLP JSON for each task, like those of the
-//! collector's file exporter.
+//! Exports the tasks in part of a run as OpenTelemetry spans, with one line of OTLP JSON per task, like the collector's
+//! file exporter.
 //!
-//! A task is a trace. Below its root span, each job that a station served for it is a span from the beginning to the
-//! end of its service; the wait before is an attribute. Decisions follow the semantic conventions for generative AI.
+//! Each task is a trace. Its root span has a child for each job that a station served, which covers the service time
+//! and has the queueing time as an attribute. Model calls follow the semantic conventions for generative AI.
 
 use std::collections::BTreeMap;
 
@@ -14,25 +14,25 @@ use serde_json::{Value, json};
 
 use super::address;
 
-/// Start of simulated time in spans: the first of January 2026, 0:00 UTC, since viewers expect a date.
+/// The date of simulated time zero, 2026-01-01 00:00 UTC, because viewers expect real dates.
 const EPOCH_NS: u64 = 1_767_225_600_000_000_000;
 
 /// `SPAN_KIND_INTERNAL` and `SPAN_KIND_CLIENT`.
 const INTERNAL: u32 = 1;
 const CLIENT: u32 = 3;
 
-/// What a trace does not tell of its run.
+/// The identifiers and names that spans need in addition to the [`Trace`].
 #[derive(Clone, Debug, Default)]
 pub struct SpanNames {
-    /// A number that no other run has: traces of two can be read together.
+    /// A number that is unique to the run, so that the traces of several runs can be loaded together.
     pub run: u64,
-    /// The role of each agent, by its ID; empty without roles.
+    /// The role of each agent, by agent ID. Empty if the scenario has no roles.
     pub roles: Vec<String>,
-    /// The steps of a workflow.
+    /// The names of the workflow's steps.
     pub steps: Vec<String>,
 }
 
-/// A line for each task that was released and completed in the span of the trace.
+/// Returns a line for each task that arrived and completed within the traced period.
 pub fn spans_jsonl(trace: &Trace, names: &SpanNames) -> String {
     let mut jobs: BTreeMap<TaskAddress, Vec<&ServedJob>> = BTreeMap::new();
     for job in &trace.jobs {
@@ -40,12 +40,12 @@ pub fn spans_jsonl(trace: &Trace, names: &SpanNames) -> String {
             jobs.entry(task).or_default().push(job);
         }
     }
-    let whole = trace.tasks.iter().filter(|task| task.released_at >= trace.span.0);
+    let complete = trace.tasks.iter().filter(|task| task.released_at >= trace.span.0);
     let line = |task: &CompletedTask| {
         let jobs = jobs.get(&task.task).map_or(&[][..], Vec::as_slice);
         format!("{}\n", json!({ "resourceSpans": resource_spans(trace, task, jobs, names) }))
     };
-    whole.map(line).collect()
+    complete.map(line).collect()
 }
 
 /// The spans of a task, grouped by service.
@@ -64,7 +64,7 @@ fn resource_spans(trace: &Trace, task: &CompletedTask, jobs: &[&ServedJob], name
     services.into_iter().map(resource).collect()
 }
 
-/// The service of a job: its station, or the agent if the station is a mind or an inbox.
+/// The service name of a job: its agent if the station is a model slot or an inbox, and otherwise the station.
 fn service(trace: &Trace, job: &ServedJob) -> String {
     let station = trace.station(job.station);
     let agent = station.strip_prefix("mind ").or_else(|| station.strip_prefix("inbox "));
@@ -74,7 +74,7 @@ fn service(trace: &Trace, job: &ServedJob) -> String {
 fn root(task: &CompletedTask, run: u64) -> Value {
     let mut span = base(task, run, 1, "task", CLIENT, task.released_at, task.completed_at);
     let mut attributes = vec![text("ceiling.task", &address(task.task))];
-    // Whoever asks again when it has its answer holds a conversation.
+    // The successive tasks of a closed-loop client form one conversation.
     attributes
         .extend(task.task.client.map(|client| text("gen_ai.conversation.id", &format!("client {client}"))));
     span["attributes"] = json!(attributes);
@@ -82,10 +82,13 @@ fn root(task: &CompletedTask, run: u64) -> Value {
 }
 
 fn span(trace: &Trace, task: &CompletedTask, job: &ServedJob, number: u64, names: &SpanNames) -> Value {
-    let is_decision =
+    let is_model_call =
         job.occupation == Occupation::Decision && trace.station(job.station).starts_with("mind ");
-    let (name, kind) =
-        if is_decision { ("chat".to_owned(), CLIENT) } else { (trace.occupation(job.occupation), INTERNAL) };
+    let (name, kind) = if is_model_call {
+        ("chat".to_owned(), CLIENT)
+    } else {
+        (trace.occupation(job.occupation), INTERNAL)
+    };
     let mut span = base(task, names.run, number, &name, kind, job.began_at, job.ended_at);
     span["parentSpanId"] = json!(span_id(1));
     let mut attributes = vec![json!({
@@ -94,15 +97,15 @@ fn span(trace: &Trace, task: &CompletedTask, job: &ServedJob, number: u64, names
     if let Some(step) = job.step.and_then(|step| names.steps.get(usize::from(step))) {
         attributes.push(text("ceiling.step", step));
     }
-    if is_decision {
+    if is_model_call {
         let agent = job.station.0 / 2;
         let role = names.roles.get(agent as usize).map_or("agent", String::as_str);
         attributes.push(text("gen_ai.operation.name", "chat"));
         attributes.push(text("gen_ai.agent.name", role));
         attributes.push(text("gen_ai.agent.id", &agent.to_string()));
         if let Some((input, output)) = job.tokens.filter(|tokens| *tokens != (0, 0)) {
-            attributes.push(whole("gen_ai.usage.input_tokens", input));
-            attributes.push(whole("gen_ai.usage.output_tokens", output));
+            attributes.push(integer("gen_ai.usage.input_tokens", input));
+            attributes.push(integer("gen_ai.usage.output_tokens", output));
         }
     }
     span["attributes"] = json!(attributes);
@@ -141,6 +144,6 @@ fn text(key: &str, value: &str) -> Value {
     json!({ "key": key, "value": { "stringValue": value } })
 }
 
-fn whole(key: &str, value: u32) -> Value {
+fn integer(key: &str, value: u32) -> Value {
     json!({ "key": key, "value": { "intValue": value.to_string() } })
 }

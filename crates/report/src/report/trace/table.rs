@@ -1,41 +1,45 @@
-//! Table: the parts of a task's latency in order of time. They add up to the latency.
+//! Lists the segments of one task's latency in chronological order. They add up to the task's latency.
 
 use ceiling_model::swarm::Fate;
 use ceiling_sim::Trace;
 
 use super::super::dataset::{Dataset, Rows};
-use super::super::latency_parts::label;
+use super::super::latency_components::{label, stable_name};
 use super::super::table::{Notation, aligned};
 use super::{address, latency_s, parts};
 
-/// A row for each part of the latency, in order.
+/// Returns a row per segment of the latency.
 pub fn trace_entries(trace: &Trace) -> Dataset {
     Rows::new(parts(trace))
-        .number("since_release_s", "s", "Time since the release at which it began.", |(from, _)| {
-            Some((*from - trace.task.released_at).as_s())
-        })
-        .number("took_s", "s", "How long it lasted.", |(from, entry)| Some((entry.until - *from).as_s()))
-        .text("part", "The part of the latency.", |(_, entry)| label(entry.part))
-        .text("station", "Where it ended.", |(_, entry)| {
+        .number(
+            "since_release_s",
+            "s",
+            "Start of the segment, measured from the task's arrival.",
+            |(from, _)| Some((*from - trace.task.released_at).as_s()),
+        )
+        .number("took_s", "s", "Duration of the segment.", |(from, entry)| Some((entry.until - *from).as_s()))
+        .text("part", "The latency component.", |(_, entry)| stable_name(entry.part))
+        .text("station", "The station at which the segment ended.", |(_, entry)| {
             entry.station.map(|station| trace.station(station).to_owned()).unwrap_or_default()
         })
-        .text("job", "What that station had done, or what had reached it.", |(_, entry)| {
+        .text("job", "The job that the station served, or the message that it received.", |(_, entry)| {
             entry.occupation.map(|occupation| trace.occupation(occupation)).unwrap_or_default()
         })
-        .text("waited_for", "The other task that this was about.", |(_, entry)| {
+        .text("waited_for", "The other task that this task was waiting for.", |(_, entry)| {
             entry.behind.map(address).unwrap_or_default()
         })
-        .number("step", "1", "The step of the workflow.", |(_, entry)| entry.step.map(f64::from))
+        .number("step", "1", "The index of the step in its workflow.", |(_, entry)| entry.step.map(f64::from))
         .finish()
 }
 
-/// The same as text, with the sum, and with the agents whose outcomes were reused.
+/// Formats the segments as a table with a total, followed by the outcomes that agents reused.
 pub fn trace_table(trace: &Trace) -> String {
     let seconds = |seconds: f64| Notation::Seconds.number(seconds, 3);
     let task = &trace.task;
     // Enough decimals for six significant digits of the latency.
     let decimals = (5 - libm::log10(latency_s(task).max(1e-9)).floor() as i32).clamp(0, 9) as usize;
-    let mut rows = vec![["at", "takes", "part", "where", "what", "waits for"].map(str::to_owned).to_vec()];
+    let mut rows =
+        vec![["start", "duration", "component", "station", "job", "waiting for"].map(str::to_owned).to_vec()];
     for (from, entry) in parts(trace) {
         rows.push(vec![
             format!("{:.decimals$} s", (from - task.released_at).as_s()),
@@ -46,20 +50,20 @@ pub fn trace_table(trace: &Trace) -> String {
             entry.behind.map(address).unwrap_or_default(),
         ]);
     }
-    let sum = ["", &seconds(latency_s(task)), "in all", "", "", ""].map(str::to_owned);
+    let sum = ["", &seconds(latency_s(task)), "total", "", "", ""].map(str::to_owned);
     rows.push(sum.to_vec());
-    let released = task.released_at.as_s();
+    let arrived_s = task.released_at.as_s();
     let end = match task.fate {
         Fate::Open => "",
-        Fate::GivenUp => ", and was given up",
+        Fate::GivenUp => ", and was abandoned",
         Fate::Lost => ", and was lost",
-        Fate::Overtaken => ", and was cancelled by newer work",
+        Fate::Overtaken => ", and was canceled by newer work",
     };
     let (address, took) = (address(task.task), seconds(latency_s(task)));
-    let head = format!("{address}, released at {released:.3} s, took {took}{end}\n\n");
+    let head = format!("{address} arrived at {arrived_s:.3} s, took {took}{end}\n\n");
     let reuses = trace.decisions.iter().filter_map(|decision| {
         let (originator, has_helped) = decision.reused?;
-        let how = if has_helped { "reused" } else { "tried, in vain," };
+        let how = if has_helped { "reused" } else { "failed to reuse" };
         Some(format!("agent {} {how} an outcome of agent {}\n", decision.agent.0, originator.0))
     });
     let reuses: String = reuses.collect();

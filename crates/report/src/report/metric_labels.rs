@@ -1,50 +1,54 @@
-//! Metric words: the name and the unit of a metric in sentences and charts.
+//! Formats the labels, values and units of metrics for sentences and charts.
 
 use ceiling_core::metrics::MetricKey;
 
 #[cfg(feature = "charts")]
 use super::charts::Unit;
+use super::rate_unit::{RateUnit, is_event_rate};
 use super::table::{Notation, count};
 
-/// A metric beside an axis: `coordination latency, mean`.
+/// The label of a metric on an axis: `coordination latency, mean`.
 #[cfg(feature = "charts")]
 pub(super) fn label(metric: MetricKey) -> String {
     match metric.words() {
-        (words, Some(qualifier)) => format!("{words}, {qualifier}"),
-        (words, None) => words,
+        (label, Some(qualifier)) => format!("{label}, {qualifier}"),
+        (label, None) => label,
     }
 }
 
-/// A metric in a sentence: `coordination latency (mean)`.
+/// The label of a metric in a sentence: `coordination latency (mean)`.
 pub(super) fn phrase(metric: MetricKey) -> String {
     match metric.words() {
-        (words, Some(qualifier)) => format!("{words} ({qualifier})"),
-        (words, None) => words,
+        (label, Some(qualifier)) => format!("{label} ({qualifier})"),
+        (label, None) => label,
     }
 }
 
-/// A value of a metric with its unit.
-pub(super) fn value(metric: MetricKey, value: f64) -> String {
+/// Formats a value of `metric` with its unit. Rates are converted to `rate_unit`.
+pub(super) fn value(metric: MetricKey, value: f64, rate_unit: RateUnit) -> String {
     match metric.unit() {
         "s" => Notation::Seconds.number(value, 3),
-        "1/s" if value > 0.0 && value < 0.01 => format!("{} /h", count(3600.0 * value)),
-        "1/s" => format!("{} /s", count(value)),
+        _ if is_event_rate(metric) => {
+            format!("{} {}", count(value * rate_unit.seconds()), rate_unit.symbol())
+        }
         "1" if metric.name().contains("_ratio") => Notation::Percent.number(value, 3),
         "B" => format!("{} B", count(value)),
         _ => count(value),
     }
 }
 
-/// The unit of its figures.
+/// The chart unit of a metric.
 #[cfg(feature = "charts")]
 pub(super) fn unit(metric: MetricKey) -> Unit {
     match metric.unit() {
         "s" => Unit::Seconds,
         "B" => Unit::Bytes,
-        // The busiest inbox may well be ten times the mean one: that is no share.
+        // Load imbalance is a factor that can far exceed 1, so it is not shown in percent.
         "1" if metric == MetricKey::LoadImbalance => Unit::Count,
         "1" if metric.name().contains("_ratio") => Unit::Ratio,
         "1" => Unit::Count,
+        _ if metric == MetricKey::Throughput => Unit::Named("tasks/s".to_owned()),
+        _ if metric == MetricKey::EmptyFetches => Unit::Named("polls/s".to_owned()),
         other => Unit::Named(other.to_owned()),
     }
 }
@@ -54,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_become_words() {
+    fn labels_are_readable_and_end_with_the_statistic() {
         let metrics = [
             MetricKey::CoordinationLatencyMean,
             MetricKey::HubCpu,
@@ -66,7 +70,7 @@ mod tests {
             "coordination latency, mean",
             "hub CPU",
             "coordination CPU per task",
-            "right answers per second of a mind",
+            "correct answers per agent second",
             "state bytes, max",
         ];
         assert_eq!(metrics.map(label), expected);
@@ -74,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn every_metric_has_words() {
+    fn every_metric_has_a_label() {
         assert!(MetricKey::ALL.iter().all(|metric| !label(*metric).is_empty()));
     }
 }

@@ -1,7 +1,7 @@
-//! Time parts: the parts of a task's latency, by N and topology.
+//! A stacked bar chart of the components of task latency, by agent count and topology.
 //!
-//! Of a workflow it is its critical path. There the part of the decisions that joins waited for, beyond the mean
-//! of all that came together at them, is hatched: the *join barrier*, which no plane can shorten.
+//! For a workflow, the components are those of its critical path. The *join barrier* is hatched: it is the execution
+//! time by which the slowest branch at a join exceeds the mean branch, and no coordination strategy can shorten it.
 
 use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
@@ -9,27 +9,27 @@ use ceiling_study::experiment::CellResult;
 
 use super::{heading, short_count};
 use crate::report::Study;
-use crate::report::latency_parts::{BARRIER, PARTS};
+use crate::report::latency_components::{BARRIER, PARTS};
 
-/// A stacked part: a metric, or the decisions with and without the barrier of joins.
+/// A segment of a bar: a whole component, or execution time split into the join barrier and the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stacked {
     Whole(MetricKey),
-    DecideWithoutBarrier,
+    ExecutionWithoutBarrier,
     Barrier,
 }
 
 pub(super) fn time_parts(study: &Study<'_>) -> Option<Chart> {
-    let is_there = |stacked: Stacked| study.cells.iter().any(|cell| amount(study, cell, stacked) > 0.0);
+    let is_nonzero = |stacked: Stacked| study.cells.iter().any(|cell| amount(study, cell, stacked) > 0.0);
     let whole = PARTS.into_iter().enumerate();
     let whole = whole.map(|(index, (metric, label))| (Stacked::Whole(metric), Part::new(label, index)));
-    let mut parts: Vec<(Stacked, Part)> = whole.filter(|(stacked, _)| is_there(*stacked)).collect();
+    let mut parts: Vec<(Stacked, Part)> = whole.filter(|(stacked, _)| is_nonzero(*stacked)).collect();
     if parts.is_empty() {
         return None;
     }
-    if is_there(Stacked::Barrier) {
+    if is_nonzero(Stacked::Barrier) {
         let barrier = Part::new(BARRIER, 0).hatched();
-        parts[0].0 = Stacked::DecideWithoutBarrier;
+        parts[0].0 = Stacked::ExecutionWithoutBarrier;
         parts.insert(1, (Stacked::Barrier, barrier));
     }
     let bar = |cell: &CellResult| match cell.status() {
@@ -42,25 +42,25 @@ pub(super) fn time_parts(study: &Study<'_>) -> Option<Chart> {
         rows: vec![study.of_topology(index).map(bar).collect()],
     });
     let bars = StackedBars {
-        category_label: "agents N".to_owned(),
+        category_label: "agents".to_owned(),
         categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
         measures: vec![Measure::shares("task latency", Unit::Seconds).with_shared_unit(study.has_problems())],
         panels: panels.collect(),
         parts: parts.into_iter().map(|(_, part)| part).collect(),
     };
     Some(
-        Chart::bars(heading(study, "Where a task's time goes"), bars)
+        Chart::bars(heading(study, "Task latency breakdown"), bars)
             .with_size(Size::WIDE.with_room_for(study.topologies().len())),
     )
 }
 
 fn amount(study: &Study<'_>, cell: &CellResult, stacked: Stacked) -> f64 {
     let mean = |metric| study.estimate(cell, metric).map_or(0.0, |found| found.mean);
-    // Where waits make quick paths the last ones it is below zero: then nothing of the decisions is a barrier.
+    // The barrier is negative if queueing makes short branches finish last. It is then drawn as zero.
     let barrier = || mean(MetricKey::JoinBarrierMean).clamp(0.0, mean(MetricKey::DecideMean));
     match stacked {
         Stacked::Whole(metric) => mean(metric),
-        Stacked::DecideWithoutBarrier => mean(MetricKey::DecideMean) - barrier(),
+        Stacked::ExecutionWithoutBarrier => mean(MetricKey::DecideMean) - barrier(),
         Stacked::Barrier => barrier(),
     }
 }
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
     use crate::report::samples::Sample;
 
-    /// The names of the parts, and the bar of the first cell, where joins have this barrier.
+    /// Returns the component labels and the first cell's bar, for a join barrier of `barrier_s`.
     fn bars(barrier_s: f64) -> (Vec<String>, Bar) {
         let mut sample = Sample::without_problems();
         for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
@@ -85,21 +85,21 @@ mod tests {
                 bars.parts.iter().map(|part| part.label.clone()).collect(),
                 bars.panels[0].rows[0][0].clone(),
             ),
-            _ => panic!("there are parts"),
+            _ => panic!("the sample has a latency breakdown"),
         }
     }
 
     #[test]
-    fn a_barrier_is_shown_inside_the_decisions() {
+    fn the_join_barrier_is_split_from_execution_time() {
         let (names, bar) = bars(3.0);
-        assert_eq!(names, ["decide", "decide: join barrier", "station service"]);
+        assert_eq!(names, ["execution", "execution: join barrier", "station service"]);
         assert_eq!(bar, Bar::Amounts(vec![5.0, 3.0, 1.0]));
     }
 
     #[test]
-    fn a_barrier_below_zero_is_none() {
+    fn a_negative_join_barrier_is_not_drawn() {
         let (names, bar) = bars(-3.0);
-        assert_eq!(names, ["decide", "station service"]);
+        assert_eq!(names, ["execution", "station service"]);
         assert_eq!(bar, Bar::Amounts(vec![8.0, 1.0]));
     }
 }

@@ -1,14 +1,14 @@
-//! One size: a chart against the number of agents as bars, since lines of one point each would cover each other.
+//! Converts a line chart to bars if there is only one agent count, because single points would overlap.
 
 use ceiling_charts::{Body, Chart, Heading};
 
-use super::against_size::agents;
+use super::by_agent_count::agents;
 use crate::report::panel_bars::{grouped_bars, single_bars};
 
-/// The end of titles that does not fit one size.
-const AGAINST: &str = " against the number of agents";
+/// The title suffix that is replaced by the agent count.
+const TITLE_SUFFIX: &str = " by number of agents";
 
-/// The chart as bars, if it is against the number of agents and its panels have one axis.
+/// Converts the chart to bars if its x axis is the agent count and all panels share a y axis.
 pub(super) fn as_bars(chart: Chart, agent_count: u32) -> Chart {
     let Body::Lines(lines) = &chart.body else { return chart };
     let bars = match &lines.panels[..] {
@@ -19,8 +19,8 @@ pub(super) fn as_bars(chart: Chart, agent_count: u32) -> Chart {
         }
         _ => return chart,
     };
-    let size = format!("{agent_count} {}", if agent_count == 1 { "agent" } else { "agents" });
+    let size = crate::report::phrases::agents(agent_count);
     let Heading { title, subtitle, source } = chart.heading;
-    let [title, subtitle] = [title, subtitle].map(|text| text.replace(AGAINST, &format!(", {size}")));
+    let [title, subtitle] = [title, subtitle].map(|text| text.replace(TITLE_SUFFIX, &format!(", {size}")));
     Chart::intervals(Heading { title, subtitle, source: format!("{source} · {size}") }, bars)
 }

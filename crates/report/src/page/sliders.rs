@@ -1,4 +1,4 @@
-//! Numbers: which parameters of a scenario matter most, so that a page can offer them as sliders.
+//! Finds the most influential parameters of a scenario, which the page offers as sliders.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Model, Parameter};
@@ -7,57 +7,61 @@ use serde_json::{Value, json};
 
 use crate::session::{Study, execution};
 
-/// How many are offered.
+/// The number of sliders.
 const COUNT: usize = 6;
 
-/// The largest swarm in which they are tried.
+/// The largest agent count at which parameters are tested.
 const AGENT_COUNT_MAX: u32 = 100;
 
-/// Once so many events were simulated, or so many parameters tried, it is enough: people wait for this.
+/// Testing stops after this many events or this many parameters, because the user is waiting.
 const EVENT_COUNT_MAX: u64 = 2_000_000;
 const TRIED_COUNT_MAX: usize = 40;
 
-/// The parameters that move latency and load most, each with how it is written.
+/// Returns the parameters with the largest effect on latency, throughput and utilization, each with its written value.
 ///
-/// One swarm is run with each of them a little higher: those that topologies share, with the first of them.
-pub(super) fn numbers(study: &Study) -> Vec<Value> {
+/// Each parameter is raised slightly for one run. A parameter that topologies share is tested on the first topology
+/// only.
+pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let loaded = study.base();
     let (mut event_count, mut tried) = (0, Vec::new());
     let mut found: Vec<(f64, Parameter, &str)> = Vec::new();
-    for (topology, of) in loaded.scenario.topologies.iter().enumerate() {
-        let Some(base) = figures(&loaded.scenario, topology, &mut event_count) else { continue };
-        // The work comes first, since long runs leave time for a few parameters only.
+    for (topology, tested) in loaded.scenario.topologies.iter().enumerate() {
+        let Some(base) = headline_values(&loaded.scenario, topology, &mut event_count) else { continue };
+        // Test workload parameters first, because long runs use up the event budget after a few parameters.
         let mut parameters = loaded.file.parameters(topology);
         parameters.sort_by_key(|parameter| !parameter.path.starts_with("workload"));
         for parameter in parameters {
-            let is_enough = event_count > EVENT_COUNT_MAX || tried.len() >= TRIED_COUNT_MAX;
-            if is_enough || tried.contains(&parameter.path) {
+            let is_budget_spent = event_count > EVENT_COUNT_MAX || tried.len() >= TRIED_COUNT_MAX;
+            if is_budget_spent || tried.contains(&parameter.path) {
                 continue;
             }
             tried.push(parameter.path.clone());
             let effect = parameter.variations.last().and_then(|variation| {
-                let figures = figures(
+                let headline_values = headline_values(
                     &study.with_assignment(loaded, &variation.assignment)?,
                     topology,
                     &mut event_count,
                 )?;
-                let changes = figures.iter().zip(base).map(|(new, old)| change(*new, old));
+                let changes = headline_values.iter().zip(base).map(|(new, old)| relative_change(*new, old));
                 Some(changes.sum::<f64>() / variation.change)
             });
             if let Some(effect) = effect.filter(|effect| *effect > 0.0) {
-                let is_own = parameter.path.starts_with("topology");
-                found.push((effect, parameter, if is_own { &of.name } else { "" }));
+                let is_topology_parameter = parameter.path.starts_with("topology");
+                found.push((effect, parameter, if is_topology_parameter { &tested.name } else { "" }));
             }
         }
     }
     found.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
     found.truncate(COUNT);
-    let told = |(_, parameter, topology): &(f64, Parameter, &str)| json!({ "path": parameter.path, "label": parameter.label, "text": parameter.text, "topology": topology });
-    found.iter().map(told).collect()
+    let to_json = |(_, parameter, topology): &(f64, Parameter, &str)| {
+        let Parameter { path, label, text, .. } = parameter;
+        json!({ "path": path, "label": label, "text": text, "topology": topology })
+    };
+    found.iter().map(to_json).collect()
 }
 
-/// Latency, throughput and load of one run.
-fn figures(scenario: &Model, topology: usize, event_count: &mut u64) -> Option<[f64; 3]> {
+/// Runs one replicate, and returns its mean latency, throughput and peak utilization.
+fn headline_values(scenario: &Model, topology: usize, event_count: &mut u64) -> Option<[f64; 3]> {
     let mut scenario = scenario.clone();
     scenario.replicate_count = 1;
     let sizes = &scenario.agent_counts;
@@ -73,7 +77,7 @@ fn figures(scenario: &Model, topology: usize, event_count: &mut u64) -> Option<[
     ])
 }
 
-/// By how much a figure has changed, in proportion.
-fn change(new: f64, old: f64) -> f64 {
+/// The absolute relative change, or 0 if `old` is 0.
+fn relative_change(new: f64, old: f64) -> f64 {
     if old == 0.0 { 0.0 } else { (new / old - 1.0).abs() }
 }

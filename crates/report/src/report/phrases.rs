@@ -1,4 +1,4 @@
-//! Verdict words: the phrases in which all answers state a judgement.
+//! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::FaultTarget;
@@ -6,16 +6,27 @@ use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::FailedWork;
 use ceiling_study::internal::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 
-use super::metric_words::{phrase, value};
-use super::table::Notation;
+use super::metric_labels::{phrase, value};
+use super::rate_unit::RateUnit;
+use super::table::{Notation, with_separators};
 
-/// A number of agents with the noun.
+/// Formats a number of agents: `1 agent`, `100,000 agents`.
 pub(super) fn agents(count: impl Into<f64>) -> String {
     let count = count.into();
-    if count == 1.0 { "1 agent".to_owned() } else { format!("{count} agents") }
+    if count == 1.0 { "1 agent".to_owned() } else { format!("{} agents", integer(count)) }
 }
 
-/// The same with the verb.
+/// Formats an integer with thousands separators.
+pub(super) fn integer(count: impl Into<f64>) -> String {
+    with_separators(&count.into().to_string())
+}
+
+/// The text of a limit for readers. The default limit is stored under the metric's old name, which CSV files contain.
+pub(super) fn limit_label(text: &str) -> String {
+    text.replace("busiest resource", "peak utilization")
+}
+
+/// Formats a number of agents with its verb: `1 agent is`, `2 agents are`.
 pub(super) fn agents_are(count: impl Into<f64>) -> String {
     let count = count.into();
     format!("{} {}", agents(count), if count == 1.0 { "is" } else { "are" })
@@ -33,24 +44,28 @@ pub(super) fn resource(load: &ResourceLoad) -> String {
     }
 }
 
-/// How much work has failed, and how: `12 % of the work is given up`.
+/// States how much work failed, and how: `12 % of the work is abandoned`.
 pub(super) fn failure(FailedWork { lost_ratio, given_up_ratio }: FailedWork) -> String {
     let how = match (lost_ratio > 0.0, given_up_ratio > 0.0) {
-        (true, true) => "lost or given up",
+        (true, true) => "lost or abandoned",
         (true, false) => "lost",
-        (false, _) => "given up",
+        (false, _) => "abandoned",
     };
     format!("{} of the work is {how}", Notation::Percent.number(lost_ratio + given_up_ratio, 2))
 }
 
-/// All violations as one clause.
+/// Joins the violations into one clause.
 pub(super) fn violations(all: &[Violation]) -> String {
-    // Work that never ends is also late, and its queue grows.
-    let is_final = |one: &&Violation| {
+    // Work that never finishes is also late and overloads its queue, so report only the root cause.
+    let is_root_cause = |one: &&Violation| {
         matches!(one, Violation::Outage { .. } | Violation::Stuck { .. } | Violation::NothingCompletes { .. })
     };
-    let has_final = all.iter().any(|one| is_final(&one));
-    all.iter().filter(|one| !has_final || is_final(one)).map(violation).collect::<Vec<_>>().join("; ")
+    let has_root_cause = all.iter().any(|one| is_root_cause(&one));
+    all.iter()
+        .filter(|one| !has_root_cause || is_root_cause(one))
+        .map(violation)
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 fn violation(violation: &Violation) -> String {
@@ -59,7 +74,7 @@ fn violation(violation: &Violation) -> String {
         Violation::Outage { target, is_down, from, stopped_ratio } => {
             let stopped = stopped_ratio.map(|ratio| format!(", and {} of the work stops", brief(ratio)));
             format!(
-                "{} {} from {} on{}",
+                "{} {} from {} onward{}",
                 component_is(target),
                 if *is_down { "down" } else { "faulty" },
                 duration(from.as_s()),
@@ -69,15 +84,15 @@ fn violation(violation: &Violation) -> String {
         Violation::Stuck { left_count } => {
             format!("work is stuck, and {left_count} of the jobs can never finish")
         }
-        Violation::NothingCompletes { timeout_s: None } => "nothing completes".to_owned(),
+        Violation::NothingCompletes { timeout_s: None } => "no work completes".to_owned(),
         Violation::NothingCompletes { timeout_s: Some(timeout_s) } => {
-            format!("nothing completes, since model calls exceed their timeout of {}", duration(*timeout_s))
+            format!("no work completes, because model calls exceed their timeout of {}", duration(*timeout_s))
         }
         Violation::Unfinished { ratio, is_of_clients: true } => {
-            format!("{} of the clients wait for work that hangs and does not complete", brief(*ratio))
+            format!("{} of the clients wait for work that never completes", brief(*ratio))
         }
         Violation::Unfinished { ratio, .. } => {
-            format!("{} of the work hangs and does not complete", brief(*ratio))
+            format!("{} of the work never completes", brief(*ratio))
         }
         Violation::Failed(failed) => failure(*failed),
         Violation::Late { metric: MetricKey::LateStarts, ratio, key, allowed } => {
@@ -90,7 +105,7 @@ fn violation(violation: &Violation) -> String {
         Violation::NoSteadyState => "the system is overloaded and has no steady state".to_owned(),
         Violation::Overload(overload) => {
             let drain = match overload.drain_s {
-                Some(drain_s) => format!("drains about {} after it", duration(drain_s)),
+                Some(drain_s) => format!("drains about {} after the phase ends", duration(drain_s)),
                 None => "never drains".to_owned(),
             };
             format!("the system is overloaded in phase `{}`, and the backlog {drain}", overload.phase)
@@ -98,7 +113,7 @@ fn violation(violation: &Violation) -> String {
     }
 }
 
-/// A time in two digits, in seconds, minutes or hours.
+/// Formats a duration with two significant digits, in seconds, minutes or hours.
 fn duration(seconds: f64) -> String {
     let (unit_s, symbol) = match seconds {
         ..0.1 if seconds > 0.0 => return Notation::Seconds.number(seconds, 2),
@@ -122,69 +137,81 @@ fn component_is(target: &FaultTarget) -> String {
     }
 }
 
-/// The value of a limited metric: `hub CPU at 96.2 % utilization`, `task latency (p99) 31.0 s`.
+/// States the value of a limited metric: `hub CPU at 96.2 % utilization`, `task latency (p99) of 31.0 s`.
 pub(super) fn measured(check: &LimitCheck) -> String {
     match (&check.resource, check.limit.figure()) {
         (Some(load), _) => format!("{} at {} utilization", resource(load), percent(check.value.mean)),
-        (None, Some(metric)) => format!("{} {}", phrase(metric), value(metric, check.value.mean)),
-        (None, None) => format!("efficiency {}", percent(check.value.mean)),
+        (None, Some(metric)) => {
+            let rate_unit = RateUnit::written_in(&check.limit.text).unwrap_or_default();
+            format!("{} of {}", phrase(metric), value(metric, check.value.mean, rate_unit))
+        }
+        (None, None) => format!("efficiency of {}", percent(check.value.mean)),
     }
 }
 
 /// The reason for a verdict, as a clause.
 pub(super) fn reason(judgement: &Judgement) -> String {
     let bottleneck = judgement.bottleneck.as_ref();
-    let busiest =
+    let peak =
         bottleneck.map(|load| format!("{} at {} utilization", resource(load), percent(load.busy_ratio)));
     if let Some(first) = judgement.violations.first() {
-        let cause = busiest.filter(|_| first.is_overload()).map(|busiest| format!(" ({busiest})"));
+        let cause = peak.filter(|_| first.is_overload()).map(|peak| format!(" ({peak})"));
         return violations(&judgement.violations) + &cause.unwrap_or_default();
     }
     match (judgement.first(Standing::Broken), judgement.doubt, judgement.first(Standing::Borderline)) {
-        (Some(check), ..) => format!("{} breaks the limit {}", measured(check), check.limit),
+        (Some(check), ..) => {
+            format!("{} violates the limit \"{}\"", measured(check), limit_label(&check.limit.text))
+        }
         (None, Some(cause), _) => doubt(cause),
         (None, None, Some(check)) => {
-            format!("{} is too close to the limit {} for these runs to decide", measured(check), check.limit)
+            let limit = limit_label(&check.limit.text);
+            format!("{} is within the margin of error of the limit \"{limit}\"", measured(check))
         }
         (None, None, None) => {
             let is_used =
                 |check: &&LimitCheck| check.resource.is_some() || !check.limit.limited.is_busy_share();
             let values: Vec<String> = judgement.checks.iter().filter(is_used).map(measured).collect();
             match values.is_empty() {
-                true => busiest.unwrap_or_else(|| "no shared resource is in use".to_owned()),
+                true => peak.unwrap_or_else(|| "no shared resource is in use".to_owned()),
                 false => values.join(", "),
             }
         }
     }
 }
 
-/// Why the runs do not decide, as a clause.
+/// States why the runs cannot decide, as a clause.
 pub(super) fn doubt(doubt: Doubt) -> String {
     match doubt {
-        Doubt::OverBudget => "a run takes more events or messages than `[budget]` allows".to_owned(),
+        Doubt::OverBudget => "a run needs more events or messages than `[budget]` allows".to_owned(),
         Doubt::SearchBudgetSpent => {
-            "`--events-max` leaves no events to run the scenario as written".to_owned()
+            "the search used up `--events-max` before it could run the scenario as written".to_owned()
         }
-        Doubt::NoArrivals => "no work arrives in a run; set a longer `duration`".to_owned(),
-        Doubt::TooShort => "the runs end before any work completes; set a longer `duration`".to_owned(),
+        Doubt::NoArrivals => "no work arrives during a run; increase `duration`".to_owned(),
+        Doubt::TooShort => "the runs end before any work completes; increase `duration`".to_owned(),
         Doubt::DoneAfterWindow(latency_s) => {
             format!(
-                "the work is done after {}, but none within `duration`",
+                "the work takes {}, so none of it completes within `duration`",
                 Notation::Seconds.number(latency_s, 3)
             )
         }
-        Doubt::Censored => "unfinished work makes latencies lower bounds; set a longer `drain`".to_owned(),
-        Doubt::NoSmallestSwarm => "a limit on efficiency needs the smallest swarm among `agents`".to_owned(),
+        Doubt::Censored => {
+            "some work is unfinished, so latencies are only lower bounds; increase `drain`".to_owned()
+        }
+        Doubt::NoSmallestSwarm => {
+            "an efficiency limit needs the smallest possible agent count in `agents` as its baseline"
+                .to_owned()
+        }
         Doubt::MeanOnly => {
-            "the runs measure only a mean utilization; `ceiling find` simulates the peak, and the time after a fault"
+            "these runs measure only mean utilization; use `ceiling find` to simulate the peak load \
+                 and the period after a fault"
                 .to_owned()
         }
         Doubt::NoDeadline => "the backlog has no `deadline`".to_owned(),
     }
 }
 
-/// The verdict on one size, as a clause: `supports 10 agents (hub CPU at 4.0 % utilization)`. `grows` says whether more
-/// agents bring more work.
+/// States the verdict on one agent count as a clause: `supports 10 agents (hub CPU at 4.0 % utilization)`. `grows` is
+/// `true` if the load grows with the agent count.
 pub(super) fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
     let (size, reason) = (agents(agent_count), reason(judgement));
     let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
@@ -192,23 +219,23 @@ pub(super) fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> S
         (Support::Supported, _) if grows => format!("supports {size} ({reason})"),
         (Support::Supported, _) => format!("{} enough ({reason})", agents_are(agent_count)),
         (Support::Unknown, Some(Doubt::DoneAfterWindow(_))) => format!("with {size}, {reason}"),
-        (Support::Unknown, _) => format!("unknown for {size}: {reason}"),
+        (Support::Unknown, _) => format!("undecided for {size}: {reason}"),
         (Support::Unsupported, _) if fails => failing(&size, &reason),
         (Support::Unsupported, _) if grows => format!("does not support {size}: {reason}"),
         (Support::Unsupported, _) => format!("{} not enough: {reason}", agents_are(agent_count)),
     }
 }
 
-/// The clause for violations at a size or setting.
-pub(super) fn failing(place: &str, violations: &str) -> String {
-    format!("the work does not succeed with {place}: {violations}")
+/// States that the work fails at an agent count or a setting, and why.
+pub(super) fn failing(setting: &str, violations: &str) -> String {
+    format!("the work fails with {setting}: {violations}")
 }
 
-/// A sentence on the defaults that decide a result, after a `separator`; empty without any.
+/// A sentence that lists the defaults on which a result depends, preceded by `separator`. Empty if there are none.
 pub(super) fn defaults(separator: &str, defaults: &[DefaultValue]) -> String {
     if defaults.is_empty() {
         return String::new();
     }
     let values: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
-    format!("{separator}Defaults decide this: set {}.", values.join(", "))
+    format!("{separator}This result depends on default values. Set your own for {}.", values.join(", "))
 }

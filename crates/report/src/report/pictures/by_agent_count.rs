@@ -1,4 +1,4 @@
-//! Against size: common parts of the charts over the number of agents.
+//! Shared building blocks for charts that plot a metric against the agent count.
 
 use ceiling_charts::{Axis, Colour, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
@@ -9,35 +9,35 @@ use crate::report::Study;
 
 /// The x axis.
 pub(super) fn agents() -> Axis {
-    Axis::log("agents N", Unit::Count)
+    Axis::log("agents", Unit::Count)
 }
 
-/// The keys for strokes and bands with their usual meaning.
+/// The legend entries for theory curves, confidence bands and hollow markers.
 pub(super) fn keys(study: &Study<'_>, has_closed_form: bool) -> Vec<Key> {
-    let closed_form = has_closed_form.then(|| Key::new("closed form", Sample::Line(Stroke::Dashed)));
+    let closed_form = has_closed_form.then(|| Key::new("predicted by theory", Sample::Line(Stroke::Dashed)));
     closed_form.into_iter().chain(run_keys(study)).collect()
 }
 
-/// The keys for the band around a line and for hollow markers, if there are any.
+/// The legend entries for confidence bands and hollow markers, if the chart has any.
 pub(super) fn run_keys(study: &Study<'_>) -> Vec<Key> {
     interval_key(study).into_iter().chain(unsettled_key(&study.cells)).collect()
 }
 
-/// The key for hollow markers, if there are any.
+/// The legend entry for hollow markers, if the chart has any.
 pub(in crate::report) fn unsettled_key<'a>(
     cells: &(impl IntoIterator<Item = &'a CellResult> + Clone),
 ) -> Option<Key> {
     let has = |status: RunStatus| cells.clone().into_iter().any(|cell| shown_status(cell) == status);
-    let words = match (has(RunStatus::NoSteadyState), has(RunStatus::Censored)) {
-        (true, true) => "no steady state, or tasks not done at the end",
+    let label = match (has(RunStatus::NoSteadyState), has(RunStatus::Censored)) {
+        (true, true) => "no steady state, or unfinished tasks",
         (true, false) => "no steady state",
-        (false, true) => "tasks not done at the end",
+        (false, true) => "unfinished tasks",
         (false, false) => return None,
     };
-    Some(Key::new(words, Sample::UnsettledLine))
+    Some(Key::new(label, Sample::UnsettledLine))
 }
 
-/// The status of a cell, unless it is censored by so few workflows that no chart would show the difference.
+/// The status of a cell. A cell counts as complete if too few workflows are censored to affect a chart.
 fn shown_status(cell: &CellResult) -> RunStatus {
     const ONE_IN: u64 = 200;
     let counts = || cell.runs.iter().map(|run| run.summary.counts);
@@ -46,7 +46,7 @@ fn shown_status(cell: &CellResult) -> RunStatus {
     if cell.status() == RunStatus::Censored && is_negligible { RunStatus::Complete } else { cell.status() }
 }
 
-/// The same point, with a hollow marker if the cell has no steady state or is censored.
+/// Gives the point a hollow marker if its cell has no steady state or is censored.
 pub(in crate::report) fn marked(point: Point, cell: &CellResult) -> Point {
     match shown_status(cell) {
         RunStatus::Complete | RunStatus::Unstable => point,
@@ -54,15 +54,15 @@ pub(in crate::report) fn marked(point: Point, cell: &CellResult) -> Point {
     }
 }
 
-/// The key for the band around a line, if there is one.
+/// The legend entry for confidence bands, if the chart has any.
 pub(super) fn interval_key(study: &Study<'_>) -> Option<Key> {
     let has_intervals = study.cells.iter().any(|cell| cell.runs.len() > 1);
     has_intervals.then(|| Key::new("95 % interval", Sample::Band))
 }
 
-/// A metric of every topology that has it, against N.
-pub(super) fn of_topologies(study: &Study<'_>, metric: MetricKey) -> Vec<Series> {
-    // What no run with figures has is no line, however the others ended.
+/// One series per topology that has values for `metric`.
+pub(super) fn topology_series(study: &Study<'_>, metric: MetricKey) -> Vec<Series> {
+    // If no stable run has the metric, it does not apply: do not draw lines that only mark unstable cells.
     let mut measured = study.cells.iter().filter(|cell| cell.status() != RunStatus::Unstable).peekable();
     if measured.peek().is_some() && measured.all(|cell| study.estimate(cell, metric).is_none()) {
         return Vec::new();
@@ -80,13 +80,13 @@ pub(super) fn is_shown(series: &Series) -> bool {
     series.points.iter().any(|point| point.reading != Reading::Missing)
 }
 
-/// A metric of one topology against N.
+/// The values of a metric for one topology, by agent count.
 pub(super) fn points(study: &Study<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
     let cells = study.of_topology(topology);
     cells.map(|cell| point(cell, study.estimate(cell, metric))).collect()
 }
 
-/// The estimate of a cell, at its size.
+/// The point for an estimate at the cell's agent count.
 pub(super) fn point(cell: &CellResult, estimate: Option<Estimate>) -> Point {
     let agent_count = f64::from(cell.cell.agent_count);
     match estimate {
@@ -96,16 +96,16 @@ pub(super) fn point(cell: &CellResult, estimate: Option<Estimate>) -> Point {
     }
 }
 
-/// The same points without the reasons for missing values, which another line shows already.
+/// Removes the labels of missing values, for a line whose gaps another line already explains.
 pub(super) fn without_reasons(points: Vec<Point>) -> Vec<Point> {
-    let told = |point: Point| match point.reading {
+    let unlabeled = |point: Point| match point.reading {
         Reading::Absent(_) => Point::missing(point.x),
         _ => point,
     };
-    points.into_iter().map(told).collect()
+    points.into_iter().map(unlabeled).collect()
 }
 
-/// A mean with its interval, where it has one.
+/// A point at the mean, with the confidence interval if there is one.
 pub(super) fn with_estimate(x: f64, estimate: Estimate) -> Point {
     match estimate.half_width {
         Some(half_width) => Point::at(x, estimate.mean).with_half_width(half_width),
@@ -113,19 +113,20 @@ pub(super) fn with_estimate(x: f64, estimate: Estimate) -> Point {
     }
 }
 
-/// The same lines, with intervals cut at 0 and 1.
-pub(super) fn within_shares(lines: Vec<Series>) -> Vec<Series> {
+/// Clamps the intervals of all points to the range from 0 to 1.
+pub(super) fn clamp_fractions(lines: Vec<Series>) -> Vec<Series> {
     let cut =
-        |series: Series| Series { points: series.points.into_iter().map(within_share).collect(), ..series };
+        |series: Series| Series { points: series.points.into_iter().map(clamp_fraction).collect(), ..series };
     lines.into_iter().map(cut).collect()
 }
 
-/// The same point, with its interval cut at 0 and 1.
-pub(super) fn within_share(point: Point) -> Point {
+/// Clamps the interval of a point to the range from 0 to 1.
+pub(super) fn clamp_fraction(point: Point) -> Point {
     Point { interval: point.interval.map(|(lower, upper)| (lower.max(0.0), upper.min(1.0))), ..point }
 }
 
-/// A chart of those panels that have lines; none if there is no such panel. Panels of zeros are left out beside others.
+/// Builds a chart from the panels that have series, or returns `None` if there are none. All-zero panels are dropped
+/// unless all panels are zero.
 pub(super) fn lines_over(x: Axis, panels: impl IntoIterator<Item = Panel>) -> Option<LineChart> {
     let mut panels: Vec<Panel> = panels.into_iter().filter(|panel| !panel.series.is_empty()).collect();
     if panels.iter().any(Panel::shows_something) {

@@ -1,38 +1,42 @@
-//! Utilisation: the busy shares of resources other than stations: shared agents, the people at gates, the model's
-//! provider.
+//! The utilization table, which is shown if there are resources other than stations: shared agents, human gates, locks,
+//! pools or the model provider.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 
 use super::{Notation, grouped};
 use crate::report::Study;
-use crate::report::resource_sorts::resource_sorts;
+use crate::report::resource_types::resource_types;
 
-/// Kinds that the first table shows as its hottest station.
+/// The resource kinds that the main table already covers under station utilization.
 const STATIONS: [ResourceKind; 3] = [ResourceKind::Coordinator, ResourceKind::Store, ResourceKind::Inbox];
 
-/// A row for each cell, a column for each resource; behind them the wait for one visit to a gate, where there are
-/// any, and the wait for a unit of each resource that work holds. `None` if there are only stations. The last column is empty, since that one is flush left.
-pub(super) fn utilisation(study: &Study<'_>) -> Option<String> {
-    let sorts = resource_sorts(study);
-    if sorts.iter().all(|(kind, _)| STATIONS.contains(kind)) {
+/// Formats a row per cell with the utilization of each resource, followed by the waits at gates, locks and pools.
+/// Returns `None` if there are only stations. A trailing empty column keeps the numbers right-aligned.
+pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
+    let types = resource_types(study);
+    if types.iter().all(|(kind, _)| STATIONS.contains(kind)) {
         return None;
     }
-    let has_gates = sorts.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
+    let has_gates = types.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
     let held: Vec<&str> =
-        sorts.iter().filter(|(kind, _)| *kind == ResourceKind::Held).map(|(_, sort)| *sort).collect();
-    let names = sorts.iter().map(|(_, sort)| *sort).chain(has_gates.then_some("wait at gate"));
-    let heading = ["busy share of", "agents"].into_iter().chain(names).map(str::to_owned);
-    let waits = held.iter().map(|sort| format!("wait for {sort}"));
+        types.iter().filter(|(kind, _)| *kind == ResourceKind::Held).map(|(_, name)| *name).collect();
+    let names = types.iter().map(|(_, name)| *name).chain(has_gates.then_some("wait at gate"));
+    let heading = ["utilization", "agents"].into_iter().chain(names).map(str::to_owned);
+    let waits = held.iter().map(|name| format!("wait for {name}"));
     let heading = heading.chain(waits).chain([String::new()]).collect();
     let rows = study.cells.iter().map(|cell| {
-        let of_sorts = sorts.iter().map(|(_, sort)| (cell.busy_share(sort), Notation::Percent));
+        let utilizations = types.iter().map(|(_, name)| (cell.busy_share(name), Notation::Percent));
         let wait = has_gates.then(|| (cell.estimate_of(MetricKey::GateWaitMean), Notation::Seconds));
-        let waits = held.iter().map(|sort| (cell.wait_for(sort), Notation::Seconds));
+        let waits = held.iter().map(|name| (cell.wait_for(name), Notation::Seconds));
         let field = |(estimate, notation): (Option<_>, Notation)| {
             estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
         };
         let first = [study.topology_name(cell).to_owned(), cell.cell.agent_count.to_string()];
-        first.into_iter().chain(of_sorts.chain(wait).chain(waits).map(field)).chain([String::new()]).collect()
+        first
+            .into_iter()
+            .chain(utilizations.chain(wait).chain(waits).map(field))
+            .chain([String::new()])
+            .collect()
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
     Some(grouped(&rows, &[true]))
@@ -46,9 +50,9 @@ mod tests {
     use crate::report::samples::Sample;
 
     #[test]
-    fn a_gate_stands_in_the_table_with_its_wait() {
+    fn a_gate_is_listed_with_its_wait() {
         let mut sample = Sample::without_problems();
-        assert_eq!(utilisation(&sample.study()), None);
+        assert_eq!(utilization(&sample.study()), None);
         for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
             let gate = ResourceLoad {
                 kind: ResourceKind::Gate,
@@ -59,7 +63,7 @@ mod tests {
             run.summary.figures.set_resources(vec![gate]);
             run.summary.figures.set(MetricKey::GateWaitMean, 90.0);
         }
-        let table = utilisation(&sample.study()).expect("a gate is no station");
+        let table = utilization(&sample.study()).expect("a gate is not a station");
         let heading = table.lines().next().unwrap_or_default();
         assert!(heading.contains("gate (editors)  wait at gate"), "{table}");
         assert!(table.lines().nth(1).is_some_and(|row| row.ends_with("50.0 %        90.0 s")), "{table}");

@@ -1,0 +1,20 @@
+//! Selects the types of resource that reports show.
+
+use ceiling_core::metrics::ResourceKind;
+
+use super::Study;
+
+/// Resources that never reach this utilization are omitted.
+pub(super) const VISIBLE_MIN: f64 = 0.01;
+
+/// The resource types that reach [`VISIBLE_MIN`] in any run, in order of first appearance.
+pub(super) fn resource_types<'a>(study: &Study<'a>) -> Vec<(ResourceKind, &'a str)> {
+    let mut types: Vec<(ResourceKind, &str)> = Vec::new();
+    for load in study.cells.iter().flat_map(|cell| &cell.runs).flat_map(|run| run.summary.figures.resources())
+    {
+        if load.busy_ratio >= VISIBLE_MIN && !types.iter().any(|(_, name)| *name == load.sort()) {
+            types.push((load.kind, load.sort()));
+        }
+    }
+    types
+}
