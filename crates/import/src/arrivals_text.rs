@@ -1,12 +1,12 @@
-//! Arrivals text: who brings the work, and when, as a scenario writes it.
+//! Writes the arrival process and the load phases of an imported scenario.
 
 use ceiling_study::analysis::Estimate;
 
 use super::arrivals::Arrivals;
+use super::formatting::{RateUnit, duration, quoted, rate};
 use super::profile::Profile;
 use super::scenario_text::Writer;
 use super::schedule::Schedule;
-use super::spelling::{duration, quoted, rate};
 
 /// The largest coefficient of variation that a scenario accepts for `gamma`.
 const GAMMA_CV_MAX: f64 = 30.0;
@@ -22,7 +22,7 @@ impl Writer<'_> {
                 self.line(format!("think = {think}"));
                 let (agents, clients) = self.system.agents_and_clients();
                 if agents > 1 {
-                    self.line("# Agents that each client takes.");
+                    self.line("# Number of agents that each client uses.");
                     self.line(format!("agents_per_client = {agents}"));
                 }
                 if clients > 1 {
@@ -40,14 +40,18 @@ impl Writer<'_> {
     fn bursts(&mut self, Schedule { job_count, every_s, burst_count, batch_sizes }: Schedule) {
         self.line("[workload.arrivals.bursts]");
         let exactly = |mean| Estimate { mean, half_width: None, count: burst_count };
-        self.comment("workload.arrivals.bursts.count", exactly(job_count as f64), "1", "what comes at once");
+        self.comment("workload.arrivals.bursts.count", exactly(job_count as f64), "1", "jobs per burst");
         self.line(format!("count = {job_count}"));
-        self.comment("workload.arrivals.bursts.every", exactly(every_s), "s", "from one burst to the next");
+        self.comment("workload.arrivals.bursts.every", exactly(every_s), "s", "time between bursts");
         self.line(format!("every = {}", quoted(&duration(every_s))));
         if let Some((smallest, largest)) = batch_sizes {
             self.assume(
-                format!("all batches are equal and evenly spaced; the {burst_count} recorded ones had {smallest} to {largest} jobs"),
-                "how long a job may wait, and give that to `find` as a `--limit`: mean utilization does not size batches",
+                format!(
+                    "all batches are equal and evenly spaced; the {burst_count} recorded batches had \
+                     {smallest} to {largest} jobs"
+                ),
+                "pass the longest acceptable wait to `find` as a `--limit`; mean utilization is not \
+                     enough to size for batches",
             );
         }
     }
@@ -59,25 +63,28 @@ impl Writer<'_> {
                 let peak = profile.peak();
                 (
                     profile.estimate(peak.rate_hz(), peak.count),
-                    format!("arrivals at the peak, {}", profile.name(peak)),
+                    format!("peak arrival rate, {}", profile.name(peak)),
                 )
             }
             None => (
                 Estimate { count: system.work_count, ..mean_hz },
-                "arrivals in equal stretches of the record".to_owned(),
+                "mean arrival rate over equal intervals of the recording".to_owned(),
             ),
         };
         self.line(format!("[workload.arrivals.{}]", system.process()));
         self.comment("workload.arrivals.rate", rate_hz, "1/s", &how);
         self.line(format!("rate = {}", quoted(&rate(rate_hz.mean.max(1e-6)))));
-        self.line(format!("# The time between two arrivals has a cv of {gap_cv:.2}."));
+        self.line(format!("# The interarrival times have a coefficient of variation (cv) of {gap_cv:.2}."));
         if system.process() == "gamma" {
             self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, GAMMA_CV_MAX)));
         }
         if gap_cv > GAMMA_CV_MAX {
             self.assume(
-                format!("the time between arrivals has a cv of {GAMMA_CV_MAX}, the most that `gamma` allows; the record has {gap_cv:.0}"),
-                "one busy period, and import it alone; or replay the log with `[workload.arrivals.trace]`",
+                format!(
+                    "interarrival times have a cv of {GAMMA_CV_MAX}, the maximum for `gamma`; the \
+                     recorded cv is {gap_cv:.0}"
+                ),
+                "import a single busy period, or replay the log with `[workload.arrivals.trace]`",
             );
         }
         if let Some(profile) = &system.profile {
@@ -87,20 +94,22 @@ impl Writer<'_> {
 
     fn phases(&mut self, profile: &Profile) {
         let peak_hz = profile.peak().rate_hz();
+        let unit = RateUnit::fitting(peak_hz);
         for phase in &profile.phases {
             let half_hz = profile.estimate(phase.rate_hz(), phase.count).half_width;
-            let found = half_hz.map(|half_hz| format!(": {} ± {}", rate(phase.rate_hz()), rate(half_hz)));
+            let observed = half_hz
+                .map(|half_hz| format!(": {} ± {}", unit.format(phase.rate_hz()), unit.format(half_hz)));
             self.line(format!("\n[[workload.phase]]\nname = {}", quoted(&profile.name(phase))));
-            self.line(format!("lasts = {}", quoted(&duration(phase.seconds()))));
-            self.line(format!("# {} arrivals{}", phase.count, found.unwrap_or_default()));
+            self.line(format!("duration = {}", quoted(&duration(phase.seconds()))));
+            self.line(format!("# {} arrivals{}", phase.count, observed.unwrap_or_default()));
             self.line(format!("load = {:.4}", phase.rate_hz() / peak_hz));
         }
         self.assume(
-            "the peak is to be carried with nothing more than 80 % busy",
-            "how long work may wait then, and give that to `find` as a `--limit`",
+            "no resource may exceed 80 % utilization at the peak",
+            "pass the longest acceptable wait at the peak to `find` as a `--limit`",
         );
         if profile.period_ns.is_none() {
-            self.assume("the load of the record comes again and again", "several whole days, or weeks");
+            self.assume("the recorded load pattern repeats", "record several whole days or weeks");
         }
     }
 }

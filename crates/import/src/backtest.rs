@@ -1,4 +1,4 @@
-//! Backtest: the scenario is run against a part of the record, or another recording, that it was not made of.
+//! Tests an imported scenario against the holdout: recorded data that was not used to fit the scenario.
 
 use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_report::report::{reason, write_file};
@@ -9,93 +9,108 @@ use ceiling_study::experiment::CellResult;
 
 use super::ImportError;
 use super::arrivals::Arrivals;
-use super::held_load::HeldLoad;
-use super::measured::{Measured, QUANTILES, measured};
+use super::formatting::duration;
+use super::holdout_load::HoldoutLoad;
+use super::holdout_metrics::{HoldoutMetrics, QUANTILES, measured};
 use super::record::{MeasuredLoad, Names};
 use super::recording::Recording;
 use super::sample::Sample;
 use super::scenario_text::ImportedScenario;
-use super::spelling::duration;
 use super::system::{System, WorkKind};
 
-/// Runs of a forecast, each as long as what was held back.
+/// The number of replicates in a forecast. Each is as long as the holdout.
 const RUN_COUNT: usize = 16;
-/// Of each figure, so that all five lie in their intervals with 95 %.
+/// The confidence level of each metric, chosen so that five metrics are all within their intervals with 95 %
+/// probability.
 const CONFIDENCE: f64 = 0.99;
 
-/// What was measured and what was forecast.
+/// The measured and the forecast value of one metric.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Comparison {
-    /// What it is, in words.
+    /// The name of the metric, such as `throughput` or `latency, mean`.
     pub what: &'static str,
     /// `1/s`, `s` or `%`.
     pub unit: &'static str,
-    /// In the part that was held back.
+    /// The value measured in the holdout.
     pub measured: f64,
-    /// By the scenario.
+    /// The value that the scenario forecasts.
     pub forecast: f64,
-    /// Half of the width of the interval in which one such part would lie with 95 %.
+    /// Half the width of the prediction interval for one holdout. The intervals of a backtest have a joint confidence
+    /// of about 95 %.
     pub half_width: f64,
-    /// A difference that is too small to matter, whatever the interval.
+    /// The largest difference that always counts as a match, however narrow the interval is.
     pub negligible: f64,
 }
 
-/// A wait that differs by less than this share of the time of a job is as long.
+/// Two queue waits count as equal if they differ by less than this fraction of the mean latency.
 const NEGLIGIBLE_RATIO: f64 = 0.01;
 
 impl Comparison {
-    /// Forecast ÷ measured − 1; infinite if nothing was measured.
+    /// Returns the name of the metric for the text report and the chart. `what` is a stable value in the JSON report.
+    pub(super) fn label(&self) -> &'static str {
+        match self.what {
+            "latency, mean" => "mean latency",
+            "latency, median" => "median latency",
+            "latency, p95" => "p95 latency",
+            WAIT => "mean queue wait",
+            "coordinator busy" => "coordinator utilization",
+            "workers busy" => "worker utilization",
+            name => name,
+        }
+    }
+
+    /// Returns the relative error, forecast ÷ measured − 1. It is infinite if only the measured value is zero.
     pub fn error(&self) -> f64 {
         if self.forecast == self.measured { 0.0 } else { self.forecast / self.measured - 1.0 }
     }
 
-    /// Whether the measured value lies in the interval of the forecast.
+    /// Returns `true` if the measured value is within the prediction interval, or the difference is negligible.
     pub fn is_covered(&self) -> bool {
         (self.forecast - self.measured).abs() <= self.half_width.max(self.negligible)
     }
 }
 
-/// A forecast beside what came.
+/// A scenario's forecast, compared with the measurements in the holdout.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Backtest {
-    /// Size of the swarm in the part that was held back.
+    /// The number of agents in the holdout.
     pub agent_count: u32,
-    /// Its workflows.
+    /// The number of workflows that finished in the holdout.
     pub work_count: usize,
-    /// How long it was, in seconds.
+    /// The duration of the holdout, in seconds.
     pub length_s: f64,
-    /// Whether the runs were given its rate of arrivals, since the rest of the record does not tell that.
+    /// Whether the simulation used the holdout's own arrival rate, because the rest of the data cannot predict it.
     pub is_load_given: bool,
-    /// The figures that were compared; none if the scenario does not keep up with the load.
+    /// The compared metrics. Empty if the simulated system cannot keep up with the load.
     pub comparisons: Vec<Comparison>,
-    /// Why it most likely misses, if it does.
+    /// The most likely reason why the forecast missed, if it did.
     pub likely_cause: Option<String>,
 }
 
-/// What a queue is compared by, beside the time of its jobs.
+/// The name of the metric that is compared only for job queues.
 const WAIT: &str = "wait for a worker, mean";
 
-/// A forecast of throughput or mean latency that is less certain than this says nothing.
-const VAGUE_RATIO: f64 = 0.4;
-/// A forecast that is off by more does not hold, however wide its interval.
-const FAR_RATIO: f64 = 0.25;
+/// A forecast of throughput or mean latency is inconclusive if its relative half-width exceeds this.
+const HALF_WIDTH_RATIO_MAX: f64 = 0.4;
+/// A forecast with a larger relative error is never reported as a match, however wide its interval is.
+const ERROR_RATIO_MAX: f64 = 0.25;
 
 impl Backtest {
-    /// Whether the record is too short, or the system too close to its limit, for a forecast that could be wrong. So it is if
-    /// a figure is far off, and yet in its interval.
+    /// Returns `true` if the forecast is too uncertain to be a useful test: a main interval is very wide, or a rate or
+    /// time is off by more than 25 %. This happens if the recording is short or the system is close to saturation.
     pub fn is_vague(&self) -> bool {
         let main = self.comparisons.iter().filter(|one| matches!(one.what, "throughput" | "latency, mean"));
         let mut timed = self.comparisons.iter().filter(|one| matches!(one.unit, "1/s" | "s"));
-        main.map(|one| one.half_width / one.forecast).fold(0.0, f64::max) > VAGUE_RATIO
-            || timed.any(|one| one.error().is_finite() && one.error().abs() > FAR_RATIO)
+        main.map(|one| one.half_width / one.forecast).fold(0.0, f64::max) > HALF_WIDTH_RATIO_MAX
+            || timed.any(|one| one.error().is_finite() && one.error().abs() > ERROR_RATIO_MAX)
     }
 
-    /// The largest error of throughput and mean latency.
+    /// Returns the larger of the absolute relative errors of throughput and mean latency.
     pub fn worst_error(&self) -> f64 {
         self.main().iter().map(|one| one.error().abs()).fold(0.0, f64::max)
     }
 
-    /// Throughput and mean latency, or what else was compared if neither was.
+    /// Returns the comparisons of throughput and mean latency, or all the others if neither was compared.
     pub(super) fn main(&self) -> Vec<&Comparison> {
         let (main, others): (Vec<_>, Vec<_>) =
             self.comparisons.iter().partition(|one| matches!(one.what, "throughput" | "latency, mean"));
@@ -103,43 +118,49 @@ impl Backtest {
     }
 }
 
-/// Forecasts what was measured in the largest of the recordings that were held back.
+/// Runs the backtest on the holdout recording with the most workflows.
 pub(super) fn backtest(
     system: &System,
     scenario: &ImportedScenario,
-    known: &[Recording],
-    held: &mut [Recording],
+    training: &[Recording],
+    holdout: &mut [Recording],
     names: &Names,
     table_name: &str,
 ) -> Result<Option<Backtest>, ImportError> {
-    // One size of the swarm at a time.
-    let Some(held) = held.iter_mut().max_by_key(|recording| recording.works.len()) else { return Ok(None) };
-    let load = HeldLoad::of(system, known, held);
-    measured(system, held, names, load)
+    // A backtest simulates a single agent count, so it uses only one recording.
+    let Some(holdout) = holdout.iter_mut().max_by_key(|recording| recording.workflows.len()) else {
+        return Ok(None);
+    };
+    let load = HoldoutLoad::of(system, training, holdout);
+    measured(system, holdout, names, load)
         .map(|measured| forecast(system, scenario, &measured, table_name))
         .transpose()
 }
 
-/// Forecasts the heaviest of the load tests that were held back.
+/// Runs the backtest on the holdout load test with the highest concurrency.
 pub(super) fn of_load_test(
     system: &System,
     scenario: &ImportedScenario,
-    held: &[MeasuredLoad],
+    holdout: &[MeasuredLoad],
     table_name: &str,
 ) -> Result<Option<Backtest>, ImportError> {
-    let held = held.iter().filter(|load| load.count > 0 && load.rate_hz > 0.0);
-    let Some(load) = held.max_by(|one, other| one.concurrency.total_cmp(&other.concurrency)) else {
+    let holdout = holdout.iter().filter(|load| load.count > 0 && load.rate_hz > 0.0);
+    let Some(load) = holdout.max_by(|one, other| one.concurrency.total_cmp(&other.concurrency)) else {
         return Ok(None);
     };
-    let quantile =
-        |ratio: f64| load.quantiles_s.iter().find(|(share, _)| *share == ratio).map(|(_, seconds)| *seconds);
-    let measured = Measured {
+    let quantile = |ratio: f64| {
+        load.quantiles_s
+            .iter()
+            .find(|(quantile_ratio, _)| *quantile_ratio == ratio)
+            .map(|(_, seconds)| *seconds)
+    };
+    let measured = HoldoutMetrics {
         agent_count: (load.concurrency.round() as u32).max(1),
         work_count: load.count as usize,
         length_s: load.count as f64 / load.rate_hz,
         latency_s: load.mean_s,
         quantiles_s: QUANTILES.map(|(_, ratio)| quantile(ratio)),
-        ..Measured::default()
+        ..HoldoutMetrics::default()
     };
     forecast(system, scenario, &measured, table_name).map(Some)
 }
@@ -147,12 +168,12 @@ pub(super) fn of_load_test(
 fn forecast(
     system: &System,
     scenario: &ImportedScenario,
-    measured: &Measured,
+    measured: &HoldoutMetrics,
     table_name: &str,
 ) -> Result<Backtest, ImportError> {
-    let unwritten = |error: std::io::Error| ImportError::TemporaryFile(reason(&error));
-    let folder = tempfile::tempdir().map_err(unwritten)?;
-    write_file(&folder.path().join(table_name), scenario.table.as_bytes()).map_err(unwritten)?;
+    let write_error = |error: std::io::Error| ImportError::TemporaryFile(reason(&error));
+    let directory = tempfile::tempdir().map_err(write_error)?;
+    write_file(&directory.path().join(table_name), scenario.table.as_bytes()).map_err(write_error)?;
     let warm_up_s = (measured.latency_s.max(system.round_s().unwrap_or(0.0)) * 10.0).max(1.0);
     let mut changes = vec![
         format!("agents=[{}]", measured.agent_count),
@@ -166,18 +187,18 @@ fn forecast(
     let sources = Sources::from_text("the imported scenario", &scenario.text);
     let sources = changes.iter().fold(sources, |sources, change| sources.with_override(change));
     let failed = |error: StudyError| ImportError::Scenario(error.to_string());
-    let study = Study::from_sources(sources, &folder.path().join("scenario.toml")).map_err(failed)?;
+    let study = Study::from_sources(sources, &directory.path().join("scenario.toml")).map_err(failed)?;
     let results = study.run_topologies(&["recorded".to_owned()]).map_err(failed)?;
-    let comparisons = compared(measured, &results.cells()[0][0], system);
+    let comparisons = comparisons_for(measured, &results.cells()[0][0], system);
     let (agent_count, work_count, length_s) = (measured.agent_count, measured.work_count, measured.length_s);
     let likely_cause = likely_cause(&comparisons, system);
     let is_load_given = measured.is_load_given();
     Ok(Backtest { agent_count, work_count, length_s, is_load_given, comparisons, likely_cause })
 }
 
-fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comparison> {
-    let figures = |metric: MetricKey| cell.values_of(metric);
-    if figures(MetricKey::Throughput).is_empty() {
+fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System) -> Vec<Comparison> {
+    let values = |metric: MetricKey| cell.values_of(metric);
+    if values(MetricKey::Throughput).is_empty() {
         return Vec::new();
     }
     let quantiles = |ratio: f64| -> Vec<f64> {
@@ -187,44 +208,49 @@ fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comp
         };
         cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
     };
-    // What is known of the mean time of a step is part of what a forecast can know.
-    let known =
+    // The uncertainty of the fitted parameters widens the prediction interval.
+    let relative_error =
         |sample: &Sample| sample.mean().and_then(|one| Some(one.half_width? / one.mean)).unwrap_or(0.0);
     let usual_steps = &system.steps[system.kinds[0].0.clone()];
-    let of_steps =
-        usual_steps.iter().map(|step| known(&system.samples[step.sample].seconds)).fold(0.0, f64::max);
-    let of_rate = match &system.arrivals {
+    let step_error = usual_steps
+        .iter()
+        .map(|step| relative_error(&system.samples[step.sample].seconds))
+        .fold(0.0, f64::max);
+    let rate_error = match &system.arrivals {
         _ if measured.is_load_given() => 0.0,
         Arrivals::Open { rate_hz, .. } => rate_hz.half_width.unwrap_or(rate_hz.mean) / rate_hz.mean,
         Arrivals::Closed { .. } => 0.0,
     };
-    let of_epochs = system.epochs.map_or(0.0, |epochs| epochs.uncertain_ratio());
-    let known_ratio = of_steps.hypot(of_rate).hypot(of_epochs);
+    let epoch_error = system.epochs.map_or(0.0, |epochs| epochs.uncertain_ratio());
+    let parameter_error = step_error.hypot(rate_error).hypot(epoch_error);
     let mean_s = measured.latency_s;
     let mut comparisons = Vec::new();
     let mut compare = |what, unit, measured: f64, runs: &[f64]| {
-        // Of the tail of a distribution a sample tells less than of its mean.
-        let known_ratio = if what == "latency, p95" { 1.5 * known_ratio } else { known_ratio };
+        // A sample determines the tail of a distribution less precisely than the mean.
+        let parameter_error = if what == "latency, p95" { 1.5 * parameter_error } else { parameter_error };
         let estimate = Estimate::with_confidence(runs, CONFIDENCE);
         let Some(Estimate { mean, half_width: Some(half_width), count }) = estimate else { return };
-        // From the interval of the mean to that of a single run, which is what was measured.
-        let of_one = half_width * ((count + 1) as f64).sqrt();
-        let half_width = (of_one * of_one + (known_ratio * mean) * (known_ratio * mean)).sqrt();
+        // The holdout corresponds to a single run, so convert the confidence interval of the mean to a prediction
+        // interval.
+        let prediction_half_width = half_width * ((count + 1) as f64).sqrt();
+        let half_width = (prediction_half_width * prediction_half_width
+            + (parameter_error * mean) * (parameter_error * mean))
+            .sqrt();
         let negligible = if what == WAIT { NEGLIGIBLE_RATIO * mean_s } else { 0.0 };
         comparisons.push(Comparison { what, unit, measured, forecast: mean, half_width, negligible });
     };
-    // What a run is given it does not forecast.
+    // If the arrival rate is an input to the simulation, throughput is not a forecast.
     if !measured.is_load_given() {
         compare(
             "throughput",
             "1/s",
             measured.work_count as f64 / measured.length_s,
-            &figures(MetricKey::Throughput),
+            &values(MetricKey::Throughput),
         );
     }
-    // The forecast has waits, and a record without them has the work alone.
-    if !system.is_queue() || system.tells_waits {
-        compare("latency, mean", "s", mean_s, &figures(MetricKey::TaskLatencyMean));
+    // Simulated latency includes the queue wait, so it cannot be compared with a log that has no queue times.
+    if !system.is_queue() || system.has_queue_times {
+        compare("latency, mean", "s", mean_s, &values(MetricKey::TaskLatencyMean));
         for ((what, ratio), seconds) in QUANTILES.into_iter().zip(measured.quantiles_s) {
             if let Some(seconds) = seconds {
                 compare(what, "s", seconds, &quantiles(ratio));
@@ -232,13 +258,13 @@ fn compared(measured: &Measured, cell: &CellResult, system: &System) -> Vec<Comp
         }
     }
     if let Some(wait) = measured.waits.mean() {
-        compare(WAIT, "s", wait.mean, &figures(MetricKey::WaitForAgentMean));
+        compare(WAIT, "s", wait.mean, &values(MetricKey::WaitForAgentMean));
     }
     if let Some(ratio) = measured.coordinator_ratio {
-        compare("coordinator busy", "%", 100.0 * ratio, &percent(&figures(MetricKey::HubCpu)));
+        compare("coordinator busy", "%", 100.0 * ratio, &percent(&values(MetricKey::HubCpu)));
     }
     if let Some(ratio) = measured.workers_ratio {
-        compare("workers busy", "%", 100.0 * ratio, &percent(&figures(MetricKey::AgentsBusy)));
+        compare("workers busy", "%", 100.0 * ratio, &percent(&values(MetricKey::AgentsBusy)));
     }
     comparisons
 }
@@ -247,48 +273,57 @@ fn percent(ratios: &[f64]) -> Vec<f64> {
     ratios.iter().map(|ratio| 100.0 * ratio).collect()
 }
 
-/// What the share `ratio` of the observations does not exceed.
+/// Returns the `ratio` quantile of the observations.
 fn quantile(observed: &Observations, ratio: f64) -> Option<f64> {
     let wanted = ratio * observed.count() as f64 - 1e-6;
     let is_below = |value_s: &f32| observed.ranks_of(*value_s)[0] < wanted;
-    let place = observed.values_s().partition_point(is_below);
-    observed.values_s().get(place).map(|value_s| f64::from(*value_s))
+    let index = observed.values_s().partition_point(is_below);
+    observed.values_s().get(index).map(|value_s| f64::from(*value_s))
 }
 
-/// Where fewer workflows have the same steps, those that have others matter.
-const ALIKE_SHARE: f64 = 0.9;
+/// If a smaller fraction of the workflows has the modeled steps, the other workflows are a likely cause of a miss.
+const MODELED_FRACTION_MIN: f64 = 0.9;
 
-/// Why a forecast most likely misses.
+/// Returns the most likely reason why the forecast missed, if there is one.
 fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<String> {
     let of = |what: &str| comparisons.iter().find(|one| one.what == what).filter(|one| !one.is_covered());
     let is_quicker = of("coordinator busy").is_some_and(|busy| busy.error() > 0.0);
     let misses = (of("throughput"), of("latency, mean").or(of(WAIT)));
     let text = match misses {
         _ if comparisons.is_empty() => {
-            "the system was overloaded, or has more workers or cores than the record shows"
+            "the system was overloaded, or it has more workers or cores than the recording shows"
         }
         (Some(_), _) | (_, Some(_)) if system.kind == WorkKind::Requests => {
-            "the server has a limit that the tests do not show: import a light and a heavy one together"
+            "the server has a limit that these load tests do not reveal; import a light and a heavy \
+                 test together"
         }
-        (Some(_), _) | (_, Some(_)) if system.shape_share < ALIKE_SHARE => {
-            "some workflows have other steps than most, and the scenario leaves these out: import each kind apart"
+        (Some(_), _) | (_, Some(_)) if system.modeled_fraction < MODELED_FRACTION_MIN => {
+            "the scenario omits the workflows whose steps differ from the majority; import each kind \
+                 of workflow separately"
         }
         (None, None) if is_quicker => {
-            "the coordinator takes less time for a result under load, as wake-ups are shared: import all sizes together"
+            "the coordinator spends less time per result under load, because one wake-up serves \
+                 several results; import the recordings of all agent counts together"
         }
         (None, None) => return None,
         (Some(_), _) if matches!(system.arrivals, Arrivals::Open { .. }) => {
-            "another load came than the rest of the record has at such a time: import more days"
+            "the load in the holdout differs from the load in the rest of the recording; import more \
+                 days"
         }
         (_, Some(late)) if late.error() < 0.0 && system.is_queue() => {
-            "work waited for more than workers that were busy: kinds of work that only some can do, or workers that were off"
+            "jobs did not only wait for busy workers; some may need particular workers, or workers \
+                 were offline"
         }
         (_, Some(late)) if late.error() < 0.0 => {
-            "agents took longer than before: a model that answers more slowly under load, or larger prompts"
+            "agents were slower in the holdout, because the model slows down under load or the \
+                 prompts were larger"
         }
-        _ if system.is_queue() => "jobs waited for fewer others than before: more workers, or shorter jobs",
+        _ if system.is_queue() => {
+            "queues were shorter in the holdout, because there were more workers or shorter jobs"
+        }
         _ => {
-            "work took less time than before: a cache, shorter prompts, or wake-ups that are shared under load"
+            "work was faster in the holdout, because of a cache, shorter prompts, or fewer wake-ups \
+                 per result under load"
         }
     };
     Some(text.to_owned())
@@ -299,7 +334,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_figure_that_is_far_off_is_no_forecast_that_holds() {
+    fn a_large_error_within_a_wide_interval_is_inconclusive() {
         let is_vague = |forecast: f64| {
             let p95 = Comparison {
                 what: "latency, p95",
@@ -326,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wait_that_is_nothing_beside_the_job_is_no_miss() {
+    fn a_wait_error_that_is_small_relative_to_the_job_is_a_match() {
         let (measured, forecast, half_width) = (0.269, 0.034, 0.188);
         let of_job = |mean_s: f64| {
             let negligible = NEGLIGIBLE_RATIO * mean_s;

@@ -1,4 +1,4 @@
-//! Clock: reads the times in a log, given as numbers or as dates, as nanoseconds since 1970.
+//! Parses the timestamps of a log, given as numbers or dates, into nanoseconds since 1970.
 //!
 //! A date without an offset is in the clock's time zone: UTC, unless `--zone` names another.
 
@@ -6,78 +6,79 @@ use ceiling_tables::internal::Date;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-/// From the zero of spreadsheets to 1970.
+/// Days from the spreadsheet epoch (December 30, 1899) to the Unix epoch.
 const DAYS_TO_1970: f64 = 25_569.0;
 
-/// How the times of a record are read.
+/// The settings for parsing timestamps.
 #[derive(Clone, Debug)]
 pub(crate) struct Clock {
     zone: TimeZone,
-    /// Whether `03/04/2026` is the third of April.
+    /// Whether `03/04/2026` means April 3.
     pub(crate) is_day_first: bool,
     /// Whether numbers are days since the end of 1899, as spreadsheets count them.
     counts_days: bool,
 }
 
-/// When something was, by a clock that may be set back.
+/// A parsed timestamp. A local time has two possible values during the hour that repeats when daylight saving time
+/// ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Instant {
-    /// In nanoseconds since 1970.
+    /// The earlier value, in nanoseconds since 1970.
     pub(crate) ns: i64,
-    /// The other instant at which the clock showed the same: an hour later, as it was set back.
-    pub(crate) again_ns: i64,
+    /// The later value. It equals `ns` if the timestamp is unambiguous.
+    pub(crate) later_ns: i64,
 }
 
 impl Instant {
-    /// By a clock that is never set back.
+    /// Creates an unambiguous timestamp.
     pub(crate) fn exact(ns: i64) -> Self {
-        Instant { ns, again_ns: ns }
+        Instant { ns, later_ns: ns }
     }
 
-    /// So much later, or earlier.
+    /// Shifts both values by `by_ns`, which may be negative.
     pub(crate) fn later(self, by_ns: i64) -> Self {
-        Instant { ns: self.ns.saturating_add(by_ns), again_ns: self.again_ns.saturating_add(by_ns) }
+        Instant { ns: self.ns.saturating_add(by_ns), later_ns: self.later_ns.saturating_add(by_ns) }
     }
 
-    /// The one that is nearer to another instant, and no other.
+    /// Resolves the ambiguity by choosing the value nearer to `other_ns`.
     pub(crate) fn nearest(self, other_ns: i64) -> Instant {
-        let is_again = self.again_ns.abs_diff(other_ns) < self.ns.abs_diff(other_ns);
-        Instant::exact(if is_again { self.again_ns } else { self.ns })
+        let is_later = self.later_ns.abs_diff(other_ns) < self.ns.abs_diff(other_ns);
+        Instant::exact(if is_later { self.later_ns } else { self.ns })
     }
 
-    /// The one that is not before `earlier_ns`, if one of them is.
+    /// Returns the earlier value, or the later value if the earlier one precedes `earlier_ns`.
     pub(crate) fn not_before(self, earlier_ns: i64) -> i64 {
-        if self.ns < earlier_ns { self.again_ns } else { self.ns }
+        if self.ns < earlier_ns { self.later_ns } else { self.ns }
     }
 }
 
 impl Clock {
-    /// A clock in the zone of this name, such as `Europe/Berlin`.
+    /// Creates a clock for a time zone such as `Europe/Berlin`, or for UTC if `name` is empty.
     pub(crate) fn in_zone(name: &str) -> Option<Clock> {
         let zone = if name.is_empty() { TimeZone::UTC } else { TimeZone::get(name).ok()? };
         Some(Clock { zone, is_day_first: false, counts_days: false })
     }
 
-    /// The same clock, for dates with slashes that begin with the day.
+    /// Makes the clock read dates with slashes as day/month/year.
     pub(crate) fn with_day_first(self) -> Clock {
         Clock { is_day_first: true, ..self }
     }
 
-    /// The same clock, for numbers that a spreadsheet counts in days.
+    /// Makes the clock read numbers as spreadsheet day counts.
     pub(crate) fn in_days(self) -> Clock {
         Clock { counts_days: true, ..self }
     }
 
-    /// Reads a number that counts from 1970, or a date and time. `None` if it is neither.
+    /// Parses a Unix timestamp or a date and time. Returns `None` if the text is neither.
     pub(crate) fn read(&self, text: &str) -> Option<Instant> {
         // Spreadsheets write a narrow space before AM and PM.
         let text = text.trim().replace(['\u{a0}', '\u{202f}'], " ");
         if let Some(days) = text.parse::<f64>().ok().filter(|_| self.counts_days) {
-            // To the millisecond: a day's fraction has no more digits.
+            // Round to milliseconds, because a fractional day count is no more precise.
             let local_ms = ((days - DAYS_TO_1970) * 86_400_000.0).round() as i64;
             return self.of_local(Timestamp::from_millisecond(local_ms).ok()?);
         }
-        if let Some(ns) = counted_ns(&text) {
+        if let Some(ns) = parse_unix_ns(&text) {
             return Some(Instant::exact(ns));
         }
         let date = Date::parse(&text, self.is_day_first)?;
@@ -90,17 +91,18 @@ impl Clock {
     /// Converts a wall-clock time in this clock's zone, given as if it were UTC.
     fn of_local(&self, as_utc: Timestamp) -> Option<Instant> {
         let instant = self.zone.to_ambiguous_timestamp(TimeZone::UTC.to_datetime(as_utc));
-        let [ns, again_ns] = [instant.earlier(), instant.later()].map(|one| ns_of(one.ok()?));
-        // Where a clock was set forward, the two readings are an hour apart the other way round.
-        let (ns, again_ns) = (ns?, again_ns?);
-        Some(Instant { ns: ns.min(again_ns), again_ns: ns.max(again_ns) })
+        let [ns, later_ns] = [instant.earlier(), instant.later()].map(|one| ns_of(one.ok()?));
+        // In the hour that is skipped when daylight saving time starts, the two values may be in reverse order.
+        let (ns, later_ns) = (ns?, later_ns?);
+        Some(Instant { ns: ns.min(later_ns), later_ns: ns.max(later_ns) })
     }
 }
 
-/// Seconds, milliseconds, microseconds or nanoseconds: by the number of their digits.
-pub(crate) fn counted_ns(text: &str) -> Option<i64> {
+/// Parses a Unix timestamp. The number of digits determines the unit: seconds, milliseconds, microseconds or
+/// nanoseconds.
+pub(crate) fn parse_unix_ns(text: &str) -> Option<i64> {
     let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
-    counted_in(
+    parse_in_unit(
         text,
         match whole.len() {
             ..=11 => 1_000_000_000,
@@ -112,18 +114,18 @@ pub(crate) fn counted_ns(text: &str) -> Option<i64> {
     .filter(|_| decimals.len() < 40)
 }
 
-/// A number that counts in this unit.
-pub(crate) fn counted_in(text: &str, unit_ns: i64) -> Option<i64> {
+/// Parses a decimal number in units of `unit_ns`, and returns nanoseconds.
+pub(crate) fn parse_in_unit(text: &str, unit_ns: i64) -> Option<i64> {
     let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
     if whole.is_empty() || !whole.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    let part: f64 = format!("0.{decimals}0").parse().ok()?;
-    whole.parse::<i64>().ok()?.checked_mul(unit_ns)?.checked_add((part * unit_ns as f64).round() as i64)
+    let fraction: f64 = format!("0.{decimals}0").parse().ok()?;
+    whole.parse::<i64>().ok()?.checked_mul(unit_ns)?.checked_add((fraction * unit_ns as f64).round() as i64)
 }
 
-/// Whether the text is a date with slashes, and if so, its first two numbers.
-pub(crate) fn slashed(text: &str) -> Option<(u32, u32)> {
+/// Returns the first two numbers of a date such as `03/04/2026`, or `None` if the text has another format.
+pub(crate) fn slash_date_prefix(text: &str) -> Option<(u32, u32)> {
     let mut parts = text.trim().splitn(3, '/');
     let (first, second) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
     let has_year = parts.next()?.bytes().take_while(u8::is_ascii_digit).count() == 4;
@@ -143,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn one_instant_in_all_its_spellings() {
+    fn all_timestamp_formats_parse_to_the_same_instant() {
         let spellings = [
             "1797530641500",
             "1797530641.5",
@@ -182,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn an_hour_that_comes_twice_is_told_by_what_was_before() {
+    fn a_repeated_hour_is_resolved_by_the_preceding_timestamp() {
         let clock = Clock::in_zone("Europe/Berlin").expect("a zone");
         let began = clock.read("2026-10-25 02:50:00").expect("a time");
         let ended = clock.read("2026-10-25 02:10:00").expect("a time");

@@ -1,56 +1,56 @@
-//! Coordinator: the time that whoever leads workflows spends on each result.
+//! Estimates the time that a coordinator spends on each result.
 //!
-//! If it wrote spans of its own, these tell. Else it is what lies between two pieces of a workflow while none is under
-//! way, less the wait for other workflows, which `results` tells.
+//! If the coordinator has its own spans, their durations are used. Otherwise the time is the gap between two segments
+//! of a workflow, minus the time queued behind other workflows (see `coordinator_queue`).
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::coordinator_queue::{Results, Served};
 use super::cores::cores;
 use super::record::{Name, Names};
 use super::recording::Recording;
-use super::results::{Results, Served};
 use super::sample::Sample;
 use super::shape::Shape;
-use super::work::Visit;
+use super::workflow::Visit;
 
-/// What is known of a coordinator.
+/// The fitted parameters of a coordinator.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Coordinator {
-    /// Its time for each result.
+    /// Processing times per result.
     pub(super) result: Sample,
-    /// Its time for new work, before the first step.
+    /// Processing times per new workflow, before its first step.
     pub(super) submit: Sample,
-    /// Stations of its kind: shards.
+    /// The number of coordinator instances (shards).
     pub(super) station_count: u32,
-    /// Jobs that one of them was seen to do at the same time.
+    /// The number of jobs that one instance was observed to process concurrently.
     pub(super) cores: u32,
-    /// Whether it wrote spans of its own.
+    /// Whether the coordinator recorded its own spans.
     pub(super) has_own_spans: bool,
-    /// The share of the time in which one of its cores was busy, by recording.
+    /// The mean utilization per core, for each recording.
     pub(super) busy_ratios: Vec<f64>,
 }
 
 impl Coordinator {
-    /// All its cores, busy or not.
+    /// Returns the total number of cores of all instances.
     pub(super) fn core_count(&self) -> f64 {
         f64::from(self.station_count * self.cores)
     }
 
-    /// The coordinator of these workflows; `None` if nobody leads them.
+    /// Fits the coordinator of these workflows. Returns `None` if they show no coordinator.
     pub(super) fn of(recordings: &[Recording], shape: &Shape, names: &Names) -> Option<Coordinator> {
-        Self::by_its_spans(recordings, names).or_else(|| Self::between_pieces(recordings, shape))
+        Self::from_own_spans(recordings, names).or_else(|| Self::from_gaps(recordings, shape))
     }
 
-    fn by_its_spans(recordings: &[Recording], names: &Names) -> Option<Coordinator> {
-        // `shard 2` is one of several.
+    fn from_own_spans(recordings: &[Recording], names: &Names) -> Option<Coordinator> {
+        // Names that differ only in a trailing number, such as `shard 2`, are instances of one service.
         let stem = |service: Name| {
-            names.text(service).trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end()
+            names.text(service).trim_end_matches(|character: char| character.is_ascii_digit()).trim_end()
         };
         let visits = |recording: &'_ Recording| -> Vec<Visit> {
             recording
-                .works
+                .workflows
                 .iter()
-                .flat_map(|work| &work.visits)
+                .flat_map(|workflow| &workflow.visits)
                 .filter(|visit| !visit.is_inbox)
                 .copied()
                 .collect()
@@ -64,18 +64,18 @@ impl Coordinator {
             .into_iter()
             .max_by(|one, other| one.1.total_cmp(&other.1))
             .filter(|(_, busy_s)| *busy_s > 0.0)?;
-        let own = |visits: &Vec<Visit>| -> Vec<Visit> {
+        let of_busiest = |visits: &Vec<Visit>| -> Vec<Visit> {
             visits.iter().filter(|visit| stem(visit.service) == busiest).copied().collect()
         };
-        let by_recording: Vec<Vec<Visit>> = by_recording.iter().map(own).collect();
+        let by_recording: Vec<Vec<Visit>> = by_recording.iter().map(of_busiest).collect();
         let stations: BTreeSet<Name> = by_recording.iter().flatten().map(|visit| visit.service).collect();
         let cores_of = |(visits, station): (&Vec<Visit>, &Name)| {
             let of_station = visits.iter().filter(|visit| visit.service == *station);
-            at_once(of_station.map(|visit| (visit.start_ns, visit.end_ns)))
+            peak_concurrency(of_station.map(|visit| (visit.start_ns, visit.end_ns)))
         };
-        let places =
+        let pairs =
             by_recording.iter().flat_map(|visits| stations.iter().map(move |station| (visits, station)));
-        let cores = places.map(cores_of).max().unwrap_or(1);
+        let cores = pairs.map(cores_of).max().unwrap_or(1);
         let station_count = stations.len() as u32;
         let is_submit = |visit: &Visit| names.text(visit.name) == "submit";
         let (submits, results): (Vec<Visit>, Vec<Visit>) =
@@ -94,7 +94,7 @@ impl Coordinator {
         })
     }
 
-    fn between_pieces(recordings: &[Recording], shape: &Shape) -> Option<Coordinator> {
+    fn from_gaps(recordings: &[Recording], shape: &Shape) -> Option<Coordinator> {
         if shape.is_whole {
             return None;
         }
@@ -116,10 +116,15 @@ impl Coordinator {
         let result = result.unwrap_or_else(|| all(|served| &served.result));
         let submit = all(|served| &served.submit);
         let takes_time = |sample: &Sample| sample.mean().is_some_and(|mean| mean.mean > 0.0);
-        // Who takes time for new work alone leads as well, if messages take theirs.
-        let pieces =
-            || recordings.iter().flat_map(|recording| &recording.works).flat_map(|work| &work.pieces);
-        let has_submits = takes_time(&submit) && pieces().any(|piece| piece.transit_ns.is_some());
+        // A service that spends time only on new workflows is also a coordinator, provided that transit times were
+        // measured and so cannot explain that time.
+        let segments = || {
+            recordings
+                .iter()
+                .flat_map(|recording| &recording.workflows)
+                .flat_map(|workflow| &workflow.segments)
+        };
+        let has_submits = takes_time(&submit) && segments().any(|segment| segment.transit_ns.is_some());
         (takes_time(&result) || has_submits).then(|| Coordinator {
             result,
             submit: if takes_time(&submit) { submit } else { Sample::default() },
@@ -131,20 +136,20 @@ impl Coordinator {
     }
 }
 
-/// Of several recordings the busiest counts, if it has so many results: a coordinator takes less time for each where it
-/// has much to do, and what is asked of it is how much it can.
+/// The busiest recording alone is used if it has at least this many results. A coordinator spends less time per result
+/// under load, and that time determines its capacity.
 const RESULTS_MIN: usize = 300;
 
-/// The most of these stretches of time that went on together.
-pub(super) fn at_once(stretches: impl Iterator<Item = (i64, i64)>) -> u32 {
-    let mut turns: Vec<(i64, i32)> = stretches
+/// Returns the largest number of intervals that overlap, and at least 1.
+pub(super) fn peak_concurrency(intervals: impl Iterator<Item = (i64, i64)>) -> u32 {
+    let mut changes: Vec<(i64, i32)> = intervals
         .filter(|(start_ns, end_ns)| end_ns > start_ns)
         .flat_map(|(start_ns, end_ns)| [(start_ns, 1), (end_ns, -1)])
         .collect();
-    // What ends at an instant makes room for what begins there.
-    turns.sort_unstable();
-    let levels = turns.iter().scan(0, |level, (_, turn)| {
-        *level += turn;
+    // Ends sort before starts at the same instant, so adjacent intervals do not overlap.
+    changes.sort_unstable();
+    let levels = changes.iter().scan(0, |level, (_, change)| {
+        *level += change;
         Some(*level)
     });
     levels.max().unwrap_or(0).max(1) as u32
@@ -155,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_ends_makes_room_for_what_begins() {
-        assert_eq!(at_once([(0, 10), (10, 20), (5, 15), (15, 16), (3, 3)].into_iter()), 2);
+    fn adjacent_intervals_do_not_overlap() {
+        assert_eq!(peak_concurrency([(0, 10), (10, 20), (5, 15), (15, 16), (3, 3)].into_iter()), 2);
     }
 }

@@ -1,4 +1,4 @@
-//! Correlation: what the times of steps have in common, within a workflow and within a stretch of time.
+//! Estimates the correlation of step durations within a workflow and within a period of time.
 
 use ceiling_core::random::normal_quantile;
 use ceiling_study::analysis::Estimate;
@@ -6,23 +6,27 @@ use ceiling_study::analysis::Estimate;
 use super::recording::Recording;
 use super::sample::Sample;
 use super::shape::Shape;
-use super::work::Piece;
+use super::workflow::Segment;
 
-/// The intraclass correlation of the times within workflows, of their normal scores: whatever their distribution, that is
-/// the correlation with which a scenario draws them. `None` unless the times of two steps vary.
-pub(super) fn within_workflows(of_shape: &[Vec<Piece>]) -> Option<Estimate> {
-    let lengths_ns = |step: usize| of_shape.iter().map(|pieces| pieces[step].work_ns()).collect::<Vec<i64>>();
-    let steps = (0..of_shape.first()?.len()).map(lengths_ns).filter(|own| own.iter().any(|ns| *ns != own[0]));
-    let scores: Vec<Vec<f64>> = steps.map(|own| normal_scores(&own)).collect();
+/// Returns the intraclass correlation of the step durations within workflows, or `None` unless at least two steps vary.
+///
+/// It is computed on normal scores, which is how a scenario applies the correlation to any distribution.
+pub(super) fn within_workflows(workflows: &[Vec<Segment>]) -> Option<Estimate> {
+    let lengths_ns =
+        |step: usize| workflows.iter().map(|segments| segments[step].work_ns()).collect::<Vec<i64>>();
+    let steps = (0..workflows.first()?.len())
+        .map(lengths_ns)
+        .filter(|durations_ns| durations_ns.iter().any(|ns| *ns != durations_ns[0]));
+    let scores: Vec<Vec<f64>> = steps.map(|durations_ns| normal_scores(&durations_ns)).collect();
     if scores.len() < 2 {
         return None;
     }
-    let (count, size) = (of_shape.len(), scores.len() as f64);
+    let (count, size) = (workflows.len(), scores.len() as f64);
     let (mut between, mut within) = (0.0, 0.0);
-    for work in 0..count {
-        let mean = scores.iter().map(|step| step[work]).sum::<f64>() / size;
+    for row in 0..count {
+        let mean = scores.iter().map(|step| step[row]).sum::<f64>() / size;
         between += size * mean * mean;
-        within += scores.iter().map(|step| (step[work] - mean) * (step[work] - mean)).sum::<f64>();
+        within += scores.iter().map(|step| (step[row] - mean) * (step[row] - mean)).sum::<f64>();
     }
     between /= (count - 1) as f64;
     within /= count as f64 * (size - 1.0);
@@ -34,7 +38,8 @@ pub(super) fn within_workflows(of_shape: &[Vec<Piece>]) -> Option<Estimate> {
     Some(Estimate { mean, half_width: Some(1.96 * error), count })
 }
 
-/// Equal values share a score: in the order of the record they would seem to go together.
+/// Converts values to normal scores. Ties get the same score, because breaking them in input order would create a false
+/// correlation.
 pub(super) fn normal_scores(values: &[i64]) -> Vec<f64> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();
@@ -46,42 +51,45 @@ pub(super) fn normal_scores(values: &[i64]) -> Vec<f64> {
     values.iter().map(score).collect()
 }
 
-/// Stretches of time in which all steps are slower or faster by one lognormal factor.
+/// Periods of time in which one lognormal factor makes all steps slower or faster.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Epochs {
     pub(super) length_s: f64,
     /// Variance of the logarithm of the factor.
     variance: f64,
-    /// Its share of the variance of the logarithms of times.
-    pub(super) share: f64,
-    /// How many the record has.
+    /// `variance` as a fraction of the total variance of the log durations.
+    pub(super) variance_fraction: f64,
+    /// The number of epochs in the recording.
     pub(super) count: usize,
 }
 
-/// Fewer epochs are a change of the system, and fewer workflows in each cannot show them.
+/// Fewer epochs suggest a change in the system rather than random variation. Epochs with fewer than
+/// `WORKFLOWS_PER_EPOCH_MIN` workflows cannot be detected.
 const EPOCHS_MIN: usize = 10;
-const WORKS_PER_EPOCH_MIN: usize = 8;
-/// A factor that varies less changes nothing.
+const WORKFLOWS_PER_EPOCH_MIN: usize = 8;
+/// A factor with a smaller coefficient of variation is negligible.
 const CV_MIN: f64 = 0.1;
 
 impl Epochs {
-    /// Those of a recording, by the longest step of its workflows. The covariance of two that begin τ apart is
-    /// variance × (1 − τ ÷ length): neighbours tell the variance, and it has fallen to half at half of the length.
+    /// Fits epochs to the durations of `step`, which should be the longest step.
+    ///
+    /// The covariance of two log durations that start τ apart is variance × (1 − τ ÷ length). Adjacent steps therefore
+    /// give the variance, and the lag at which the covariance halves is half the epoch length.
     pub(super) fn of(recording: &Recording, shape: &Shape, step: usize) -> Option<Epochs> {
-        let pieces = recording.settled().filter_map(|work| Some(shape.pieces(work)?[step]));
-        let pieces = pieces.filter(|piece| piece.work_ns() > 0);
+        let segments = recording.settled().filter_map(|workflow| Some(shape.segments(workflow)?[step]));
+        let segments = segments.filter(|segment| segment.work_ns() > 0);
         let mut times: Vec<_> =
-            pieces.map(|piece| (piece.start_ns, piece.tie_breaker, piece.work_ns())).collect();
+            segments.map(|segment| (segment.start_ns, segment.tie_breaker, segment.work_ns())).collect();
         times.sort_unstable();
         let logs: Vec<f64> = times.iter().map(|(.., work_ns)| libm::log(*work_ns as f64)).collect();
-        let mean = Estimate::of(&logs).filter(|all| all.count >= EPOCHS_MIN * WORKS_PER_EPOCH_MIN)?.mean;
+        let mean = Estimate::of(&logs).filter(|all| all.count >= EPOCHS_MIN * WORKFLOWS_PER_EPOCH_MIN)?.mean;
         let covariance = |lag: usize| {
             let products = logs.iter().zip(&logs[lag..]).map(|(one, other)| (one - mean) * (other - mean));
             products.sum::<f64>() / (logs.len() - lag) as f64
         };
         let variance = f64::midpoint(covariance(1), covariance(2));
-        let share = variance / covariance(0);
-        if variance < CV_MIN * CV_MIN || share * (logs.len() as f64).sqrt() < 4.0 {
+        let variance_fraction = variance / covariance(0);
+        if variance < CV_MIN * CV_MIN || variance_fraction * (logs.len() as f64).sqrt() < 4.0 {
             return None;
         }
         let lags = std::iter::successors(Some(1), |lag| Some(lag + 1 + lag / 10));
@@ -91,27 +99,30 @@ impl Epochs {
         let apart = times.iter().zip(&times[half..]).map(|(one, other)| (other.0 - one.0) as f64 / 1e9);
         let length_s = 2.0 * apart.collect::<Sample>().quantile(0.5);
         let count = logs.len() / (2 * half);
-        (2 * half >= WORKS_PER_EPOCH_MIN && length_s > 0.0).then_some(Epochs {
+        (2 * half >= WORKFLOWS_PER_EPOCH_MIN && length_s > 0.0).then_some(Epochs {
             length_s,
             variance,
-            share,
+            variance_fraction,
             count,
         })
     }
 
-    /// Standard deviation ÷ mean of the factor.
+    /// Returns the coefficient of variation of the factor.
     pub(super) fn cv(&self) -> Estimate {
         let mean = libm::expm1(self.variance).sqrt();
         Estimate { mean, half_width: Some(1.96 * mean / (2.0 * self.count as f64).sqrt()), count: self.count }
     }
 
-    /// By what share the mean time of a step is uncertain with 95 %, since the record has only so many epochs.
+    /// Returns the relative half-width (95 %) that the limited number of epochs adds to a mean step duration.
     pub(super) fn uncertain_ratio(&self) -> f64 {
         1.96 * self.cv().mean / (self.count as f64).sqrt()
     }
 
-    /// Times that, multiplied by the factor, vary as the observed ones do. Clients that spend `waiting_ratio` of their time
-    /// waiting for answers ask more often in fast epochs: what they saw is shorter than the mean over time.
+    /// Removes the epoch factor from `observed`, so that the result times the factor varies as much as the
+    /// observations.
+    ///
+    /// `waiting_ratio` is the fraction of time that clients wait for responses. Such clients send more requests in fast
+    /// epochs, so the observed mean is below the time average. This corrects for that bias.
     pub(super) fn without(&self, observed: &Sample, waiting_ratio: f64) -> Sample {
         let logs: Vec<f64> = observed.values().iter().filter(|s| **s > 0.0).map(|s| libm::log(*s)).collect();
         let Some(Estimate { mean, .. }) = Estimate::of(&logs) else { return observed.clone() };

@@ -1,7 +1,7 @@
-//! Enclosing: the shortest span of another program that a span lies in, for many spans at once.
+//! For many spans at once, finds the shortest span of another service that encloses each span.
 //!
-//! Spans enter a Fenwick tree in the order of their beginning, at the rank of their end, latest first. Those around a span
-//! are then a prefix of the tree.
+//! Spans are inserted into a Fenwick tree in order of start time, at the rank of their end time (latest first). The
+//! spans that enclose a given span then form a prefix of the tree.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use std::iter::successors;
 
 use super::record::Span;
 
-/// The ID of that span of `trace` by the ID of each of `inner` that has one.
+/// Maps the ID of each span in `inner` to the ID of its shortest enclosing span in `trace`, if it has one.
 pub(super) fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
     inner.sort_by_key(|span| span.start_ns);
     let mut outer: Vec<&Span> = trace.iter().collect();
@@ -21,17 +21,19 @@ pub(super) fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, 
     let mut found = BTreeMap::new();
     for span in inner {
         while let Some(begun) = outer.pop_if(|other| other.start_ns <= span.start_ns) {
-            let places = successors(Some(rank(begun)), |place| Some(place + (1 << place.trailing_zeros())));
-            places.take_while(|place| *place <= trace.len()).for_each(|place| offer(&mut tree[place], begun));
+            let indices = successors(Some(rank(begun)), |index| Some(index + (1 << index.trailing_zeros())));
+            indices
+                .take_while(|index| *index <= trace.len())
+                .for_each(|index| offer(&mut tree[index], begun));
         }
-        let places = successors(Some(rank(span)), |place| Some(place & place.checked_sub(1)?));
-        let around = places.flat_map(|place| &tree[place]).filter(|other| other.service != span.service);
-        found.extend(around.min_by_key(|other| length(other)).map(|other| (span.id, other.id)));
+        let indices = successors(Some(rank(span)), |index| Some(index & index.checked_sub(1)?));
+        let candidates = indices.flat_map(|index| &tree[index]).filter(|other| other.service != span.service);
+        found.extend(candidates.min_by_key(|other| length(other)).map(|other| (span.id, other.id)));
     }
     found
 }
 
-/// Keeps the shortest spans of two programs: whichever program asks, one of them is of another.
+/// Keeps the shortest spans of two different services, so that any query finds a span of a service other than its own.
 fn offer<'t>(shortest: &mut Vec<&'t Span>, span: &'t Span) {
     shortest.push(span);
     shortest.sort_by_key(|span| length(span));
@@ -51,7 +53,7 @@ mod tests {
     use crate::record::{Name, SpanKind};
 
     #[test]
-    fn it_finds_what_a_look_at_all_pairs_finds() {
+    fn the_fenwick_tree_matches_a_brute_force_search() {
         let span = |id: u64| {
             let [start_ns, length_ns, service] =
                 [1, 2, 3].map(|purpose| (mixed(mixed(7, purpose), id) % 60).cast_signed());
@@ -76,12 +78,12 @@ mod tests {
             }
         };
         let trace: Vec<Span> = (1..400).map(span).collect();
-        let slowly = trace.iter().filter_map(|span| {
+        let brute_force = trace.iter().filter_map(|span| {
             let others = trace.iter().filter(|other| other.service != span.service);
-            let around =
+            let candidates =
                 others.filter(|other| other.start_ns <= span.start_ns && span.end_ns <= other.end_ns);
-            Some((span.id, around.map(length).min()?.1))
+            Some((span.id, candidates.map(length).min()?.1))
         });
-        assert_eq!(enclosing(&trace, trace.iter().collect()), slowly.collect());
+        assert_eq!(enclosing(&trace, trace.iter().collect()), brute_force.collect());
     }
 }

@@ -1,4 +1,4 @@
-//! Error: why a record cannot be imported, and what to do about it.
+//! Import errors and their help texts.
 
 use ceiling_core::quantities::did_you_mean;
 use ceiling_tables::internal::LINE_BYTES_MAX;
@@ -9,51 +9,55 @@ use thiserror::Error;
 
 use super::formats::{DOCUMENT_BYTES_MAX, NamedColumn, job_column_names};
 
-/// Why a record cannot be imported.
+/// The reason why an import failed.
 #[derive(Debug, Error)]
 #[non_exhaustive]
 pub enum ImportError {
-    /// A file cannot be read, or is in no format that is known.
+    /// A file cannot be read, or has an unknown format.
     #[error("{file}: {message}")]
     File {
-        /// Its name.
+        /// The name of the file.
         file: String,
-        /// What is wrong.
+        /// The description of the problem.
         message: String,
-        /// What to do about it.
+        /// Advice on how to fix it.
         help: String,
     },
-    /// Nothing that was read tells of finished work.
-    #[error("nothing of what was read tells how long work takes: {counts}")]
+    /// The input contains no finished work.
+    #[error("the input contains no finished work with a duration: {counts}")]
     NothingUsed {
-        /// What became of it.
+        /// The numbers of entries that were read, used and skipped, as text.
         counts: String,
     },
-    /// So little of what was read can be used that a scenario of it would mislead.
-    #[error("hardly anything of what was read can be used: {counts}")]
+    /// So few entries are usable that a scenario based on them would be misleading.
+    #[error("too few entries in the input are usable: {counts}")]
     HardlyUsed {
-        /// What became of it.
+        /// The numbers of entries that were read, used and skipped, as text.
         counts: String,
     },
-    /// The scenario that was made of it cannot be run.
-    #[error("the scenario that was made of it cannot be run: {0}")]
+    /// The generated scenario cannot be run.
+    #[error("the generated scenario cannot be run: {0}")]
     Scenario(String),
-    /// The times that the forecast draws from cannot be written.
+    /// The temporary table of durations for the backtest cannot be written.
     #[error("cannot write a temporary file for the forecast: {0}")]
     TemporaryFile(String),
 }
 
 impl ImportError {
-    /// What to do about it.
+    /// Returns advice on how to fix the error.
     pub fn help(&self) -> Option<&str> {
         match self {
             ImportError::File { help, .. } => Some(help),
-            ImportError::NothingUsed { .. } => Some("a job or span needs a beginning and an end"),
+            ImportError::NothingUsed { .. } => {
+                Some("make sure that each job or span has a start time and an end time")
+            }
             ImportError::HardlyUsed { .. } => {
-                Some("correct what most of it lacks, or name other columns, such as `--column ended=DONE`")
+                Some("fix the skipped entries, or select other columns, such as `--column ended=DONE`")
             }
             ImportError::Scenario(_) => None,
-            ImportError::TemporaryFile(_) => Some("make room, or name another folder for it in `TMPDIR`"),
+            ImportError::TemporaryFile(_) => {
+                Some("free some disk space, or set `TMPDIR` to another directory")
+            }
         }
     }
 
@@ -61,27 +65,27 @@ impl ImportError {
         let (message, help) = match error {
             LineError::Source(error) => (error.to_string(), error.help()),
             LineError::TooLong => (
-format!("a line is longer than {} MiB, or a JSON document longer than {} MiB", LINE_BYTES_MAX >> 20, DOCUMENT_BYTES_MAX >> 20),
-"spread JSON over lines with `python3 -m json.tool FILE > lines.json`; export a larger document \
-                 as several files".to_owned(),
+format!("a line is longer than {} MiB, or a JSON document is larger than {} MiB", LINE_BYTES_MAX >> 20, DOCUMENT_BYTES_MAX >> 20),
+"break the JSON into lines with `python3 -m json.tool FILE > lines.json`, or export a larger document \
+     as several files".to_owned(),
             ),
         };
         ImportError::File { file: file.to_owned(), message, help }
     }
 
-    pub(super) fn of_table(file: &str, defect: TableDefect, named: &[NamedColumn]) -> Self {
-        let (message, help) = match defect {
+    pub(super) fn of_table(file: &str, table_error: TableDefect, named: &[NamedColumn]) -> Self {
+        let (message, help) = match table_error {
             TableDefect::Line(error) => return ImportError::of_line(file, error),
             TableDefect::Empty => {
-                ("the file is empty".to_owned(), "give a log with at least one job".to_owned())
+                ("the file is empty".to_owned(), "use a log with at least one job".to_owned())
             }
             TableDefect::OpenQuote => (
                 "a double quote is opened and never closed".to_owned(),
-                "close it, or remove it; the file may also have been cut".to_owned(),
+                "close or remove the quote, and check whether the file is truncated".to_owned(),
             ),
             TableDefect::WrongFieldCount { found, expected, .. } => (
                 format!("a row has {found} fields where the header has {expected}"),
-                "a field that holds a separator stands in double quotes".to_owned(),
+                "put double quotes around any field that contains the separator".to_owned(),
             ),
             TableDefect::NoHeader { names } if missing(&names, named).is_some() => {
                 let missing = missing(&names, named).unwrap_or_default();
@@ -95,11 +99,13 @@ format!("a line is longer than {} MiB, or a JSON document longer than {} MiB", L
                 let known = job_column_names().join(", ");
                 (
                     format!(
-                        "this is no job log: no column tells when jobs began or ended ({})",
+                        "the file is not a job log: none of its columns ({}) is recognized as a start \
+                             or end time",
                         names.join(", ")
                     ),
                     format!(
-                        "name them, such as `--column started=BEGAN --column ended=DONE`; known are {known}"
+                        "map the columns, such as `--column started=BEGAN --column ended=DONE`; you \
+                             can map {known}"
                     ),
                 )
             }
@@ -108,8 +114,8 @@ format!("a line is longer than {} MiB, or a JSON document longer than {} MiB", L
     }
 }
 
-/// The first column that was named and is not there.
+/// Returns the first header name given with `--column` that the file does not have.
 fn missing<'n>(names: &[String], named: &'n [NamedColumn]) -> Option<&'n str> {
-    let is_there = |name: &str| names.iter().any(|own| own.trim().eq_ignore_ascii_case(name.trim()));
-    named.iter().map(|(_, name)| name.as_str()).find(|name| !is_there(name))
+    let exists = |name: &str| names.iter().any(|header| header.trim().eq_ignore_ascii_case(name.trim()));
+    named.iter().map(|(_, name)| name.as_str()).find(|name| !exists(name))
 }

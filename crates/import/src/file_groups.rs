@@ -1,10 +1,10 @@
-//! File groups: which files of a record tell of the same recording.
+//! Groups the input files into recordings.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::record::{Span, SpanKind};
 
-/// By file: which recording it belongs to. Files that tell of the same workflows are one.
+/// Returns the index of the recording for each file. Files that share a workflow belong to the same recording.
 pub(super) fn recordings_of_files(spans: &[Span]) -> Vec<usize> {
     let count = spans.iter().map(|span| usize::from(span.file) + 1).max().unwrap_or(0);
     let mut first: Vec<usize> = (0..count).collect();
@@ -26,58 +26,59 @@ pub(super) fn recordings_of_files(spans: &[Span]) -> Vec<usize> {
     first.iter().map(|one| numbers[one]).collect()
 }
 
-/// Earlier times are those of a clock that counts from a zero of its own.
+/// January 1, 2000. Earlier timestamps are assumed to be relative to an arbitrary origin, and are not compared across
+/// files.
 const DATED_FROM_NS: i64 = 946_684_800_000_000_000;
 
-/// What is told in some files: from when to when, by whom, and in how many workflows.
+/// The time range, workers and workflow count of a group of files.
 #[derive(Debug, Default)]
-struct Told {
+struct FileGroup {
     start_ns: i64,
     end_ns: i64,
     workers: BTreeSet<u64>,
     work_count: usize,
-    /// Whether they are job logs: a part of the jobs may stand in the next one, too.
-    is_of_jobs: bool,
+    /// Whether the files are job logs. Consecutive job logs may repeat some jobs.
+    is_job_log: bool,
 }
 
-/// Files that tell of the same time by the same clock are of one system: a log for each worker, or for each workflow. Not
-/// if workers are in several of them: then a system was run again.
+/// Merges groups that overlap in time, such as one log per worker or per workflow. Groups of several traces that share
+/// workers stay separate, because they are repeated runs of a system.
 fn join_overlapping(spans: &[Span], first: &mut [usize]) {
-    let mut told: BTreeMap<usize, Told> = BTreeMap::new();
+    let mut group: BTreeMap<usize, FileGroup> = BTreeMap::new();
     for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
-        let one = told.entry(first[usize::from(trace[0].file)]).or_insert_with(|| Told {
+        let one = group.entry(first[usize::from(trace[0].file)]).or_insert_with(|| FileGroup {
             start_ns: i64::MAX,
             end_ns: i64::MIN,
-            ..Told::default()
+            ..FileGroup::default()
         });
         one.work_count += 1;
-        one.is_of_jobs = trace.iter().all(|span| span.kind == SpanKind::Job);
+        one.is_job_log = trace.iter().all(|span| span.kind == SpanKind::Job);
         for span in trace {
             (one.start_ns, one.end_ns) = (one.start_ns.min(span.start_ns), one.end_ns.max(span.end_ns));
             one.workers.extend(Some(span.instance).filter(|instance| *instance != 0));
         }
     }
-    let mut by_start: Vec<(usize, Told)> =
-        told.into_iter().filter(|(_, told)| told.start_ns > DATED_FROM_NS).collect();
-    by_start.sort_by_key(|(_, told)| told.start_ns);
-    let mut known: Option<(usize, Told)> = None;
-    for (joined, told) in by_start {
-        let goes_with = |known: &&mut (usize, Told)| {
-            let is_one = told.work_count == 1 || known.1.work_count == 1;
-            let are_jobs = told.is_of_jobs && known.1.is_of_jobs;
-            // A build server lists the jobs of each run apart.
-            are_jobs && told.work_count == 1
-                || told.start_ns < known.1.end_ns
-                    && (is_one || are_jobs || known.1.workers.is_disjoint(&told.workers))
+    let mut by_start: Vec<(usize, FileGroup)> =
+        group.into_iter().filter(|(_, group)| group.start_ns > DATED_FROM_NS).collect();
+    by_start.sort_by_key(|(_, group)| group.start_ns);
+    let mut current: Option<(usize, FileGroup)> = None;
+    for (joined, group) in by_start {
+        let can_merge = |current: &&mut (usize, FileGroup)| {
+            let is_single_workflow = group.work_count == 1 || current.1.work_count == 1;
+            let are_jobs = group.is_job_log && current.1.is_job_log;
+            // A build server exports one file per run.
+            are_jobs && group.work_count == 1
+                || group.start_ns < current.1.end_ns
+                    && (is_single_workflow || are_jobs || current.1.workers.is_disjoint(&group.workers))
         };
-        match known.as_mut().filter(goes_with) {
-            Some((into, known)) => {
+        match current.as_mut().filter(can_merge) {
+            Some((into, current)) => {
                 first.iter_mut().filter(|one| **one == joined).for_each(|one| *one = *into);
-                known.end_ns = known.end_ns.max(told.end_ns);
-                known.work_count += told.work_count;
-                known.workers.extend(told.workers);
+                current.end_ns = current.end_ns.max(group.end_ns);
+                current.work_count += group.work_count;
+                current.workers.extend(group.workers);
             }
-            None => known = Some((joined, told)),
+            None => current = Some((joined, group)),
         }
     }
 }

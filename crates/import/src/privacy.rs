@@ -1,39 +1,40 @@
-//! Privacy: what of a name may be written. Programs call their spans after addresses, files, queries and prompts.
+//! Removes private data from span names, which often contain addresses, files, queries or prompts.
 
 use super::record::Names;
 
-/// What has more words is a sentence.
+/// A name with more words is treated as free text, and dropped entirely.
 const WORDS_MAX: usize = 6;
-const LETTERS_MAX: usize = 60;
-/// What the name of a host with a single dot ends in.
+const CHARACTERS_MAX: usize = 60;
+/// The suffixes that identify a host name with only one dot.
 const DOMAINS: [&str; 10] = ["com", "net", "org", "dev", "cloud", "internal", "local", "lan", "corp", "svc"];
 
-/// What the name of a file ends in.
+/// The extensions that identify a file name.
 const EXTENSIONS: [&str; 16] = [
     "csv", "doc", "docx", "html", "jpg", "json", "jsonl", "parquet", "pdf", "png", "pptx", "txt", "xls",
     "xlsx", "yaml", "zip",
 ];
 
-/// The name up to its first word that may be a path, a host, a user or a value; `None` if nothing is left.
+/// Truncates a name before its first word that may be a path, a host, a user or a value. Returns `None` if nothing
+/// remains, or if the name has too many words.
 pub(super) fn public_name(name: &str) -> Option<String> {
-    let words = name.split(|letter: char| letter.is_whitespace() || letter.is_control());
+    let words = name.split(|character: char| character.is_whitespace() || character.is_control());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
     let public: Vec<&str> = words.iter().copied().take_while(|word| !is_private(word)).collect();
-    let name: String = public.join(" ").chars().take(LETTERS_MAX).collect();
+    let name: String = public.join(" ").chars().take(CHARACTERS_MAX).collect();
     (!name.is_empty() && words.len() <= WORDS_MAX).then(|| name.trim_end().to_owned())
 }
 
 fn is_private(word: &str) -> bool {
-    let bare = word.trim_matches(|letter: char| !letter.is_alphanumeric());
+    let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
     let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
     let has_domain =
         bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || ends_host_or_file(last));
     word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\'']) || has_port || has_domain
 }
 
-/// Two letters are a country, or the extension of a source file.
+/// Returns `true` for a known suffix, or for any two letters, which may be a country domain or a source file extension.
 fn ends_host_or_file(ending: &str) -> bool {
-    let is_short = ending.len() == 2 && ending.bytes().all(|letter| letter.is_ascii_alphabetic());
+    let is_short = ending.len() == 2 && ending.bytes().all(|character| character.is_ascii_alphabetic());
     is_short || DOMAINS.iter().chain(&EXTENSIONS).any(|known| known.eq_ignore_ascii_case(ending))
 }
 
@@ -49,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hosts_and_files_are_cut_off_and_methods_and_versions_stay() {
+    fn hosts_and_files_are_removed_but_methods_and_versions_are_kept() {
         for name in ["read DB01.CORP", "read example.de", "read salaries.xlsx"] {
             assert_eq!(public_name(name).as_deref(), Some("read"));
         }

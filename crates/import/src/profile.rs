@@ -1,7 +1,7 @@
-//! Profile: how the rate of arrivals changes over a day, over a week, or along a record that repeats neither.
+//! Fits a piecewise constant arrival rate over a day, a week, or a whole recording that has no period.
 //!
-//! Arrivals are counted in bins, and neighbours become one phase unless they differ by more than chance: the partition
-//! with the highest Poisson likelihood, less a penalty for each phase. Bursts raise the penalty, so they make no phases.
+//! Arrivals are counted in bins, and adjacent bins are merged into phases. The chosen partition maximizes the Poisson
+//! log-likelihood minus a penalty per phase. Burstiness raises the penalty, so that bursts do not become phases.
 
 use std::collections::BTreeMap;
 
@@ -14,32 +14,33 @@ const HOUR_NS: i64 = 60 * MINUTE_NS;
 const DAY_NS: i64 = 24 * HOUR_NS;
 const WEEK_NS: i64 = 7 * DAY_NS;
 
-/// Fewer arrivals, or fewer bins, show no change.
+/// The minimum numbers of arrivals and of bins that are needed to detect a rate change.
 const ARRIVALS_MIN: usize = 100;
 const BINS_MIN: usize = 6;
 const BINS_MAX: i64 = 168;
-/// Log-likelihood that a phase has to gain to prove a change, and to be told apart once that is proven.
-const PROOF_PENALTY: f64 = 10.0;
+/// The log-likelihood penalties per phase: a strict one to test whether the rate changes at all, and a weaker one to
+/// choose the phases.
+const SIGNIFICANCE_PENALTY: f64 = 10.0;
 const PHASE_PENALTY: f64 = 4.0;
-/// A load whose peak is less than so many times its mean is even.
+/// The load counts as constant if the ratio of peak to mean rate is below this.
 const PEAK_RATIO_MIN: f64 = 1.2;
-/// A shorter period is taken if it explains this share of what the best one does.
+/// A shorter period is preferred if it achieves this fraction of the best likelihood gain.
 const EXPLAINED_MIN: f64 = 0.85;
 
-/// A stretch of time with a rate of its own.
+/// A time interval with a constant arrival rate.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Phase {
-    /// When it begins, in any one period.
+    /// The start time. In a periodic profile, it is relative to the start of the period.
     from_ns: i64,
     length_ns: i64,
     pub(super) count: usize,
-    /// For how long it was recorded, in all periods together.
-    watched_s: f64,
+    /// The total observed time, summed over all periods.
+    observed_s: f64,
 }
 
 impl Phase {
     pub(super) fn rate_hz(&self) -> f64 {
-        self.count as f64 / self.watched_s
+        self.count as f64 / self.observed_s
     }
 
     pub(super) fn seconds(&self) -> f64 {
@@ -51,7 +52,7 @@ impl Phase {
             from_ns: self.from_ns,
             length_ns: self.length_ns + next.length_ns,
             count: self.count + next.count,
-            watched_s: self.watched_s + next.watched_s,
+            observed_s: self.observed_s + next.observed_s,
         }
     }
 
@@ -60,23 +61,24 @@ impl Phase {
     }
 }
 
-/// Phases that follow each other.
+/// A sequence of consecutive phases.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Profile {
     pub(super) phases: Vec<Phase>,
-    /// A day or a week, if the phases were seen to repeat.
+    /// The period (a day or a week), if the profile is periodic.
     pub(super) period_ns: Option<i64>,
-    /// Variance ÷ mean of a count at an even load.
+    /// The index of dispersion (variance ÷ mean) of the arrival counts at a constant rate.
     dispersion: f64,
-    /// Log-likelihood beyond that of an even load, less the penalties.
+    /// The penalized log-likelihood gain over a constant rate.
     gain: f64,
-    is_proven: bool,
+    is_significant: bool,
 }
 
 impl Profile {
-    /// The profile of these recordings; `None` if their load is even.
+    /// Fits the best profile to these recordings. Returns `None` if their load is constant.
     pub(super) fn of(recordings: &[Recording]) -> Option<Profile> {
-        let starts: Vec<Vec<i64>> = recordings.iter().map(starts_ns).filter(|own| own.len() > 1).collect();
+        let starts: Vec<Vec<i64>> =
+            recordings.iter().map(starts_ns).filter(|times| times.len() > 1).collect();
         let along = recordings.iter().filter_map(Profile::along).filter(Profile::is_uneven);
         let along = along.max_by(|one, other| one.peak().rate_hz().total_cmp(&other.peak().rate_hz()));
         let folded =
@@ -86,46 +88,48 @@ impl Profile {
         all.into_iter().find(|one| one.gain >= EXPLAINED_MIN * best)
     }
 
-    /// The load of a recording from its first arrival to its last, even or not; `None` if no time lies between them.
+    /// Fits a nonperiodic profile from the first arrival to the last, even if the load is constant. Returns `None` if
+    /// all arrivals are simultaneous.
     pub(super) fn along(recording: &Recording) -> Option<Profile> {
         let starts = starts_ns(recording);
         let (first_ns, last_ns) = (*starts.first()?, *starts.last()?);
-        // What is over within a few pieces of work is a burst, and no load to size for.
-        let pieces = || recording.works.iter().flat_map(|work| &work.pieces);
+        // A bin should be at least five segment durations wide. A shorter peak is a burst, not a load to size for.
+        let segments = || recording.workflows.iter().flat_map(|workflow| &workflow.segments);
         let work_s =
-            pieces().map(|piece| piece.work_ns() as f64 / 1e9).sum::<f64>() / pieces().count() as f64;
+            segments().map(|segment| segment.work_ns() as f64 / 1e9).sum::<f64>() / segments().count() as f64;
         let least_ns = ((5e9 * work_s) as i64).min(HOUR_NS).max((last_ns - first_ns) / BINS_MAX);
         let widths_ns = [MINUTE_NS, 5 * MINUTE_NS, 15 * MINUTE_NS, HOUR_NS, 6 * HOUR_NS, DAY_NS];
         let width_ns = widths_ns.into_iter().find(|width_ns| *width_ns >= least_ns).unwrap_or(least_ns);
         let mut bins = bins(&starts, width_ns);
-        // The first and the last bin may be slivers around one arrival.
+        // The first and last bins may be very short, which inflates their rates, so merge them with their neighbors.
         for is_last in [false, true] {
             let Some(last) = bins.len().checked_sub(2) else { break };
-            let place = if is_last { last } else { 0 };
-            if bins[place + usize::from(is_last)].length_ns < width_ns / 2 {
-                let next = bins.remove(place + 1);
-                bins[place] = bins[place].joined(next);
+            let index = if is_last { last } else { 0 };
+            if bins[index + usize::from(is_last)].length_ns < width_ns / 2 {
+                let next = bins.remove(index + 1);
+                bins[index] = bins[index].joined(next);
             }
         }
         Profile::fitted(&bins, None, dispersion(starts.iter(), width_ns))
     }
 
-    /// The hours of all days, or weeks, laid over each other; `None` if one of them was hardly recorded.
+    /// Fits a periodic profile by summing the same hour of all days or weeks. Returns `None` if there are too few
+    /// arrivals, or if any hour was observed for less than 30 minutes.
     fn folded(starts: &[Vec<i64>], period_ns: i64) -> Option<Profile> {
         if starts.iter().map(Vec::len).sum::<usize>() < ARRIVALS_MIN {
             return None;
         }
-        let hour = |hour| Phase { from_ns: hour * HOUR_NS, length_ns: HOUR_NS, count: 0, watched_s: 0.0 };
+        let hour = |hour| Phase { from_ns: hour * HOUR_NS, length_ns: HOUR_NS, count: 0, observed_s: 0.0 };
         let mut hours: Vec<Phase> = (0..period_ns / HOUR_NS).map(hour).collect();
         for bin in starts.iter().flat_map(|starts| bins(starts, HOUR_NS)) {
             let hour = &mut hours[(bin.from_ns.rem_euclid(period_ns) / HOUR_NS) as usize];
             hour.count += bin.count;
-            hour.watched_s += bin.watched_s;
+            hour.observed_s += bin.observed_s;
         }
-        if hours.iter().any(|hour| hour.watched_s < hour.seconds() / 2.0) {
+        if hours.iter().any(|hour| hour.observed_s < hour.seconds() / 2.0) {
             return None;
         }
-        // Runs begin and end where least is under way, and no peak is cut in two.
+        // Start the period at the quietest hour, so that runs start and end at low load and no peak is split.
         let quietest =
             (0..hours.len()).min_by(|one, other| hours[*one].rate_hz().total_cmp(&hours[*other].rate_hz()));
         hours.rotate_left(quietest?);
@@ -133,9 +137,9 @@ impl Profile {
     }
 
     fn fitted(bins: &[Phase], period_ns: Option<i64>, dispersion: f64) -> Option<Profile> {
-        let even = bins.iter().copied().reduce(Phase::joined)?;
-        let is_enough = bins.len() >= BINS_MIN && even.count >= ARRIVALS_MIN;
-        let is_proven = is_enough && partition(bins, PROOF_PENALTY * dispersion).len() > 1;
+        let constant = bins.iter().copied().reduce(Phase::joined)?;
+        let is_enough = bins.len() >= BINS_MIN && constant.count >= ARRIVALS_MIN;
+        let is_significant = is_enough && partition(bins, SIGNIFICANCE_PENALTY * dispersion).len() > 1;
         let penalty = PHASE_PENALTY * dispersion;
         let phases = partition(bins, penalty);
         let score: f64 = phases.iter().map(|phase| phase.log_likelihood() - penalty).sum();
@@ -143,39 +147,39 @@ impl Profile {
             phases,
             period_ns,
             dispersion,
-            gain: score - even.log_likelihood() + penalty,
-            is_proven,
+            gain: score - constant.log_likelihood() + penalty,
+            is_significant,
         })
     }
 
     pub(super) fn is_uneven(&self) -> bool {
-        self.is_proven && self.peak().rate_hz() >= PEAK_RATIO_MIN * self.mean_hz().mean
+        self.is_significant && self.peak().rate_hz() >= PEAK_RATIO_MIN * self.mean_hz().mean
     }
 
-    /// The phase in which most comes.
+    /// Returns the phase with the highest rate.
     pub(super) fn peak(&self) -> &Phase {
         let peak = self.phases.iter().max_by(|one, other| one.rate_hz().total_cmp(&other.rate_hz()));
-        peak.expect("a profile has a phase")
+        peak.expect("a profile has at least one phase")
     }
 
-    /// How long all phases last, in seconds.
+    /// Returns the total duration of the phases, in seconds.
     pub(super) fn seconds(&self) -> f64 {
         self.phases.iter().map(Phase::seconds).sum()
     }
 
-    /// The rate of all phases together.
+    /// Returns the time-weighted mean rate.
     pub(super) fn mean_hz(&self) -> Estimate {
         let arrivals: f64 = self.phases.iter().map(|phase| phase.rate_hz() * phase.seconds()).sum();
         self.estimate(arrivals / self.seconds(), self.phases.iter().map(|phase| phase.count).sum())
     }
 
-    /// A rate that rests on so many arrivals, with its 95 % interval.
+    /// Adds a 95 % confidence interval to a rate that was estimated from `count` arrivals.
     pub(super) fn estimate(&self, mean: f64, count: usize) -> Estimate {
         let half_width = (count > 0).then(|| 1.96 * mean * (self.dispersion / count as f64).sqrt());
         Estimate { mean, half_width, count }
     }
 
-    /// What a phase is called: by when it begins.
+    /// Names a phase after its start time.
     pub(super) fn name(&self, phase: &Phase) -> String {
         const DAYS_FROM_1970: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
         let hour = phase.from_ns % DAY_NS / HOUR_NS;
@@ -189,7 +193,7 @@ impl Profile {
         }
     }
 
-    /// Seconds and rates of one period that begins at this instant.
+    /// Returns the duration in seconds and the rate of each phase, for one period that starts at `at_ns`.
     pub(super) fn rates_from(&self, at_ns: i64) -> Vec<(f64, f64)> {
         let (mut later, mut earlier) = (Vec::new(), Vec::new());
         let mut into_s = self.since_start_s(at_ns).rem_euclid(self.seconds());
@@ -202,7 +206,7 @@ impl Profile {
         later.into_iter().chain(earlier).filter(|(seconds, _)| *seconds > 0.0).collect()
     }
 
-    /// Arrivals that are due up to an instant: by this clock the load is even.
+    /// Returns the expected cumulative number of arrivals at `at_ns`. On this time scale the arrival rate is constant.
     pub(super) fn due(&self, at_ns: i64) -> f64 {
         let (since_s, period_s) = (self.since_start_s(at_ns), self.seconds());
         let (periods, mut into_s) = (since_s.div_euclid(period_s), since_s.rem_euclid(period_s));
@@ -214,7 +218,7 @@ impl Profile {
         due.sum()
     }
 
-    /// Whether it tells the rate at this instant.
+    /// Returns `true` if the profile defines the rate at `at_ns`.
     pub(super) fn covers(&self, at_ns: i64) -> bool {
         self.period_ns.is_some() || (0.0..=self.seconds()).contains(&self.since_start_s(at_ns))
     }
@@ -225,10 +229,15 @@ impl Profile {
 }
 
 fn starts_ns(recording: &Recording) -> Vec<i64> {
-    recording.settled().map(|work| work.start_ns).filter(|start_ns| *start_ns >= recording.from_ns).collect()
+    recording
+        .settled()
+        .map(|workflow| workflow.start_ns)
+        .filter(|start_ns| *start_ns >= recording.from_ns)
+        .collect()
 }
 
-/// Sorted arrivals counted between the multiples of a width. The last one only ends the count.
+/// Counts sorted arrivals in bins that are aligned to multiples of `width_ns`. The last arrival ends the last bin, and
+/// is not counted.
 fn bins(starts_ns: &[i64], width_ns: i64) -> Vec<Phase> {
     let (mut from_ns, last_ns) = (starts_ns[0], starts_ns[starts_ns.len() - 1]);
     let before = |at_ns: i64| starts_ns.partition_point(|start_ns| *start_ns < at_ns);
@@ -236,14 +245,14 @@ fn bins(starts_ns: &[i64], width_ns: i64) -> Vec<Phase> {
     while from_ns < last_ns {
         let length_ns = (width_ns - from_ns.rem_euclid(width_ns)).min(last_ns - from_ns);
         let count = before(from_ns + length_ns) - before(from_ns);
-        bins.push(Phase { from_ns, length_ns, count, watched_s: length_ns as f64 / 1e9 });
+        bins.push(Phase { from_ns, length_ns, count, observed_s: length_ns as f64 / 1e9 });
         from_ns += length_ns;
     }
     bins
 }
 
-/// Variance ÷ mean of counts, and 1 at least. The inner half of each bin is compared with the outer one: a rate that
-/// rises or falls changes both alike.
+/// Estimates the index of dispersion (variance ÷ mean) of the counts, with a minimum of 1. It compares the middle half
+/// of each bin with its outer quarters, so a linear trend cancels out.
 fn dispersion<'s>(starts_ns: impl Iterator<Item = &'s i64>, width_ns: i64) -> f64 {
     let mut differences: BTreeMap<i64, f64> = BTreeMap::new();
     let mut count = 0.0;
@@ -252,27 +261,27 @@ fn dispersion<'s>(starts_ns: impl Iterator<Item = &'s i64>, width_ns: i64) -> f6
         *differences.entry(start_ns.div_euclid(width_ns)).or_default() += if is_inner { 1.0 } else { -1.0 };
         count += 1.0;
     }
-    // These were recorded in part.
+    // The first and last bins are only partly observed.
     differences.pop_first();
     differences.pop_last();
     (differences.values().map(|difference| difference * difference).sum::<f64>() / count).max(1.0)
 }
 
-/// The best way to join neighbours, if each phase costs `penalty`.
+/// Merges adjacent bins into the phases that maximize the log-likelihood minus `penalty` per phase.
 fn partition(bins: &[Phase], penalty: f64) -> Vec<Phase> {
-    // For the bins up to each: the best score, and its last phase with the bin at which that begins.
+    // For each prefix of the bins: the best score, the first bin of its last phase, and that phase.
     let mut best: Vec<(f64, usize, Phase)> = Vec::with_capacity(bins.len());
     for last in 0..bins.len() {
         let mut phase = bins[last];
-        let ways = (0..=last).rev().map(|first| {
+        let candidates = (0..=last).rev().map(|first| {
             if first < last {
                 phase = bins[first].joined(phase);
             }
             let before = first.checked_sub(1).map_or(0.0, |before| best[before].0);
             (before + phase.log_likelihood() - penalty, first, phase)
         });
-        let way = ways.max_by(|one, other| one.0.total_cmp(&other.0));
-        best.extend(way);
+        let best_candidate = candidates.max_by(|one, other| one.0.total_cmp(&other.0));
+        best.extend(best_candidate);
     }
     let backwards = std::iter::successors(best.last(), |(_, first, _)| best.get(first.checked_sub(1)?));
     let mut phases: Vec<Phase> = backwards.map(|(.., phase)| *phase).collect();

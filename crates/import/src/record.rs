@@ -1,30 +1,30 @@
-//! Record: what was read of a system's own logs, as spans of work, whatever format told of them.
+//! The format-independent representation of the input: a list of spans, with counts of the skipped entries.
 //!
-//! A span takes about a hundred bytes: names are kept once, and of prompts, answers and paths nothing is kept at all.
+//! A span takes about 100 bytes. Names are interned, and prompts, responses and paths are not stored.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use super::runs::JobLink;
 
-/// What a span of time was spent on.
+/// The type of activity that a span represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SpanKind {
-    /// A piece of work as a whole, from the request to the answer.
+    /// A whole workflow, from the request to the response.
     Workflow,
-    /// An agent that was asked for something.
+    /// An invocation of an agent.
     Agent,
-    /// A call of a model.
+    /// A model call.
     Model,
-    /// A call of a tool.
+    /// A tool call.
     Tool,
-    /// A job of a queue: it waited, and a worker did it.
+    /// A job that a worker took from a queue.
     Job,
     /// Anything else.
     Other,
 }
 
-/// A name, by its place in [`Names`]; zero is none.
+/// An interned name: an index into [`Names`]. Zero is the empty name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Name(pub(crate) u32);
 
@@ -33,111 +33,111 @@ impl Name {
     pub const NONE: Name = Name(0);
 }
 
-/// One span of work. IDs are hashes of those in the record; zero is none. Times are nanoseconds since 1970, or since the
-/// record's own zero.
+/// One span of work. IDs are hashes of the IDs in the input, and zero means no ID. Times are in nanoseconds since 1970,
+/// or since the log's own origin.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Span {
-    /// Which workflow it belongs to.
+    /// The ID of the span's workflow.
     pub trace: u64,
-    /// Its own ID.
+    /// The ID of the span.
     pub id: u64,
-    /// The span that caused it.
+    /// The ID of the parent span.
     pub parent: u64,
-    /// The client or conversation that asked.
+    /// The ID of the client or conversation that sent the request.
     pub session: u64,
-    /// Which agent or worker it was, of those with the same name.
+    /// The ID that distinguishes agents or workers with the same name.
     pub instance: u64,
-    /// When it was asked for, if that was told apart from its start.
+    /// The time at which the work was queued, if the input records it.
     pub queued_ns: Option<i64>,
-    /// When it began.
+    /// The start time.
     pub start_ns: i64,
-    /// When it ended.
+    /// The end time.
     pub end_ns: i64,
-    /// What it was spent on.
+    /// The type of activity.
     pub kind: SpanKind,
-    /// Whether it failed.
+    /// Whether the work failed.
     pub has_failed: bool,
-    /// Who did it: the name of an agent or of a kind of job.
+    /// The name of the agent or role that did the work.
     pub agent: Name,
-    /// The program that wrote it.
+    /// The service that recorded the span.
     pub service: Name,
-    /// What it is called.
+    /// The name of the span, or the kind of job.
     pub name: Name,
-    /// The step of its workflow, if its program says which.
+    /// The name of the workflow step, if the input records it.
     pub step: Name,
-    /// The tool, if it is a call of one that is named.
+    /// The name of the tool, for a tool call.
     pub tool: Name,
-    /// Tokens read that no cache held, and tokens written.
+    /// The numbers of uncached input tokens and of output tokens.
     pub tokens: (u32, u32),
-    /// The file that told of it, by its place among those that were read.
+    /// The index of the input file that contains the span.
     pub file: u16,
 }
 
 impl Span {
-    /// How long it took, in seconds.
+    /// Returns the duration in seconds.
     pub fn seconds(&self) -> f64 {
         (self.end_ns - self.start_ns) as f64 / 1e9
     }
 }
 
-/// All names of a record, each once.
+/// The table of interned names.
 #[derive(Clone, Debug)]
 pub struct Names {
     texts: Vec<String>,
-    places: BTreeMap<String, u32>,
+    indices: BTreeMap<String, u32>,
 }
 
 impl Default for Names {
     fn default() -> Self {
-        Names { texts: vec![String::new()], places: BTreeMap::from([(String::new(), 0)]) }
+        Names { texts: vec![String::new()], indices: BTreeMap::from([(String::new(), 0)]) }
     }
 }
 
 impl Names {
-    /// The name that is written like this.
+    /// Interns `text`, and returns its name.
     pub fn of(&mut self, text: &str) -> Name {
-        if let Some(place) = self.places.get(text) {
-            return Name(*place);
+        if let Some(index) = self.indices.get(text) {
+            return Name(*index);
         }
-        let place = self.texts.len() as u32;
+        let index = self.texts.len() as u32;
         self.texts.push(text.to_owned());
-        self.places.insert(text.to_owned(), place);
-        Name(place)
+        self.indices.insert(text.to_owned(), index);
+        Name(index)
     }
 
-    /// How a name is written.
+    /// Returns the text of a name.
     pub fn text(&self, name: Name) -> &str {
         &self.texts[name.0 as usize]
     }
 }
 
-/// Why something that was read is not used.
+/// The reason why an input entry was skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LeftOut {
-    /// It is not in the format of the file.
+    /// The entry does not match the format of the file.
     Unreadable,
-    /// It has no time.
+    /// The entry has no valid timestamp.
     WithoutTime,
-    /// It was in the record already.
+    /// The entry is a duplicate.
     Twice,
-    /// It was skipped, or cancelled before a worker took it.
+    /// The job was skipped, or canceled before a worker took it.
     Cancelled,
-    /// It never began.
+    /// The job never started.
     NeverBegan,
-    /// It was not done when the record ended.
+    /// The work was still running when the recording ended.
     NeverEnded,
-    /// It ended before it began.
+    /// The end time is before the start time.
     Backwards,
-    /// It would have lasted for more than a year.
+    /// The duration exceeds one year.
     TooLong,
-    /// Its beginning or its root is missing.
+    /// The span belongs to an incomplete workflow: a parent span is missing, or the recording ended first.
     Unfinished,
-    /// It tells nothing that is needed: a heading, a summary, a metric.
+    /// The entry is not relevant to the workload, such as a heading, a summary, a metric or an outlier.
     Aside,
 }
 
 impl LeftOut {
-    /// In words, behind a number.
+    /// Returns the key of this reason in the `left_out` object of the JSON report.
     pub fn words(self) -> &'static str {
         match self {
             LeftOut::Unreadable => "could not be read",
@@ -152,84 +152,100 @@ impl LeftOut {
             LeftOut::Aside => "tell nothing of work",
         }
     }
+
+    /// Returns the phrase that follows a count in messages, as in "3 unreadable".
+    fn label(self) -> &'static str {
+        match self {
+            LeftOut::Unreadable => "unreadable",
+            LeftOut::WithoutTime => "without a valid time",
+            LeftOut::Twice => "duplicated",
+            LeftOut::Cancelled => "canceled",
+            LeftOut::NeverBegan => "never started",
+            LeftOut::NeverEnded => "unfinished at the end of the recording",
+            LeftOut::Backwards => "with the end before the start",
+            LeftOut::TooLong => "longer than a year",
+            LeftOut::Unfinished => "from incomplete workflows",
+            LeftOut::Aside => "not relevant to the workload",
+        }
+    }
 }
 
-/// What was read of one or several files.
+/// The data read from one or more input files.
 #[derive(Clone, Debug, Default)]
 pub struct Record {
-    /// The spans, in no order.
+    /// The spans, in no particular order.
     pub spans: Vec<Span>,
-    /// The names in them.
+    /// The names that the spans refer to.
     pub names: Names,
-    /// Formats that were recognised.
+    /// The display names of the detected formats.
     pub formats: Vec<&'static str>,
-    /// Rows, lines and spans that were read.
+    /// The number of entries (rows, lines or spans) that were read.
     pub read_count: u64,
-    /// How many of these are not used, by the reason.
+    /// The number of skipped entries for each reason.
     pub left_out: BTreeMap<LeftOut, u64>,
-    /// What was put right or is to be known, in sentences.
+    /// Notes for the user about corrections and guesses.
     pub notes: Vec<String>,
-    /// What load tests told without any request of its own, one for each test.
+    /// One summary for each load test.
     pub loads: Vec<MeasuredLoad>,
-    /// How many files were read before the present one.
+    /// The number of files read so far, which is also the index of the current file.
     pub file_count: u16,
-    /// The users who asked for workflows, by these.
+    /// The user ID for each trace ID.
     pub(crate) users: BTreeMap<u64, u64>,
-    /// Where jobs belong, by their IDs.
+    /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
-    /// Whether notes keep names to themselves.
+    /// Whether notes must omit names.
     pub is_anonymous: bool,
 }
 
-/// A load test as a whole, where single requests were not written.
+/// The summary of one load test.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MeasuredLoad {
-    /// Users, or requests, at the same time.
+    /// The number of concurrent users or requests.
     pub concurrency: f64,
-    /// Whether the test said so; else it follows from the rate.
+    /// Whether the test reported the concurrency. Otherwise it is derived from Little's law.
     pub is_concurrency_told: bool,
-    /// Requests answered in a second.
+    /// Completed requests per second.
     pub rate_hz: f64,
-    /// Shares and the time within which these were answered, in seconds, ascending.
+    /// Response time quantiles as pairs of a fraction and seconds, in ascending order.
     pub quantiles_s: Vec<(f64, f64)>,
-    /// Mean time of an answer, in seconds.
+    /// The mean response time, in seconds.
     pub mean_s: f64,
-    /// Requests.
+    /// The number of requests.
     pub count: u64,
 }
 
 impl Record {
-    /// Something was read that is not used.
-    pub(crate) fn leave_out(&mut self, reason: LeftOut) {
+    /// Counts one entry as skipped.
+    pub(crate) fn skip(&mut self, reason: LeftOut) {
         *self.left_out.entry(reason).or_default() += 1;
     }
 
-    /// Takes a span in, unless it cannot be.
+    /// Adds a span, or counts it as skipped if its times are invalid.
     pub(crate) fn add(&mut self, span: Span) {
         if !TIMES_NS.contains(&span.start_ns) || !TIMES_NS.contains(&span.end_ns) {
-            return self.leave_out(LeftOut::WithoutTime);
+            return self.skip(LeftOut::WithoutTime);
         }
         if span.end_ns < span.start_ns {
-            return self.leave_out(LeftOut::Backwards);
+            return self.skip(LeftOut::Backwards);
         }
         if span.end_ns.saturating_sub(span.start_ns) > YEAR_NS {
-            return self.leave_out(LeftOut::TooLong);
+            return self.skip(LeftOut::TooLong);
         }
-        // What was queued after it began, or years before, was not.
+        // Discard a queue time that is after the start, or more than a year before it.
         let is_wait = |queued_ns: &i64| (0..=YEAR_NS).contains(&span.start_ns.saturating_sub(*queued_ns));
         let queued_ns = span.queued_ns.filter(is_wait);
         self.spans.push(Span { queued_ns, file: self.file_count, ..span });
     }
 
-    /// How much of what was read is used.
+    /// Returns the number of entries that were not skipped.
     pub fn used_count(&self) -> u64 {
         self.read_count.saturating_sub(self.left_out.values().sum())
     }
 
-    /// Whether so little of what was read is used that it says nothing of the rest. Lines between those of a log, and what
-    /// is there twice or was cancelled, are no sign of that.
-    pub(crate) fn is_hardly_used(&self) -> bool {
-        let defects = [
+    /// Returns `true` if too few entries are usable to represent the input. Unreadable lines, irrelevant entries,
+    /// duplicates and canceled jobs do not count against it.
+    pub(crate) fn has_too_few_usable(&self) -> bool {
+        let invalid_reasons = [
             LeftOut::WithoutTime,
             LeftOut::NeverBegan,
             LeftOut::NeverEnded,
@@ -237,42 +253,43 @@ impl Record {
             LeftOut::TooLong,
             LeftOut::Unfinished,
         ];
-        let lost: u64 = defects.iter().filter_map(|defect| self.left_out.get(defect)).sum();
+        let lost: u64 = invalid_reasons.iter().filter_map(|reason| self.left_out.get(reason)).sum();
         lost >= LOST_MIN && self.used_count() * LOST_MIN < lost
     }
 
-    /// What became of all that was read, and which times could not be.
+    /// Returns [`Record::counts`], followed by the notes about unreadable times.
     pub(crate) fn counts_with_times(&self) -> String {
-        let is_told = |note: &&String| UNREADABLE.iter().any(|what| note.starts_with(what));
-        let times = self.notes.iter().filter(is_told);
+        let is_about_times = |note: &&String| UNREADABLE.iter().any(|prefix| note.starts_with(prefix));
+        let times = self.notes.iter().filter(is_about_times);
         times.fold(self.counts(), |text, note| format!("{text}; {note}"))
     }
 
-    /// What became of all that was read, in words.
+    /// Describes how many entries were read, used and skipped, as in "305 read, 304 used, 1 duplicated".
     pub fn counts(&self) -> String {
         let mut text = format!("{} read, {} used", self.read_count, self.used_count());
         for (reason, count) in &self.left_out {
-            text += &format!(", {count} {}", reason.words());
+            text += &format!(", {count} {}", reason.label());
         }
         text
     }
 }
 
-/// What notes on times and durations that cannot be read begin with.
+/// The prefixes of the notes about unreadable timestamps and durations.
 pub(crate) const UNREADABLE: [&str; 2] = ["times such as", "durations such as"];
-/// A record of which so many times as much was lost as is used is none.
+/// The input is rejected if the invalid entries number at least this many, and more than this many per used entry.
 const LOST_MIN: u64 = 20;
 
 const YEAR_NS: i64 = 366 * 86_400_000_000_000;
-/// From 1969, or a year before the record's own zero, to 2116: what is outside was never set, and differences fit.
+/// The valid timestamps: from one year before the origin (1969 for Unix time) to 2116. Values outside this range are
+/// placeholders, and differences within it cannot overflow.
 const TIMES_NS: RangeInclusive<i64> = -YEAR_NS..=i64::MAX / 2;
 
-/// The number that stands for an ID of any form; zero for an empty one.
+/// Hashes an ID of any format. Returns zero if the ID is empty or all zeros.
 pub(crate) fn id_of(text: &str) -> u64 {
     if text.is_empty() || text.bytes().all(|byte| byte == b'0') {
         return 0;
     }
-    // FNV-1a: a million IDs of 64 bits collide with a probability of one to 40 million.
+    // FNV-1a. Among a million 64-bit IDs, the probability of a collision is about 1 in 40 million.
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
     });

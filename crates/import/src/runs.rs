@@ -1,30 +1,30 @@
-//! Runs: the jobs of a log that belong together, such as those of a pipeline, as workflows.
+//! Groups related jobs of a log, such as those of one pipeline run, into workflows.
 //!
-//! Runs with the same jobs are one kind of work. If too many fit no kind, jobs stay each for itself: the load on the
-//! workers matters more than how long a run takes.
+//! Runs with the same set of jobs form one kind of workflow. If too many jobs fit no common kind, all jobs stay
+//! independent, because the load on the workers matters more than the duration of a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::record::{Name, Record, Span};
 use super::sample::Sample;
 use super::shape::{STEPS_MAX, Shape, signature_of};
-use super::work::{DEPTH_MAX, Piece, Work};
+use super::workflow::{DEPTH_MAX, Segment, Workflow};
 
-/// In fewer runs of a kind the order of its jobs may be chance.
+/// The minimum number of runs of one kind. With fewer, the observed order of jobs may be a coincidence.
 const RUNS_MIN: usize = 8;
-/// The share of all jobs that the kinds have to have.
+/// The minimum fraction of all jobs that the common kinds must cover.
 const COVERED_MIN: f64 = 0.9;
 
-/// What a log says of where a job belongs; zero where it says nothing.
+/// A job's link to its run or parent. Zero means that the log has no value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct JobLink {
-    /// What the log calls the job.
+    /// The ID of the job in the log.
     pub(crate) key: u64,
-    /// Its run, or the key of the job that caused it.
+    /// The ID of the job's run, or the `key` of its parent job.
     pub(crate) parent: u64,
 }
 
-/// Makes the jobs of each run the steps of one workflow, and tells whether it did.
+/// Turns the jobs of each run into the steps of one workflow. Returns `false` if the jobs stay independent.
 pub(super) fn join(record: &mut Record) -> bool {
     let run_of = run_of_jobs(&std::mem::take(&mut record.job_links));
     if run_of.is_empty() {
@@ -38,7 +38,7 @@ pub(super) fn join(record: &mut Record) -> bool {
         .collect();
     jobs.sort_unstable();
     jobs.dedup();
-    // A job that failed and its next try are one step.
+    // A failed job and its retry are one step.
     jobs.dedup_by(|next, last| {
         let is_retry = (next.0, next.1) == (last.0, last.1) && last.4;
         if is_retry {
@@ -53,12 +53,13 @@ pub(super) fn join(record: &mut Record) -> bool {
     if counts.keys().all(|steps| steps.len() == 1) {
         return false;
     }
-    let kinds = usual(counts.into_iter().map(|(steps, count)| (steps.len(), count, ())).collect());
+    let kinds = frequent_kinds(counts.into_iter().map(|(steps, count)| (steps.len(), count, ())).collect());
     let covered: usize = kinds.iter().map(|(step_count, count, ())| step_count * count).sum();
     if (covered as f64) < COVERED_MIN * jobs.len() as f64 {
         record.notes.push(format!(
-            "jobs of the same run are not put together: that takes {RUNS_MIN} runs with the same jobs, {STEPS_MAX} \
-             different ones at most, for {:.0} % of all jobs",
+            "jobs were not grouped into runs: {:.0} % of the jobs must be in pipelines that ran at \
+                 least {RUNS_MIN} times with the same jobs, with at most {STEPS_MAX} distinct jobs in \
+                 total",
             100.0 * COVERED_MIN
         ));
         return false;
@@ -69,83 +70,85 @@ pub(super) fn join(record: &mut Record) -> bool {
     true
 }
 
-/// The run of each job that has one. Where parents are jobs, it is the first of these.
+/// Maps each job ID to its run. If the parent column refers to jobs, the run is identified by the root job.
 fn run_of_jobs(links: &BTreeMap<u64, JobLink>) -> BTreeMap<u64, u64> {
     let parents: BTreeMap<u64, u64> = links.values().map(|link| (link.key, link.parent)).collect();
     let named: BTreeSet<u64> = links.values().map(|link| link.parent).filter(|parent| *parent != 0).collect();
-    // Runs and jobs may both be counted from one: chains of jobs have first ones, without a parent.
+    // Run IDs and job IDs may both count from 1, so a match does not prove that parents are jobs. Also require root
+    // jobs, which have no parent.
     let first_count = named.iter().filter(|parent| parents.get(parent) == Some(&0)).count();
     let are_jobs = first_count > 0 && first_count * STEPS_MAX >= named.len();
     let first = |link: &JobLink| {
-        let above =
+        let ancestors =
             std::iter::successors(Some(link.key), |key| parents.get(key).copied().filter(|key| *key != 0));
-        above.take(DEPTH_MAX as usize).last().unwrap_or(0)
+        ancestors.take(DEPTH_MAX as usize).last().unwrap_or(0)
     };
     let runs = links.iter().map(|(job, link)| (*job, if are_jobs { first(link) } else { link.parent }));
     runs.filter(|(_, run)| *run != 0).collect()
 }
 
-/// Of kinds with so many steps and so many runs, the frequent ones that fit into one scenario.
-fn usual<T>(mut kinds: Vec<(usize, usize, T)>) -> Vec<(usize, usize, T)> {
+/// Selects the most frequent kinds whose steps fit into one scenario. Each tuple starts with the step count and the run
+/// count.
+fn frequent_kinds<T>(mut kinds: Vec<(usize, usize, T)>) -> Vec<(usize, usize, T)> {
     kinds.sort_by_key(|(_, count, _)| std::cmp::Reverse(*count));
-    let mut room = STEPS_MAX;
+    let mut steps_left = STEPS_MAX;
     kinds.retain(|(step_count, count, _)| {
-        let fits = *count >= RUNS_MIN && *step_count <= room;
-        room -= if fits { *step_count } else { 0 };
+        let fits = *count >= RUNS_MIN && *step_count <= steps_left;
+        steps_left -= if fits { *step_count } else { 0 };
         fits
     });
     kinds
 }
 
-/// The shape of each kind of run, with its share of all; none if they are too few.
-pub(super) fn shapes<'w>(works: impl Iterator<Item = &'w Work> + Clone) -> Vec<Shape> {
-    let all_count = works.clone().count();
-    let mut kinds: BTreeMap<_, Vec<&Work>> = BTreeMap::new();
-    for (signature, work) in works.filter_map(|work| Some((signature_of(work)?, work))) {
-        kinds.entry(signature).or_default().push(work);
+/// Returns the shape of each frequent kind of run, with its fraction of all runs.
+pub(super) fn shapes<'w>(workflows: impl Iterator<Item = &'w Workflow> + Clone) -> Vec<Shape> {
+    let all_count = workflows.clone().count();
+    let mut kinds: BTreeMap<_, Vec<&Workflow>> = BTreeMap::new();
+    for (signature, workflow) in workflows.filter_map(|workflow| Some((signature_of(workflow)?, workflow))) {
+        kinds.entry(signature).or_default().push(workflow);
     }
-    // Each run counts twice, so that a kind stays usual if up to half of its runs were held back.
-    let kinds = kinds.into_iter().map(|(steps, works)| (steps.len(), 2 * works.len(), works));
-    let shape = |(.., works): (usize, usize, Vec<&Work>)| {
-        let mut shape = Shape::of(works.iter().copied());
-        shape.share = works.len() as f64 / all_count as f64;
+    // Count each run twice, so that a kind still qualifies if up to half of its runs are in the holdout.
+    let kinds = kinds.into_iter().map(|(steps, workflows)| (steps.len(), 2 * workflows.len(), workflows));
+    let shape = |(.., workflows): (usize, usize, Vec<&Workflow>)| {
+        let mut shape = Shape::of(workflows.iter().copied());
+        shape.fraction = workflows.len() as f64 / all_count as f64;
         shape
     };
-    usual(kinds.collect()).into_iter().map(shape).collect()
+    frequent_kinds(kinds.collect()).into_iter().map(shape).collect()
 }
 
-/// What lies between the jobs of runs.
+/// The delays between the jobs of runs.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Gaps {
-    /// From the end of what a job waits for until it is queued.
+    /// Scheduler delays, from the end of a job's last dependency until the job is queued.
     pub(super) scheduler: Sample,
-    /// What each run waited for workers, on the way to its last job.
+    /// For each run, the total wait for workers along its critical path.
     pub(super) waits: Sample,
 }
 
 impl Gaps {
-    /// Takes in a run, with a piece for each step of its shape.
-    pub(super) fn add(&mut self, shape: &Shape, pieces: &[Piece]) {
+    /// Adds a run, given one segment per step of `shape`.
+    pub(super) fn add(&mut self, shape: &Shape, segments: &[Segment]) {
         let before = |step: &usize| {
             shape.steps[*step]
                 .after
                 .iter()
                 .map(|before| usize::from(*before))
-                .max_by_key(|before| pieces[*before].end_ns)
+                .max_by_key(|before| segments[*before].end_ns)
         };
-        let ready_ns = |step: usize| before(&step).map(|before| pieces[before].end_ns);
-        for (step, piece) in pieces.iter().enumerate() {
-            if let Some((ready_ns, queued_ns)) = ready_ns(step).zip(piece.queued_ns) {
+        let ready_ns = |step: usize| before(&step).map(|before| segments[before].end_ns);
+        for (step, segment) in segments.iter().enumerate() {
+            if let Some((ready_ns, queued_ns)) = ready_ns(step).zip(segment.queued_ns) {
                 self.scheduler.push((queued_ns - ready_ns) as f64 / 1e9);
             }
         }
-        // Some logs have all jobs queued as their run begins.
+        // Some logs queue all jobs at the start of the run, so count the wait only from when the dependencies finished.
         let wait_s = |step: usize| {
-            let from_ns = pieces[step].queued_ns?.max(ready_ns(step).unwrap_or(i64::MIN));
-            Some((pieces[step].start_ns - from_ns) as f64 / 1e9)
+            let from_ns = segments[step].queued_ns?.max(ready_ns(step).unwrap_or(i64::MIN));
+            Some((segments[step].start_ns - from_ns) as f64 / 1e9)
         };
-        let last = (0..pieces.len()).max_by_key(|step| pieces[*step].end_ns);
-        if let Some(wait_s) = std::iter::successors(last, before).take(pieces.len()).map(wait_s).sum() {
+        let last = (0..segments.len()).max_by_key(|step| segments[*step].end_ns);
+        if let Some(wait_s) = std::iter::successors(last, before).take(segments.len()).map(wait_s).sum() {
             self.waits.push(wait_s);
         }
     }

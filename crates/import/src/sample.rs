@@ -1,11 +1,11 @@
-//! Sample: observed times of one kind, with what they say of the mean.
+//! A sample of observed durations, with its summary statistics.
 
 use ceiling_study::analysis::Estimate;
 
-/// Values that a scenario's table holds at most of one kind: more tell the same.
+/// The maximum number of values in a column of the scenario's table. More values add little information.
 const VALUES_MAX: usize = 2_000;
 
-/// Observed times, in seconds.
+/// Observed durations, in seconds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Sample {
     seconds: Vec<f64>,
@@ -20,27 +20,27 @@ impl Sample {
         self.seconds.extend(&other.seconds);
     }
 
-    /// The values as they were observed.
+    /// Returns the values in the order of observation.
     pub(super) fn values(&self) -> &[f64] {
         &self.seconds
     }
 
-    /// How many there are.
+    /// Returns the number of values.
     pub fn count(&self) -> usize {
         self.seconds.len()
     }
 
-    /// Their mean with its 95 % interval; `None` without any.
+    /// Returns the mean with its 95 % confidence interval, or `None` if the sample is empty.
     pub fn mean(&self) -> Option<Estimate> {
         Estimate::of(&self.seconds)
     }
 
-    /// Their mean alone; zero without any.
+    /// Returns the mean, or zero if the sample is empty.
     pub(super) fn mean_s(&self) -> f64 {
         self.seconds.iter().sum::<f64>() / self.seconds.len().max(1) as f64
     }
 
-    /// Standard deviation ÷ mean.
+    /// Returns the coefficient of variation (standard deviation ÷ mean).
     pub fn cv(&self) -> f64 {
         let Some(Estimate { mean, .. }) = self.mean().filter(|estimate| estimate.mean > 0.0) else {
             return 0.0;
@@ -49,27 +49,28 @@ impl Sample {
         (squares / self.seconds.len() as f64).sqrt() / mean
     }
 
-    /// What the share `ratio` of them does not exceed.
+    /// Returns the `ratio` quantile, or zero if the sample is empty.
     pub fn quantile(&self, ratio: f64) -> f64 {
         let sorted = self.sorted();
-        let place = (ratio * sorted.len() as f64).ceil() as usize;
-        sorted.get(place.saturating_sub(1)).copied().unwrap_or(0.0)
+        let index = (ratio * sorted.len() as f64).ceil() as usize;
+        sorted.get(index.saturating_sub(1)).copied().unwrap_or(0.0)
     }
 
-    /// Whether they are the same but for a thousandth.
+    /// Returns `true` if the coefficient of variation is below 0.001.
     pub fn is_constant(&self) -> bool {
         self.cv() < 1e-3
     }
 
-    /// The same distribution in few values: of neighbours, their mean.
+    /// Returns at most `VALUES_MAX` values with nearly the same distribution, by averaging groups of adjacent sorted
+    /// values.
     pub(super) fn condensed(&self) -> Vec<f64> {
         let sorted = self.sorted();
         let count = sorted.len();
         if count <= VALUES_MAX {
             return sorted;
         }
-        let group = |place: usize| {
-            let group = &sorted[place * count / VALUES_MAX..(place + 1) * count / VALUES_MAX];
+        let group = |index: usize| {
+            let group = &sorted[index * count / VALUES_MAX..(index + 1) * count / VALUES_MAX];
             group.iter().sum::<f64>() / group.len() as f64
         };
         (0..VALUES_MAX).map(group).collect()
@@ -93,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn few_values_keep_the_mean_and_nearly_the_spread() {
+    fn condensing_preserves_the_mean_and_the_spread() {
         let sample: Sample = (1..=30_001).map(|value| f64::from(value) / 100.0).collect();
         let few: Sample = sample.condensed().into_iter().collect();
         let mean = |sample: &Sample| sample.mean().expect("there are values").mean;

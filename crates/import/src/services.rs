@@ -1,34 +1,35 @@
-//! Services: the pieces that other programs do of a workflow, where no span of theirs tells of an agent.
+//! Finds the segments of a workflow in traces of ordinary services, whose spans name no agents.
 //!
-//! The program at the root calls them, and what lies between these calls is its own time. A call and the span that answers
-//! it are one piece, done by the program that answers.
+//! The root service calls the others, and the gaps between its calls are its own processing time. A client span and its
+//! server span form one segment, which is attributed to the server.
 
 use std::collections::BTreeMap;
 
 use super::enclosing::enclosing;
 use super::record::{Name, Span, SpanKind};
-use super::work::{DEPTH_MAX, Piece, own_call, parent_of, piece_of, tokens_below};
+use super::workflow::{DEPTH_MAX, Segment, own_call, parent_of, segment_of, tokens_below};
 
-/// The spans of a workflow by what caused them, and what its programs are.
+/// The spans of a workflow as a tree, with the relation between its services.
 pub(super) struct Tree<'t> {
     pub(super) children: BTreeMap<u64, Vec<&'t Span>>,
-    /// Those that nothing in the record has caused.
+    /// The spans whose parent is not in the trace.
     pub(super) roots: Vec<&'t Span>,
-    /// Whether nothing in it tells of agents, models, tools or queues.
+    /// Whether the trace has no agent, model, tool or queue spans.
     pub(super) is_plain: bool,
-    /// The span that leads, if a single one does: that at the root, or the one that answers it.
+    /// The span that coordinates the workflow, if there is exactly one. It is the root, or the server span under a
+    /// client root.
     pub(super) leader: Option<&'t Span>,
-    programs: Programs,
+    layout: ServiceLayout,
 }
 
-/// Who calls whom.
+/// The relation between the services of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Programs {
-    /// All spans are of one.
+enum ServiceLayout {
+    /// All spans belong to one service.
     One,
-    /// That of the root calls others.
+    /// The leader's service calls the other services.
     Caller(Name),
-    /// That of the root waits, and another leads.
+    /// The root service only waits for another service to coordinate, or there is no leader.
     Client,
 }
 
@@ -46,69 +47,75 @@ impl<'t> Tree<'t> {
         let is_plain = trace.iter().all(|span| is_other(span) && span.queued_ns.is_none());
         let below = |span: &Span| children.get(&span.id).map_or(&[][..], Vec::as_slice);
         let leader = match roots[..] {
-            // Whoever sends requests to a system has no part in it.
+            // An external client, such as a load generator, is not part of the system, so the server span under it is
+            // the leader.
             [root] if root.kind == SpanKind::Other && root.agent != Name::NONE => match below(root) {
-                [answer] if answer.service != root.service && !below(answer).is_empty() => Some(*answer),
+                [server_span] if server_span.service != root.service && !below(server_span).is_empty() => {
+                    Some(*server_span)
+                }
                 _ => Some(root),
             },
             [root] => Some(root),
             _ => None,
         };
         let leader = leader.filter(|leader| !below(leader).is_empty());
-        let programs = match leader {
-            Some(leader) if trace.iter().all(|span| span.service == leader.service) => Programs::One,
-            Some(leader) if is_plain || has_own_calls(trace, leader) => Programs::Caller(leader.service),
-            _ => Programs::Client,
+        let layout = match leader {
+            Some(leader) if trace.iter().all(|span| span.service == leader.service) => ServiceLayout::One,
+            Some(leader) if is_plain || has_own_calls(trace, leader) => ServiceLayout::Caller(leader.service),
+            _ => ServiceLayout::Client,
         };
-        Tree { children, roots, is_plain, leader, programs }
+        Tree { children, roots, is_plain, leader, layout }
     }
 
-    /// What a span caused, in its order.
+    /// Returns the children of a span, sorted by start time.
     pub(super) fn below(&self, span: &Span) -> &[&'t Span] {
         self.children.get(&span.id).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether the spans of other programs are what the one at the root has called, and no coordinator's.
+    /// Returns `true` if the spans of other services are calls made by the leader, rather than the work of a
+    /// coordinator.
     pub(super) fn calls_services(&self) -> bool {
-        matches!(self.programs, Programs::Caller(_))
+        matches!(self.layout, ServiceLayout::Caller(_))
     }
 
-    /// Whether a span is of the program that leads, or none does.
+    /// Returns `true` if the span belongs to the leader's service, or if the leader calls no other services.
     pub(super) fn is_own(&self, span: &Span) -> bool {
-        !matches!(self.programs, Programs::Caller(caller) if caller != span.service)
+        !matches!(self.layout, ServiceLayout::Caller(caller) if caller != span.service)
     }
 
-    /// The piece that a span is if another program did it; `None` if it is a part of who leads, or holds agents.
-    pub(super) fn service_piece(&self, span: &Span) -> Option<Piece> {
-        if span.queued_ns.is_some() || self.holds_agents(span, 0) {
+    /// Returns the segment for a span that represents a call. Returns `None` if the span is the leader's own work, or
+    /// contains agent spans.
+    pub(super) fn service_segment(&self, span: &Span) -> Option<Segment> {
+        if span.queued_ns.is_some() || self.contains_agents(span, 0) {
             return None;
         }
         let tokens = tokens_below(span, self, 0);
         let below = self.below(span);
-        match (self.programs, below) {
-            (Programs::Client, _) => None,
-            (Programs::Caller(caller), _) if span.service != caller => {
-                Some(Piece { agent: span.service, tokens, ..piece_of(span, None) })
+        match (self.layout, below) {
+            (ServiceLayout::Client, _) => None,
+            (ServiceLayout::Caller(caller), _) if span.service != caller => {
+                Some(Segment { agent: span.service, tokens, ..segment_of(span, None) })
             }
-            (Programs::Caller(caller), [answer]) if answer.service != caller => {
-                Some(Piece { agent: answer.service, tokens, ..piece_of(span, Some(answer)) })
+            (ServiceLayout::Caller(caller), [server_span]) if server_span.service != caller => {
+                Some(Segment { agent: server_span.service, tokens, ..segment_of(span, Some(server_span)) })
             }
-            // A database, or whoever else writes no spans.
-            (Programs::Caller(_), []) if self.is_plain && span.agent != Name::NONE => {
-                Some(piece_of(span, None))
+            // A call to a service that records no spans, such as a database.
+            (ServiceLayout::Caller(_), []) if self.is_plain && span.agent != Name::NONE => {
+                Some(segment_of(span, None))
             }
-            (Programs::Caller(_), _) => None,
-            // Around all that a program does there may be a second span.
-            (Programs::One, [_, ..]) if self.children[&span.parent].len() == 1 => None,
-            (Programs::One, _) => self.is_plain.then(|| own_call(span)),
+            (ServiceLayout::Caller(_), _) => None,
+            // An only child with children of its own is a wrapper around the service's work.
+            (ServiceLayout::One, [_, ..]) if self.children[&span.parent].len() == 1 => None,
+            (ServiceLayout::One, _) => self.is_plain.then(|| own_call(span)),
         }
     }
 
-    fn holds_agents(&self, span: &Span, depth: u32) -> bool {
+    fn contains_agents(&self, span: &Span, depth: u32) -> bool {
         let is_named = !is_other(span) && span.agent != Name::NONE;
         span.kind == SpanKind::Agent
             || is_named
-            || depth < DEPTH_MAX && self.below(span).iter().any(|below| self.holds_agents(below, depth + 1))
+            || depth < DEPTH_MAX
+                && self.below(span).iter().any(|below| self.contains_agents(below, depth + 1))
     }
 }
 
@@ -116,20 +123,20 @@ fn is_other(span: &Span) -> bool {
     matches!(span.kind, SpanKind::Other | SpanKind::Workflow)
 }
 
-/// Whether the program that leads has written more than that it waits.
+/// Returns `true` if the leader's service recorded any span other than `leader`.
 fn has_own_calls(trace: &[Span], leader: &Span) -> bool {
     trace.iter().any(|span| span.id != leader.id && span.service == leader.service)
 }
 
-/// Puts spans whose callers nobody wrote below the shortest span of another program that they lie in, if their workflow has
-/// a root: so it is where servers write spans, and those who call them do not.
-pub(super) fn adopt(spans: &mut [Span]) {
+/// Attaches each span with a missing parent to the shortest enclosing span of another service, if the trace has exactly
+/// one root. This repairs traces in which servers record spans but their callers do not.
+pub(super) fn attach_orphans(spans: &mut [Span]) {
     for trace in spans.chunk_by_mut(|one, other| one.trace == other.trace) {
         if trace.iter().filter(|span| span.parent == 0).count() != 1 || !trace.iter().all(is_other) {
             continue;
         }
-        let lost = |span: &&Span| span.parent != 0 && parent_of(trace, span).is_none();
-        let found = enclosing(trace, trace.iter().filter(lost).collect());
+        let is_orphan = |span: &&Span| span.parent != 0 && parent_of(trace, span).is_none();
+        let found = enclosing(trace, trace.iter().filter(is_orphan).collect());
         for span in trace.iter_mut() {
             span.parent = found.get(&span.id).copied().unwrap_or(span.parent);
         }

@@ -1,142 +1,154 @@
-//! Shape: the steps that most workflows of a record have in common, and which of them wait for which.
+//! Infers the *shape* of the workflows: the steps that most of them have, and the dependencies between those steps.
 //!
-//! A step waits for those that had ended when it began, in nearly all workflows: in a single one that may be chance. If the
-//! workflows differ too much for common steps, each is one step.
+//! A step depends on another if it starts after the other ends in nearly all workflows. A single workflow could show
+//! that order by coincidence. If the workflows have no common steps, each workflow is modeled as one step.
 
 use std::collections::BTreeMap;
 
 use super::record::Name;
 use super::tokens::Tokens;
-use super::work::{Piece, Work};
+use super::workflow::{Segment, Workflow};
 
-/// Workflows with more pieces than this are one step: a scenario has 64 at most.
+/// A workflow with more segments than this is modeled as one step. A scenario allows at most 64 steps.
 pub(super) const STEPS_MAX: usize = 40;
-/// The share of the workflows that has to have a shape.
-const SHARE_MIN: f64 = 0.6;
-/// The share of them in which a step has to end before another begins to be waited for. The clocks of the rest may be off.
-const ORDER_SHARE: f64 = 0.98;
+/// The minimum fraction of the workflows that must have the same steps.
+const COMMON_FRACTION_MIN: f64 = 0.6;
+/// The minimum fraction of workflows in which one step must end before another starts to count as its dependency. The
+/// rest may have clock errors.
+const ORDER_FRACTION_MIN: f64 = 0.98;
 
-/// Whose step it is, and what it is called: the steps of a workflow in a fixed order.
+/// The agent and name of each step of a workflow, in a canonical order.
 type Signature = Vec<(Name, Name)>;
 
-/// A step: whose it is, and the steps directly before it.
+/// A step, with its agent and its direct dependencies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct ShapeStep {
     pub(super) agent: Name,
-    /// What it is called, if that was written.
+    /// The name of the step, if the input records it.
     pub(super) name: Name,
     pub(super) after: Vec<u16>,
 }
 
-/// What the workflows of a record look like.
+/// The step graph that a set of workflows has in common.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Shape {
     pub(super) steps: Vec<ShapeStep>,
-    /// The share of the workflows that has these steps.
-    pub(super) share: f64,
-    /// Whether each workflow counts as one step, since they differ.
+    /// The fraction of the workflows that have these steps.
+    pub(super) fraction: f64,
+    /// Whether each workflow is modeled as a single step, because the workflows have no common steps.
     pub(super) is_whole: bool,
     signature: Signature,
-    /// For each step, its place in the signature.
-    places: Vec<usize>,
+    /// For each step, its index in the signature.
+    signature_indices: Vec<usize>,
 }
 
 impl Shape {
-    /// The shape that most of these workflows have.
-    pub(super) fn of<'w>(works: impl Iterator<Item = &'w Work> + Clone) -> Shape {
+    /// Returns the most common shape of these workflows.
+    pub(super) fn of<'w>(workflows: impl Iterator<Item = &'w Workflow> + Clone) -> Shape {
         let mut counts: BTreeMap<Signature, usize> = BTreeMap::new();
         let mut all_count = 0_usize;
-        for work in works.clone() {
+        for workflow in workflows.clone() {
             all_count += 1;
-            if let Some(pieces) = in_order(work) {
-                *counts.entry(signature(&pieces)).or_default() += 1;
+            if let Some(segments) = in_order(workflow) {
+                *counts.entry(signature(&segments)).or_default() += 1;
             }
         }
         let most = counts.into_iter().max_by_key(|(steps, count)| (*count, std::cmp::Reverse(steps.len())));
-        let share = |count: usize| count as f64 / all_count.max(1) as f64;
+        let fraction = |count: usize| count as f64 / all_count.max(1) as f64;
         match most {
-            Some((signature, count)) if share(count) >= SHARE_MIN => {
-                Shape::ordered(works, signature, count, share(count))
+            Some((signature, count)) if fraction(count) >= COMMON_FRACTION_MIN => {
+                Shape::ordered(workflows, signature, count, fraction(count))
             }
             _ => Shape {
-                steps: vec![ShapeStep { agent: agent_of_most(works), name: Name::NONE, after: Vec::new() }],
-                share: 1.0,
+                steps: vec![ShapeStep {
+                    agent: agent_of_most(workflows),
+                    name: Name::NONE,
+                    after: Vec::new(),
+                }],
+                fraction: 1.0,
                 is_whole: true,
                 signature: Vec::new(),
-                places: vec![0],
+                signature_indices: vec![0],
             },
         }
     }
 
-    /// The shape of the `count` workflows with these steps: which waits for which.
+    /// Infers the dependencies from the `count` workflows that have this signature.
     fn ordered<'w>(
-        works: impl Iterator<Item = &'w Work>,
+        workflows: impl Iterator<Item = &'w Workflow>,
         signature: Signature,
         count: usize,
-        share: f64,
+        fraction: f64,
     ) -> Shape {
         let size = signature.len();
         let mut before_counts = vec![0_usize; size * size];
-        for pieces in works.filter_map(in_order).filter(|pieces| self::signature(pieces) == signature) {
+        for segments in
+            workflows.filter_map(in_order).filter(|segments| self::signature(segments) == signature)
+        {
             for (one, other) in (0..size).flat_map(|one| (0..size).map(move |other| (one, other))) {
-                before_counts[one * size + other] += usize::from(is_before(&pieces[one], &pieces[other]));
+                before_counts[one * size + other] += usize::from(is_before(&segments[one], &segments[other]));
             }
         }
-        let is_usual = |before_count: &usize| *before_count as f64 >= ORDER_SHARE * count as f64;
+        let is_usual = |before_count: &usize| *before_count as f64 >= ORDER_FRACTION_MIN * count as f64;
         let mut before: Vec<bool> = before_counts.iter().map(is_usual).collect();
-        // What is before a step is before all that come after that.
+        // Compute the transitive closure.
         for via in 0..size {
             for (one, other) in (0..size).flat_map(|one| (0..size).map(move |other| (one, other))) {
                 before[one * size + other] |= before[one * size + via] && before[via * size + other];
             }
         }
         let is_before = |one: usize, other: usize| before[one * size + other];
-        // How many steps are before each is an order in which none comes before those that it waits for.
-        let mut places: Vec<usize> = (0..size).collect();
-        places.sort_by_key(|place| (0..size).filter(|other| is_before(*other, *place)).count());
-        let after = |place: usize| -> Vec<u16> {
-            let before: Vec<usize> = (0..size).filter(|other| is_before(*other, place)).collect();
+        // Sorting by the number of predecessors gives a topological order.
+        let mut signature_indices: Vec<usize> = (0..size).collect();
+        signature_indices.sort_by_key(|index| (0..size).filter(|other| is_before(*other, *index)).count());
+        let after = |index: usize| -> Vec<u16> {
+            let before: Vec<usize> = (0..size).filter(|other| is_before(*other, index)).collect();
             let is_last = |one: usize| !before.iter().any(|other| is_before(one, *other));
-            let directly = (0..size).filter(|step| before.contains(&places[*step]) && is_last(places[*step]));
+            let directly = (0..size).filter(|step| {
+                before.contains(&signature_indices[*step]) && is_last(signature_indices[*step])
+            });
             directly.map(|step| step as u16).collect()
         };
-        let step = |place: &usize| {
-            let (agent, name) = signature[*place];
-            ShapeStep { agent, name, after: after(*place) }
+        let step = |index: &usize| {
+            let (agent, name) = signature[*index];
+            ShapeStep { agent, name, after: after(*index) }
         };
-        let steps = places.iter().map(step).collect();
-        Shape { steps, share, is_whole: false, signature, places }
+        let steps = signature_indices.iter().map(step).collect();
+        Shape { steps, fraction, is_whole: false, signature, signature_indices }
     }
 
-    /// The pieces of a workflow, one for each step; `None` if it has another shape.
-    pub(super) fn pieces(&self, work: &Work) -> Option<Vec<Piece>> {
+    /// Returns one segment per step, or `None` if the workflow has a different shape.
+    pub(super) fn segments(&self, workflow: &Workflow) -> Option<Vec<Segment>> {
         if self.is_whole {
-            let tokens =
-                work.pieces.iter().map(|piece| piece.tokens).fold(Tokens::default(), Tokens::saturating_add);
-            let first = work.pieces.first()?;
-            let (start_ns, end_ns) = (work.start_ns, work.end_ns);
-            return Some(vec![Piece {
+            let tokens = workflow
+                .segments
+                .iter()
+                .map(|segment| segment.tokens)
+                .fold(Tokens::default(), Tokens::saturating_add);
+            let first = workflow.segments.first()?;
+            let (start_ns, end_ns) = (workflow.start_ns, workflow.end_ns);
+            return Some(vec![Segment {
                 start_ns,
                 end_ns,
-                asked_ns: (start_ns, end_ns),
+                caller_span_ns: (start_ns, end_ns),
                 transit_ns: None,
                 tokens,
                 ..*first
             }]);
         }
-        let pieces = in_order(work).filter(|pieces| signature(pieces) == self.signature)?;
-        Some(self.places.iter().map(|place| pieces[*place]).collect())
+        let segments = in_order(workflow).filter(|segments| signature(segments) == self.signature)?;
+        Some(self.signature_indices.iter().map(|index| segments[*index]).collect())
     }
 
-    /// Agents that a workflow needs at the same time, by their names.
+    /// Returns the number of agents of each name that one workflow needs concurrently.
     pub(super) fn needs(&self) -> BTreeMap<Name, u32> {
         let levels = self.levels();
         let mut needs: BTreeMap<Name, u32> = BTreeMap::new();
         for level in 0..=levels.iter().copied().max().unwrap_or(0) {
-            let mut at_once: BTreeMap<Name, u32> = BTreeMap::new();
-            let of_level = self.steps.iter().zip(&levels).filter(|(_, own)| **own == level);
-            of_level.for_each(|(step, _)| *at_once.entry(step.agent).or_default() += 1);
-            for (agent, count) in at_once {
+            let mut level_counts: BTreeMap<Name, u32> = BTreeMap::new();
+            let of_level = self.steps.iter().zip(&levels).filter(|(_, step_level)| **step_level == level);
+            of_level.for_each(|(step, _)| *level_counts.entry(step.agent).or_default() += 1);
+            for (agent, count) in level_counts {
                 let most = needs.entry(agent).or_default();
                 *most = (*most).max(count);
             }
@@ -154,48 +166,51 @@ impl Shape {
     }
 }
 
-fn agent_of_most<'w>(works: impl Iterator<Item = &'w Work>) -> Name {
+fn agent_of_most<'w>(workflows: impl Iterator<Item = &'w Workflow>) -> Name {
     let mut counts: BTreeMap<Name, usize> = BTreeMap::new();
-    works.filter_map(|work| work.lead.or(work.pieces.first().map(|piece| piece.agent))).for_each(|agent| {
-        *counts.entry(agent).or_default() += 1;
-    });
+    workflows
+        .filter_map(|workflow| workflow.lead.or(workflow.segments.first().map(|segment| segment.agent)))
+        .for_each(|agent| {
+            *counts.entry(agent).or_default() += 1;
+        });
     counts.into_iter().max_by_key(|(_, count)| *count).map_or(Name::NONE, |(agent, _)| agent)
 }
 
-/// The pieces of a workflow by whose they are, and those of one agent by their beginning; `None` if they are too many.
-fn in_order(work: &Work) -> Option<Vec<Piece>> {
-    let mut pieces = work.pieces.clone();
-    // Those that begin together are told apart by chance, and not by which of them ended first.
-    pieces.sort_by_key(|piece| (piece.agent, piece.step, piece.start_ns, piece.tie_breaker));
-    pieces.dedup_by(|next, last| take_retry(last, next));
-    (pieces.len() <= STEPS_MAX).then_some(pieces)
+/// Sorts a workflow's segments by agent, step and start time, and merges retries. Returns `None` if there are more than
+/// `STEPS_MAX`.
+fn in_order(workflow: &Workflow) -> Option<Vec<Segment>> {
+    let mut segments = workflow.segments.clone();
+    // Break ties in start time pseudorandomly. Breaking them by end time would bias the step durations.
+    segments.sort_by_key(|segment| (segment.agent, segment.step, segment.start_ns, segment.tie_breaker));
+    segments.dedup_by(|next, last| merge_retry(last, next));
+    (segments.len() <= STEPS_MAX).then_some(segments)
 }
 
-/// Makes `next` a part of `last` if it is another try of that, and tells whether it is.
-fn take_retry(last: &mut Piece, next: &Piece) -> bool {
+/// Merges `next` into `last` and returns `true` if `next` is a retry of `last`.
+fn merge_retry(last: &mut Segment, next: &Segment) -> bool {
     let is_retry =
         last.has_failed && (last.agent, last.step) == (next.agent, next.step) && last.end_ns <= next.start_ns;
     if is_retry {
-        // What goes back into a queue holds nobody meanwhile.
+        // A requeued job occupies no worker until its next attempt starts.
         let wait_ns =
             if next.queued_ns.is_some() { next.start_ns - last.end_ns } else { next.wait_before_ns };
         last.idle_ns += next.idle_ns + wait_ns;
-        (last.end_ns, last.asked_ns.1) = (next.end_ns, next.asked_ns.1);
+        (last.end_ns, last.caller_span_ns.1) = (next.end_ns, next.caller_span_ns.1);
         (last.tokens, last.has_failed) = (next.tokens, next.has_failed);
     }
     is_retry
 }
 
-/// The steps of a workflow; `None` if they are too many.
-pub(super) fn signature_of(work: &Work) -> Option<Signature> {
-    in_order(work).map(|pieces| signature(&pieces))
+/// Returns the signature of a workflow, or `None` if it has more than `STEPS_MAX` steps.
+pub(super) fn signature_of(workflow: &Workflow) -> Option<Signature> {
+    in_order(workflow).map(|segments| signature(&segments))
 }
 
-fn signature(pieces: &[Piece]) -> Signature {
-    pieces.iter().map(|piece| (piece.agent, piece.step)).collect()
+fn signature(segments: &[Segment]) -> Signature {
+    segments.iter().map(|segment| (segment.agent, segment.step)).collect()
 }
 
-fn is_before(one: &Piece, other: &Piece) -> bool {
+fn is_before(one: &Segment, other: &Segment) -> bool {
     one.end_ns <= other.start_ns && one.start_ns < other.end_ns
 }
 
@@ -203,54 +218,54 @@ fn is_before(one: &Piece, other: &Piece) -> bool {
 mod tests {
     use super::*;
 
-    fn work(pieces: &[(u32, i64, i64)]) -> Work {
-        let piece = |&(agent, start_ns, end_ns): &(u32, i64, i64)| Piece {
+    fn workflow(segments: &[(u32, i64, i64)]) -> Workflow {
+        let segment = |&(agent, start_ns, end_ns): &(u32, i64, i64)| Segment {
             agent: Name(agent),
             start_ns,
             end_ns,
-            asked_ns: (start_ns, end_ns),
-            ..Piece::default()
+            caller_span_ns: (start_ns, end_ns),
+            ..Segment::default()
         };
-        let pieces: Vec<Piece> = pieces.iter().map(piece).collect();
-        Work { session: 0, lead: None, start_ns: 0, end_ns: 100, pieces, ..Work::default() }
+        let segments: Vec<Segment> = segments.iter().map(segment).collect();
+        Workflow { session: 0, lead: None, start_ns: 0, end_ns: 100, segments, ..Workflow::default() }
     }
 
     #[test]
-    fn who_had_ended_was_waited_for() {
-        // A plan, two at the same time that begin and end in any order, and a join.
-        let one = work(&[(1, 0, 10), (2, 11, 30), (3, 12, 20), (1, 31, 40)]);
-        let other = work(&[(1, 0, 10), (3, 11, 50), (2, 13, 20), (1, 51, 60)]);
+    fn a_step_depends_on_the_steps_that_always_end_before_it() {
+        // A planning step, two parallel steps in varying order, and a join.
+        let one = workflow(&[(1, 0, 10), (2, 11, 30), (3, 12, 20), (1, 31, 40)]);
+        let other = workflow(&[(1, 0, 10), (3, 11, 50), (2, 13, 20), (1, 51, 60)]);
         let shape = Shape::of([&one, &other].into_iter());
         let after: Vec<&[u16]> = shape.steps.iter().map(|step| &step.after[..]).collect();
         assert_eq!(after, [&[][..], &[0], &[0], &[1, 2]]);
-        assert_eq!((shape.share, shape.needs().values().sum::<u32>()), (1.0, 3));
-        assert_eq!(shape.pieces(&one).map(|pieces| pieces[1].end_ns), Some(30));
+        assert_eq!((shape.fraction, shape.needs().values().sum::<u32>()), (1.0, 3));
+        assert_eq!(shape.segments(&one).map(|segments| segments[1].end_ns), Some(30));
     }
 
     #[test]
-    fn what_is_before_by_chance_is_not_waited_for() {
-        // Beside a search a page is fetched and parsed; either is the longer way.
+    fn a_coincidental_order_is_not_a_dependency() {
+        // A search runs in parallel with fetching and parsing a page. Either branch can be the slower one.
         let long = |search_ns: i64| {
-            work(&[(1, 0, 10), (2, 11, 11 + search_ns), (3, 11, 20), (4, 21, 30), (5, 60, 70)])
+            workflow(&[(1, 0, 10), (2, 11, 11 + search_ns), (3, 11, 20), (4, 21, 30), (5, 60, 70)])
         };
-        let works = [long(5), long(40), long(15), long(45), long(9)];
-        let shape = Shape::of(works.iter());
+        let workflows = [long(5), long(40), long(15), long(45), long(9)];
+        let shape = Shape::of(workflows.iter());
         let after = |agent: u32| -> Vec<u32> {
             let step = shape.steps.iter().find(|step| step.agent == Name(agent)).expect("it has a step");
             step.after.iter().map(|before| shape.steps[usize::from(*before)].agent.0).collect()
         };
         assert_eq!([after(2), after(3), after(4)], [vec![1], vec![1], vec![3]]);
         assert_eq!(after(5).len(), 2);
-        assert!((shape.share - 1.0).abs() < 1e-9);
+        assert!((shape.fraction - 1.0).abs() < 1e-9);
     }
 
     #[test]
-    fn workflows_that_differ_are_one_step() {
-        let works: Vec<Work> = (1..6).map(|agent| work(&[(agent, 0, 10), (1, 20, 30)])).collect();
-        let shape = Shape::of(works.iter());
+    fn workflows_without_common_steps_become_a_single_step() {
+        let workflows: Vec<Workflow> = (1..6).map(|agent| workflow(&[(agent, 0, 10), (1, 20, 30)])).collect();
+        let shape = Shape::of(workflows.iter());
         assert!(shape.is_whole);
         assert_eq!(
-            shape.pieces(&works[0]).map(|pieces| (pieces[0].start_ns, pieces[0].end_ns)),
+            shape.segments(&workflows[0]).map(|segments| (segments[0].start_ns, segments[0].end_ns)),
             Some((0, 100))
         );
     }

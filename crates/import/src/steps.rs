@@ -1,27 +1,27 @@
-//! Steps: the steps of a scenario, with the names of their roles and the times that they share.
+//! Builds the steps of a scenario, with their role names and duration samples.
 
 use std::collections::BTreeMap;
 
+use super::formatting::unique;
 use super::privacy::{Naming, public_name};
 use super::record::{Name, Names};
 use super::sample::Sample;
 use super::shape::Shape;
-use super::spelling::unique;
 use super::system::System;
 use super::tokens::Tokens;
-use super::work::Piece;
+use super::workflow::Segment;
 
-/// A step of its workflows.
+/// A step of the fitted workflow.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct FittedStep {
     pub(super) name: String,
     pub(super) role: String,
     pub(super) after: Vec<u16>,
-    /// Which of the samples has its times.
+    /// The index of the sample that holds the step's durations.
     pub(super) sample: usize,
 }
 
-/// Observed times or numbers under the name that their column gets.
+/// The observed durations and token counts of one or more steps, with the name of their column in the table.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct NamedSample {
     pub(super) name: String,
@@ -29,7 +29,7 @@ pub(super) struct NamedSample {
     pub(super) tokens: Vec<Tokens>,
 }
 
-/// What roles are called: as their agents, or by numbers.
+/// Names each role after its agent, or with a number if the name is private or the import is anonymous.
 pub(super) fn roles(shape: &Shape, names: &Names, is_anonymous: bool) -> BTreeMap<Name, String> {
     let mut roles: BTreeMap<Name, String> = BTreeMap::new();
     for step in &shape.steps {
@@ -46,22 +46,23 @@ pub(super) fn roles(shape: &Shape, names: &Names, is_anonymous: bool) -> BTreeMa
     roles
 }
 
-/// How the times of steps are taken.
+/// How the duration of a step is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Timing {
-    /// From their beginning.
+    /// From the start of its own segment.
     Own,
-    /// From the end of the step before: without a coordinator nothing else could take the time between two.
+    /// From the end of its last dependency. Without a coordinator, the gap between two steps must be part of a step.
     SinceStepBefore,
-    /// From their beginning, and each name for itself: all jobs have the same role.
+    /// From the start of its own segment, and never pooled with other steps, because all jobs have the same role.
     ByName,
 }
 
-/// Adds the steps of a shape with their times. Steps of one role that take equally long share their sample.
+/// Adds the steps of a shape, with their durations. Steps with the same role and similar mean durations share one
+/// sample.
 pub(super) fn add_steps(
     system: &mut System,
     shape: &Shape,
-    of_shape: &[Vec<Piece>],
+    matching_workflows: &[Vec<Segment>],
     roles: &BTreeMap<Name, String>,
     naming: Naming<'_>,
     timing: Timing,
@@ -70,43 +71,43 @@ pub(super) fn add_steps(
     let Naming { names, is_anonymous } = naming;
     let first = steps.len();
     let count_of = |agent: Name| shape.steps.iter().filter(|step| step.agent == agent).count();
-    for (place, step) in shape.steps.iter().enumerate() {
-        let seconds = |pieces: &Vec<Piece>| {
-            let piece = pieces[place];
-            let before = step.after.iter().map(|before| pieces[usize::from(*before)].end_ns).max();
+    for (index, step) in shape.steps.iter().enumerate() {
+        let seconds = |segments: &Vec<Segment>| {
+            let segment = segments[index];
+            let before = step.after.iter().map(|before| segments[usize::from(*before)].end_ns).max();
             let from_ns = before
                 .filter(|_| timing == Timing::SinceStepBefore)
-                .map_or(piece.start_ns, |end_ns| end_ns + piece.wait_before_ns);
-            (piece.end_ns - from_ns - piece.idle_ns) as f64 / 1e9
+                .map_or(segment.start_ns, |end_ns| end_ns + segment.wait_before_ns);
+            (segment.end_ns - from_ns - segment.idle_ns) as f64 / 1e9
         };
         let role = &roles[&step.agent];
-        let number = shape.steps[..=place].iter().filter(|other| other.agent == step.agent).count();
+        let number = shape.steps[..=index].iter().filter(|other| other.agent == step.agent).count();
         let name = match names.text(step.name) {
             "" if count_of(step.agent) > 1 => format!("{role} {number}"),
             "" => role.clone(),
-            told => public_name(told)
+            recorded => public_name(recorded)
                 .filter(|_| !is_anonymous)
-                .unwrap_or_else(|| format!("step {}", first + place + 1)),
+                .unwrap_or_else(|| format!("step {}", first + index + 1)),
         };
         let name = unique(&name, |name| steps.iter().any(|other: &FittedStep| other.name == name));
-        let own = NamedSample {
+        let step_sample = NamedSample {
             name: name.clone(),
-            seconds: of_shape.iter().map(seconds).collect(),
-            tokens: of_shape.iter().map(|pieces| pieces[place].tokens).collect(),
+            seconds: matching_workflows.iter().map(seconds).collect(),
+            tokens: matching_workflows.iter().map(|segments| segments[index].tokens).collect(),
         };
-        let alike = steps.iter().find_map(|other: &FittedStep| {
-            (other.role == *role && are_alike(&samples[other.sample].seconds, &own.seconds))
+        let similar = steps.iter().find_map(|other: &FittedStep| {
+            (other.role == *role && have_similar_means(&samples[other.sample].seconds, &step_sample.seconds))
                 .then_some(other.sample)
         });
-        let alike = alike.filter(|_| timing != Timing::ByName);
-        let sample = alike.unwrap_or(samples.len());
-        match alike {
-            Some(alike) => {
-                samples[alike].seconds.extend(&own.seconds);
-                samples[alike].tokens.extend(own.tokens);
-                samples[alike].name.clone_from(role);
+        let similar = similar.filter(|_| timing != Timing::ByName);
+        let sample = similar.unwrap_or(samples.len());
+        match similar {
+            Some(similar) => {
+                samples[similar].seconds.extend(&step_sample.seconds);
+                samples[similar].tokens.extend(step_sample.tokens);
+                samples[similar].name.clone_from(role);
             }
-            None => samples.push(own),
+            None => samples.push(step_sample),
         }
         steps.push(FittedStep {
             name,
@@ -115,20 +116,20 @@ pub(super) fn add_steps(
             sample,
         });
     }
-    // A column has one name, and other times have theirs.
-    for place in 0..samples.len() {
+    // Make the column names unique, also against the reserved names.
+    for index in 0..samples.len() {
         let is_taken = |name: &str| {
-            OTHER_COLUMNS.contains(&name) || samples[..place].iter().any(|other| other.name == name)
+            RESERVED_COLUMNS.contains(&name) || samples[..index].iter().any(|other| other.name == name)
         };
-        samples[place].name = unique(&samples[place].name, is_taken);
+        samples[index].name = unique(&samples[index].name, is_taken);
     }
 }
 
-/// Names of columns that are no times of steps.
-const OTHER_COLUMNS: [&str; 4] = ["think", "scheduler", "coordinator result", "coordinator submit"];
+/// The column names that are reserved for durations other than those of steps.
+const RESERVED_COLUMNS: [&str; 4] = ["think", "scheduler", "coordinator result", "coordinator submit"];
 
-/// Whether the means of two samples differ by no more than chance would have them.
-fn are_alike(one: &Sample, other: &Sample) -> bool {
+/// Returns `true` if the means of two samples do not differ significantly.
+fn have_similar_means(one: &Sample, other: &Sample) -> bool {
     let (Some(one), Some(other)) = (one.mean(), other.mean()) else { return true };
     let noise = one.half_width.unwrap_or(f64::INFINITY) + other.half_width.unwrap_or(f64::INFINITY);
     (one.mean - other.mean).abs() <= noise.max(1e-3 * one.mean)

@@ -1,70 +1,73 @@
-//! Stragglers: the few jobs that arrived or ran far outside the period that the rest of a record covers.
+//! Handles stragglers: the few jobs that arrived or ran far outside the period that the other jobs cover.
 //!
-//! Rates are counts per time. One job that was queued two weeks before a log of ten minutes would divide them by 2,000.
+//! They would distort the arrival rate. One job queued two weeks before a ten-minute log would divide the rate by
+//! 2,000.
 
 use std::ops::RangeInclusive;
 
 use super::record::{LeftOut, Record};
-use super::work::Work;
+use super::workflow::Workflow;
 
-/// Fewer jobs do not show which period is the usual one.
+/// The minimum number of jobs that is needed to identify the main period.
 const WORK_COUNT_MIN: usize = 20;
-/// At most one job in this many is a straggler, at each end of the record.
+/// At most one job in this many is a straggler, at each end of the recording.
 const STRAGGLER_DIVISOR: usize = 10;
 /// A gap separates stragglers if it is this many times the longest gap among the other jobs, such as a night.
 const GAP_FACTOR: i64 = 3;
-/// The gap must also exceed the period of the other jobs divided by this: a load that tapers off is no straggler.
+/// The gap must also exceed the period of the other jobs divided by this, so that a load that tapers off is kept.
 const PERIOD_DIVISOR: i64 = 4;
 /// A job that outlasts all others by this many times their period has hung, or has a wrong end time.
 const HUNG_FACTOR: i64 = 10;
 
-/// Removes the jobs that ran outside the period of the others, marks those that were carried over into it, and notes both
-/// in `record`. Conversations stay as they are: long pauses are part of them.
-pub(super) fn set_aside(works: &mut Vec<Work>, record: &mut Record) {
-    if works.len() < WORK_COUNT_MIN || works.iter().any(|work| work.session != 0) {
+/// Removes the jobs that ran outside the main period, marks the jobs that were queued long before it, and adds a note
+/// for each group. Input with conversation IDs is left unchanged, because long pauses are normal in conversations.
+pub(super) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
+    if workflows.len() < WORK_COUNT_MIN || workflows.iter().any(|workflow| workflow.session != 0) {
         return;
     }
-    let ran = usual_period(works.iter().map(began_ns).collect());
-    let ended = usual_period(works.iter().map(|work| work.end_ns).collect());
+    let ran = main_period(workflows.iter().map(began_ns).collect());
+    let ended = main_period(workflows.iter().map(|workflow| workflow.end_ns).collect());
     let hung_ns =
         ended.end().saturating_add(ended.end().saturating_sub(*ran.start()).saturating_mul(HUNG_FACTOR));
-    let is_outside =
-        |work: &mut Work| work.end_ns < *ran.start() || began_ns(work) > *ran.end() || work.end_ns > hung_ns;
-    let outside: Vec<Work> = works.extract_if(.., is_outside).collect();
+    let is_outside = |workflow: &mut Workflow| {
+        workflow.end_ns < *ran.start() || began_ns(workflow) > *ran.end() || workflow.end_ns > hung_ns
+    };
+    let outside: Vec<Workflow> = workflows.extract_if(.., is_outside).collect();
     if !outside.is_empty() {
-        let span_count: u64 = outside.iter().map(|work| work.span_count as u64).sum();
+        let span_count: u64 = outside.iter().map(|workflow| workflow.span_count as u64).sum();
         *record.left_out.entry(LeftOut::Aside).or_default() += span_count;
-        record
-            .notes
-            .push(format!("left out for running long before or after all other work: {}", outside.len()));
+        record.notes.push(format!(
+            "jobs skipped because they ran long before or after all other work: {}",
+            outside.len()
+        ));
     }
-    let from_ns = first_arrival_ns(works, *ran.start());
-    let carried_over = works.iter_mut().filter(|work| work.start_ns < from_ns);
-    let count = carried_over.map(|work| carry_over(work, from_ns)).count();
+    let from_ns = first_arrival_ns(workflows, *ran.start());
+    let carried_over = workflows.iter_mut().filter(|workflow| workflow.start_ns < from_ns);
+    let count = carried_over.map(|workflow| carry_over(workflow, from_ns)).count();
     if count > 0 {
-        record
-            .notes
-            .push(format!("not counted as arrivals, for being queued long before all other work: {count}"));
+        record.notes.push(format!(
+            "jobs not counted as arrivals because they were queued long before all other work: {count}"
+        ));
     }
 }
 
-/// When a worker began the job.
-fn began_ns(work: &Work) -> i64 {
-    work.pieces.iter().map(|piece| piece.start_ns).min().unwrap_or(work.start_ns)
+/// Returns the time at which a worker started the job.
+fn began_ns(workflow: &Workflow) -> i64 {
+    workflow.segments.iter().map(|segment| segment.start_ns).min().unwrap_or(workflow.start_ns)
 }
 
-/// The first arrival that is no straggler. Jobs that were queued before any work began are the backlog at the start of the
-/// record, and up to half of all jobs may belong to it.
-fn first_arrival_ns(works: &[Work], first_began_ns: i64) -> i64 {
-    let mut arrivals_ns: Vec<i64> = works.iter().map(|work| work.start_ns).collect();
+/// Returns the first arrival that is not a straggler. Jobs that were queued before any work started are the initial
+/// backlog, which may include up to half of all jobs.
+fn first_arrival_ns(workflows: &[Workflow], first_began_ns: i64) -> i64 {
+    let mut arrivals_ns: Vec<i64> = workflows.iter().map(|workflow| workflow.start_ns).collect();
     arrivals_ns.sort_unstable();
     let backlog_count = arrivals_ns.partition_point(|at_ns| *at_ns < first_began_ns);
-    let few = works.len() / STRAGGLER_DIVISOR;
-    let candidates = if 2 * backlog_count < works.len() { backlog_count.max(few) } else { few };
+    let few = workflows.len() / STRAGGLER_DIVISOR;
+    let candidates = if 2 * backlog_count < workflows.len() { backlog_count.max(few) } else { few };
     *period_without(&arrivals_ns, candidates, few).start()
 }
 
-fn usual_period(mut times_ns: Vec<i64>) -> RangeInclusive<i64> {
+fn main_period(mut times_ns: Vec<i64>) -> RangeInclusive<i64> {
     times_ns.sort_unstable();
     let few = times_ns.len() / STRAGGLER_DIVISOR;
     period_without(&times_ns, few, few)
@@ -83,11 +86,11 @@ fn period_without(times_ns: &[i64], early: usize, late: usize) -> RangeInclusive
 }
 
 /// Keeps the job's load on the workers, but not its wait.
-fn carry_over(work: &mut Work, from_ns: i64) {
-    let began_ns = began_ns(work);
-    work.is_carried_over = true;
-    work.start_ns = began_ns.max(from_ns).min(work.end_ns);
-    for piece in &mut work.pieces {
-        piece.queued_ns = piece.queued_ns.map(|queued_ns| queued_ns.max(began_ns));
+fn carry_over(workflow: &mut Workflow, from_ns: i64) {
+    let began_ns = began_ns(workflow);
+    workflow.is_carried_over = true;
+    workflow.start_ns = began_ns.max(from_ns).min(workflow.end_ns);
+    for segment in &mut workflow.segments {
+        segment.queued_ns = segment.queued_ns.map(|queued_ns| queued_ns.max(began_ns));
     }
 }

@@ -1,4 +1,4 @@
-//! System: what a record says of the system that wrote it, as far as a scenario can hold it.
+//! The fitted model of a recorded system, from which the scenario is written.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -6,22 +6,22 @@ use std::ops::Range;
 use ceiling_study::analysis::Estimate;
 
 use super::arrivals::Arrivals;
-use super::calls::Calls;
+use super::call_pattern::CallPattern;
 use super::coordinator::Coordinator;
 use super::correlation::Epochs;
+use super::formatting::{RateUnit, duration, listed};
 use super::profile::Profile;
 use super::provider::Provider;
 use super::runs::Gaps;
 use super::sample::Sample;
 use super::schedule::Schedule;
-use super::spelling::{duration, listed, rate};
 use super::steps::{FittedStep, NamedSample};
-use super::token_law::TokenLaw;
+use super::token_model::TokenModel;
 use super::tools::ToolPool;
-use super::work::Work;
 use super::workers::Workers;
+use super::workflow::Workflow;
 
-/// What the work of a system is.
+/// The kind of work that a system processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkKind {
     /// Workflows of agents.
@@ -33,78 +33,79 @@ pub enum WorkKind {
 }
 
 impl WorkKind {
-    /// One of them, or more, in words.
+    /// Formats a count with this kind's noun, such as "3 jobs".
     fn counted(self, count: usize) -> String {
-        let one = match self {
+        let noun = match self {
             WorkKind::Workflows => "workflow",
             WorkKind::Jobs => "job",
             WorkKind::Requests => "request",
         };
-        counted(count, one)
+        counted(count, noun)
     }
 }
 
-/// So many of something, in words.
-fn counted(count: usize, one: &str) -> String {
-    format!("{count} {one}{}", if count == 1 { "" } else { "s" })
+/// Formats a count with the singular or plural of `noun`.
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// A system as it was recorded.
+/// A system, as fitted to its recordings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct System {
-    /// Who brings its work.
+    /// The arrival process.
     pub arrivals: Arrivals,
-    /// How their rate changes, if it does.
+    /// The arrival rate over time, if it varies.
     pub(super) profile: Option<Profile>,
-    /// The times at which its jobs come, if they are fixed.
+    /// The schedule of bursts, if jobs arrive at regular intervals.
     pub(super) schedule: Option<Schedule>,
     pub(super) steps: Vec<FittedStep>,
-    /// The steps of each kind of workflow, and its share of all.
+    /// For each kind of workflow, the range of its steps and its fraction of all workflows.
     pub(super) kinds: Vec<(Range<usize>, f64)>,
-    /// Roles with the agents that a workflow needs of each at the same time.
+    /// The roles, each with the number of its agents that one workflow needs concurrently.
     pub(super) roles: Vec<(String, u32)>,
     pub(super) samples: Vec<NamedSample>,
-    pub(super) token_law: Option<TokenLaw>,
+    pub(super) token_model: Option<TokenModel>,
     pub(super) coordinator: Option<Coordinator>,
     pub(super) provider: Provider,
-    /// The workers of the roles at which calls waited.
+    /// The worker pools of the roles whose calls had to queue.
     pub(super) workers: BTreeMap<String, Workers>,
-    /// The locks and pools at which calls of tools waited.
+    /// The locks and pools for which tool calls had to queue.
     pub(super) tool_pools: Vec<ToolPool>,
-    /// The factor by which work was slower under load, for no reason that the scenario has.
+    /// The factor by which work slowed down under load, if the scenario does not explain it.
     pub(super) slowdown: Option<f64>,
-    /// What lies between jobs, if they are parts of runs.
+    /// The delays between jobs, if the jobs were grouped into runs.
     pub(super) run_gaps: Option<Gaps>,
-    /// How calls that name no agent were read, if there are any.
-    pub(super) calls: Option<Calls>,
-    /// One way of a message.
+    /// How calls without an agent name were interpreted, if there are any.
+    pub(super) calls: Option<CallPattern>,
+    /// The one-way message latency, in seconds.
     pub(super) latency_s: Option<f64>,
-    /// CPU of an agent to handle and to send a message.
+    /// The CPU times that an agent needs to handle a message and to send one.
     pub(super) inbox: Option<(Sample, Sample)>,
-    /// Agents of each role, where the record tells them apart.
+    /// The number of agents in each role, if the input has agent IDs.
     pub(super) instance_counts: Vec<(String, u32)>,
-    /// Agents or workers that were there at the same time.
+    /// The peak number of agents or workers that were present at the same time.
     pub(super) busy_agent_count: u32,
-    /// What its work is.
+    /// The kind of work that the system processes.
     pub kind: WorkKind,
-    /// Whether the record tells when jobs were queued.
-    pub(super) tells_waits: bool,
-    pub(super) shape_share: f64,
+    /// Whether the input records when jobs were queued.
+    pub(super) has_queue_times: bool,
+    pub(super) modeled_fraction: f64,
     pub(super) is_whole: bool,
     pub(super) work_count: usize,
     pub(super) failure_ratio: f64,
-    /// Mean time from the first beginning to the last end of the steps of a workflow.
+    /// The mean time from the start of a workflow's first step to the end of its last.
     pub(super) round_s: Option<f64>,
-    /// Correlation among the times of the steps of one workflow.
+    /// The correlation between the step durations within a workflow.
     pub correlation: Option<Estimate>,
     pub(super) epochs: Option<Epochs>,
 }
 
-/// Where nobody waited for an agent there are so many times the agents that were seen to work: they limit nothing.
-pub(super) const SPARE: u32 = 20;
+/// If the agent count is unknown, the scenario uses this multiple of the observed peak, so that agents are not the
+/// bottleneck.
+pub(super) const SPARE_AGENT_FACTOR: u32 = 20;
 
 impl System {
-    /// A system of which nothing is known but who brings its work.
+    /// Creates a system with the given arrivals and no steps.
     pub(super) fn without_steps(kind: WorkKind, arrivals: Arrivals) -> System {
         System {
             arrivals,
@@ -115,7 +116,7 @@ impl System {
             kinds: Vec::new(),
             roles: Vec::new(),
             samples: Vec::new(),
-            token_law: None,
+            token_model: None,
             coordinator: None,
             provider: Provider::default(),
             workers: BTreeMap::new(),
@@ -127,8 +128,8 @@ impl System {
             inbox: None,
             instance_counts: Vec::new(),
             busy_agent_count: 1,
-            tells_waits: false,
-            shape_share: 1.0,
+            has_queue_times: false,
+            modeled_fraction: 1.0,
             is_whole: true,
             work_count: 0,
             failure_ratio: 0.0,
@@ -138,7 +139,7 @@ impl System {
         }
     }
 
-    /// Lets work from outside arrive in batches.
+    /// Makes an open workload arrive in batches.
     pub(super) fn set_batches(&mut self, batches: Schedule) {
         if let Arrivals::Open { rate_hz, .. } = &mut self.arrivals {
             let mean = batches.job_count as f64 / batches.every_s;
@@ -147,93 +148,96 @@ impl System {
         }
     }
 
-    /// Its schedule, if that stands for batches that vary.
+    /// Returns the schedule if it approximates irregular batches.
     pub(super) fn batches(&self) -> Option<Schedule> {
         self.schedule.filter(|schedule| schedule.batch_sizes.is_some())
     }
 
-    /// Whether the scenario would give this work up, so that it has no latency.
-    pub(super) fn gives_up(&self, work: &Work) -> bool {
-        self.provider.retry.is_some() && work.is_given_up()
+    /// Returns `true` if the scenario would abandon this workflow, which then has no latency.
+    pub(super) fn abandons(&self, workflow: &Workflow) -> bool {
+        self.provider.retry.is_some() && workflow.is_abandoned()
     }
 
     pub(super) fn step_s(&self, step: usize) -> f64 {
         self.samples[self.steps[step].sample].seconds.mean_s()
     }
 
-    /// The pools of tools that a step holds, and for how long.
+    /// Returns the tool pools that a step uses, each with its hold times.
     pub(super) fn tool_times(&self, step: usize) -> impl Iterator<Item = (&str, &Sample)> {
         self.tool_pools.iter().filter_map(move |pool| Some((pool.name.as_str(), pool.holds.get(&step)?)))
     }
 
-    /// Why its ceilings cannot be trusted, if the record shows that, with a sentence on each line.
+    /// Returns a warning, one sentence per line, if the input shows contention that the scenario does not model.
     pub fn warning(&self) -> Option<String> {
         let longer_pct = 100.0 * (self.slowdown? - 1.0);
         Some(format!(
-            "Something shared is not in the scenario: ceilings above the recorded load are too high.\n\
-             Some work took {longer_pct:.0} % longer when more of it was under way, and no limit was found that explains it.\n\
-             Unless busy times bring heavier work, look for a lock, a pool or a server, and add it as a `[[resource]]`."
+            "Warning: the scenario is missing a shared resource, so it overestimates ceilings above the recorded \
+             load.\n\
+             Some work took {longer_pct:.0} % longer under load, and no detected limit explains this.\n\
+             Unless the work itself is heavier at busy times, look for a lock, pool or server, and add it as a `[[resource]]`."
         ))
     }
 
-    /// The mean time of all steps of a workflow together.
+    /// Returns the mean total duration of a workflow's steps, including tool calls, in seconds.
     pub(super) fn work_s(&self) -> f64 {
         let of_kinds = self
             .kinds
             .iter()
-            .flat_map(|(steps, share)| steps.clone().map(move |step| share * self.step_s(step)));
+            .flat_map(|(steps, fraction)| steps.clone().map(move |step| fraction * self.step_s(step)));
         let of_tools = self.tool_pools.iter().flat_map(|pool| pool.holds.values()).map(Sample::mean_s);
         of_kinds.chain(of_tools).sum()
     }
 
-    /// Observed times of steps, by the names of their columns.
+    /// Returns the observed step durations, each sample with its column name.
     pub fn times(&self) -> impl Iterator<Item = (&str, &Sample)> {
         self.samples.iter().map(|sample| (sample.name.as_str(), &sample.seconds))
     }
 
-    /// Seconds from the first beginning to the last end of the steps of a workflow, in the mean.
+    /// Returns the mean time from the start of a workflow's first step to the end of its last, in seconds.
     pub fn round_s(&self) -> Option<f64> {
         self.round_s
     }
 
-    /// Who works with whom, in a sentence.
+    /// Summarizes the work, the roles and the arrivals in one sentence.
     pub fn sentence(&self) -> String {
-        let works = match (&self.run_gaps, self.kinds.len()) {
+        let workflows = match (&self.run_gaps, self.kinds.len()) {
             (None, _) => self.kind.counted(self.work_count),
             (_, 1) => format!("{} of {}", counted(self.work_count, "run"), counted(self.steps.len(), "job")),
             (_, count) => format!("{} of {count} kinds", counted(self.work_count, "run")),
         };
         let arrivals = match &self.arrivals {
             Arrivals::Closed { client_counts, .. } if client_counts[..] == [1] => {
-                "one client waits for its answers".to_owned()
+                "1 client sends requests in a closed loop".to_owned()
             }
             Arrivals::Closed { client_counts, .. } => {
-                format!("{} clients wait for their answers", listed(client_counts))
+                format!("{} clients send requests in a closed loop", listed(client_counts))
             }
             Arrivals::Open { .. }
                 if let Some(Schedule { job_count, every_s, burst_count, .. }) = self.batches() =>
             {
                 format!(
-                    "they come in {burst_count} batches of about {job_count}, every {}",
+                    "work arrives in {burst_count} batches of about {job_count}, one every {}",
                     duration(every_s)
                 )
             }
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
-                let busiest = busiest_hz.map(|hz| format!(", {} at the peak", rate(hz)));
-                format!("{} come from outside{}", rate(rate_hz.mean), busiest.unwrap_or_default())
+                let unit = RateUnit::fitting(busiest_hz.unwrap_or(rate_hz.mean));
+                let peak = busiest_hz.map(|hz| format!(" (peak: {})", unit.format(hz)));
+                format!("the mean arrival rate is {}{}", unit.format(rate_hz.mean), peak.unwrap_or_default())
             }
         };
         if self.is_queue() {
             let workers = counted(self.busy_agent_count as usize, "worker");
-            return format!("{works} from a queue for {workers}; {arrivals}.");
+            return format!("{workflows}, served from a queue by {workers}; {arrivals}.");
         }
         let steps = counted(self.steps.len(), "step");
         let roles: Vec<&str> = self.roles.iter().map(|(role, _)| role.as_str()).collect();
-        let coordinator = if self.coordinator.is_some() { ", led by a coordinator" } else { "" };
-        format!("{works} of {steps} by {}{coordinator}; {arrivals}.", roles.join(", "))
+        let coordinator = if self.coordinator.is_some() { " and a coordinator" } else { "" };
+        format!("{workflows} of {steps}, run by {}{coordinator}; {arrivals}.", roles.join(", "))
     }
 
-    /// Whether anything in it can be full: a coordinator, workers, a tool, or a server's limit.
+    /// Returns `true` if the system has a resource that can saturate: a coordinator, workers, a tool pool or a provider
+    /// limit.
     pub fn can_be_full(&self) -> bool {
         self.coordinator.is_some()
             || self.is_queue()
@@ -242,22 +246,23 @@ impl System {
             || !self.tool_pools.is_empty()
     }
 
-    /// Whether its jobs waited in a queue for a worker.
+    /// Returns `true` if the system is a job queue with workers.
     pub fn is_queue(&self) -> bool {
         self.kind == WorkKind::Jobs
     }
 
-    /// Whether its work is a task of one agent that asks for it. Other work is done by whoever is free.
+    /// Returns `true` if the workload is closed and has a single step, so each agent runs its own tasks. Other work is
+    /// assigned to any idle agent.
     pub(super) fn is_task(&self) -> bool {
         self.steps.len() == 1 && !self.is_open() && !self.is_queue()
     }
 
-    /// Whether its work comes from outside, whoever is free.
+    /// Returns `true` if the workload is open: work arrives regardless of the work in progress.
     pub fn is_open(&self) -> bool {
         matches!(self.arrivals, Arrivals::Open { .. })
     }
 
-    /// The key of the process that brings work from outside.
+    /// Returns the scenario key of the open arrival process: `poisson` or `gamma`.
     pub(super) fn process(&self) -> &'static str {
         match self.arrivals {
             Arrivals::Open { gap_cv, .. } if !(0.8..1.25).contains(&gap_cv) => "gamma",
@@ -265,25 +270,30 @@ impl System {
         }
     }
 
-    /// The settings that let so many times as much work come, if it comes from outside.
+    /// Returns the `--set` override that multiplies the load by `times`, or `None` for a closed workload.
     pub fn more_work_setting(&self, times: f64) -> Option<String> {
         if let Some(schedule) = self.schedule {
             return Some(format!("workload.arrivals.bursts.count={:.0}", times * schedule.job_count as f64));
         }
-        let Arrivals::Open { rate_hz, busiest_hz, .. } = &self.arrivals else { return None };
-        Some(format!(
-            "workload.arrivals.{}.rate={}",
-            self.process(),
-            rate(times * busiest_hz.unwrap_or(rate_hz.mean))
-        ))
+        let hz = self.scenario_rate_hz()?;
+        // Keep the unit of the report, unless a reduced rate would lose digits in it.
+        let unit = RateUnit::fitting(hz * times.min(1.0));
+        Some(format!("workload.arrivals.{}.rate={}", self.process(), unit.format(times * hz)))
     }
 
-    /// Whether nobody knows how many agents there are: enough, since none was waited for.
+    /// Returns the arrival rate of an open workload, at its peak if the rate varies.
+    pub(super) fn scenario_rate_hz(&self) -> Option<f64> {
+        let Arrivals::Open { rate_hz, busiest_hz, .. } = &self.arrivals else { return None };
+        Some(busiest_hz.unwrap_or(rate_hz.mean))
+    }
+
+    /// Returns `true` if the input does not reveal the agent count, so the scenario assumes that there are always
+    /// enough agents.
     pub(super) fn assumes_agents(&self) -> bool {
         self.is_open() && !self.is_queue() && self.instance_counts.is_empty()
     }
 
-    /// What a piece of its work is called.
+    /// Returns the plural noun for the system's units of work, such as "jobs".
     pub fn work_name(&self) -> &'static str {
         match self.kind {
             _ if self.run_gaps.is_some() => "runs",
@@ -293,13 +303,14 @@ impl System {
         }
     }
 
-    /// Work that comes ÷ work that all workers of a queue can do.
+    /// Returns the offered load of a job queue as a fraction of its workers' capacity.
     pub(super) fn load(&self) -> Option<f64> {
         let Arrivals::Open { rate_hz, .. } = &self.arrivals else { return None };
         self.is_queue().then(|| rate_hz.mean * self.work_s() / f64::from(self.busy_agent_count))
     }
 
-    /// At how many agents the coordinator would be full, if its work grew with them as recorded.
+    /// Returns the agent count at which the coordinator would saturate, extrapolated linearly from its observed
+    /// utilization.
     pub fn full_at(&self) -> Option<u32> {
         let busy_ratios = &self.coordinator.as_ref()?.busy_ratios;
         let busiest = busy_ratios.iter().copied().fold(0.0, f64::max);
@@ -308,12 +319,13 @@ impl System {
         (is_closed && busiest > 0.01).then(|| (f64::from(largest) / busiest).round() as u32)
     }
 
-    /// Roles with their weights in the swarm: by the agents that were seen, or that a workflow needs.
+    /// Returns the roles with their weights: the observed agent counts if known, and otherwise the agents that one
+    /// workflow needs.
     pub(super) fn weights(&self) -> &[(String, u32)] {
         if self.instance_counts.is_empty() { &self.roles } else { &self.instance_counts }
     }
 
-    /// Agents for each client, or clients for each agent: one of the two is one.
+    /// Returns the agents per client and the clients per agent. At least one of the two is 1.
     pub(super) fn agents_and_clients(&self) -> (u32, u32) {
         let needed = self.roles.iter().map(|(_, count)| count).sum::<u32>().max(1);
         let agent_count = self.instance_counts.iter().map(|(_, count)| count).sum::<u32>();
@@ -326,7 +338,7 @@ impl System {
         }
     }
 
-    /// Sizes of the swarm that were recorded.
+    /// Returns the agent counts of the recordings.
     pub fn agent_counts(&self) -> Vec<u32> {
         let agent_count = self.instance_counts.iter().map(|(_, count)| count).sum::<u32>();
         match &self.arrivals {
@@ -337,11 +349,11 @@ impl System {
                 counts.dedup();
                 counts
             }
-            // A worker that comes and goes has a new name each time.
+            // Use the peak number of workers, because a worker that restarts may get a new name.
             Arrivals::Open { .. } if self.is_queue() => vec![self.busy_agent_count],
             _ if agent_count > 0 => vec![agent_count],
-            // Nobody was seen to wait for an agent: there are enough.
-            Arrivals::Open { .. } => vec![self.busy_agent_count.saturating_mul(SPARE)],
+            // No work was observed to wait for an agent, so provide more than enough.
+            Arrivals::Open { .. } => vec![self.busy_agent_count.saturating_mul(SPARE_AGENT_FACTOR)],
         }
     }
 }

@@ -1,15 +1,15 @@
-//! Tokens: the token counts of a model call.
+//! The token counts of a model call.
 
 /// Input and output tokens of one call, or the sum of several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Tokens {
-    /// Input tokens that no cache held.
+    /// Input tokens that were not served from a cache.
     pub(crate) input: u32,
     pub(crate) output: u32,
 }
 
 impl Tokens {
-    /// Whether the call reported its tokens. A failed call reports none, and an answer has at least one.
+    /// Returns `true` if the call reported its tokens. A failed call reports none, and a response has at least one.
     pub(crate) fn is_reported(self) -> bool {
         self.output > 0
     }

@@ -1,24 +1,24 @@
-//! Topology text: who coordinates, as it was recorded, and two others to compare it with; and what the scenario leaves
-//! out.
+//! Writes the recorded topology and two alternatives to compare it with, and lists the scenario's remaining
+//! assumptions.
 
-use super::calls::Calls;
+use super::call_pattern::CallPattern;
 use super::coordinator::Coordinator;
+use super::formatting::{duration, quoted};
 use super::sample::Sample;
 use super::scenario_text::{Parameter, Writer};
-use super::spelling::{duration, quoted};
 use super::system::WorkKind;
 
-/// Shards in which the same coordinator is tried.
+/// The number of shards in the alternative to a single coordinator.
 const SHARD_COUNT: u32 = 4;
 
-/// A coordinator as every topology writes it.
+/// The TOML values of the coordinator, which all hub topologies share.
 struct HubText {
     latency: String,
     cores: u32,
-    /// Comment and distribution of the time for a result, and for new work.
+    /// The comment and the distribution of the processing time, per result and per new workflow.
     result: (String, String),
     submit: Option<(String, String)>,
-    /// Whether its messages cost what they cost agents, beside these times.
+    /// Whether the hub also pays the agents' costs for handling and sending a message.
     has_messages: bool,
 }
 
@@ -33,11 +33,11 @@ impl Writer<'_> {
                 half_width: None,
                 unit: "s",
                 count: system.work_count,
-                how: "what a message takes beyond the work, one way".to_owned(),
+                how: "one-way message latency, excluding processing".to_owned(),
             });
         }
         let Some(coordinator) = &system.coordinator else {
-            self.line("# Nobody was seen to spend time between the steps.");
+            self.line("# The recording shows no coordinator that spends time between steps.");
             self.line(format!(
                 "[[topology]]\nname = \"recorded\"\n{assignment}coordination.independent = {{}}"
             ));
@@ -52,53 +52,57 @@ impl Writer<'_> {
             "[[topology]]\nname = \"without coordinator\"\n{assignment}coordination.independent = {{}}"
         ));
         if system.latency_s.is_none() {
-            self.assume(format!("a message takes {} one way", hub.latency), "spans of both sides of a call");
+            self.assume(
+                format!("the one-way message latency is {}", hub.latency),
+                "record spans on both sides of a call",
+            );
         }
         let cores = coordinator.cores;
         if !coordinator.has_own_spans {
             self.assume(
-                "what lies between two steps is the coordinator's work, and no wait for an agent",
-                "a span for each result that it handles",
+                "the gap between two steps is coordinator processing time, not a wait for an agent",
+                "record a span for each result that the coordinator handles",
             );
         }
         self.assume(
             format!("the coordinator has {cores} core{}", if cores == 1 { "" } else { "s" }),
-            "the processors that its process may use, and whether it uses several",
+            "look up how many cores its process may use, and whether it uses more than one",
         );
     }
 
     fn hub_text(&mut self, coordinator: &Coordinator) -> HubText {
         let how = if coordinator.has_own_spans {
-            "spans of its own"
+            "duration of the coordinator's spans"
         } else {
-            "what lies between two steps, less the wait for other workflows"
+            "gap between steps, excluding time queued behind other workflows"
         };
-        // What agents spend on messages, their coordinator does, too: that is no part of its own work.
+        // The simulated hub pays the same message costs as the agents, so subtract them from its processing time.
         let mean_s = |sample: &Sample| sample.mean().map_or(0.0, |mean| mean.mean);
         let inbox = self.system.inbox.as_ref().filter(|_| coordinator.has_own_spans);
         let messages_s = inbox.map_or(0.0, |(handled, sent)| mean_s(handled) + mean_s(sent));
-        let mut part = |key: &str, sample: &Sample, how: &str| {
-            let own: Sample = sample.values().iter().map(|seconds| seconds - messages_s).collect();
-            let comment = self.found(&format!("topology.coordination.hub.{key}"), &own, how);
-            (comment, self.distribution(&format!("coordinator {key}"), &own))
+        let mut entry = |key: &str, sample: &Sample, how: &str| {
+            let processing: Sample = sample.values().iter().map(|seconds| seconds - messages_s).collect();
+            let comment = self.found(&format!("topology.coordination.hub.{key}"), &processing, how);
+            (comment, self.distribution(&format!("coordinator {key}"), &processing))
         };
-        let result = part("result", &coordinator.result, how);
+        let result = entry("result", &coordinator.result, how);
         let has_submits = coordinator.submit.count() > 0;
-        let submit = has_submits.then(|| part("submit", &coordinator.submit, "before the first step"));
+        let submit = has_submits
+            .then(|| entry("submit", &coordinator.submit, "coordinator time before the first step"));
         let latency = duration(self.system.latency_s.unwrap_or(250e-6));
         HubText { latency, cores: coordinator.cores, result, submit, has_messages: messages_s > 0.0 }
     }
 
-    /// A topology with the coordinator in so many shards. Comments stand with the first one.
+    /// Writes a topology whose coordinator has `shard_count` shards. Only the first topology gets comments.
     fn hub(&mut self, name: &str, shard_count: u32, hub: &HubText, has_comments: bool) {
         self.line(format!("[[topology]]\nname = {}", quoted(name)));
         if has_comments {
             self.line(match self.system.latency_s {
                 Some(_) => format!(
-                    "# {} observed: what a message takes beyond the work, one way",
+                    "# {} observations: one-way message latency, excluding processing",
                     self.system.work_count
                 ),
-                None => "# *Assumed*: that of a data centre.".to_owned(),
+                None => "# *Assumed*: a typical latency within a data center.".to_owned(),
             });
         }
         self.line(format!("transport.latency = {}", quoted(&hub.latency)));
@@ -109,17 +113,19 @@ impl Writer<'_> {
             self.line("[topology.coordination.hub]");
         }
         if has_comments {
-            self.line("# *Assumed*: as many as were seen to work at the same time.");
+            self.line(
+                "# *Assumed*: the number of results that the coordinator appeared to process concurrently.",
+            );
         }
         self.line(format!("cores = {}", hub.cores));
-        for (key, (text, law)) in [("result", Some(&hub.result)), ("submit", hub.submit.as_ref())]
+        for (key, (text, distribution)) in [("result", Some(&hub.result)), ("submit", hub.submit.as_ref())]
             .into_iter()
-            .filter_map(|(key, part)| Some((key, part?)))
+            .filter_map(|(key, entry)| Some((key, entry?)))
         {
             if has_comments {
                 self.line(text);
             }
-            self.line(format!("{key} = {law}"));
+            self.line(format!("{key} = {distribution}"));
         }
         if !hub.has_messages {
             self.line("handle = \"0 s\"\nsend = \"0 s\"");
@@ -127,35 +133,37 @@ impl Writer<'_> {
         self.line("");
     }
 
-    /// How calls that name no agent were read, where they may be steps or an agent's loop.
+    /// Adds the assumption about whether calls without an agent name are steps or one agent's loop.
     fn calls(&mut self) {
         let (what, measure) = match self.system.calls {
             None => return,
-            Some(Calls::Steps(gap_s)) => (
+            Some(CallPattern::Steps(gap_s)) => (
                 format!(
-                    "calls one after the other are steps that their program hands out, since {} lie between them: its own work",
+                    "consecutive calls are separate steps, and the median gap of {} between them is \
+                         coordinator processing time",
                     duration(gap_s)
                 ),
-                "whether a single agent makes them: a span `invoke_agent` around them says so",
+                "if a single agent makes these calls, wrap them in an `invoke_agent` span",
             ),
-            Some(Calls::Loop(gap_s)) => (
+            Some(CallPattern::Loop(gap_s)) => (
                 format!(
-                    "calls one after the other are the loop of a single agent, since no more than {} lies between them",
+                    "consecutive calls are the loop of a single agent, because the median gap between \
+                         them is only {}",
                     duration(gap_s)
                 ),
-                "whose calls they are: a span `invoke_agent` for each agent says so",
+                "if several agents make these calls, record an `invoke_agent` span for each agent",
             ),
-            Some(Calls::Varied) => (
-                "calls one after the other are the loop of a single agent, since workflows differ in them; what lies between \
-                 them is its time"
+            Some(CallPattern::Varied) => (
+                "consecutive calls are the loop of a single agent, because they differ between \
+                     workflows; the gaps between them count as that agent's time"
                     .to_owned(),
-                "whose calls they are: a span `invoke_agent` for each agent says so",
+                "if several agents make these calls, record an `invoke_agent` span for each agent",
             ),
         };
         self.assume(what, measure);
     }
 
-    /// What the scenario leaves out, for those who rely on it.
+    /// Adds the assumptions about behavior that the scenario does not model.
     pub(super) fn limits(&mut self) {
         let system = self.system;
         if system.kind == WorkKind::Requests && system.provider.limit.is_some() {
@@ -163,55 +171,60 @@ impl Writer<'_> {
         }
         if system.kind == WorkKind::Requests {
             self.assume(
-                "the server answers as fast at any load",
-                "the same test with half and with twice as many users",
+                "the server's response time does not depend on load",
+                "repeat the test with half and with twice as many users",
             );
             return;
         }
         self.calls();
         if system.is_whole {
             self.assume(
-                "each workflow is one step of one agent, since they differ too much for common steps",
-                "write a span for each call of an agent, with its parent",
+                "each workflow is a single step of one agent, because the workflows have no common \
+                     sequence of steps",
+                "record a span, with its parent, for each agent invocation",
             );
-        } else if system.shape_share < 0.995 {
-            let rest = 100.0 * (1.0 - system.shape_share);
+        } else if system.modeled_fraction < 0.995 {
+            let rest = 100.0 * (1.0 - system.modeled_fraction);
             self.assume(
-                format!("all workflows have the same steps; {rest:.1} % had others, and are left out of their times"),
-                "whether these were cut, or are another kind of work",
+                format!(
+                    "all workflows have the same steps; the {rest:.1} % with other steps are excluded \
+                     from the step durations"
+                ),
+                "find out whether those workflows were truncated or are another kind of work",
             );
         }
         if let Some(load) = system.load().filter(|load| *load > 0.97) {
             self.assume(
                 format!(
-                    "the queue does not grow, though {:.0} % of what its workers can do comes",
+                    "the queue is stable, although the offered load is {:.0} % of the workers' capacity",
                     100.0 * load
                 ),
-                "a longer record, or whether more workers help out at times",
+                "record a longer period, or find out whether extra workers join at times",
             );
         }
         if system.failure_ratio > 0.0 && system.provider.retry_count == 0 {
             self.assume(
                 format!(
-                    "work fails as often at any load, and costs the time of its tries; {:.2} % failed",
+                    "the failure rate ({:.2} %) does not depend on load, and a failure costs only the \
+                         time of its attempts",
                     100.0 * system.failure_ratio
                 ),
-                "the share that fails at a higher load",
+                "measure the failure rate at a higher load",
             );
         }
-        if system.is_queue() && !system.tells_waits {
+        if system.is_queue() && !system.has_queue_times {
             self.assume(
-                "jobs came when they began, since the record does not tell how long they waited",
-                "when each was queued, in a column `queued`",
+                "each job arrived at its start time, because the log has no queue times",
+                "log the time at which each job was queued, in a column named `queued`",
             );
         }
         if !system.is_queue() {
-            self.unseen_limits();
+            self.unobserved_limits();
         }
     }
 
-    /// What may be full at a higher load, though nothing waited for it.
-    fn unseen_limits(&mut self) {
+    /// Adds the assumptions about resources that had no queue in the recording, but may saturate at a higher load.
+    fn unobserved_limits(&mut self) {
         let system = self.system;
         let unlimited = system
             .roles
@@ -221,27 +234,29 @@ impl Writer<'_> {
         let unlimited: Vec<&str> = unlimited.collect();
         if !system.workers.is_empty() && !unlimited.is_empty() {
             self.assume(
-                format!(
-                    "there are workers enough at {}, since no call was seen to wait there",
-                    unlimited.join(", ")
-                ),
-                "how many calls each can work on at a time; a limit is a `[[resource]]`",
+                format!("workers are unlimited for {}, because no call queued there", unlimited.join(", ")),
+                "look up the concurrency limit of each role, and add it as a `[[resource]]`",
             );
         }
         if system.provider.limit.is_none() && system.workers.is_empty() {
             self.assume(
-                "the model answers as fast however many call it",
-                "latency of the model's calls against how many are under way; a limit is `provider.concurrency`",
+                "the model's response time does not depend on the number of concurrent calls",
+                "measure model latency at several concurrency levels, and set any limit as \
+                     `provider.concurrency`",
             );
         }
         if system.is_open() {
             self.assume(
-                    "work comes whatever is under way",
-                    "who asked: with `gen_ai.conversation.id`, clients that wait for their answers are told apart",
-                );
+                "the workload is open: work arrives regardless of the work in progress",
+                "record `gen_ai.conversation.id`, so that the import can detect clients that wait \
+                         for responses",
+            );
         }
         if system.assumes_agents() {
-            self.assume("there are agents enough for all that comes", "how many can work at the same time");
+            self.assume(
+                "an agent is always available for new work",
+                "look up how many agents can run concurrently",
+            );
         }
     }
 }

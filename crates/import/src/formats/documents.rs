@@ -1,5 +1,5 @@
-//! Documents: the JSON values of a file one by one, whether each stands on a line, spans several, or is part of an array
-//! that is the whole file.
+//! Reads the JSON documents of a file one at a time. A document may be on one line, span several lines, or be an
+//! element of a top-level array.
 
 use ceiling_tables::internal::LineError;
 use ceiling_tables::internal::Lines;
@@ -8,28 +8,28 @@ use serde_json::Value;
 
 use super::portions::{Portion, joined, portions};
 
-/// Largest document, in bytes: its text is in memory as a whole.
+/// The maximum size of a document, in bytes. The whole text of a document is held in memory.
 pub(crate) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
-/// A larger one is parsed in portions.
+/// Documents larger than this are parsed in portions.
 const PORTION_BYTES_MAX: usize = 1 << 20;
 
-/// The documents of a file.
+/// A streaming reader of JSON documents.
 pub(super) struct Documents<'l, 'bytes> {
     lines: &'l mut Lines<'bytes>,
-    /// The present line, and how much of it was read.
+    /// The current line, and the number of its bytes that have been consumed.
     line: Vec<u8>,
     at: usize,
-    /// The text of a large document, and its portions that are still to come.
+    /// The text of the current large document, and its remaining portions.
     large: Vec<u8>,
     portions: std::vec::IntoIter<Portion>,
 }
 
-/// What comes next.
+/// The result of reading the next document.
 #[derive(Debug)]
 pub(super) enum Next {
-    /// A value.
+    /// A parsed document.
     Document(Value),
-    /// Text that is no JSON value, or one that does not end.
+    /// Invalid or truncated JSON.
     Broken,
     /// The end of the file.
     End,
@@ -40,14 +40,14 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
         Documents { lines, line: Vec::new(), at: 0, large: Vec::new(), portions: Vec::new().into_iter() }
     }
 
-    /// The next document.
+    /// Reads the next document.
     pub(super) fn advance(&mut self) -> Result<Next, LineError> {
         if let Some(portion) = self.next_portion() {
             return Ok(portion);
         }
         self.large = Vec::new();
         let mut text: Vec<u8> = Vec::new();
-        let mut place = Place::default();
+        let mut scanner = Scanner::default();
         loop {
             if self.at == self.line.len() {
                 if !self.lines.advance()? {
@@ -56,7 +56,7 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
                 self.line = self.lines.text().into_owned().into_bytes();
                 self.line.push(b'\n');
                 self.at = 0;
-                if place.is_cut_before(&self.line) {
+                if scanner.is_truncated_before(&self.line) {
                     return Ok(Next::Broken);
                 }
             }
@@ -64,20 +64,20 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
             while self.at < self.line.len() {
                 let byte = self.line[self.at];
                 self.at += 1;
-                match place.step(byte) {
+                match scanner.step(byte) {
                     Step::Within => (),
                     Step::Ends => {
                         text.extend_from_slice(&self.line[from..self.at]);
                         return Ok(self.begin(text));
                     }
-                    // The rest of the line is none, either.
-                    Step::Words => {
+                    // Skip the rest of the line, which is not JSON either.
+                    Step::NotJson => {
                         self.at = self.line.len();
                         return Ok(Next::Broken);
                     }
                 }
             }
-            if !place.open.is_empty() {
+            if !scanner.open.is_empty() {
                 text.extend_from_slice(&self.line[from..]);
             }
             if text.len() > DOCUMENT_BYTES_MAX {
@@ -86,7 +86,7 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
         }
     }
 
-    /// A document, or the first portion of a large one.
+    /// Parses a complete document, or the first portion if the document is large.
     fn begin(&mut self, mut text: Vec<u8>) -> Next {
         text.drain(..text.iter().position(|byte| *byte == b'{').unwrap_or(0));
         if text.len() <= PORTION_BYTES_MAX {
@@ -107,29 +107,29 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
     }
 }
 
-/// Where in a document the text is.
+/// Tracks nesting and quoting while scanning JSON text.
 #[derive(Debug, Default)]
-pub(super) struct Place {
-    /// What was opened and not closed yet.
+pub(super) struct Scanner {
+    /// The brackets and braces that are still open.
     open: Vec<u8>,
     is_quoted: bool,
     is_escaped: bool,
-    /// The last sign that is no space.
+    /// The last byte outside a string that is not whitespace.
     last: u8,
 }
 
-/// What a sign does.
+/// The effect of one byte on the scan.
 pub(super) enum Step {
-    /// It stands in a document, or between two.
+    /// The byte is inside a document or between two documents.
     Within,
-    /// It ends one.
+    /// The byte ends a document.
     Ends,
-    /// It begins something that is none.
-    Words,
+    /// The byte starts text that is not JSON.
+    NotJson,
 }
 
-impl Place {
-    /// Whether it is among the members of the document itself, and in none of them.
+impl Scanner {
+    /// Returns `true` if the scanner is directly inside the outermost bracket, and not inside a string.
     pub(super) fn is_outermost(&self) -> bool {
         self.open.len() == 1 && !self.is_quoted
     }
@@ -145,21 +145,21 @@ impl Place {
         }
         match byte {
             b'"' if !self.open.is_empty() => self.is_quoted = true,
-            // What is around the whole file, and between its documents.
+            // Ignore the brackets and commas of a top-level array.
             b'[' | b']' | b',' if self.open.is_empty() => (),
             b'{' | b'[' => self.open.push(byte),
             b'}' | b']' => {
                 self.open.pop();
                 return if self.open.is_empty() { Step::Ends } else { Step::Within };
             }
-            _ if self.open.is_empty() && !byte.is_ascii_whitespace() => return Step::Words,
+            _ if self.open.is_empty() && !byte.is_ascii_whitespace() => return Step::NotJson,
             _ => (),
         }
         Step::Within
     }
 
-    /// Whether the document was cut, since what follows on the next line cannot belong to it.
-    fn is_cut_before(&self, line: &[u8]) -> bool {
+    /// Returns `true` if the current document is truncated, because `line` cannot continue it.
+    fn is_truncated_before(&self, line: &[u8]) -> bool {
         let Some(innermost) = self.open.last() else { return false };
         let begins_object = line.first() == Some(&b'{');
         let can_be_value = matches!(self.last, b'[' | b':') || self.last == b',' && *innermost == b'[';
@@ -202,12 +202,12 @@ mod tests {
     }
 
     #[test]
-    fn what_is_broken_hides_nothing_behind_it() {
+    fn invalid_json_does_not_hide_later_documents() {
         assert_eq!(
             documents("{\"a\":1}\nsome words\n{\"a\":2}\n{\"a\":"),
             [r#"{"a":1}"#, "broken", r#"{"a":2}"#, "broken"]
         );
-        // Lines that were cut at any place.
+        // Lines that are truncated at various positions.
         for cut in ["{\"b\":\"te", "{\"b\":[1,2", "{\"b\":1,", "{\"b\":{\"c\":3}"] {
             assert_eq!(
                 documents(&format!("{{\"a\":1}}\n{cut}\n{{\"a\":2}}\n")),

@@ -1,24 +1,25 @@
-//! Event log: a log with one time in each row, from which jobs have to be made.
+//! Reconstructs jobs from an event log, which has one timestamp per row.
 //!
-//! A row without a worker whose kind says that something starts begins a round: a worker's job lasts until its first event
-//! after that, and the jobs of a round are one workflow. Without such rows a job lasts since the worker's last event.
+//! A start event without a worker begins a round. Each worker's job then runs from the start of the round to that
+//! worker's first event, and the jobs of a round form one workflow. Without rounds, a job runs from a worker's previous
+//! event to its next.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::clock::Instant;
 use crate::record::id_of;
 
-/// What has been told so far.
+/// The state of an event log while it is read.
 #[derive(Debug, Default)]
 pub(super) struct EventLog {
-    /// By parent: when its last round began, and who has been heard of since.
+    /// For each parent: the start of its latest round, and the workers that have reported since.
     rounds: BTreeMap<u64, (Instant, BTreeSet<u64>)>,
-    /// By parent and worker: its last event.
+    /// The time of the latest event for each parent and worker.
     last: BTreeMap<(u64, u64), Instant>,
 }
 
 impl EventLog {
-    /// The job that an event ends: when it began, and its round. `None` if it ends none.
+    /// Processes an event. If the event ends a job, returns the job's start time and round ID.
     pub(super) fn ended(
         &mut self,
         parent: &str,
@@ -40,8 +41,8 @@ impl EventLog {
             self.last.insert((parent, worker), now);
             return None;
         }
-        if let Some((began, heard)) = self.rounds.get_mut(&parent) {
-            return heard.insert(worker).then(|| (*began, id_of(&format!("{parent} {}", began.ns))));
+        if let Some((began, reported)) = self.rounds.get_mut(&parent) {
+            return reported.insert(worker).then(|| (*began, id_of(&format!("{parent} {}", began.ns))));
         }
         self.last.insert((parent, worker), now).map(|last| (last, 0))
     }
@@ -52,9 +53,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_round_ends_with_the_first_event_of_each() {
+    fn a_job_in_a_round_ends_at_its_workers_first_event() {
         let mut log = EventLog::default();
-        let at = |ns: i64| Instant { ns, again_ns: ns };
+        let at = |ns: i64| Instant { ns, later_ns: ns };
         let mut began = |worker: &str, kind: &str, ns: i64| {
             log.ended("run", worker, kind, at(ns)).map(|(began, _)| began.ns)
         };
@@ -67,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn a_start_of_a_worker_is_its_own() {
+    fn a_start_event_with_a_worker_applies_only_to_that_worker() {
         let mut log = EventLog::default();
         let mut began = |worker: &str, kind: &str, ns: i64| {
             log.ended("", worker, kind, Instant::exact(ns)).map(|(began, _)| began.ns)
@@ -77,9 +78,9 @@ mod tests {
     }
 
     #[test]
-    fn without_starts_a_job_lasts_since_the_last_event() {
+    fn without_start_events_a_job_starts_at_the_previous_event() {
         let mut log = EventLog::default();
-        let at = |ns: i64| Instant { ns, again_ns: ns };
+        let at = |ns: i64| Instant { ns, later_ns: ns };
         assert_eq!(log.ended("", "a", "done", at(5)), None);
         assert_eq!(log.ended("", "a", "done", at(9)).map(|(began, _)| began.ns), Some(5));
     }

@@ -1,4 +1,4 @@
-//! Format: recognises what wrote a file by its first lines.
+//! Detects the format of a file from its first lines.
 
 use ceiling_core::quantities::did_you_mean;
 use serde_json::Value;
@@ -6,10 +6,10 @@ use serde_json::Value;
 use super::fields::{field, has_field};
 use super::json_jobs::is_job;
 
-/// What wrote a record.
+/// An input format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// OpenTelemetry, as OTLP JSON, or as its SDKs print spans.
+    /// OpenTelemetry spans, as OTLP JSON or as the console output of an SDK.
     Otel,
     /// MLflow's traces.
     Mlflow,
@@ -55,17 +55,17 @@ impl Format {
         Format::Vllm,
     ];
 
-    /// The format that the command line calls so.
+    /// Returns the format with this command-line name.
     ///
     /// # Errors
-    /// With a remedy, if there is none.
+    /// If the name is unknown. The message suggests a valid name.
     pub fn named(name: &str) -> Result<Format, String> {
         let known = Format::ALL.map(Format::name);
         let named = Format::ALL.into_iter().find(|format| format.name() == name);
         named.ok_or_else(|| format!("there is no format `{name}`; {}", did_you_mean(name, &known)))
     }
 
-    /// As the command line writes it.
+    /// Returns the name of the format on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Format::Otel => "otel",
@@ -84,7 +84,7 @@ impl Format {
         }
     }
 
-    /// In words, for people.
+    /// Returns the display name of the format.
     pub fn words(self) -> &'static str {
         match self {
             Format::Otel => "OpenTelemetry spans",
@@ -103,7 +103,7 @@ impl Format {
         }
     }
 
-    /// The format that a JSON document seems to be in.
+    /// Detects the format of a JSON document from its keys.
     pub(super) fn of_document(document: &Value) -> Option<Format> {
         let has = |names: &[&str]| has_field(document, names);
         let is = |key: &str, value: &str| document.get(key).and_then(Value::as_str) == Some(value);
@@ -142,13 +142,13 @@ impl Format {
         })
     }
 
-    /// The format that a table with these columns is in: any other one may be a job log.
+    /// Detects the format of a table from its column names. The default is a job log.
     pub(super) fn of_columns(names: &[String]) -> Format {
         let has = |wanted: &str| names.iter().any(|name| name.trim().eq_ignore_ascii_case(wanted));
         match () {
             () if has("metric_name") && has("metric_value") => Format::K6,
             () if has("User Count") || has("Request Count") && has("Average Response Time") => Format::Locust,
-            // Beside its statistics Locust leaves what failed.
+            // Locust writes tables of exceptions and failures next to its statistics.
             () if has("Traceback") && has("Nodes") || has("Occurrences") && has("Error") => Format::Locust,
             () if has("trace_id") && has("start_time") && has("type") => Format::Langfuse,
             () if has("run_type") && has("start_time") => Format::Langsmith,

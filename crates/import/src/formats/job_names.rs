@@ -1,6 +1,6 @@
-//! Job names: what the columns of job logs are usually called.
+//! The common column names of job logs.
 
-/// What a column of a job log can tell.
+/// The meaning of a column in a job log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum JobColumn {
     Queued,
@@ -14,7 +14,7 @@ pub(crate) enum JobColumn {
     Outcome,
 }
 
-/// Each with its name on the command line, and what logs call it.
+/// The recognized names of each column, most common first. The first is also its name on the command line.
 pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
     (
         JobColumn::Queued,
@@ -167,7 +167,7 @@ pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
     ),
 ];
 
-/// What logs call the date of a time that is in another column.
+/// The recognized names of a separate date column for each timestamp.
 pub(super) const DATE_NAMES: [(JobColumn, &[&str]); 3] = [
     (
         JobColumn::Queued,
@@ -177,8 +177,8 @@ pub(super) const DATE_NAMES: [(JobColumn, &[&str]); 3] = [
     (JobColumn::Ended, &["end_date", "ended_date", "finish_date", "enddatum", "date", "datum", "day"]),
 ];
 
-/// What logs call the ID by which other jobs name a job as their parent.
+/// The recognized names of the job ID that other jobs refer to as their parent.
 pub(super) const JOB_IDS: [&str; 4] = ["id", "job_id", "uuid", "task_id"];
 
-/// What Airflow calls the pipeline that a run is of.
+/// Airflow's column for the pipeline that a run belongs to.
 pub(super) const PIPELINE: &str = "dag_id";

@@ -11,25 +11,25 @@ use ceiling_tables::internal::{DecimalMark, Lines, Notation, SeenMarks, Table, T
 use super::job_columns::{Columns, JobColumn, NamedColumn};
 use crate::clock::Clock;
 
-/// The decimal mark of each column that shows it.
+/// The decimal mark of each column for which it is known.
 pub(crate) type DecimalMarks = BTreeMap<JobColumn, DecimalMark>;
 
-/// What the numbers of a column show of its marks.
+/// The evidence for the decimal mark of one column.
 #[derive(Clone, Debug, Default)]
-struct Shown {
+struct MarkEvidence {
     seen: SeenMarks,
     /// Whether a number has no mark at all.
     has_plain: bool,
     /// The first ambiguous number, and its mark.
-    doubtful: Option<(String, DecimalMark)>,
-    /// Rows by the end of which the mark is decimal, and by which it parts thousands.
+    ambiguous: Option<(String, DecimalMark)>,
+    /// The numbers of rows whose start and end times imply a decimal mark, and a thousands separator.
     as_decimal: u64,
     as_thousands: u64,
-    /// Whether the texts count in milliseconds or less.
-    is_fine: bool,
+    /// Whether any value has a unit of milliseconds or smaller.
+    has_small_unit: bool,
 }
 
-/// Finds the marks of a job log with these columns, and what is to be said of them.
+/// Scans a job log, and returns the decimal mark of each duration column and a note for each guess.
 pub(super) fn decimal_marks(
     mut table: Table,
     lines: &mut Lines<'_>,
@@ -37,60 +37,64 @@ pub(super) fn decimal_marks(
     clock: &Clock,
 ) -> (DecimalMarks, Vec<String>) {
     let Some(columns) = Columns::of(table.names(), named) else { return Default::default() };
-    let mut shown: BTreeMap<JobColumn, Shown> = BTreeMap::new();
-    let lasting = [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));
-    let lasting: Vec<JobColumn> = lasting.collect();
-    // What cannot be read is told when the jobs are.
-    while !lasting.iter().all(|column| shown.get(column).is_some_and(|own| own.seen.is_mixed())) {
+    let mut by_column: BTreeMap<JobColumn, MarkEvidence> = BTreeMap::new();
+    let duration_columns =
+        [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));
+    let duration_columns: Vec<JobColumn> = duration_columns.collect();
+    // Unreadable rows are skipped here, and reported when the jobs are read.
+    while !duration_columns
+        .iter()
+        .all(|column| by_column.get(column).is_some_and(|evidence| evidence.seen.is_mixed()))
+    {
         match table.advance(lines) {
             Ok(true) => (),
             Err(TableDefect::WrongFieldCount { .. }) => continue,
             Ok(false) | Err(_) => break,
         }
-        for column in &lasting {
-            let own = shown.entry(*column).or_default();
-            own.add(columns.text(&table, *column));
-            if *column == JobColumn::Duration && own.doubtful.is_some() {
-                own.compare(&columns, &table, clock);
+        for column in &duration_columns {
+            let evidence = by_column.entry(*column).or_default();
+            evidence.add(columns.text(&table, *column));
+            if *column == JobColumn::Duration && evidence.ambiguous.is_some() {
+                evidence.compare(&columns, &table, clock);
             }
         }
     }
     let (mut marks, mut notes) = (DecimalMarks::new(), Vec::new());
-    for (column, own) in shown {
-        let Some((text, doubtful)) = &own.doubtful else {
-            marks.extend(own.seen.only().map(|mark| (column, mark)));
+    for (column, evidence) in by_column {
+        let Some((text, ambiguous)) = &evidence.ambiguous else {
+            marks.extend(evidence.seen.only().map(|mark| (column, mark)));
             continue;
         };
-        let known = own.seen.only().or_else(|| own.likely(*doubtful, &table));
-        let mark = known.unwrap_or_else(|| own.guessed(*doubtful, columns.unit_ns(column)));
+        let known = evidence.seen.only().or_else(|| evidence.likely(*ambiguous, &table));
+        let mark = known.unwrap_or_else(|| evidence.guessed(*ambiguous, columns.unit_ns(column)));
         marks.insert(column, mark);
         if known.is_none() {
             let (name, taken) = (columns.name(&table, column), mark.plain_numbers(text));
             notes.push(format!(
-                "`{name}` may have thousands or decimals behind its marks: `{text}` is taken as {taken}; numbers without \
-                 marks between thousands leave no doubt"
+                "the separator in column `{name}` is ambiguous: `{text}` is read as {taken}; export \
+                     numbers without thousands separators to avoid this"
             ));
         }
     }
     (marks, notes)
 }
 
-impl Shown {
-    /// Takes the number of a text in, if it has one.
+impl MarkEvidence {
+    /// Adds the number in `text`, if there is one, to the evidence.
     fn add(&mut self, text: &str) {
         let Some(number) = number_in(text) else { return };
-        let unit = text.rsplit(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default();
-        self.is_fine |= ["ms", "us", "µs", "ns"].contains(&unit);
+        let unit = text.rsplit(|character: char| !character.is_alphabetic()).next().unwrap_or_default();
+        self.has_small_unit |= ["ms", "us", "µs", "ns"].contains(&unit);
         match Notation::from_marks(number) {
             Notation::Plain => self.has_plain = true,
-            Notation::Doubtful(mark) if self.doubtful.is_none() => {
-                self.doubtful = Some((number.to_owned(), mark));
+            Notation::Doubtful(mark) if self.ambiguous.is_none() => {
+                self.ambiguous = Some((number.to_owned(), mark));
             }
             notation => self.seen.add(notation),
         }
     }
 
-    /// Compares a doubtful duration with the time from the beginning to the end, if the row has both.
+    /// Compares an ambiguous duration with the difference between the row's end and start times, if it has both.
     fn compare(&mut self, columns: &Columns, table: &Table, clock: &Clock) {
         let at = |column: JobColumn| Some(columns.instant(table, column, clock)?.ns);
         let (Some(start_ns), Some(end_ns)) = (at(JobColumn::Started), at(JobColumn::Ended)) else { return };
@@ -100,34 +104,38 @@ impl Shown {
         let value = number.and_then(|number| number.replace(',', ".").parse::<f64>().ok());
         let unit_ns = columns.unit_ns(JobColumn::Duration).unwrap_or(1_000_000_000);
         let Some(decimal_ns) = value.map(|value| value * unit_ns as f64) else { return };
-        // Between the one and its thousandfold, by their ratio.
+        // The two readings differ by a factor of 1,000, so the threshold is their geometric mean (√1000 ≈ 31.6).
         let is_decimal = ((end_ns - start_ns) as f64) < decimal_ns * 31.6;
         *(if is_decimal { &mut self.as_decimal } else { &mut self.as_thousands }) += 1;
     }
 
     /// Infers the decimal mark from the end times, from numbers without a mark, or from the other columns.
-    fn likely(&self, doubtful: DecimalMark, table: &Table) -> Option<DecimalMark> {
+    fn likely(&self, ambiguous: DecimalMark, table: &Table) -> Option<DecimalMark> {
         if self.as_decimal != self.as_thousands {
-            return Some(if self.as_decimal > self.as_thousands { doubtful } else { doubtful.other() });
+            return Some(if self.as_decimal > self.as_thousands { ambiguous } else { ambiguous.other() });
         }
-        let by_others = table.decimals().resolve(doubtful);
+        let by_others = table.decimals().resolve(ambiguous);
         // Programs write a decimal point, and may omit it for whole numbers.
-        let is_usual = doubtful == DecimalMark::Point && by_others == Some(doubtful);
-        if self.has_plain && !is_usual { Some(doubtful.other()) } else { by_others }
+        let is_usual = ambiguous == DecimalMark::Point && by_others == Some(ambiguous);
+        if self.has_plain && !is_usual { Some(ambiguous.other()) } else { by_others }
     }
 
     /// Guesses that a comma separates thousands of milliseconds or smaller units, and the decimals of larger units.
-    fn guessed(&self, doubtful: DecimalMark, unit_ns: Option<i64>) -> DecimalMark {
-        let is_fine = self.is_fine || unit_ns.is_some_and(|unit_ns| unit_ns <= 1_000_000);
-        if is_fine { DecimalMark::Point } else { doubtful }
+    fn guessed(&self, ambiguous: DecimalMark, unit_ns: Option<i64>) -> DecimalMark {
+        let has_small_unit = self.has_small_unit || unit_ns.is_some_and(|unit_ns| unit_ns <= 1_000_000);
+        if has_small_unit { DecimalMark::Point } else { ambiguous }
     }
 }
 
-/// The first number in a text that is no clock: `109,798` in `109,798 ms`.
+/// Returns the first number in `text`, such as `109,798` in `109,798 ms`. Returns `None` for a time with colons.
 fn number_in(text: &str) -> Option<&str> {
-    let is_part = |letter: char| letter.is_ascii_digit() || letter == '.' || letter == ',';
-    let rest = &text[text.find(|letter: char| letter.is_ascii_digit()).filter(|_| !text.contains(':'))?..];
-    Some(rest[..rest.find(|letter| !is_part(letter)).unwrap_or(rest.len())].trim_end_matches(['.', ',']))
+    let is_numeric = |character: char| character.is_ascii_digit() || character == '.' || character == ',';
+    let rest =
+        &text[text.find(|character: char| character.is_ascii_digit()).filter(|_| !text.contains(':'))?..];
+    Some(
+        rest[..rest.find(|character| !is_numeric(character)).unwrap_or(rest.len())]
+            .trim_end_matches(['.', ',']),
+    )
 }
 
 #[cfg(test)]
@@ -136,7 +144,7 @@ mod tests {
 
     use super::*;
 
-    /// The decimal mark of a column with these durations, and how many notes there are.
+    /// Returns the decimal mark chosen for these rows, and the number of notes.
     fn mark(header: &str, rows: &[&str]) -> (Option<DecimalMark>, usize) {
         let text = rows.iter().fold(format!("{header}\n"), |text, row| text + row + "\n");
         let mut lines = Lines::new(Box::new(text.as_bytes()));
@@ -149,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn the_whole_column_tells_its_decimal_mark() {
+    fn other_values_in_the_column_determine_the_decimal_mark() {
         let started = "started;duration_ms";
         assert_eq!(mark(started, &["7;114,710", "8;850"]), (Some(Point), 0));
         assert_eq!(mark(started, &["7;114.710", "8;1.114.710"]), (Some(Comma), 0));
@@ -159,14 +167,14 @@ mod tests {
     }
 
     #[test]
-    fn an_end_decides_what_a_column_leaves_open() {
+    fn start_and_end_times_resolve_an_ambiguous_mark() {
         let header = "started;ended;duration";
         assert_eq!(mark(header, &["1780000000;1780000014;14,123"]), (Some(Comma), 0));
         assert_eq!(mark(header, &["1780000000;1780014123;14,123"]), (Some(Point), 0));
     }
 
     #[test]
-    fn a_column_in_doubt_is_told() {
+    fn a_guessed_decimal_mark_adds_a_note() {
         assert_eq!(mark("started;duration_ms", &["7;114,710", "8;14,123"]), (Some(Point), 1));
         assert_eq!(mark("started;duration_s", &["7;114,710", "8;14,123"]), (Some(Comma), 1));
     }

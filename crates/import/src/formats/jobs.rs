@@ -1,11 +1,11 @@
-//! Jobs: logs with a row for each job: when it was queued, began and ended, and where known who did it.
+//! Reads job logs, which have one row per job with its queue, start and end times and, optionally, its worker.
 //!
 //! ```text
 //! queued,started,ended,worker,kind
 //! 2026-06-02T10:00:00Z,2026-06-02T10:13:19Z,2026-06-02T10:20:55Z,hive-3,test
 //! ```
 //!
-//! Columns are found by their usual names, or given.
+//! Columns are found by their common names, or mapped with `--column`.
 
 use ceiling_core::random::mixed;
 use ceiling_tables::internal::Lines;
@@ -18,31 +18,31 @@ use super::job_columns::{Columns, JobColumn, NamedColumn};
 use super::job_names::{JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::lifecycle::Lifecycle;
-use crate::clock::{Clock, Instant, slashed};
+use crate::clock::{Clock, Instant, slash_date_prefix};
 use crate::record::{LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
 use crate::runs::JobLink;
 
-/// What a job was, in any format.
+/// A job, independent of the input format.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Job<'t> {
     pub(super) queued: Option<Instant>,
     pub(super) started: Option<Instant>,
     pub(super) ended: Option<Instant>,
     pub(super) worker: &'t str,
-    /// What its log knows of whether a worker took it, beside times and a worker's name.
+    /// Whether a worker took the job, according to evidence other than the times and the worker name.
     pub(super) was_taken: Option<bool>,
     pub(super) kind: &'t str,
     pub(super) outcome: &'t str,
-    /// The jobs that began together with it, as a number; zero if it is alone.
+    /// The ID of the round of jobs that started together with this one, or zero if there is none.
     pub(super) round: u64,
-    /// Its ID, or that of all that is told of it.
+    /// The job's ID, or a hash of its whole row.
     pub(super) id: u64,
     pub(super) link: JobLink,
 }
 
 impl Job<'_> {
-    /// Whether it held a worker before it was cancelled; `None` if nobody can tell. Some logs, such as GitHub's, let a job
-    /// that never left the queue begin when it was queued.
+    /// Returns whether a canceled job occupied a worker, or `None` if the log does not show it. Some logs, such as
+    /// GitHub's, set the start time to the queue time for a job that never left the queue.
     fn has_run(&self) -> Option<bool> {
         let Some((started, ended)) = self.started.zip(self.ended) else { return Some(false) };
         if ended.not_before(started.ns) <= started.ns {
@@ -55,40 +55,41 @@ impl Job<'_> {
     }
 }
 
-/// What logs write in place of a worker.
+/// The placeholders that logs write for a job without a worker.
 const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
-/// Outcomes of jobs that were never to run.
+/// The outcomes of jobs that were never meant to run.
 const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
-/// What the outcome of a cancelled job begins with: Slurm adds who did it.
+/// The prefixes of the outcome of a canceled job. Slurm appends the user who canceled it.
 const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
-const DOUBT: &str = "cancelled jobs that began as they were queued are left out, since no worker is named: \
-                     if they ran, workers were busier than the scenario has them";
+const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals their queue time; if they did \
+     run, the scenario underestimates worker utilization";
 
-/// Where a job belongs. Airflow calls the runs of all its pipelines alike, by their time.
+/// Builds a job's link to its run or parent. The IDs include the pipeline, because Airflow names runs by their time,
+/// which is not unique across pipelines.
 pub(super) fn link(key: &str, parent: &str, pipeline: &str) -> JobLink {
     let id = |text: &str| if text.is_empty() { 0 } else { id_of(&format!("{pipeline}={text}")) };
     JobLink { key: id(key), parent: id(parent) }
 }
 
-/// Takes a job in.
+/// Adds a job to the record, or counts it as skipped.
 pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     record.read_count += 1;
     let outcome = job.outcome.to_lowercase();
-    let is_cancelled = CANCELLED.iter().any(|word| outcome.starts_with(word));
+    let is_cancelled = CANCELLED.iter().any(|prefix| outcome.starts_with(prefix));
     let has_run = if is_cancelled { job.has_run() } else { Some(!SKIPPED.contains(&outcome.as_str())) };
-    if has_run.is_none() && !record.notes.iter().any(|note| note == DOUBT) {
-        record.notes.push(DOUBT.to_owned());
+    if has_run.is_none() && !record.notes.iter().any(|note| note == CANCELED_JOBS_NOTE) {
+        record.notes.push(CANCELED_JOBS_NOTE.to_owned());
     }
     if has_run != Some(true) {
-        return record.leave_out(LeftOut::Cancelled);
+        return record.skip(LeftOut::Cancelled);
     }
-    let Some(started) = job.started else { return record.leave_out(LeftOut::NeverBegan) };
-    let Some(ended) = job.ended else { return record.leave_out(LeftOut::NeverEnded) };
+    let Some(started) = job.started else { return record.skip(LeftOut::NeverBegan) };
+    let Some(ended) = job.ended else { return record.skip(LeftOut::NeverEnded) };
     let queued_ns = job.queued.map(|queued| queued.ns);
     let start_ns = started.not_before(queued_ns.unwrap_or(i64::MIN));
     let end_ns = ended.not_before(start_ns);
-    // A worker does one job at a time: the same row again is the same job. Without workers nobody can tell, nor if it took
-    // less than the clock counts.
+    // A worker runs one job at a time, so identical rows are duplicates. That does not follow if the job has no worker,
+    // or is shorter than the clock's resolution.
     let is_known = !job.worker.is_empty() && job.id != 0 && start_ns != end_ns;
     let id = if is_known { job.id } else { record.read_count };
     let (kind, worker) = (record.names.of(job.kind), record.names.of("worker"));
@@ -100,7 +101,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         id,
         parent: 0,
         session: 0,
-        // A worker may be called `0`, which is no ID.
+        // `id_of` maps `0` to "no ID", but `0` is a valid worker name, so add a prefix.
         instance: if job.worker.is_empty() { 0 } else { id_of(&format!("={}", job.worker)) },
         queued_ns: queued_ns.filter(|queued_ns| *queued_ns <= start_ns),
         start_ns,
@@ -128,23 +129,24 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     });
 }
 
-/// Whether the table with these names is a job log.
+/// Returns `true` if a table with these column names is a job log.
 pub(super) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
     Columns::of(names, named).is_some()
 }
 
-/// What the dates of a table with slashes in them begin with.
+/// The order of day and month in a table's dates with slashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Dates {
-    /// As they were read.
+    /// The dates were read in the correct order, or have no slashes.
     AsRead,
-    /// With the day, and the clock took them to begin with the month.
+    /// The dates start with the day, but were read as starting with the month.
     DayFirst,
-    /// None of them tells.
+    /// Every date is valid in both orders.
     Unclear,
 }
 
-/// Reads the rows of a job log. It is to be read again if its dates were read the wrong way round.
+/// Reads the rows of a job log. If the result is not [`Dates::AsRead`], the caller must read the log again with the day
+/// first.
 pub(super) fn read_jobs(
     mut table: Table,
     lines: &mut Lines<'_>,
@@ -154,62 +156,63 @@ pub(super) fn read_jobs(
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
     let mut dates = Dates::AsRead;
-    let columns = Columns::of(table.names(), named).expect("the header was found to be one");
+    let columns = Columns::of(table.names(), named).expect("the header was already recognized as a job log");
     let columns = columns.with_decimal_marks(marks);
     note(columns.sentence(table.names()), record);
-    // Slurm tells of the steps of a job beside the job.
+    // Slurm lists the steps of a job as extra rows, with a dot in the ID.
     let slurm_id = table.names().iter().position(|name| name.trim() == "JobID");
     let (before, mut last_ns) = (record.spans.len(), None);
     let mut rows: Option<(Rows, Clock)> = None;
-    let place = |name: &str| table.names().iter().position(|own| own.trim().eq_ignore_ascii_case(name));
-    let link_places = [JOB_IDS.into_iter().find_map(place), place(PIPELINE)];
+    let index = |name: &str| table.names().iter().position(|header| header.trim().eq_ignore_ascii_case(name));
+    let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE)];
     while advance(&mut table, lines, record)? {
         let (rows, clock) = rows.get_or_insert_with(|| {
             let counts_days = columns.counts_days(&table);
-            if let Some(told) = columns.unit_sentence(&table).filter(|_| !counts_days) {
-                note(told, record);
+            if let Some(parsed) = columns.unit_sentence(&table).filter(|_| !counts_days) {
+                note(parsed, record);
             }
             let clock = clock.clone();
             (Rows::of(&table, &columns, named), if counts_days { clock.in_days() } else { clock })
         });
         let mut at = |column: JobColumn| {
-            dates = match slashed(&columns.stamp(&table, column)).filter(|_| !clock.is_day_first) {
+            dates = match slash_date_prefix(&columns.stamp(&table, column)).filter(|_| !clock.is_day_first) {
                 Some((13.., _)) => Dates::DayFirst,
                 Some((_, 13..)) => Dates::AsRead,
-                // The first date decides whether there is a doubt, and any clear one ends it.
+                // An ambiguous first date makes the order unclear, until an unambiguous date settles it.
                 Some(_) if record.spans.len() == before => Dates::Unclear,
                 _ => dates,
             };
             columns.instant(&table, column, clock)
         };
-        let told = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(&mut at);
+        let parsed = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(&mut at);
         if dates == Dates::DayFirst {
             return Ok(dates);
         }
-        let is_step = slurm_id.is_some_and(|place| table.field(place).contains('.'));
-        let times = times(&columns, &table, told, &mut last_ns);
+        let is_step = slurm_id.is_some_and(|index| table.field(index).contains('.'));
+        let times = times(&columns, &table, parsed, &mut last_ns);
         let Some(Times { queued, started, ended, round }) =
             rows.job(&columns, &table, times).filter(|_| !is_step)
         else {
             record.read_count += 1;
-            record.leave_out(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
+            record.skip(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
             continue;
         };
         let text = |column: JobColumn| columns.text(&table, column);
         if started.is_none() {
             note_unreadable(JobColumn::Started, text(JobColumn::Started), record);
         }
-        if started.is_some() && ended.is_none() && has_unread_end(&columns, &table, record) {
+        if started.is_some() && ended.is_none() && has_unreadable_end(&columns, &table, record) {
             continue;
         }
-        let [key, pipeline] = link_places.map(|place| place.map_or("", |place| table.field(place).trim()));
+        let [key, pipeline] = link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
         let is_linked = columns.has(JobColumn::Parent) && !matches!(rows, Rows::Events(_));
         let link = if is_linked { link(key, text(JobColumn::Parent), pipeline) } else { JobLink::default() };
         let (worker, kind, outcome) =
             (text(JobColumn::Worker), text(JobColumn::Kind), text(JobColumn::Outcome));
-        // The same row an hour later, where a clock was set back, is another job.
-        let shown = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
-        let id = (0..table.names().len()).fold(shown, |id, place| mixed(id, id_of(table.field(place))));
+        // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
+        // resolved time.
+        let resolved_ns = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
+        let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
         let was_taken = rows.was_taken(&columns);
         add_job(&Job { queued, started, ended, worker, was_taken, kind, outcome, round, id, link }, record);
     }
@@ -217,10 +220,10 @@ pub(super) fn read_jobs(
 }
 
 const DAY_NS: i64 = 86_400_000_000_000;
-/// Clocks that disagree do so by less, and are set back by no more.
+/// An upper bound on clock skew, and on the shift when daylight saving time ends.
 const HOUR_NS: i64 = 3_600_000_000_000;
 
-/// When a job was queued, began and ended, and the jobs that began together with it, as a number.
+/// The queue, start and end times of a job, and the ID of its round (zero if it has none).
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Times {
     pub(super) queued: Option<Instant>,
@@ -229,7 +232,7 @@ pub(super) struct Times {
     pub(super) round: u64,
 }
 
-/// The times that a row tells, also as durations. An hour that comes twice is told by the rows before it.
+/// Completes the timestamps of a row from its durations. A time in a repeated hour is resolved by the preceding rows.
 fn times(
     columns: &Columns,
     table: &Table,
@@ -239,25 +242,27 @@ fn times(
     let first = if queued.is_some() { &mut queued } else { &mut started };
     *first = first.map(|instant| instant.nearest(last_ns.unwrap_or(instant.ns)));
     *last_ns = first.map(|instant| instant.ns).or(*last_ns);
-    // What is over before it began was so on the next day, where only the day of one of them is told.
+    // If the times share one date column, a time that precedes the previous one by more than an hour is on the next
+    // day.
     let dated = |column: JobColumn, later: Option<Instant>, earlier: Option<Instant>| {
-        let is_over = later.zip(earlier).is_some_and(|(later, earlier)| earlier.ns - later.ns > HOUR_NS);
-        let is_next_day = is_over && columns.is_undated(table, column);
+        let is_out_of_order =
+            later.zip(earlier).is_some_and(|(later, earlier)| earlier.ns - later.ns > HOUR_NS);
+        let is_next_day = is_out_of_order && columns.is_undated(table, column);
         later.map(|later| if is_next_day { later.later(DAY_NS) } else { later })
     };
     started = dated(JobColumn::Started, started, queued);
     ended = dated(JobColumn::Ended, ended, started.or(queued));
-    let wait_ns = columns.lasted_ns(table, JobColumn::Wait);
-    let lasted_ns = columns.lasted_ns(table, JobColumn::Duration);
+    let wait_ns = columns.elapsed_ns(table, JobColumn::Wait);
+    let elapsed_ns = columns.elapsed_ns(table, JobColumn::Duration);
     started = started.or_else(|| Some(queued?.later(wait_ns?)));
-    started = started.or_else(|| Some(ended?.later(-lasted_ns?)));
-    started = started.or(queued.filter(|_| lasted_ns.is_some()));
-    ended = ended.or_else(|| Some(started?.later(lasted_ns?)));
+    started = started.or_else(|| Some(ended?.later(-elapsed_ns?)));
+    started = started.or(queued.filter(|_| elapsed_ns.is_some()));
+    ended = ended.or_else(|| Some(started?.later(elapsed_ns?)));
     queued = queued.or_else(|| Some(started?.later(-wait_ns?)));
     Times { queued, started, ended, round: 0 }
 }
 
-/// What a row is of.
+/// The meaning of a row in the log.
 enum Rows {
     /// A job.
     Jobs,
@@ -276,7 +281,7 @@ impl Rows {
         }
     }
 
-    /// Whether a job that has begun and names no worker was taken by one, if that follows from the log.
+    /// For a started job without a worker name, returns whether a worker took it, if the type of log implies that.
     fn was_taken(&self, columns: &Columns) -> Option<bool> {
         match self {
             Rows::Changes(_) => Some(true),
@@ -285,7 +290,7 @@ impl Rows {
         }
     }
 
-    /// The job that a row tells of, or ends; `None` if it ends none.
+    /// Returns the times of the job that the current row describes or ends, or `None` if the row ends no job.
     fn job(&mut self, columns: &Columns, table: &Table, times: Times) -> Option<Times> {
         let text = |column: JobColumn| columns.text(table, column);
         match self {
@@ -301,52 +306,53 @@ impl Rows {
     }
 }
 
-/// Says once what is to be known of a log, unless names are to stay out of it.
-fn note(told: String, record: &mut Record) {
-    if !record.is_anonymous && !record.notes.contains(&told) {
-        record.notes.push(told);
+/// Adds a note once. Anonymous imports omit it, because it contains column names.
+fn note(text: String, record: &mut Record) {
+    if !record.is_anonymous && !record.notes.contains(&text) {
+        record.notes.push(text);
     }
 }
 
-/// Whether a row tells when its job ended in a way that cannot be read. Then it is no job that goes on.
-fn has_unread_end(columns: &Columns, table: &Table, record: &mut Record) -> bool {
+/// Counts the row as skipped and returns `true` if its end time or duration is present but cannot be parsed. This
+/// distinguishes it from a job that is still running.
+fn has_unreadable_end(columns: &Columns, table: &Table, record: &mut Record) -> bool {
     let ends = [JobColumn::Ended, JobColumn::Duration];
     let Some(column) = ends.into_iter().find(|column| has_time(columns.text(table, *column))) else {
         return false;
     };
     note_unreadable(column, columns.text(table, column), record);
     record.read_count += 1;
-    record.leave_out(LeftOut::WithoutTime);
+    record.skip(LeftOut::WithoutTime);
     true
 }
 
-/// Whether a text can be a time or a duration: one of zeros alone was never set.
+/// Returns `true` if the text has a nonzero digit. A time of all zeros is a placeholder for an unset value.
 fn has_time(text: &str) -> bool {
     text.bytes().any(|byte| (b'1'..=b'9').contains(&byte))
 }
 
-/// Says once which times, and which durations, cannot be read.
-fn note_unreadable(column: JobColumn, written: &str, record: &mut Record) {
-    let (what, needed) = match column {
-        JobColumn::Duration => (UNREADABLE[1], "seconds are needed, or a unit"),
-        _ => (UNREADABLE[0], "a date and a time are needed"),
+/// Adds at most one note about unreadable timestamps, and one about unreadable durations.
+fn note_unreadable(column: JobColumn, text: &str, record: &mut Record) {
+    let (prefix, expected) = match column {
+        JobColumn::Duration => (UNREADABLE[1], "expected a number of seconds or a number with a unit"),
+        _ => (UNREADABLE[0], "expected a date and a time"),
     };
-    if !written.is_empty() && !record.notes.iter().any(|note| note.starts_with(what)) {
-        record.notes.push(format!("{what} `{}` cannot be read: {needed}", shape(written)));
+    if !text.is_empty() && !record.notes.iter().any(|note| note.starts_with(prefix)) {
+        record.notes.push(format!("{prefix} `{}` cannot be read: {expected}", masked_text(text)));
     }
 }
 
-/// A text with `a` for its letters and `0` for its digits, since the report tells nothing of a record but times.
-fn shape(text: &str) -> String {
-    let masked = |letter: char| match letter {
-        _ if letter.is_alphabetic() => 'a',
-        _ if letter.is_numeric() => '0',
-        _ => letter,
+/// Replaces letters with `a` and digits with `0`, so that a message shows the format of a value but not its content.
+fn masked_text(text: &str) -> String {
+    let masked = |character: char| match character {
+        _ if character.is_alphabetic() => 'a',
+        _ if character.is_numeric() => '0',
+        _ => character,
     };
     excerpt(text).chars().map(masked).collect()
 }
 
-/// Goes to the next row. One that is cut or has too many fields is left out.
+/// Advances to the next row, skipping rows with too few or too many fields.
 pub(super) fn advance(
     table: &mut Table,
     lines: &mut Lines<'_>,
@@ -356,7 +362,7 @@ pub(super) fn advance(
         match table.advance(lines) {
             Err(TableDefect::WrongFieldCount { .. }) => {
                 record.read_count += 1;
-                record.leave_out(LeftOut::Unreadable);
+                record.skip(LeftOut::Unreadable);
             }
             advanced => return advanced,
         }

@@ -1,4 +1,4 @@
-//! JSON jobs: jobs as objects, as the APIs of build servers and queues list them.
+//! Reads jobs from JSON objects, as returned by the APIs of build servers and job queues.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -12,14 +12,14 @@ use super::jobs::{Job, add_job, link};
 use crate::clock::{Clock, Instant};
 use crate::record::{Record, id_of};
 
-/// Whether a document has the times of a job.
+/// Returns `true` if the document has the timestamps of a job.
 pub(super) fn is_job(document: &Value) -> bool {
     let fields = JobKeys::default().fields(document, &[]);
-    let has = |column: JobColumn| told(&fields, column).is_some();
+    let has = |column: JobColumn| best_field(&fields, column).is_some();
     (has(JobColumn::Started) || has(JobColumn::Queued)) && (has(JobColumn::Ended) || has(JobColumn::Duration))
 }
 
-/// Takes in a job, or the jobs of a run of GitHub Actions.
+/// Adds one job, or all the jobs of a GitHub Actions run.
 pub(super) fn add_jobs(
     document: &Value,
     named: &[NamedColumn],
@@ -28,23 +28,24 @@ pub(super) fn add_jobs(
     record: &mut Record,
 ) {
     let jobs = field(document, &["jobs"]).and_then(Value::as_array);
-    let alone = std::slice::from_ref(document);
-    for job in jobs.map_or(alone, Vec::as_slice) {
+    let single = std::slice::from_ref(document);
+    for job in jobs.map_or(single, Vec::as_slice) {
         let fields = keys.fields(job, named);
-        let at = |column: JobColumn| clock.read(&told(&fields, column)?.1);
-        let lasted = |column: JobColumn| {
-            let (name, text) = told(&fields, column)?;
+        let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
+        let duration_of = |column: JobColumn| {
+            let (name, text) = best_field(&fields, column)?;
             duration_ns(name, &text)
         };
-        let text_of = |column: JobColumn| told(&fields, column).map(|(_, text)| text).unwrap_or_default();
-        // GitHub's status says that a job is done, and its conclusion how.
+        let text_of =
+            |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
+        // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
         let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
-        let is_under_way = text(job, &["status"]).as_deref() == Some("in_progress");
+        let is_in_progress = text(job, &["status"]).as_deref() == Some("in_progress");
         let (queued, started) = (at(JobColumn::Queued), at(JobColumn::Started));
-        let later = |from: Option<Instant>, column| Some(from?.later(lasted(column)?));
+        let later = |from: Option<Instant>, column| Some(from?.later(duration_of(column)?));
         let started = started.or_else(|| later(queued, JobColumn::Wait));
         let ended = at(JobColumn::Ended).or_else(|| later(started, JobColumn::Duration));
-        // GitHub lists steps once a runner has the job. GitLab tells of its runner in an object.
+        // GitHub lists steps once a runner has taken the job. GitLab describes the runner in an object.
         let has_steps = field(job, &["steps"]).and_then(Value::as_array).map(|steps| !steps.is_empty());
         let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
         let was_taken = workers.map(|worker| worker.value.is_object()).max().or(has_steps);
@@ -52,7 +53,7 @@ pub(super) fn add_jobs(
             &Job {
                 queued,
                 started,
-                ended: ended.filter(|_| !is_under_way),
+                ended: ended.filter(|_| !is_in_progress),
                 worker: &text_of(JobColumn::Worker),
                 was_taken,
                 kind: &text_of(JobColumn::Kind),
@@ -70,20 +71,20 @@ pub(super) fn add_jobs(
     }
 }
 
-/// A value of a job that may tell a column.
+/// A field of a job that is a candidate for a column.
 struct Field<'j> {
     column: JobColumn,
-    /// The more usual its key is for that column, the lower.
+    /// The rank of the key among the column's common names. The lowest rank wins.
     rank: usize,
     key: &'j str,
     value: &'j Value,
 }
 
-/// The columns that each key may tell, with its rank. The jobs of a file have the same keys, which are looked up once.
+/// A cache of the candidate columns and ranks for each key. The jobs of a file usually have the same keys.
 #[derive(Default)]
 pub(super) struct JobKeys(BTreeMap<String, Vec<(JobColumn, usize)>>);
 
-/// Keys that are remembered: more are no names, but values.
+/// The size at which the cache is cleared. A file with more distinct keys uses data, such as IDs, as keys.
 const KEYS_MAX: usize = 10_000;
 
 impl JobKeys {
@@ -105,28 +106,28 @@ impl JobKeys {
             self.0.clear();
         }
         self.0.entry(key.to_owned()).or_insert_with(|| {
-            let name = snake(key);
+            let name = snake_case(key);
             USUAL_NAMES.iter().filter_map(|(column, _)| Some((*column, column_of(&name, *column)?))).collect()
         })
     }
 }
 
-/// The key that tells a column, and its text.
-fn told<'j>(fields: &[Field<'j>], column: JobColumn) -> Option<(&'j str, Cow<'j, str>)> {
-    let own = fields.iter().filter(|field| field.column == column);
-    let texts =
-        own.filter_map(|field| Some((field, plain_text(field.value).filter(|text| !text.is_empty())?)));
+/// Returns the key and text of the best nonempty field for `column`.
+fn best_field<'j>(fields: &[Field<'j>], column: JobColumn) -> Option<(&'j str, Cow<'j, str>)> {
+    let candidates = fields.iter().filter(|field| field.column == column);
+    let texts = candidates
+        .filter_map(|field| Some((field, plain_text(field.value).filter(|text| !text.is_empty())?)));
     texts.min_by_key(|(field, _)| field.rank).map(|(field, text)| (field.key, text))
 }
 
-/// `startedAt` as `started_at`.
-fn snake(key: &str) -> String {
+/// Converts `startedAt` to `started_at`.
+fn snake_case(key: &str) -> String {
     let mut text = String::new();
-    for letter in key.chars() {
-        if letter.is_uppercase() && !text.is_empty() {
+    for character in key.chars() {
+        if character.is_uppercase() && !text.is_empty() {
             text.push('_');
         }
-        text.extend(letter.to_lowercase());
+        text.extend(character.to_lowercase());
     }
     text
 }

@@ -1,4 +1,4 @@
-//! Lifecycle: a log with a row whenever a job changes its state, from which jobs are put together.
+//! Reconstructs jobs from a log that has one row per state change.
 //!
 //! ```text
 //! timestamp,job_id,event,worker
@@ -15,7 +15,7 @@ use super::jobs::Times;
 use crate::clock::Instant;
 use crate::record::id_of;
 
-/// Names of the columns that say which job it is, and what became of it.
+/// The recognized names of the job ID column and of the state column.
 const IDS: [&str; 8] = ["job_id", "jobid", "task_id", "taskid", "request_id", "job", "task", "id"];
 const STATES: [&str; 6] = ["event", "event_type", "status", "state", "action", "phase"];
 
@@ -24,37 +24,38 @@ const QUEUED: [&str; 8] =
 const STARTED: [&str; 9] =
     ["started", "start", "running", "run", "begin", "began", "in_progress", "active", "picked_up"];
 
-/// What has been told so far.
+/// The state of a state-change log while it is read.
 #[derive(Debug)]
 pub(super) struct Lifecycle {
-    /// The places of the job's ID and of its state.
-    places: (usize, usize),
-    /// Jobs that are not done: when they were queued and when they began.
+    /// The column indices of the job ID and of the state.
+    indices: (usize, usize),
+    /// The queue and start times of the unfinished jobs, by job ID.
     open: BTreeMap<u64, Times>,
 }
 
 impl Lifecycle {
-    /// The columns of such a log, if its first row tells that a job was queued or began.
+    /// Recognizes a state-change log by its columns and its first row, whose state must be queued or started.
     pub(super) fn of(table: &Table) -> Option<Lifecycle> {
         let folded: Vec<String> =
             table.names().iter().map(|name| name.trim().to_lowercase().replace([' ', '-'], "_")).collect();
-        let place = |names: &[&str]| names.iter().find_map(|name| folded.iter().position(|own| own == name));
-        let places = (place(&IDS)?, place(&STATES)?);
-        let state = state(table.field(places.1));
-        let is_it = QUEUED.contains(&state.as_str()) || STARTED.contains(&state.as_str());
-        is_it.then(|| Lifecycle { places, open: BTreeMap::new() })
+        let index =
+            |names: &[&str]| names.iter().find_map(|name| folded.iter().position(|header| header == name));
+        let indices = (index(&IDS)?, index(&STATES)?);
+        let state = state(table.field(indices.1));
+        let is_match = QUEUED.contains(&state.as_str()) || STARTED.contains(&state.as_str());
+        is_match.then(|| Lifecycle { indices, open: BTreeMap::new() })
     }
 
-    /// Takes a row in. If it ends a job, these are its times.
+    /// Processes a row. If the row ends a job, returns the job's times.
     pub(super) fn ended(&mut self, table: &Table, now: Instant) -> Option<Times> {
-        let (id, state) = (id_of(table.field(self.places.0)), state(table.field(self.places.1)));
+        let (id, state) = (id_of(table.field(self.indices.0)), state(table.field(self.indices.1)));
         let job = self.open.entry(id).or_default();
         if QUEUED.contains(&state.as_str()) {
             job.queued.get_or_insert(now);
             return None;
         }
         if STARTED.contains(&state.as_str()) {
-            // A job that begins again has been tried before.
+            // A second start is a retry, and replaces the earlier start time.
             job.started = Some(now);
             return None;
         }

@@ -1,6 +1,7 @@
-//! Load tests: what k6, Locust and vLLM's benchmark measured of a server: how long it takes to answer so many at a time.
+//! Reads the results of k6, Locust and vLLM's benchmark: the response times of a server at a given concurrency.
 //!
-//! Their clocks count whole seconds, or none, so requests have no place in time: the test counts as a whole.
+//! These tools record timestamps in whole seconds or not at all, so each test is summarized as a whole instead of as
+//! spans.
 
 use ceiling_tables::internal::Lines;
 use ceiling_tables::internal::Table;
@@ -9,13 +10,13 @@ use serde_json::Value;
 
 use super::fields::{field, number, number_of, text};
 use super::jobs::advance;
-use crate::clock::{Clock, counted_ns};
+use crate::clock::{Clock, parse_unix_ns};
 use crate::record::{LeftOut, MeasuredLoad, Record};
 
-/// Shares of the requests of which the time is kept.
-const SHARES: [f64; 9] = [0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 1.0];
+/// The quantiles of the response time that are retained.
+const QUANTILES: [f64; 9] = [0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 1.0];
 
-/// The requests of a load test while it is read.
+/// Accumulates the requests of a load test while it is read.
 #[derive(Debug, Default)]
 pub(super) struct Requests {
     seconds: Vec<f32>,
@@ -25,13 +26,13 @@ pub(super) struct Requests {
 }
 
 impl Requests {
-    /// A value of a metric of k6, as a row or a line tells it.
+    /// Adds one k6 metric sample, from a CSV row or a JSON line.
     pub(super) fn add(&mut self, metric: &str, at_ns: Option<i64>, value: f64, record: &mut Record) {
         record.read_count += 1;
         match metric {
             "http_req_duration" | "grpc_req_duration" => self.seconds.push((value / 1e3) as f32),
             "vus" => self.users.push(value),
-            _ => return record.leave_out(LeftOut::Aside),
+            _ => return record.skip(LeftOut::Aside),
         }
         if let Some(at_ns) = at_ns {
             self.first_ns.get_or_insert(at_ns);
@@ -46,50 +47,50 @@ impl Requests {
         self.seconds.sort_unstable_by(f32::total_cmp);
         let count = self.seconds.len();
         let mean_s = self.seconds.iter().map(|seconds| f64::from(*seconds)).sum::<f64>() / count as f64;
-        // Its stamps are whole seconds: the first and the last one count.
+        // Timestamps are whole seconds, so include both the first and the last second.
         let length_s = self.first_ns.map_or(0.0, |first_ns| (self.last_ns - first_ns) as f64 / 1e9) + 1.0;
         let rate_hz = count as f64 / length_s;
         let users = self.users.iter().sum::<f64>() / self.users.len().max(1) as f64;
-        let quantile = |share: f64| {
-            let place = (share * count as f64).ceil() as usize;
-            (share, f64::from(self.seconds[place.clamp(1, count) - 1]))
+        let quantile = |quantile_at: f64| {
+            let index = (quantile_at * count as f64).ceil() as usize;
+            (quantile_at, f64::from(self.seconds[index.clamp(1, count) - 1]))
         };
         record.loads.push(MeasuredLoad {
             concurrency: if users > 0.0 { users } else { rate_hz * mean_s },
             is_concurrency_told: users > 0.0,
             rate_hz,
-            quantiles_s: SHARES.map(quantile).to_vec(),
+            quantiles_s: QUANTILES.map(quantile).to_vec(),
             mean_s,
             count: count as u64,
         });
     }
 }
 
-/// Reads a table of k6.
+/// Reads k6's CSV output.
 pub(super) fn read_k6(
     mut table: Table,
     lines: &mut Lines<'_>,
     record: &mut Record,
 ) -> Result<(), TableDefect> {
-    let place = |wanted: &str| table.names().iter().position(|name| name == wanted);
-    let places =
-        [place("metric_name"), place("timestamp"), place("metric_value")].map(|at| at.unwrap_or(usize::MAX));
+    let index = |wanted: &str| table.names().iter().position(|name| name == wanted);
+    let indices =
+        [index("metric_name"), index("timestamp"), index("metric_value")].map(|at| at.unwrap_or(usize::MAX));
     let mut requests = Requests::default();
     while advance(&mut table, lines, record)? {
-        let [metric, at, value] = places.map(|place| table.field(place));
+        let [metric, at, value] = indices.map(|index| table.field(index));
         let value = table.decimals().number(value).ok().and_then(|plain| plain.parse::<f64>().ok());
         let Some(value) = value.filter(|value| value.is_finite()) else {
             record.read_count += 1;
-            record.leave_out(LeftOut::Unreadable);
+            record.skip(LeftOut::Unreadable);
             continue;
         };
-        requests.add(metric, counted_ns(at), value, record);
+        requests.add(metric, parse_unix_ns(at), value, record);
     }
     requests.finish(record);
     Ok(())
 }
 
-/// A line of k6's JSON, or its summary.
+/// Reads one line of k6's JSON output, or its summary.
 pub(super) fn add_k6(line: &Value, clock: &Clock, requests: &mut Requests, record: &mut Record) {
     if let Some(metrics) = field(line, &["metrics"]) {
         return add_k6_summary(metrics, record);
@@ -101,36 +102,42 @@ pub(super) fn add_k6(line: &Value, clock: &Clock, requests: &mut Requests, recor
         }
         None => {
             record.read_count += 1;
-            record.leave_out(LeftOut::Aside);
+            record.skip(LeftOut::Aside);
         }
     }
 }
 
 fn add_k6_summary(metrics: &Value, record: &mut Record) {
     record.read_count += 1;
-    // Older versions have the values one level higher.
-    let told = |metric: &str, value: &str| {
+    // Older versions of k6 have no `values` object around the numbers.
+    let value_of = |metric: &str, value: &str| {
         let metric = metrics.get(metric)?;
         number(metric.get("values").unwrap_or(metric), &[value])
     };
-    let mean_ms = told("http_req_duration", "avg");
-    let Some((mean_ms, rate_hz)) = mean_ms.zip(told("http_reqs", "rate")) else {
-        return record.leave_out(LeftOut::WithoutTime);
+    let mean_ms = value_of("http_req_duration", "avg");
+    let Some((mean_ms, rate_hz)) = mean_ms.zip(value_of("http_reqs", "rate")) else {
+        return record.skip(LeftOut::WithoutTime);
     };
-    let share = |share: f64, value: &str| Some((share, told("http_req_duration", value)? / 1e3));
-    let quantiles = [share(0.5, "med"), share(0.9, "p(90)"), share(0.95, "p(95)"), share(1.0, "max")];
-    let users = told("vus_max", "value").or_else(|| told("vus", "value"));
+    let quantile_at =
+        |quantile_at: f64, value: &str| Some((quantile_at, value_of("http_req_duration", value)? / 1e3));
+    let quantiles = [
+        quantile_at(0.5, "med"),
+        quantile_at(0.9, "p(90)"),
+        quantile_at(0.95, "p(95)"),
+        quantile_at(1.0, "max"),
+    ];
+    let users = value_of("vus_max", "value").or_else(|| value_of("vus", "value"));
     record.loads.push(MeasuredLoad {
         concurrency: users.unwrap_or(rate_hz * mean_ms / 1e3),
         is_concurrency_told: users.is_some(),
         rate_hz,
         quantiles_s: quantiles.into_iter().flatten().collect(),
         mean_s: mean_ms / 1e3,
-        count: told("http_reqs", "count").unwrap_or(0.0) as u64,
+        count: value_of("http_reqs", "count").unwrap_or(0.0) as u64,
     });
 }
 
-/// Reads a table of Locust: its statistics, or their history. The row that sums up is the last one.
+/// Reads Locust's statistics table or history table. The last `Aggregated` row has the totals.
 pub(super) fn read_locust(
     mut table: Table,
     lines: &mut Lines<'_>,
@@ -142,37 +149,38 @@ pub(super) fn read_locust(
     let mut stamps: Option<(f64, f64)> = None;
     while advance(&mut table, lines, record)? {
         record.read_count += 1;
-        let field =
-            |name: &str| names.iter().position(|own| own == name).map_or("", |place| table.field(place));
+        let field = |name: &str| {
+            names.iter().position(|header| header == name).map_or("", |index| table.field(index))
+        };
         if field("Name") != "Aggregated" {
-            record.leave_out(LeftOut::Aside);
+            record.skip(LeftOut::Aside);
             continue;
         }
         if let Ok(stamp) = field("Timestamp").parse::<f64>() {
             stamps = Some((stamps.map_or(stamp, |(first, _)| first), stamp));
         }
         users.extend(field("User Count").parse::<f64>().ok().filter(|users| *users > 0.0));
-        last = (0..names.len()).map(|place| table.field(place).to_owned()).collect();
+        last = (0..names.len()).map(|index| table.field(index).to_owned()).collect();
     }
     let number = |name: &str| -> Option<f64> {
-        let place = names.iter().position(|own| own == name)?;
-        last.get(place)?.parse().ok()
+        let index = names.iter().position(|header| header == name)?;
+        last.get(index)?.parse().ok()
     };
     let count = number("Request Count").or_else(|| number("Total Request Count")).unwrap_or(0.0);
     let mean_ms = number("Average Response Time").or_else(|| number("Total Average Response Time"));
     let Some(mean_ms) = mean_ms.filter(|_| count > 0.0) else { return Ok(()) };
-    let share =
+    let quantile_at =
         |name: &str| Some((name.strip_suffix('%')?.parse::<f64>().ok()? / 100.0, number(name)? / 1e3));
     let users = users.iter().sum::<f64>() / users.len().max(1) as f64;
     let is_history = names.iter().any(|name| name == "User Count");
-    // The rate of a history is that of its last seconds.
+    // The rate column of a history covers only the last few seconds, so compute the overall rate.
     let of_history = stamps.filter(|_| is_history).map(|(first, last)| count / (last - first).max(1.0));
     let Some(rate_hz) = of_history.or_else(|| number("Requests/s")).filter(|rate| *rate > 0.0) else {
-        record.leave_out(LeftOut::WithoutTime);
+        record.skip(LeftOut::WithoutTime);
         return Ok(());
     };
-    let quantiles_s: Vec<(f64, f64)> = names.iter().filter_map(|name| share(name)).collect();
-    let own = MeasuredLoad {
+    let quantiles_s: Vec<(f64, f64)> = names.iter().filter_map(|name| quantile_at(name)).collect();
+    let load = MeasuredLoad {
         concurrency: if users > 0.0 { users } else { rate_hz * mean_ms / 1e3 },
         is_concurrency_told: users > 0.0,
         rate_hz,
@@ -180,32 +188,32 @@ pub(super) fn read_locust(
         mean_s: mean_ms / 1e3,
         count: count as u64,
     };
-    // A test has two tables. The percentiles of its history are of the last ten seconds: those of the whole run count,
-    // whichever comes first.
-    // The history may end some seconds earlier.
+    // A test produces two tables, which may be read in either order. Take the user count from the history, and the
+    // percentiles from the statistics, because those of the history cover only the last ten seconds. The totals may
+    // differ slightly, because the history can end a few seconds earlier.
     let is_near = |one: f64, other: f64| (one - other).abs() <= 0.05 * one.max(other);
     let is_same = |other: &&mut MeasuredLoad| {
-        is_near(other.count as f64, own.count as f64) && is_near(other.mean_s, own.mean_s)
+        is_near(other.count as f64, load.count as f64) && is_near(other.mean_s, load.mean_s)
     };
     let other = record.loads.iter_mut().find(is_same);
     match other {
         Some(other) if is_history => {
-            (other.concurrency, other.is_concurrency_told) = (own.concurrency, own.is_concurrency_told);
+            (other.concurrency, other.is_concurrency_told) = (load.concurrency, load.is_concurrency_told);
         }
         Some(other) => {
             let MeasuredLoad { concurrency, is_concurrency_told, .. } = *other;
-            *other = MeasuredLoad { concurrency, is_concurrency_told, ..own };
+            *other = MeasuredLoad { concurrency, is_concurrency_told, ..load };
         }
-        None => record.loads.push(own),
+        None => record.loads.push(load),
     }
     Ok(())
 }
 
-/// The result of a benchmark of vLLM.
+/// Reads the result of a vLLM benchmark.
 pub(super) fn add_vllm(document: &Value, record: &mut Record) {
     record.read_count += 1;
-    let told = |name: &str| number(document, &[name]);
-    let count = told("completed").unwrap_or(0.0);
+    let value_of = |name: &str| number(document, &[name]);
+    let count = value_of("completed").unwrap_or(0.0);
     let list = |name: &str| field(document, &[name]).and_then(Value::as_array);
     let of_requests: Option<Vec<f64>> = list("ttfts").zip(list("itls")).map(|(first, others)| {
         let rest = |times: &Value| times.as_array().into_iter().flatten().filter_map(number_of).sum::<f64>();
@@ -214,30 +222,33 @@ pub(super) fn add_vllm(document: &Value, record: &mut Record) {
         answered.map(|(first, others)| number_of(first).unwrap_or(0.0) + rest(others)).collect()
     });
     let seconds: Vec<f32> = of_requests.unwrap_or_default().iter().map(|seconds| *seconds as f32).collect();
-    // Without times from end to end: the first token, and as long as each of the others took.
-    let tokens = told("total_output_tokens").map_or(1.0, |total| total / count.max(1.0));
+    // Without end-to-end latencies, use the time to first token plus the time per output token for the remaining
+    // tokens.
+    let tokens = value_of("total_output_tokens").map_or(1.0, |total| total / count.max(1.0));
     let from_parts = |which: &str| {
         Some(
-            told(&format!("{which}_ttft_ms"))? + told(&format!("{which}_tpot_ms"))? * (tokens - 1.0).max(0.0),
+            value_of(&format!("{which}_ttft_ms"))?
+                + value_of(&format!("{which}_tpot_ms"))? * (tokens - 1.0).max(0.0),
         )
     };
-    let of_all_ms = |which: &str| told(&format!("{which}_e2el_ms")).or_else(|| from_parts(which));
-    let rate_hz = told("request_throughput").unwrap_or(0.0);
+    let of_all_ms = |which: &str| value_of(&format!("{which}_e2el_ms")).or_else(|| from_parts(which));
+    let rate_hz = value_of("request_throughput").unwrap_or(0.0);
     let before = record.loads.len();
     if !seconds.is_empty() {
         Requests { seconds, ..Requests::default() }.finish(record);
     } else if let Some(mean_ms) = of_all_ms("mean") {
-        let share = |share: f64, which: &str| Some((share, of_all_ms(which)? / 1e3));
-        let quantiles_s = [share(0.5, "median"), share(0.99, "p99")].into_iter().flatten().collect();
+        let quantile_at = |quantile_at: f64, which: &str| Some((quantile_at, of_all_ms(which)? / 1e3));
+        let quantiles_s =
+            [quantile_at(0.5, "median"), quantile_at(0.99, "p99")].into_iter().flatten().collect();
         let load = MeasuredLoad { quantiles_s, mean_s: mean_ms / 1e3, ..MeasuredLoad::default() };
         record.loads.push(MeasuredLoad { count: count as u64, ..load });
     }
     match record.loads.get_mut(before) {
         Some(load) => {
             load.rate_hz = rate_hz;
-            load.is_concurrency_told = told("max_concurrency").is_some();
-            load.concurrency = told("max_concurrency").unwrap_or(rate_hz * load.mean_s).max(1.0);
+            load.is_concurrency_told = value_of("max_concurrency").is_some();
+            load.concurrency = value_of("max_concurrency").unwrap_or(rate_hz * load.mean_s).max(1.0);
         }
-        None => record.leave_out(LeftOut::WithoutTime),
+        None => record.skip(LeftOut::WithoutTime),
     }
 }

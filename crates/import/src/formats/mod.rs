@@ -1,6 +1,6 @@
-//! Formats: reads what people hold of their systems into one record of spans. A format is recognised by its content.
+//! Reads traces, transcripts, job logs and load tests into one [`Record`]. The format of a file is detected from its
+//! content.
 
-mod askers;
 mod documents;
 mod event_log;
 mod fields;
@@ -15,6 +15,7 @@ mod load_tests;
 mod portions;
 mod spans;
 mod transcripts;
+mod user_ids;
 
 use std::collections::BTreeMap;
 
@@ -24,7 +25,6 @@ use ceiling_tables::internal::TableDefect;
 use ceiling_tables::source::{Source, decompressed};
 use serde_json::{Map, Value};
 
-use self::askers::add_askers;
 pub(crate) use self::documents::DOCUMENT_BYTES_MAX;
 use self::documents::{Documents, Next};
 pub use self::format::Format;
@@ -37,57 +37,60 @@ use self::load_tests::{Requests, add_k6, add_vllm, read_k6, read_locust};
 use self::spans::add_spans;
 use self::transcripts::Transcripts;
 pub(crate) use self::transcripts::join_subagents;
+use self::user_ids::add_user_ids;
 use super::ImportError;
 use super::clock::Clock;
 use super::record::{LeftOut, Record, Span};
 
-/// How a file is to be read.
+/// The options for reading a file.
 #[derive(Clone, Debug)]
-pub(crate) struct Reading {
-    /// The format, if it is not to be recognised.
+pub(crate) struct ReadOptions {
+    /// The format to use, or `None` to detect it.
     pub(crate) format: Option<Format>,
-    /// Columns of a job log that were named.
+    /// The job-log columns that were mapped explicitly.
     pub(crate) columns: Vec<NamedColumn>,
     pub(crate) clock: Clock,
-    /// The decimal marks of the durations in the present file.
+    /// The decimal marks of the duration columns in the current file.
     pub(crate) decimal_marks: DecimalMarks,
 }
 
-/// Reads a file into the record; `open` opens it at its beginning, since it may have to be read again.
+/// Reads a file into `record`. `open` must return a new reader on each call, because some files need several passes.
 pub(crate) fn read_file<'s>(
     name: &str,
     open: &dyn Fn() -> Result<Source<'s>, ImportError>,
-    reading: &Reading,
+    options: &ReadOptions,
     record: &mut Record,
 ) -> Result<(), ImportError> {
-    let refused = |message: String, help: String| ImportError::File { file: name.to_owned(), message, help };
-    let source = decompressed(open()?).map_err(|error| refused(error.to_string(), error.help()))?;
+    let file_error =
+        |message: String, help: String| ImportError::File { file: name.to_owned(), message, help };
+    let source = decompressed(open()?).map_err(|error| file_error(error.to_string(), error.help()))?;
     let mut lines = Lines::new(source);
     let is_empty = !lines.advance().map_err(|error| ImportError::of_line(name, error))?;
     if is_empty {
-        return Err(refused(
+        return Err(file_error(
             "the file is empty".to_owned(),
-            "give a log with at least one job or span".to_owned(),
+            "use a file with at least one job or span".to_owned(),
         ));
     }
     let is_json = lines.text().trim_start().starts_with(['{', '[']);
     lines.unread();
     if is_json {
-        return read_documents(name, &mut lines, reading, record);
+        return read_documents(name, &mut lines, options, record);
     }
-    let source = decompressed(open()?).map_err(|error| refused(error.to_string(), error.help()))?;
-    let reading = &with_decimal_marks(Lines::new(source), reading, record);
-    let before = Mark::of(record);
-    let dates = match read_table(name, lines, reading, record) {
-        // Spans among the lines of a log.
-        Err(refusal) => {
-            let source = decompressed(open()?).map_err(|error| refused(error.to_string(), error.help()))?;
+    let source = decompressed(open()?).map_err(|error| file_error(error.to_string(), error.help()))?;
+    let options = &with_decimal_marks(Lines::new(source), options, record);
+    let before = Checkpoint::of(record);
+    let dates = match read_table(name, lines, options, record) {
+        // The file is not a table, but it may be a text log with JSON spans on some lines.
+        Err(table_error) => {
+            let source =
+                decompressed(open()?).map_err(|error| file_error(error.to_string(), error.help()))?;
             before.restore(record);
-            let read = read_documents(name, &mut Lines::new(source), reading, record);
+            let read = read_documents(name, &mut Lines::new(source), options, record);
             return if read.is_ok() && record.spans.len() > before.span_count {
                 Ok(())
             } else {
-                Err(refusal)
+                Err(table_error)
             };
         }
         Ok(dates) => dates,
@@ -95,31 +98,31 @@ pub(crate) fn read_file<'s>(
     if dates == Dates::AsRead {
         return Ok(());
     }
-    let month_first = Mark::length_ns(&record.spans[before.span_count..]);
-    let source = decompressed(open()?).map_err(|error| refused(error.to_string(), error.help()))?;
-    let clock = reading.clock.clone().with_day_first();
+    let month_first = Checkpoint::length_ns(&record.spans[before.span_count..]);
+    let source = decompressed(open()?).map_err(|error| file_error(error.to_string(), error.help()))?;
+    let clock = options.clock.clone().with_day_first();
     before.restore(record);
-    read_table(name, Lines::new(source), &Reading { clock, ..reading.clone() }, record)?;
-    // Days that are taken for months lie far apart.
-    if dates == Dates::Unclear && month_first < Mark::length_ns(&record.spans[before.span_count..]) {
-        let source = decompressed(open()?).map_err(|error| refused(error.to_string(), error.help()))?;
+    read_table(name, Lines::new(source), &ReadOptions { clock, ..options.clone() }, record)?;
+    // Reading days as months spreads the dates out, so choose the order that gives the shorter time range.
+    if dates == Dates::Unclear && month_first < Checkpoint::length_ns(&record.spans[before.span_count..]) {
+        let source = decompressed(open()?).map_err(|error| file_error(error.to_string(), error.help()))?;
         before.restore(record);
-        read_table(name, Lines::new(source), reading, record)?;
+        read_table(name, Lines::new(source), options, record)?;
     }
     Ok(())
 }
 
-/// How far a record had come before a file.
-struct Mark {
+/// The state of a record before a file is read, so that the read can be undone.
+struct Checkpoint {
     span_count: usize,
     read_count: u64,
     left_out: BTreeMap<LeftOut, u64>,
 }
 
-impl Mark {
-    fn of(record: &Record) -> Mark {
+impl Checkpoint {
+    fn of(record: &Record) -> Checkpoint {
         let (span_count, read_count) = (record.spans.len(), record.read_count);
-        Mark { span_count, read_count, left_out: record.left_out.clone() }
+        Checkpoint { span_count, read_count, left_out: record.left_out.clone() }
     }
 
     fn restore(&self, record: &mut Record) {
@@ -127,7 +130,7 @@ impl Mark {
         (record.read_count, record.left_out) = (self.read_count, self.left_out.clone());
     }
 
-    /// From the first beginning to the last end.
+    /// Returns the time from the first start to the last end.
     fn length_ns(spans: &[Span]) -> i64 {
         let first_ns = spans.iter().map(|span| span.start_ns).min().unwrap_or(0);
         spans.iter().map(|span| span.end_ns).max().unwrap_or(0) - first_ns
@@ -137,19 +140,19 @@ impl Mark {
 fn read_documents(
     name: &str,
     lines: &mut Lines<'_>,
-    reading: &Reading,
+    options: &ReadOptions,
     record: &mut Record,
 ) -> Result<(), ImportError> {
     let mut documents = Documents::new(lines);
     let (mut transcripts, mut requests) = (Transcripts::of_file(name), Requests::default());
-    let (mut format, mut has_document) = (reading.format, false);
-    let (clock, mut keys) = (&reading.clock, JobKeys::default());
+    let (mut format, mut has_document) = (options.format, false);
+    let (clock, mut keys) = (&options.clock, JobKeys::default());
     loop {
         let document = match documents.advance().map_err(|error| ImportError::of_line(name, error))? {
             Next::End => break,
             Next::Broken => {
                 record.read_count += 1;
-                record.leave_out(LeftOut::Unreadable);
+                record.skip(LeftOut::Unreadable);
                 continue;
             }
             Next::Document(document) => document,
@@ -160,7 +163,7 @@ fn read_documents(
             Some(Format::Otel | Format::Mlflow | Format::Langfuse | Format::Langsmith | Format::Phoenix) => {
                 let span_count = record.spans.len();
                 add_spans(&document, clock, record);
-                add_askers(&document, span_count, record);
+                add_user_ids(&document, span_count, record);
             }
             Some(Format::Claude) => {
                 record.read_count += 1;
@@ -172,13 +175,13 @@ fn read_documents(
             }
             Some(Format::Atif) => transcripts.atif(&document, clock, record),
             Some(Format::Github | Format::Jobs) => {
-                add_jobs(&document, &reading.columns, clock, &mut keys, record);
+                add_jobs(&document, &options.columns, clock, &mut keys, record);
             }
             Some(Format::K6) => add_k6(&document, clock, &mut requests, record),
             Some(Format::Vllm) => add_vllm(&document, record),
             Some(Format::Locust) | None => {
                 record.read_count += 1;
-                record.leave_out(LeftOut::Unreadable);
+                record.skip(LeftOut::Unreadable);
             }
         }
     }
@@ -186,9 +189,12 @@ fn read_documents(
     requests.finish(record);
     let Some(format) = format else {
         let message = match has_document {
-            true => "the file is JSON, but of no format that is known".to_owned(),
-            false => "the file begins like JSON, but has no whole record: it is empty, cut off or damaged"
-                .to_owned(),
+            true => "the file is JSON, but its format is not recognized".to_owned(),
+            false => {
+                "the file starts like JSON but contains no complete object; it may be empty, truncated or \
+                 corrupt"
+                    .to_owned()
+            }
         };
         return Err(ImportError::File { file: name.to_owned(), message, help: known_formats() });
     };
@@ -196,55 +202,55 @@ fn read_documents(
     Ok(())
 }
 
-/// The same reading, with what the whole file tells of the durations in it.
-fn with_decimal_marks(mut lines: Lines<'_>, reading: &Reading, record: &mut Record) -> Reading {
-    let is_header = |names: &[String]| is_table(names, reading).then(|| (0..names.len()).collect());
+/// Scans the whole file for the decimal marks of its duration columns, and returns `reading` with those marks.
+fn with_decimal_marks(mut lines: Lines<'_>, options: &ReadOptions, record: &mut Record) -> ReadOptions {
+    let is_header = |names: &[String]| is_table(names, options).then(|| (0..names.len()).collect());
     let table = Table::open(&mut lines, is_header).ok();
     let is_log =
-        |table: &Table| reading.format.unwrap_or_else(|| Format::of_columns(table.names())) == Format::Jobs;
-    let Some(table) = table.filter(is_log) else { return reading.clone() };
-    let (decimal_marks, notes) = decimal_marks(table, &mut lines, &reading.columns, &reading.clock);
+        |table: &Table| options.format.unwrap_or_else(|| Format::of_columns(table.names())) == Format::Jobs;
+    let Some(table) = table.filter(is_log) else { return options.clone() };
+    let (decimal_marks, notes) = decimal_marks(table, &mut lines, &options.columns, &options.clock);
     if !record.is_anonymous {
         record.notes.extend(notes);
     }
-    Reading { decimal_marks, ..reading.clone() }
+    ReadOptions { decimal_marks, ..options.clone() }
 }
 
-/// Whether these can be the names of the columns.
-fn is_table(names: &[String], reading: &Reading) -> bool {
-    let format = reading.format.unwrap_or_else(|| Format::of_columns(names));
+/// Returns `true` if `names` is a valid header for the selected or detected format.
+fn is_table(names: &[String], options: &ReadOptions) -> bool {
+    let format = options.format.unwrap_or_else(|| Format::of_columns(names));
     match format {
-        Format::Jobs => is_job_log(names, &reading.columns),
+        Format::Jobs => is_job_log(names, &options.columns),
         format => Format::of_columns(names) == format,
     }
 }
 
-/// Reads a table, and tells how its dates were to be read.
+/// Reads a table, and returns whether its dates were read in the correct order.
 fn read_table(
     name: &str,
     mut lines: Lines<'_>,
-    reading: &Reading,
+    options: &ReadOptions,
     record: &mut Record,
 ) -> Result<Dates, ImportError> {
-    let is_header = |names: &[String]| is_table(names, reading).then(|| (0..names.len()).collect());
-    let defect = |defect: TableDefect| ImportError::of_table(name, defect, &reading.columns);
+    let is_header = |names: &[String]| is_table(names, options).then(|| (0..names.len()).collect());
+    let defect = |defect: TableDefect| ImportError::of_table(name, defect, &options.columns);
     let table = Table::open(&mut lines, is_header).map_err(defect)?;
-    let format = reading.format.unwrap_or_else(|| Format::of_columns(table.names()));
+    let format = options.format.unwrap_or_else(|| Format::of_columns(table.names()));
     let mut dates = Dates::AsRead;
     match format {
         Format::K6 => read_k6(table, &mut lines, record).map_err(defect)?,
         Format::Locust => read_locust(table, &mut lines, record).map_err(defect)?,
         Format::Jobs => {
-            let Reading { columns, clock, decimal_marks, .. } = reading;
+            let ReadOptions { columns, clock, decimal_marks, .. } = options;
             dates = read_jobs(table, &mut lines, columns, clock, decimal_marks, record).map_err(defect)?;
         }
-        _ => read_span_rows(table, &mut lines, &reading.clock, record).map_err(defect)?,
+        _ => read_span_rows(table, &mut lines, &options.clock, record).map_err(defect)?,
     }
     note_format(format, record);
     Ok(dates)
 }
 
-/// Spans as rows of a table: each is read as the object that it would be.
+/// Reads a table with one span per row, by converting each row to a JSON object.
 fn read_span_rows(
     mut table: Table,
     lines: &mut Lines<'_>,
@@ -258,10 +264,10 @@ fn read_span_rows(
             _ if text.starts_with(['{', '[']) => serde_json::from_str(text).unwrap_or_else(|_| text.into()),
             _ => text.into(),
         };
-        let fields = names.iter().enumerate().map(|(place, name)| (name.clone(), value(table.field(place))));
+        let fields = names.iter().enumerate().map(|(index, name)| (name.clone(), value(table.field(index))));
         let (document, span_count) = (Value::Object(fields.collect::<Map<_, _>>()), record.spans.len());
         add_spans(&document, clock, record);
-        add_askers(&document, span_count, record);
+        add_user_ids(&document, span_count, record);
     }
     Ok(())
 }
@@ -272,8 +278,8 @@ fn note_format(format: Format, record: &mut Record) {
     }
 }
 
-/// The formats, as help.
+/// Returns a help text that lists the formats.
 pub(crate) fn known_formats() -> String {
     let names: Vec<&str> = Format::ALL.iter().map(|format| format.name()).collect();
-    format!("name its format with `--as`: {}", names.join(", "))
+    format!("specify the format with `--as`: {}", names.join(", "))
 }

@@ -1,20 +1,22 @@
-//! Portions: a large JSON document as several small ones, each with some of its spans or jobs and all that is around these.
+//! Splits a large JSON document into small ones. Each portion has some of the spans or jobs, and all the enclosing
+//! fields.
 //!
-//! A parsed document takes about nine times the memory of its text.
+//! This limits memory use: a parsed document takes about nine times the size of its text.
 
 use std::ops::Range;
 
-use super::documents::Place;
+use super::documents::Scanner;
 
-/// The stretches of a text that together are a document.
+/// Byte ranges whose concatenation is a valid document.
 pub(super) type Portion = Vec<Range<usize>>;
 
-/// The portions of a valid document, of about `bytes_max` each if it has a list to divide.
+/// Splits a valid document into portions of about `bytes_max` bytes. A document without a list of spans or jobs stays
+/// whole.
 pub(super) fn portions(text: &[u8], bytes_max: usize) -> Vec<Portion> {
     Divider { text, bytes_max }.object(0..text.len(), "")
 }
 
-/// The keys that lead on to spans or jobs, in an object below the key `outer`.
+/// Returns the keys that lead to spans or jobs from an object under the key `outer`.
 fn keys_below(outer: &str) -> &'static [&'static str] {
     match outer {
         "" => &["resourceSpans", "resource_spans", "batches", "spans", "data", "runs", "jobs"],
@@ -38,26 +40,27 @@ impl Divider<'_> {
             b'[' => (value.start + 1..value.end - 1, self.list(&value, key)),
             _ => (value.clone(), self.object(value, key)),
         };
-        let (before, behind) = (whole.start..inner.start, inner.end..whole.end);
+        let (before, after) = (whole.start..inner.start, inner.end..whole.end);
         portions
             .into_iter()
-            .map(|portion| [vec![before.clone()], portion, vec![behind.clone()]].concat())
+            .map(|portion| [vec![before.clone()], portion, vec![after.clone()]].concat())
             .collect()
     }
 
-    /// The member by which a large object is divided. The others have to be small, since each portion repeats them.
+    /// Returns the member at which a large object is split. The other members must be small, because every portion
+    /// repeats them.
     fn bulk(&self, whole: &Range<usize>, outer: &str) -> Option<(&'static str, Range<usize>)> {
         if whole.len() <= self.bytes_max || self.text[whole.start] != b'{' {
             return None;
         }
         let items = self.items(whole);
-        let place = (1..items.len()).step_by(2).max_by_key(|place| items[*place].len())?;
-        let written: String = serde_json::from_slice(&self.text[items[place - 1].clone()]).ok()?;
+        let index = (1..items.len()).step_by(2).max_by_key(|index| items[*index].len())?;
+        let written: String = serde_json::from_slice(&self.text[items[index - 1].clone()]).ok()?;
         let key = keys_below(outer).iter().find(|key| **key == written)?;
-        (whole.len() - items[place].len() <= self.bytes_max).then(|| (*key, items[place].clone()))
+        (whole.len() - items[index].len() <= self.bytes_max).then(|| (*key, items[index].clone()))
     }
 
-    /// Neighbours share a portion while they fit.
+    /// Groups adjacent list elements into portions of at most `bytes_max` bytes.
     fn list(&self, whole: &Range<usize>, key: &str) -> Vec<Portion> {
         let mut batches: Vec<Range<usize>> = Vec::new();
         for item in self.items(whole) {
@@ -69,26 +72,27 @@ impl Divider<'_> {
         batches.into_iter().flat_map(|batch| self.object(batch, key)).collect()
     }
 
-    /// The elements of a list, or the keys and values of an object in turns, without the space around them.
+    /// Returns the ranges of a list's elements, or of an object's alternating keys and values, without surrounding
+    /// whitespace.
     fn items(&self, whole: &Range<usize>) -> Vec<Range<usize>> {
-        let (mut place, mut from, mut items) = (Place::default(), whole.start + 1, Vec::new());
-        place.step(b'{');
+        let (mut scanner, mut from, mut items) = (Scanner::default(), whole.start + 1, Vec::new());
+        scanner.step(b'{');
         for at in whole.start + 1..whole.end {
-            if matches!(self.text[at], b',' | b':' | b']' | b'}') && place.is_outermost() {
+            if matches!(self.text[at], b',' | b':' | b']' | b'}') && scanner.is_outermost() {
                 let item = self.text[from..at].trim_ascii_start();
                 let start = at - item.len();
                 items.push(start..start + item.trim_ascii_end().len());
                 from = at + 1;
             }
-            place.step(self.text[at]);
+            scanner.step(self.text[at]);
         }
         items
     }
 }
 
-/// The text of a portion.
+/// Concatenates the ranges of a portion.
 pub(super) fn joined(text: &[u8], portion: Portion) -> Vec<u8> {
-    portion.into_iter().map(|stretch| &text[stretch]).collect::<Vec<&[u8]>>().concat()
+    portion.into_iter().map(|range| &text[range]).collect::<Vec<&[u8]>>().concat()
 }
 
 #[cfg(test)]
@@ -104,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn each_span_is_in_one_portion_with_all_that_is_around_it() {
+    fn each_span_appears_in_one_portion_with_its_enclosing_fields() {
         let spans: Vec<Value> = (0..5).map(|id| json!({ "id": id, "name": "\",]}:".repeat(60) })).collect();
         let layouts: [fn(&[Value]) -> Value; 3] = [
             |spans| json!({ "resourceSpans": [{ "scopeSpans": [{ "spans": spans }], "resource": "a" }] }),

@@ -1,8 +1,8 @@
-//! Transcripts: what coding agents write of their sessions.
+//! Reads the session transcripts of coding agents.
 //!
-//! They have no durations: a call of the model lasts from what it was asked with to the last line of its answer, a tool
-//! from its call to its result. What a person asks for is a piece of work of its own, and the time until the next
-//! question is that of the person. Texts, paths and commands are not read.
+//! Transcripts have timestamps but no durations. A model call runs from its latest input to the last line of its
+//! response, and a tool runs from its call to its result. Each user prompt starts a workflow (a turn), and the time
+//! between turns is think time. Message texts, paths and commands are not read.
 
 use std::collections::BTreeMap;
 
@@ -14,81 +14,81 @@ use crate::clock::Clock;
 use crate::record::{LeftOut, Name, Record, Span, SpanKind, id_of};
 use crate::tokens::Tokens;
 
-/// The transcripts of a file: several may have been joined.
+/// The transcripts in one file, which may be a concatenation of several sessions.
 #[derive(Clone, Debug)]
 pub(super) struct Transcripts {
-    /// By session and agent.
+    /// The transcripts, keyed by a hash of session and agent.
     all: BTreeMap<u64, Transcript>,
-    /// The session whose lines follow, where they do not say so.
+    /// The current session, for formats whose lines have no session ID.
     current: u64,
 }
 
 impl Transcripts {
-    /// None yet. A session without an ID has that of its file.
+    /// Creates an empty set. A session without an ID gets one derived from the file name.
     pub(super) fn of_file(name: &str) -> Transcripts {
         Transcripts { all: BTreeMap::new(), current: id_of(name) }
     }
 
-    fn of_session(&mut self, session: u64, is_of_subagent: bool) -> &mut Transcript {
-        let new = || Transcript { session, is_of_subagent, ..Transcript::default() };
+    fn of_session(&mut self, session: u64, is_subagent: bool) -> &mut Transcript {
+        let new = || Transcript { session, is_subagent, ..Transcript::default() };
         self.all.entry(session).or_insert_with(new)
     }
 
-    /// A line of Claude Code.
+    /// Reads one line of a Claude Code transcript.
     pub(super) fn claude(&mut self, line: &Value, clock: &Clock, record: &mut Record) {
-        let told = |name: &str| text(line, &[name]).unwrap_or_default();
+        let text_of = |name: &str| text(line, &[name]).unwrap_or_default();
         let Some(at) = text(line, &["timestamp"]).and_then(|at| clock.read(&at)) else {
-            return record.leave_out(LeftOut::Aside);
+            return record.skip(LeftOut::Aside);
         };
-        let is_of_subagent = field(line, &["isSidechain"]) == Some(&Value::Bool(true));
-        let agent = if is_of_subagent { format!(" {}", told("agentId")) } else { String::new() };
-        let session = id_of(&format!("{}{agent}", told("sessionId")));
-        self.of_session(session, is_of_subagent).claude(line, at.ns, record);
+        let is_subagent = field(line, &["isSidechain"]) == Some(&Value::Bool(true));
+        let agent = if is_subagent { format!(" {}", text_of("agentId")) } else { String::new() };
+        let session = id_of(&format!("{}{agent}", text_of("sessionId")));
+        self.of_session(session, is_subagent).claude(line, at.ns, record);
     }
 
-    /// A line of Codex.
+    /// Reads one line of a Codex transcript.
     pub(super) fn codex(&mut self, line: &Value, clock: &Clock, record: &mut Record) {
         let Some(at) = text(line, &["timestamp"]).and_then(|at| clock.read(&at)) else {
-            return record.leave_out(LeftOut::WithoutTime);
+            return record.skip(LeftOut::WithoutTime);
         };
         if text(line, &["type"]).as_deref() == Some("session_meta") {
             self.current = id_of(&text(line, &["payload.id"]).unwrap_or_default()).max(1);
             self.of_session(self.current, field(line, &["payload.parent_thread_id"]).is_some());
-            return record.leave_out(LeftOut::Aside);
+            return record.skip(LeftOut::Aside);
         }
         self.of_session(self.current, false).codex(line, at.ns, record);
     }
 
-    /// A whole trajectory.
+    /// Reads a whole ATIF trajectory.
     pub(super) fn atif(&mut self, document: &Value, clock: &Clock, record: &mut Record) {
         self.current = mixed(self.current, 1).max(1);
         let session = text(document, &["session_id"]).map_or(self.current, |session| id_of(&session));
         self.of_session(session, false).atif(document, clock, record);
     }
 
-    /// The file ends.
+    /// Ends all open turns at the end of the file.
     pub(super) fn finish(mut self, record: &mut Record) {
         self.all.values_mut().for_each(|transcript| transcript.end_turn(record));
     }
 }
 
-/// A transcript while it is read.
+/// The state of one transcript while it is read.
 #[derive(Clone, Debug, Default)]
 struct Transcript {
     session: u64,
-    /// Whether it is of an agent that another one has asked.
-    is_of_subagent: bool,
-    /// When the present piece of work began, and when it was last worked on.
+    /// Whether another agent started this agent.
+    is_subagent: bool,
+    /// The start time of the current turn, and the time of its latest activity.
     turn: Option<(i64, i64)>,
     turn_count: u64,
-    /// When the model was last given something.
-    asked_ns: i64,
+    /// The time of the latest input to the model.
+    input_ns: i64,
     call: Option<Call>,
     tools: BTreeMap<String, (i64, Name, SpanKind)>,
     spans: Vec<Span>,
 }
 
-/// An answer of the model while it comes.
+/// A model call whose response is still being read.
 #[derive(Clone, Debug)]
 struct Call {
     request: u64,
@@ -124,27 +124,27 @@ impl Transcript {
         self.session.wrapping_add(self.turn_count).max(1)
     }
 
-    /// A person, or the agent that asked, gives it something to do.
+    /// Handles a prompt from the user or from the parent agent.
     fn prompt(&mut self, ns: i64, record: &mut Record) {
-        if self.is_of_subagent && self.turn.is_some() {
-            return self.asked(ns);
+        if self.is_subagent && self.turn.is_some() {
+            return self.on_input(ns);
         }
         self.end_turn(record);
-        (self.turn, self.asked_ns) = (Some((ns, ns)), ns);
+        (self.turn, self.input_ns) = (Some((ns, ns)), ns);
     }
 
-    /// The model gets a further message or result.
-    fn asked(&mut self, ns: i64) {
+    /// Handles further input to the model within a turn.
+    fn on_input(&mut self, ns: i64) {
         self.end_call();
-        self.asked_ns = ns;
+        self.input_ns = ns;
     }
 
-    /// A part of the model's answer.
+    /// Handles one part of the model's response.
     fn answer(&mut self, ns: i64, request: u64, tokens: Option<Tokens>) {
         if self.call.as_ref().is_some_and(|call| call.request != request) {
-            self.asked(self.call.as_ref().map_or(ns, |call| call.until_ns));
+            self.on_input(self.call.as_ref().map_or(ns, |call| call.until_ns));
         }
-        let from_ns = self.asked_ns.min(ns);
+        let from_ns = self.input_ns.min(ns);
         let call =
             self.call.get_or_insert(Call { request, from_ns, until_ns: ns, tokens: Tokens::default() });
         call.until_ns = ns;
@@ -169,7 +169,7 @@ impl Transcript {
             self.spans.push(span);
         }
         self.touch(ns);
-        self.asked_ns = ns;
+        self.input_ns = ns;
     }
 
     fn touch(&mut self, ns: i64) {
@@ -178,14 +178,14 @@ impl Transcript {
         }
     }
 
-    /// The present piece of work is done.
+    /// Ends the current turn, and adds its spans to the record.
     fn end_turn(&mut self, record: &mut Record) {
         self.end_call();
-        let lead = record.names.of(if self.is_of_subagent { "subagent" } else { "lead" });
+        let lead = record.names.of(if self.is_subagent { "subagent" } else { "lead" });
         if let Some((from_ns, until_ns)) = self.turn.take().filter(|(from_ns, until_ns)| until_ns > from_ns) {
             let root = self.span(from_ns, until_ns, SpanKind::Workflow, lead);
             let (parent, kind) =
-                if self.is_of_subagent { (SUBAGENT, SpanKind::Other) } else { (0, SpanKind::Workflow) };
+                if self.is_subagent { (SUBAGENT, SpanKind::Other) } else { (0, SpanKind::Workflow) };
             record.add(Span { id: self.trace(), parent, kind, ..root });
             for span in self.spans.drain(..) {
                 let agent = if span.agent == Name::NONE { lead } else { span.agent };
@@ -198,12 +198,12 @@ impl Transcript {
     }
 
     fn claude(&mut self, line: &Value, at_ns: i64, record: &mut Record) {
-        let told = |name: &str| text(line, &[name]).unwrap_or_default();
+        let text_of = |name: &str| text(line, &[name]).unwrap_or_default();
         let content =
             field(line, &["message.content"]).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-        match &*told("type") {
+        match &*text_of("type") {
             "assistant"
-                if told("message.model") != "<synthetic>"
+                if text_of("message.model") != "<synthetic>"
                     && field(line, &["isApiErrorMessage"]).is_none() =>
             {
                 let usage = field(line, &["message.usage"]).map(|usage| {
@@ -229,25 +229,25 @@ impl Transcript {
             "user" => {
                 let results = content.iter().filter_map(|part| text(part, &["tool_use_id"]));
                 let results: Vec<_> = results.collect();
-                // The program adds messages of its own in the middle of a turn.
+                // Claude Code inserts its own messages in the middle of a turn. They do not start a new turn.
                 let is_added = ["isMeta", "isCompactSummary"]
                     .iter()
                     .any(|name| field(line, &[name]) == Some(&Value::Bool(true)));
                 if results.is_empty() && is_added && self.turn.is_some() && self.call.is_none() {
-                    self.asked(at_ns);
+                    self.on_input(at_ns);
                 } else if results.is_empty() {
                     self.prompt(at_ns, record);
                 } else {
                     results.iter().for_each(|id| self.tool_result(at_ns, id));
                 }
             }
-            _ => record.leave_out(LeftOut::Aside),
+            _ => record.skip(LeftOut::Aside),
         }
     }
 
     fn codex(&mut self, line: &Value, at_ns: i64, record: &mut Record) {
-        let told = |name: &str| text(line, &[name]).unwrap_or_default();
-        match (&*told("type"), &*told("payload.type")) {
+        let text_of = |name: &str| text(line, &[name]).unwrap_or_default();
+        match (&*text_of("type"), &*text_of("payload.type")) {
             ("event_msg", "user_message") => self.prompt(at_ns, record),
             ("event_msg", "token_count") => {
                 let usage = field(line, &["payload.info.last_token_usage"]);
@@ -259,16 +259,16 @@ impl Transcript {
             }
             ("response_item", "function_call" | "custom_tool_call" | "local_shell_call") => {
                 self.answer(at_ns, 1, None);
-                self.use_tool(at_ns, &told("payload.call_id"), SpanKind::Tool, Name::NONE);
+                self.use_tool(at_ns, &text_of("payload.call_id"), SpanKind::Tool, Name::NONE);
             }
             ("response_item", "function_call_output" | "custom_tool_call_output") => {
-                self.tool_result(at_ns, &told("payload.call_id"));
+                self.tool_result(at_ns, &text_of("payload.call_id"));
             }
             ("response_item", "reasoning") => self.answer(at_ns, 1, None),
-            ("response_item", "message") if told("payload.role") == "assistant" => {
+            ("response_item", "message") if text_of("payload.role") == "assistant" => {
                 self.answer(at_ns, 1, None);
             }
-            _ => record.leave_out(LeftOut::Aside),
+            _ => record.skip(LeftOut::Aside),
         }
     }
 
@@ -276,7 +276,7 @@ impl Transcript {
         for step in field(document, &["steps"]).and_then(Value::as_array).into_iter().flatten() {
             record.read_count += 1;
             let Some(at) = text(step, &["timestamp"]).and_then(|at| clock.read(&at)) else {
-                record.leave_out(LeftOut::WithoutTime);
+                record.skip(LeftOut::WithoutTime);
                 continue;
             };
             if text(step, &["source"]).is_some_and(|source| source == "agent") {
@@ -294,13 +294,13 @@ impl Transcript {
     }
 }
 
-/// The parent of what another agent has asked for, until it is known.
+/// The placeholder parent ID of a subagent's root span, until the call that started it is found.
 pub(super) const SUBAGENT: u64 = u64::MAX;
 
-/// How many calls are looked at that may have asked for an agent's work.
-const AT_ONCE_MAX: usize = 256;
+/// The maximum number of calls that are considered as the parent of a subagent.
+const CANDIDATES_MAX: usize = 256;
 
-/// Puts the work of agents below the calls by which others had asked them: those that were under way all the time.
+/// Attaches the spans of each subagent to the agent call that encloses them in time, with a tolerance of one second.
 pub(crate) fn join_subagents(record: &mut Record) {
     let mut calls: Vec<(i64, i64, u64, u64, u64)> = record
         .spans
@@ -309,31 +309,32 @@ pub(crate) fn join_subagents(record: &mut Record) {
         .map(|span| (span.start_ns, span.end_ns, span.id, span.trace, span.session))
         .collect();
     calls.sort_unstable();
-    let is_of_subagent = |span: &&Span| span.parent == SUBAGENT;
-    let mut homes: BTreeMap<u64, Option<(u64, u64, u64)>> = BTreeMap::new();
-    for root in record.spans.iter().filter(is_of_subagent) {
+    let is_subagent = |span: &&Span| span.parent == SUBAGENT;
+    let mut parents: BTreeMap<u64, Option<(u64, u64, u64)>> = BTreeMap::new();
+    for root in record.spans.iter().filter(is_subagent) {
         let began_before = calls.partition_point(|call| call.0 <= root.start_ns + 1_000_000_000);
-        let around = calls[..began_before].iter().rev().filter(|call| call.1 + 1_000_000_000 >= root.end_ns);
-        // Of those that were asked at the same time, each ends with its own call.
-        let apart_ns = |call: &&(i64, i64, u64, u64, u64)| {
+        let enclosing =
+            calls[..began_before].iter().rev().filter(|call| call.1 + 1_000_000_000 >= root.end_ns);
+        // Among concurrent calls, choose the one whose start and end are closest to the subagent's.
+        let distance_ns = |call: &&(i64, i64, u64, u64, u64)| {
             call.0.abs_diff(root.start_ns).saturating_add(call.1.abs_diff(root.end_ns))
         };
-        let home = around.take(AT_ONCE_MAX).min_by_key(apart_ns);
-        homes.insert(root.trace, home.map(|call| (call.2, call.3, call.4)));
+        let parent_call = enclosing.take(CANDIDATES_MAX).min_by_key(distance_ns);
+        parents.insert(root.trace, parent_call.map(|call| (call.2, call.3, call.4)));
     }
-    if homes.is_empty() {
+    if parents.is_empty() {
         return;
     }
     let spans = std::mem::take(&mut record.spans);
     for span in spans {
-        match homes.get(&span.trace) {
+        match parents.get(&span.trace) {
             None => record.spans.push(span),
-            // Without the transcript of who asked, its work is a piece of its own.
+            // Without the parent's transcript, the subagent's work is a separate workflow.
             Some(None) if calls.is_empty() => {
                 let parent = if span.parent == SUBAGENT { 0 } else { span.parent };
                 record.spans.push(Span { parent, ..span });
             }
-            Some(None) => record.leave_out(LeftOut::Unfinished),
+            Some(None) => record.skip(LeftOut::Unfinished),
             Some(Some((call, trace, session))) => {
                 let parent = if span.parent == SUBAGENT { *call } else { span.parent };
                 record.spans.push(Span { parent, trace: *trace, session: *session, ..span });

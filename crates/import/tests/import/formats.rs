@@ -1,4 +1,4 @@
-//! Formats: what tools export, with times that are known.
+//! Tests each input format on exports with known durations.
 
 use std::fmt::Write;
 
@@ -6,8 +6,8 @@ use ceiling_import::{Import, Imported, System};
 
 use crate::helpers::{Files, found, imported};
 
-/// Ten workflows, a minute apart, in which a helper works for 2, 3, 2, … seconds. `span` writes a span with its trace, its
-/// ID, that of its parent, and from when until when it lasted, in milliseconds.
+/// Generates ten workflows, one minute apart, in which a helper works for 2 s and 3 s alternately. `span` formats a
+/// span from its trace, ID, parent ID, and start and end in milliseconds.
 fn spans(span: impl Fn(u32, u32, Option<u32>, (i64, i64)) -> String) -> Vec<String> {
     let of_workflow = |number: u32| {
         let at_ms = i64::from(number) * 60_000;
@@ -20,20 +20,20 @@ fn spans(span: impl Fn(u32, u32, Option<u32>, (i64, i64)) -> String) -> Vec<Stri
     (0..10).flat_map(of_workflow).collect()
 }
 
-/// A date, so many milliseconds after noon.
+/// Formats the time `ms` milliseconds after noon.
 fn date(ms: i64) -> String {
     let (minute, second) = (ms / 60_000, ms % 60_000 / 1_000);
     format!("2026-05-29T12:{minute:02}:{second:02}.{:03}", ms % 1_000)
 }
 
-/// The mean time of the helper, in seconds.
+/// Returns the mean duration of the first step, in seconds.
 fn solve_s(imported: &Imported) -> f64 {
     let (_, seconds) = imported.system.times().next().expect("a step was timed");
     seconds.mean().expect("it has times").mean
 }
 
 #[test]
-fn tracing_tools_tell_the_same() {
+fn all_tracing_formats_give_the_same_durations() {
     let langfuse = spans(|trace, id, parent, (from_ms, until_ms)| {
         let (kind, parent) =
             parent.map_or(("SPAN", "null".to_owned()), |one| ("AGENT", format!("\"{trace}-{one}\"")));
@@ -75,20 +75,20 @@ fn tracing_tools_tell_the_same() {
         .chunks(2)
         .map(|spans| format!(r#"{{"info":{{}},"data":{{"spans":[{}]}}}}"#, spans.join(",")))
         .collect();
-    for (words, text) in [
+    for (format_name, text) in [
         ("Langfuse observations", langfuse.join("\n")),
         ("LangSmith runs", format!("[{}]", langsmith.join(","))),
         ("Phoenix spans", format!("[\n{}\n]", phoenix.join(",\n"))),
         ("MLflow traces", mlflow.join("\n")),
     ] {
         let imported = imported(text);
-        assert_eq!(imported.record.formats, [words]);
-        assert!((solve_s(&imported) - 2.5).abs() < 1e-9, "{words}: {}", imported.scenario.text);
+        assert_eq!(imported.record.formats, [format_name]);
+        assert!((solve_s(&imported) - 2.5).abs() < 1e-9, "{format_name}: {}", imported.scenario.text);
     }
 }
 
 #[test]
-fn jobs_of_github_wait_for_runners() {
+fn github_jobs_are_imported_as_a_queue() {
     let job = |number: u32| {
         let at = |second: u32| format!("2026-06-02T10:{:02}:{:02}Z", second / 60, second % 60);
         let began = 40 * number + 10;
@@ -103,7 +103,7 @@ fn jobs_of_github_wait_for_runners() {
     let jobs: Vec<String> = (0..40).map(job).collect();
     let imported = imported(format!(r#"{{"total_count":40,"jobs":[{}]}}"#, jobs.join(",")));
     assert!((solve_s(&imported) - 25.0).abs() < 0.5, "{}", imported.system.sentence());
-    assert!(imported.system.sentence().starts_with("40 jobs from a queue for 1 worker"));
+    assert!(imported.system.sentence().starts_with("40 jobs, served from a queue by 1 worker"));
     assert!((found(&imported, "workload.arrivals.rate").mean - 0.025).abs() < 1e-3);
 }
 
@@ -112,15 +112,16 @@ fn load_test(text: &str) -> System {
 }
 
 #[test]
-fn load_tests_tell_users_and_times() {
+fn load_tests_give_user_counts_and_response_times() {
     let mut k6 = String::from("metric_name,timestamp,metric_value,name\n");
     for second in 0..100 {
-        writeln!(k6, "vus,{},4,", 1_595_325_560 + second).expect("a text grows");
+        writeln!(k6, "vus,{},4,", 1_595_325_560 + second).expect("writing to a string cannot fail");
         for value in [100, 300] {
-            writeln!(k6, "http_req_duration,{},{value},x", 1_595_325_560 + second).expect("a text grows");
+            writeln!(k6, "http_req_duration,{},{value},x", 1_595_325_560 + second)
+                .expect("writing to a string cannot fail");
         }
     }
-    // The last row was cut.
+    // The last row is truncated.
     k6 += "http_req_dur";
     let locust = "Type,Name,Request Count,Failure Count,Average Response Time,Requests/s,50%,95%,100%\n\
                   GET,/a,480,0,200,8.0,190,260,310\n,Aggregated,480,0,200,8.0,190,260,310\n";
@@ -135,8 +136,8 @@ fn load_tests_tell_users_and_times() {
 }
 
 #[test]
-fn other_coding_agents_have_turns_as_well() {
-    // A question, an answer after ten seconds; again a minute later.
+fn codex_and_atif_transcripts_give_turn_and_think_times() {
+    // Each minute has one prompt, and a response ten seconds later.
     let codex = |minute: u32| {
         let at = |second: u32| format!("2026-05-21T08:{minute:02}:{second:02}Z");
         format!(
@@ -165,14 +166,14 @@ fn other_coding_agents_have_turns_as_well() {
     }
 }
 
-/// The same log of one worker who is always busy, and later of three.
+/// One log has a single worker that is always busy, and a later log has three.
 #[test]
-fn recordings_of_two_sizes_are_told_apart() {
+fn recordings_with_different_agent_counts_stay_separate() {
     let log = |name: &'static str, clients: u32| {
         let mut text = String::from("started,ended,worker\n");
         for (turn, client) in (0..60).flat_map(|turn| (0..clients).map(move |client| (turn, client))) {
             let at = 1_780_000_000 + 10_000 * clients + turn * 10 + client;
-            writeln!(text, "{at},{},worker {client}", at + 10).expect("a text grows");
+            writeln!(text, "{at},{},worker {client}", at + 10).expect("writing to a string cannot fail");
         }
         (name, text)
     };
@@ -182,9 +183,9 @@ fn recordings_of_two_sizes_are_told_apart() {
     assert_eq!(imported.system.agent_counts(), [1, 3], "{}", imported.system.sentence());
 }
 
-/// Three workers who are always busy, in one log or in three.
+/// Three workers that are always busy are logged in one file, or in one file each.
 #[test]
-fn logs_of_single_workers_are_of_one_system() {
+fn per_worker_logs_are_merged_into_one_recording() {
     let row = |turn: u32, worker: u32| {
         let at = 1_780_000_000 + turn * 10 + worker;
         format!("{at},{},worker {worker}\n", at + 10)
@@ -201,8 +202,9 @@ fn logs_of_single_workers_are_of_one_system() {
     }
 }
 
-/// Four people who ask again and again, a few seconds after each answer. `session` is that of a person's turn.
-fn asked(span: impl Fn(u32, u32, (i64, i64)) -> String) -> String {
+/// Generates four users who each send a new request a few seconds after each response. `span` formats a span from the
+/// turn, the user, and the start and end in milliseconds.
+fn closed_loop_spans(span: impl Fn(u32, u32, (i64, i64)) -> String) -> String {
     let turns = (0..40_u32).flat_map(|turn| (0..4_u32).map(move |person| (turn, person)));
     let at_ms = |turn: u32, person: u32| {
         i64::from(turn * 12_000 + person * 2_900 + (turn * 7 + person * 3) % 5 * 400)
@@ -213,8 +215,8 @@ fn asked(span: impl Fn(u32, u32, (i64, i64)) -> String) -> String {
 }
 
 #[test]
-fn people_are_told_by_their_sessions_or_by_their_names() {
-    let mlflow = asked(|turn, person, (from_ms, until_ms)| {
+fn clients_are_identified_by_session_or_user_id() {
+    let mlflow = closed_loop_spans(|turn, person, (from_ms, until_ms)| {
         let at_ns = |ms: i64| (1_780_000_000_000 + ms) * 1_000_000;
         format!(
             r#"{{"info":{{"trace_metadata":{{"mlflow.trace.session":"s{person}"}}}},"data":{{"spans":[{{"trace_id":"{turn}-{person}","span_id":"1","parent_span_id":null,"name":"bot","start_time_unix_nano":{},"end_time_unix_nano":{},"attributes":{{"mlflow.spanType":"\"AGENT\""}}}}]}}}}"#,
@@ -223,7 +225,7 @@ fn people_are_told_by_their_sessions_or_by_their_names() {
         )
     });
     // Five turns in each session.
-    let langfuse = asked(|turn, person, (from_ms, until_ms)| {
+    let langfuse = closed_loop_spans(|turn, person, (from_ms, until_ms)| {
         format!(
             r#"{{"id":"{turn}-{person}","trace_id":"{turn}-{person}","session_id":"{person}-{}","user_id":"u{person}","parent_observation_id":null,"type":"AGENT","name":"bot","start_time":"{}Z","end_time":"{}Z"}}"#,
             turn / 5,
@@ -234,7 +236,11 @@ fn people_are_told_by_their_sessions_or_by_their_names() {
     for text in [mlflow, langfuse] {
         let imported = imported(text);
         let how = &found(&imported, "workload.arrivals.closed.think").how;
-        assert_eq!(how, "by the conversation or client that asked");
-        assert!(imported.system.sentence().contains("4 clients wait"), "{}", imported.system.sentence());
+        assert_eq!(how, "time between the requests of one conversation or client");
+        assert!(
+            imported.system.sentence().contains("4 clients send requests"),
+            "{}",
+            imported.system.sentence()
+        );
     }
 }

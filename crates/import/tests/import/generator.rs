@@ -1,20 +1,20 @@
-//! Generator: records of systems whose truth is known. It shares no code with the simulator.
+//! Generates logs of systems with known parameters. It shares no code with the simulator.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// Midnight before 2 June 2026, in seconds since 1970.
+/// The start of June 2, 2026 (UTC), in seconds since 1970.
 pub(super) const MIDNIGHT_S: f64 = 1_780_358_400.0;
 
-/// Random numbers by SplitMix64.
-pub(super) struct Chance(pub(super) u64);
+/// A SplitMix64 random number generator.
+pub(super) struct Rng(pub(super) u64);
 
-impl Chance {
+impl Rng {
     pub(super) fn uniform(&mut self) -> f64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let word = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((word >> 12) as f64 + 0.5) / (1_u64 << 52) as f64
+        let bits = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        ((bits >> 12) as f64 + 0.5) / (1_u64 << 52) as f64
     }
 
     pub(super) fn lognormal(&mut self, mean: f64, sigma: f64) -> f64 {
@@ -23,7 +23,7 @@ impl Chance {
         mean * libm::exp(sigma * normal - sigma * sigma / 2.0)
     }
 
-    /// The instants of a Poisson process.
+    /// Returns the arrival times of a Poisson process.
     pub(super) fn arrivals(&mut self, rate_hz: f64, length_s: f64) -> Vec<f64> {
         let instants =
             std::iter::successors(Some(0.0), |at_s| Some(at_s - libm::log(self.uniform()) / rate_hz));
@@ -31,7 +31,7 @@ impl Chance {
     }
 }
 
-/// Workers that serve in order, by when each is free.
+/// A FIFO pool of workers, stored as the time at which each worker becomes free.
 pub(super) struct Pool(Vec<f64>);
 
 impl Pool {
@@ -43,7 +43,7 @@ impl Pool {
         self.0.iter().all(|free_s| *free_s > at_s)
     }
 
-    /// When work that comes now begins and ends, and who does it.
+    /// Assigns a job that arrives at `at_s` to the first free worker.
     pub(super) fn serve(&mut self, at_s: f64, work_s: f64) -> Served {
         let first = self.0.iter_mut().enumerate().min_by(|one, other| one.1.total_cmp(other.1));
         let (worker, free_s) = first.expect("there is a worker");
@@ -53,7 +53,7 @@ impl Pool {
     }
 }
 
-/// When and by which worker a job was served.
+/// The start time, end time and worker of a served job.
 #[derive(Clone, Copy)]
 pub(super) struct Served {
     pub(super) start_s: f64,
@@ -61,8 +61,8 @@ pub(super) struct Served {
     pub(super) worker: usize,
 }
 
-/// Takes the turns of all arrivals in the order of time. `act` gets the number of one, that of its turn and the time, and
-/// says when its next turn is.
+/// Runs a minimal event loop. `act` receives the index of an arrival, its turn number and the time, and returns the
+/// time of its next turn, if any.
 pub(super) fn in_turns(arrivals: &[f64], mut act: impl FnMut(usize, usize, f64) -> Option<f64>) {
     let mut due: BTreeMap<(u64, usize), usize> =
         arrivals.iter().enumerate().map(|(number, at_s)| ((at_s.to_bits(), number), 0)).collect();
@@ -73,7 +73,7 @@ pub(super) fn in_turns(arrivals: &[f64], mut act: impl FnMut(usize, usize, f64) 
     }
 }
 
-/// A span on a line of its own.
+/// Formats a span as one JSON line.
 pub(super) fn span(
     trace: usize,
     id: &str,
@@ -91,7 +91,7 @@ pub(super) fn span(
     ) + "\n"
 }
 
-/// The fields `queued,started,ended,worker` of a job that a pool has served.
+/// Formats the fields `queued,started,ended,worker` of a served job.
 pub(super) fn job(queued_s: f64, served: Served) -> String {
     let Served { start_s, end_s, worker } = served;
     let [queued, started, ended] = [queued_s, start_s, end_s].map(|at_s| MIDNIGHT_S + at_s);

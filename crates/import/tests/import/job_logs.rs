@@ -1,4 +1,4 @@
-//! Job logs: one log in the spellings of people, programs and spreadsheets.
+//! Tests that one job log gives the same results in the notations of people, programs and spreadsheets.
 
 use std::fmt::Write;
 
@@ -6,10 +6,10 @@ use ceiling_import::{Import, ImportError, LeftOut};
 
 use crate::helpers::{Files, found, imported};
 
-/// When a job was queued, began and ended, in seconds from 2026-06-02 10:00, and its worker.
+/// A job's queue, start and end times, in seconds since 2026-06-02 10:00, and its worker.
 type Job = (u32, u32, u32, u32);
 
-/// Jobs for three workers, 300 of them, with waits.
+/// Generates 300 jobs for three workers, some of which have to wait.
 fn jobs() -> Vec<Job> {
     let (mut free_at, mut at) = ([0_u32; 3], 0);
     let job = |number: u32| {
@@ -22,7 +22,7 @@ fn jobs() -> Vec<Job> {
     (1..=300).map(job).collect()
 }
 
-/// The clock at so many seconds: hour, minute, second. The log stays within one day.
+/// Returns the hour, minute and second at `seconds` after 10:00. The log stays within one day.
 fn clock(seconds: u32) -> (u32, u32, u32) {
     (10 + seconds / 3_600, seconds / 60 % 60, seconds % 60)
 }
@@ -45,7 +45,7 @@ fn clean() -> String {
     })
 }
 
-/// The mean time of a job and the rate of arrivals, to a thousandth.
+/// Returns the mean job duration and the arrival rate, both multiplied by 1,000 and rounded.
 fn means(text: impl AsRef<[u8]>, import: Import) -> (i64, i64) {
     let imported = Files::of(&[("log.csv", text.as_ref())]).imported(import);
     let mean = |key: &str| (found(&imported, key).mean * 1_000.0).round() as i64;
@@ -53,7 +53,7 @@ fn means(text: impl AsRef<[u8]>, import: Import) -> (i64, i64) {
 }
 
 #[test]
-fn a_log_tells_the_same_however_it_is_written() {
+fn all_notations_of_a_log_give_the_same_parameters() {
     let expected = means(clean(), Import::default());
     let mean_s = jobs().iter().map(|(_, began, ended, _)| f64::from(ended - began)).sum::<f64>() / 300.0;
     assert!((expected.0 as f64 / 1_000.0 - mean_s).abs() < 0.03 * mean_s, "{expected:?} and {mean_s}");
@@ -69,7 +69,7 @@ fn a_log_tells_the_same_however_it_is_written() {
     let titled = format!("Jobs of June;;;\r\n\r\n{}", german.replace('\n', "\r\n"));
     let utf_16: Vec<u8> = format!("\u{feff}{titled}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     assert_eq!(means(utf_16, named), expected);
-    // Days that could be months.
+    // Dates in which the day and the month are ambiguous.
     for (first, second) in [("02", "06"), ("06", "02")] {
         let slashed = log("created at,start time,end time,runner name", |(queued, began, ended, worker)| {
             let date = |seconds| {
@@ -90,7 +90,7 @@ fn a_log_tells_the_same_however_it_is_written() {
     });
     assert_eq!(means(epoch, Import::default()), expected);
     let dated = log("Date,Queued,Started,Ended,Worker", |(queued, began, ended, worker)| {
-        // Twelve hours later, so that the day ends meanwhile.
+        // Shift the log by twelve hours, so that it crosses midnight.
         let time = |seconds| {
             let (hour, minute, second) = clock(seconds);
             format!("{:02}:{minute:02}:{second:02}", (hour + 12) % 24)
@@ -99,7 +99,7 @@ fn a_log_tells_the_same_however_it_is_written() {
         format!("2026-06-{day:02},{},{},{},w{worker}", time(queued), time(began), time(ended))
     });
     assert_eq!(means(dated, Import::default()), expected);
-    // The day first, and clocks that disagree by a second.
+    // Dates that start with the day, and a clock skew of one second.
     let slashed = log("Date,Queued,Started,Ended,Worker", |(queued, began, ended, worker)| {
         let time = |seconds| {
             let (hour, minute, second) = clock(seconds);
@@ -110,21 +110,21 @@ fn a_log_tells_the_same_however_it_is_written() {
     });
     let (solve_ms, rate) = means(slashed, Import::default());
     assert!((solve_ms - expected.0).abs() < 1_000 && rate == expected.1, "{solve_ms} {rate}");
-    // Times that have dates of their own need no other.
-    let twice_dated = clean().lines().enumerate().fold(String::new(), |text, (place, row)| {
-        text + if place == 0 { "date," } else { "2026-06-07," } + row + "\n"
+    // A date column is ignored if the timestamps have their own dates.
+    let twice_dated = clean().lines().enumerate().fold(String::new(), |text, (index, row)| {
+        text + if index == 0 { "date," } else { "2026-06-07," } + row + "\n"
     });
     assert_eq!(means(twice_dated, Import::default()), expected);
 }
 
 #[test]
-fn what_is_no_finished_job_is_counted_apart() {
+fn skipped_rows_are_counted_by_reason() {
     let clean = clean();
     let rows: Vec<&str> = clean.lines().collect();
     let with_outcomes: String = rows
         .iter()
         .enumerate()
-        .map(|(place, row)| if place == 0 { format!("{row},status\n") } else { format!("{row},success\n") })
+        .map(|(index, row)| if index == 0 { format!("{row},status\n") } else { format!("{row},success\n") })
         .collect();
     let more = "2026-06-02T10:00:00Z,,,,cancelled\n2026-06-02T10:00:05Z,2026-06-02T10:00:09Z,,w9,running\n\
                 2026-06-02T10:00:05Z,,,,queued\n2026-06-02T10:09:00Z,2026-06-02T10:08:00Z,2026-06-02T10:07:00Z,w9,success\n";
@@ -147,8 +147,8 @@ fn what_is_no_finished_job_is_counted_apart() {
 }
 
 #[test]
-fn the_night_on_which_clocks_are_set_back_is_no_longer_than_it_was() {
-    // From 02:30 to 02:10, forty minutes later, as the clock showed it.
+fn a_job_that_spans_the_end_of_daylight_saving_time_has_its_true_duration() {
+    // The job runs from 02:30 to the second 02:10, which is 40 minutes later.
     let row = "2026-10-25 02:00:00,2026-10-25 02:30:00,2026-10-25 02:10:00,a\n";
     let log = format!("queued,started,ended,worker\n{row}{}", row.replace(":00,a", ":00,b"));
     let in_zone = Import::default().with_zone("Europe/Berlin").expect("a zone");
@@ -158,7 +158,7 @@ fn the_night_on_which_clocks_are_set_back_is_no_longer_than_it_was() {
 }
 
 #[test]
-fn jobs_are_put_together_from_the_changes_of_their_state() {
+fn jobs_are_reconstructed_from_state_changes() {
     let expected = means(clean(), Import::default());
     let mut rows: Vec<(u32, String)> = Vec::new();
     for (number, (queued, began, ended, worker)) in jobs().into_iter().enumerate() {
@@ -166,7 +166,7 @@ fn jobs_are_put_together_from_the_changes_of_their_state() {
         rows.push((began, format!("{},{number},started,w{worker}", iso(began))));
         rows.push((ended, format!("{},{number},finished,w{worker}", iso(ended))));
     }
-    // At the same second a job is created before it begins, and ends before the next begins.
+    // The sort is stable, so within one second a job is created before it starts, and ends before the next job starts.
     rows.sort_by_key(|(at, _)| *at);
     let text =
         rows.iter().fold("timestamp,job_id,event,worker\n".to_owned(), |text, (_, row)| text + row + "\n");
@@ -174,7 +174,7 @@ fn jobs_are_put_together_from_the_changes_of_their_state() {
 }
 
 #[test]
-fn spreadsheets_may_count_days() {
+fn spreadsheet_day_counts_are_read_as_timestamps() {
     let expected = means(clean(), Import::default());
     let text = log("created;started;finished;worker", |(queued, began, ended, worker)| {
         let day = |seconds: u32| {
@@ -187,7 +187,7 @@ fn spreadsheets_may_count_days() {
 }
 
 #[test]
-fn jobs_may_be_objects() {
+fn jobs_are_read_from_json_objects() {
     let expected = means(clean(), Import::default());
     let lines: String = log("", |(queued, began, ended, worker)| {
         let [queued, began, ended] = [queued, began, ended].map(iso);
@@ -199,8 +199,8 @@ fn jobs_may_be_objects() {
 }
 
 #[test]
-fn an_hour_that_comes_twice_has_as_much_work_as_others() {
-    // A job every minute from midnight to six, of which the clock shows the hour from two twice.
+fn a_repeated_hour_does_not_double_the_arrival_rate() {
+    // One job per minute from 00:00 to 06:00 local time, during which the hour from 02:00 occurs twice.
     let rows = (0..7 * 60).map(|minute: u32| {
         let shown = if minute < 180 { minute } else { minute - 60 };
         let at = |second: u32| format!("2026-10-25 {:02}:{:02}:{second:02}", shown / 60, shown % 60);
@@ -215,13 +215,13 @@ fn an_hour_that_comes_twice_has_as_much_work_as_others() {
 }
 
 #[test]
-fn a_host_may_have_several_slots() {
+fn overlapping_jobs_on_one_host_count_as_several_workers() {
     let text = clean().replace(",w1\n", ",w0\n").replace(",w2\n", ",w0\n");
     assert_eq!(imported(text).system.agent_counts(), [3]);
 }
 
 #[test]
-fn logs_that_overlap_tell_of_the_same_time() {
+fn overlapping_logs_are_merged_without_duplicates() {
     let expected = means(clean(), Import::default());
     let clean = clean();
     let rows: Vec<&str> = clean.lines().collect();
@@ -234,7 +234,7 @@ fn logs_that_overlap_tell_of_the_same_time() {
 }
 
 #[test]
-fn what_counts_in_minutes_is_no_name() {
+fn run_minutes_is_a_duration_and_not_a_run_id() {
     let expected = means(clean(), Import::default());
     let text = log("completed_at,wait_minutes,run_minutes,worker", |(queued, began, ended, worker)| {
         let minutes = |seconds: u32| format!("{:.6}", f64::from(seconds) / 60.0);
@@ -244,7 +244,7 @@ fn what_counts_in_minutes_is_no_name() {
 }
 
 #[test]
-fn durations_may_have_marks_between_thousands() {
+fn durations_may_have_thousands_separators() {
     let expected = means(clean(), Import::default());
     for unit in ["", " ms"] {
         let text = log("created_at,started_at,duration_ms,worker", |(queued, began, ended, worker)| {
@@ -257,19 +257,19 @@ fn durations_may_have_marks_between_thousands() {
 }
 
 #[test]
-fn a_record_of_which_nearly_nothing_can_be_used_makes_no_scenario() {
+fn a_log_with_almost_no_usable_rows_is_rejected() {
     let text = log("created_at,started_at,duration_ms,worker", |(queued, began, _, worker)| {
         let lasted = if queued == jobs()[0].0 { "20000" } else { "x20000" };
         format!("{},{},{lasted},w{worker}", iso(queued), iso(began))
     });
     let files = Files::of(&[("log.csv", text.as_bytes())]);
-    let refusal = Import::default().run(&files.paths, &[], "times.csv").expect_err("one job is no record");
-    assert!(matches!(refusal, ImportError::HardlyUsed { .. }), "{refusal}");
-    assert!(refusal.to_string().contains("durations such as `a00000` cannot be read"), "{refusal}");
+    let error = Import::default().run(&files.paths, &[], "times.csv").expect_err("one usable job is too few");
+    assert!(matches!(error, ImportError::HardlyUsed { .. }), "{error}");
+    assert!(error.to_string().contains("durations such as `a00000` cannot be read"), "{error}");
 }
 
 #[test]
-fn jobs_that_begin_after_midnight_are_of_the_next_day() {
+fn a_start_time_after_midnight_is_on_the_next_day() {
     let expected = means(clean(), Import::default());
     let text = log("Date;Queued;Started;Runtime;Worker", |(queued, began, ended, worker)| {
         let time = |seconds| {
@@ -283,8 +283,8 @@ fn jobs_that_begin_after_midnight_are_of_the_next_day() {
 }
 
 #[test]
-fn jobs_without_a_queue_time_are_jobs_all_the_same() {
-    // Every minute or two a job of 20 to 86 seconds, for two workers in turn.
+fn a_log_without_queue_times_is_still_a_job_queue() {
+    // A job of 20 to 86 s arrives about once a minute, and two workers alternate.
     let mut at = 0;
     let text = (1..=200_u32).fold("started,ended,worker\n".to_owned(), |text, number| {
         at += 45 + (number * 37) % 41;
@@ -293,15 +293,15 @@ fn jobs_without_a_queue_time_are_jobs_all_the_same() {
     let files = Files::of(&[("log.csv", text.as_bytes())]);
     let imported = Import::default().run(&files.paths, &[], "times.csv").expect("it is a log");
     let sentence = imported.system.sentence();
-    assert!(sentence.contains("jobs from a queue for 2 workers"), "{sentence}");
+    assert!(sentence.contains("jobs, served from a queue by 2 workers"), "{sentence}");
     assert!(!imported.scenario.assumptions.iter().any(|one| one.what.contains("model")));
-    let compared = imported.backtest.expect("a part was held back").comparisons;
+    let compared = imported.backtest.expect("there is a holdout").comparisons;
     assert_eq!(compared.iter().map(|one| one.what).collect::<Vec<_>>(), ["throughput", "workers busy"]);
 }
 
 #[test]
-fn a_cancelled_job_counts_if_it_held_a_worker() {
-    // One is done, one cancelled at work, one cancelled in the queue, one skipped.
+fn a_canceled_job_counts_if_it_occupied_a_worker() {
+    // The jobs are: completed, canceled while running, canceled while queued, and skipped.
     let jobs = [
         (0, 1, 11, "a", "success"),
         (20, 21, 51, "a", "cancelled"),

@@ -1,39 +1,39 @@
-//! Limits: the slots of a provider and the workers of a service are found where calls waited, and nowhere else.
+//! Tests that provider and service concurrency limits are detected if, and only if, calls queued or were rejected.
 
 use ceiling_import::Import;
 
-use crate::generator::{Chance, Pool, Served, in_turns, span};
+use crate::generator::{Pool, Rng, Served, in_turns, span};
 use crate::helpers::{Files, assert_lacks, assert_near, forecast, imported};
 
 const SOLVE: &str = "workload.workflow.step.bot.solve";
 
-/// A model that answers in 2 s. Its callers try three times, after 1 s and 2 s and up to half as much again.
+/// A model with a mean response time of 2 s. Callers make up to three attempts, with retry delays of 1 s and 2 s plus
+/// up to 50 % jitter.
 #[derive(Clone, Copy, Default)]
 struct Model {
     slots: Option<usize>,
-    refuses: bool,
+    rejects: bool,
     failure_ratio: f64,
-    /// What a failure takes, if not as long as an answer.
+    /// The duration of a failed call, if it differs from that of a successful call.
     failure_s: Option<f64>,
-    /// Of the factor by which all calls of 20 s are slower.
-    spell_sigma: f64,
+    /// The sigma of a lognormal slowdown factor that all calls in a 20 s period share.
+    slowdown_sigma: f64,
 }
 
 impl Model {
     fn record(self) -> String {
-        let (mut chance, mut pool, mut text) =
-            (Chance(2), Pool::of(self.slots.unwrap_or(100)), String::new());
-        let arrivals = chance.arrivals(2.8, 600.0);
+        let (mut rng, mut pool, mut text) = (Rng(2), Pool::of(self.slots.unwrap_or(100)), String::new());
+        let arrivals = rng.arrivals(2.8, 600.0);
         in_turns(&arrivals, |number, turn, at_s| {
-            let (is_refused, fails) =
-                (self.refuses && pool.is_full(at_s), chance.uniform() < self.failure_ratio);
-            let mean_s = Chance((at_s / 20.0) as u64).lognormal(2.0, self.spell_sigma);
-            let work_s = self.failure_s.filter(|_| fails).unwrap_or(chance.lognormal(mean_s, 0.5));
-            let end_s = if is_refused { at_s + 0.02 } else { pool.serve(at_s, work_s).end_s };
+            let (is_rejected, fails) =
+                (self.rejects && pool.is_full(at_s), rng.uniform() < self.failure_ratio);
+            let mean_s = Rng((at_s / 20.0) as u64).lognormal(2.0, self.slowdown_sigma);
+            let work_s = self.failure_s.filter(|_| fails).unwrap_or(rng.lognormal(mean_s, 0.5));
+            let end_s = if is_rejected { at_s + 0.02 } else { pool.serve(at_s, work_s).end_s };
             text +=
-                &span(number, &format!("c{turn}"), "r", "app", "chat m", at_s..end_s, is_refused || fails);
-            if (is_refused || fails) && turn < 2 {
-                return Some(end_s + (turn + 1) as f64 * (1.0 + 0.5 * chance.uniform()));
+                &span(number, &format!("c{turn}"), "r", "app", "chat m", at_s..end_s, is_rejected || fails);
+            if (is_rejected || fails) && turn < 2 {
+                return Some(end_s + (turn + 1) as f64 * (1.0 + 0.5 * rng.uniform()));
             }
             text += &span(number, "r", "", "app", "invoke_agent bot", arrivals[number]..end_s, false);
             None
@@ -43,7 +43,7 @@ impl Model {
 }
 
 #[test]
-fn waits_and_retries_are_no_part_of_a_decision() {
+fn step_durations_exclude_provider_waits_and_retries() {
     let imported = forecast(&Model { slots: Some(8), failure_ratio: 0.15, ..Model::default() }.record());
     assert_near(&imported, "provider.concurrency", 8.0, 0.0);
     assert_near(&imported, SOLVE, 2.0, 0.05);
@@ -54,15 +54,15 @@ fn waits_and_retries_are_no_part_of_a_decision() {
 }
 
 #[test]
-fn refusals_show_a_limit_and_are_no_failures() {
-    let imported = forecast(&Model { slots: Some(7), refuses: true, ..Model::default() }.record());
+fn rejections_reveal_a_limit_and_do_not_count_as_failures() {
+    let imported = forecast(&Model { slots: Some(7), rejects: true, ..Model::default() }.record());
     assert_near(&imported, "provider.concurrency", 7.0, 0.0);
     assert_near(&imported, SOLVE, 2.0, 0.05);
     assert_lacks(&imported, "failures");
 }
 
 #[test]
-fn failures_of_one_length_are_timeouts() {
+fn failures_with_a_constant_duration_are_timeouts() {
     let imported =
         forecast(&Model { failure_ratio: 0.1, failure_s: Some(30.0), ..Model::default() }.record());
     assert_near(&imported, "provider.timeout", 30.0, 0.001);
@@ -70,11 +70,11 @@ fn failures_of_one_length_are_timeouts() {
 }
 
 #[test]
-fn chance_slow_spells_and_quick_errors_are_no_limit() {
+fn noise_slow_periods_and_fast_errors_do_not_imply_a_limit() {
     let plain = Model::default();
     for model in [
         plain,
-        Model { spell_sigma: 0.5, ..plain },
+        Model { slowdown_sigma: 0.5, ..plain },
         Model { failure_ratio: 0.1, failure_s: Some(0.02), ..plain },
     ] {
         let imported = imported(model.record());
@@ -82,43 +82,44 @@ fn chance_slow_spells_and_quick_errors_are_no_limit() {
     }
 }
 
-/// Which span has the wait for a worker.
+/// The span that includes the wait for a worker.
 #[derive(Clone, Copy, PartialEq)]
 enum Wait {
-    Callers,
-    Servers,
-    Nobodys,
+    Caller,
+    Server,
+    Neither,
 }
 
-/// A gateway that takes 5 ms before and after a service of 200 ms, which is 1 ms away.
+/// Generates traces of a gateway that works for 5 ms before and after it calls a 200 ms service. The one-way latency is
+/// 1 ms.
 fn gateway(worker_count: usize, wait: Wait) -> String {
-    let (mut chance, mut pool, mut text) = (Chance(3), Pool::of(worker_count), String::new());
-    for (number, at_s) in chance.arrivals(15.0, 70.0).into_iter().enumerate() {
-        let Served { start_s, end_s, .. } = pool.serve(at_s + 0.006, chance.lognormal(0.2, 0.5));
+    let (mut rng, mut pool, mut text) = (Rng(3), Pool::of(worker_count), String::new());
+    for (number, at_s) in rng.arrivals(15.0, 70.0).into_iter().enumerate() {
+        let Served { start_s, end_s, .. } = pool.serve(at_s + 0.006, rng.lognormal(0.2, 0.5));
         text += &span(number, "r", "", "gateway", "GET /", at_s..end_s + 0.006, false);
-        if wait != Wait::Nobodys {
+        if wait != Wait::Neither {
             text += &span(number, "c", "r", "gateway", "GET", at_s + 0.005..end_s + 0.001, false);
         }
-        let start_s = if wait == Wait::Servers { at_s + 0.006 } else { start_s };
+        let start_s = if wait == Wait::Server { at_s + 0.006 } else { start_s };
         text += &span(number, "s", "c", "payment", "GET /pay", start_s..end_s, false);
     }
     text
 }
 
 #[test]
-fn the_workers_of_a_service_are_found_wherever_the_wait_is() {
-    for wait in [Wait::Callers, Wait::Servers, Wait::Nobodys] {
+fn a_worker_pool_is_detected_whichever_span_includes_the_wait() {
+    for wait in [Wait::Caller, Wait::Server, Wait::Neither] {
         let limited = forecast(&gateway(4, wait));
         assert_near(&limited, "resource.payment workers.units", 4.0, 0.0);
         assert_near(&limited, "workload.workflow.step.payment.solve", 0.2, 0.06);
-        let submit_s = if wait == Wait::Nobodys { 0.006 } else { 0.005 };
+        let submit_s = if wait == Wait::Neither { 0.006 } else { 0.005 };
         assert_near(&limited, "topology.coordination.hub.submit", submit_s, 0.15);
         assert_lacks(&imported(gateway(100, wait)), "[[resource]]");
     }
 }
 
 #[test]
-fn a_load_test_is_forecast_from_others() {
+fn lighter_load_tests_forecast_a_heavier_one() {
     // A server with eight slots that answers in 2 s.
     let [light, heavy, held] = [2_u32, 16, 32].map(|users| {
         let (rate_hz, mean_ms) = (users.min(8) / 2, 250 * users.max(8));
@@ -127,6 +128,6 @@ fn a_load_test_is_forecast_from_others() {
     let files = Files::of(&[("a", light.as_bytes()), ("b", heavy.as_bytes()), ("c", held.as_bytes())]);
     let imported =
         Import::default().run(&files.paths[..2], &files.paths[2..], "times.csv").expect("they are tests");
-    let backtest = imported.backtest.expect("one was held back");
+    let backtest = imported.backtest.expect("there is a holdout");
     assert!(backtest.comparisons.len() == 2 && backtest.worst_error() < 0.02, "{backtest:?}");
 }

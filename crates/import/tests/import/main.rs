@@ -1,4 +1,4 @@
-//! Import finds the parameters of a recorded system again, in every format.
+//! Tests that an import recovers the known parameters of a recorded system, in every format.
 
 mod correlation;
 mod daily_load;

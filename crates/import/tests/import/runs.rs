@@ -1,8 +1,8 @@
-//! Runs: jobs that belong together are workflows, with their order, their kinds and their scheduler.
+//! Tests that related jobs are grouped into workflows, with their dependencies, kinds and scheduler delay.
 
 use ceiling_import::Import;
 
-use crate::generator::{Chance, MIDNIGHT_S, Pool, Served, in_turns, job};
+use crate::generator::{MIDNIGHT_S, Pool, Rng, Served, in_turns, job};
 use crate::helpers::{Files, assert_near, forecast, imported};
 
 type Stages = &'static [&'static [(&'static str, f64)]];
@@ -10,16 +10,16 @@ type Stages = &'static [&'static [(&'static str, f64)]];
 const RELEASE: Stages = &[&[("build", 60.0)], &[("test", 120.0), ("lint", 30.0)], &[("deploy", 20.0)]];
 const BACKUP: Stages = &[&[("dump", 40.0)], &[("upload", 80.0)]];
 
-/// Two pipelines on six workers, as Airflow logs them. A stage is queued 5 s after the one before it.
+/// Generates an Airflow log of two pipelines on six workers. Each stage is queued 5 s after the previous stage ends.
 fn airflow() -> String {
-    let (mut chance, mut pool) = (Chance(4), Pool::of(6));
+    let (mut rng, mut pool) = (Rng(4), Pool::of(6));
     let mut text = "dag_id,run_id,task_id,queued_dttm,start_date,end_date,hostname\n".to_owned();
-    in_turns(&chance.arrivals(0.02, 30_000.0), |number, stage, at_s| {
-        // A backup has the same ID as the release before it.
+    in_turns(&rng.arrivals(0.02, 30_000.0), |number, stage, at_s| {
+        // A backup run has the same run ID as the preceding release run.
         let (dag, run, stages) =
             if number % 4 == 3 { ("backup", number - 1, BACKUP) } else { ("release", number, RELEASE) };
         let ends_s = stages.get(stage)?.iter().map(|(name, mean_s)| {
-            let served = pool.serve(at_s, chance.lognormal(*mean_s, 0.4));
+            let served = pool.serve(at_s, rng.lognormal(*mean_s, 0.4));
             text += &format!("{dag},{run},{name},{}\n", job(at_s, served));
             served.end_s
         });
@@ -29,7 +29,7 @@ fn airflow() -> String {
 }
 
 #[test]
-fn pipelines_share_their_workers() {
+fn pipelines_that_share_workers_become_workflow_kinds() {
     let imported = forecast(&airflow());
     for (name, mean_s) in [RELEASE, BACKUP].concat().concat() {
         assert_near(&imported, &format!("workload.workflow.step.{name}.solve"), mean_s, 0.1);
@@ -41,7 +41,7 @@ fn pipelines_share_their_workers() {
 }
 
 #[test]
-fn a_parent_may_be_a_job_and_a_retry_is_no_step() {
+fn parent_jobs_define_runs_and_retries_are_merged() {
     let mut text = "id,parent_id,name,state,queued,started,ended,worker\n".to_owned();
     for run in 0..40 {
         let times = |from_s: f64| {
@@ -61,10 +61,10 @@ fn a_parent_may_be_a_job_and_a_retry_is_no_step() {
 }
 
 #[test]
-fn github_has_a_file_for_each_run() {
+fn github_files_with_one_run_each_are_merged() {
     let listed = |run: u32| {
-        let jobs = [(0, "build"), (1, "test")].map(|(place, name)| {
-            let (id, at_s) = (2 * run + place, MIDNIGHT_S + f64::from(600 * run + 60 * place));
+        let jobs = [(0, "build"), (1, "test")].map(|(index, name)| {
+            let (id, at_s) = (2 * run + index, MIDNIGHT_S + f64::from(600 * run + 60 * index));
             let end_s = at_s + 60.0;
             format!(r#"{{"id":{id},"run_id":{run},"name":"{name}","created_at":{at_s},"started_at":{at_s},"completed_at":{end_s},"runner_name":"one"}}"#)
         });
@@ -74,11 +74,14 @@ fn github_has_a_file_for_each_run() {
     let files: Vec<(&str, &[u8])> =
         runs.iter().map(|(name, text)| (name.as_str(), text.as_bytes())).collect();
     let sentence = Files::of(&files).imported(Import::default()).system.sentence();
-    assert_eq!(sentence, "20 runs of 2 jobs from a queue for 1 worker; 6.000 /h come from outside.");
+    assert_eq!(
+        sentence,
+        "20 runs of 2 jobs, served from a queue by 1 worker; the mean arrival rate is 6.000 /h."
+    );
 }
 
 #[test]
-fn runs_that_all_differ_stay_single_jobs() {
+fn jobs_stay_independent_if_all_runs_differ() {
     let row = |number: u32| {
         let at_s = f64::from(number) * 20.0;
         format!(
@@ -92,5 +95,5 @@ fn runs_that_all_differ_stay_single_jobs() {
         (0..90).map(row).collect::<String>()
     ));
     assert!(imported.system.sentence().starts_with("90 jobs"), "{}", imported.system.sentence());
-    assert!(imported.record.notes.iter().any(|note| note.contains("are not put together")));
+    assert!(imported.record.notes.iter().any(|note| note.contains("were not grouped into runs")));
 }

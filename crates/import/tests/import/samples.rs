@@ -1,4 +1,4 @@
-//! Samples: small valid records for the readers that those in `readers/samples.rs` do not reach.
+//! Small valid inputs for the readers that the root package's `tests/integration/readers/samples.rs` does not cover.
 
 pub(crate) fn records() -> Vec<Vec<u8>> {
     let codex = r#"{"timestamp":"2026-05-21T08:00:00Z","type":"event_msg","payload":{"type":"user_message"}}

@@ -1,10 +1,11 @@
-//! Spans: in any order, twice, cut, and by clocks that disagree.
+//! Tests the import of spans, including reordered, duplicated and truncated traces and skewed clocks.
 
 use ceiling_import::{Import, Imported, LeftOut, told, told_to_programs};
 
 use crate::helpers::{Files, found, imported};
 
-/// A workflow of a lead that asks two researchers one after the other, 20 ms apart, as two programs write it.
+/// Generates a workflow in which a lead calls two researchers in sequence, 20 ms apart. The researchers' clock is
+/// `ahead_ms` ahead.
 fn workflow(number: u64, ahead_ms: i64) -> Vec<String> {
     let line = |service: &str, spans: &str| {
         format!(
@@ -44,12 +45,12 @@ fn record(ahead_ms: i64) -> Vec<String> {
 }
 
 #[test]
-fn a_lead_is_told_from_those_whom_it_asks() {
+fn coordinator_time_is_separated_from_agent_time() {
     let imported = imported(record(0).join("\n"));
     let mean = |key: &str| (found(&imported, key).mean * 1e6).round();
     assert_eq!(mean("topology.coordination.hub.result"), 20_000.0);
     assert_eq!(mean("topology.coordination.hub.submit"), 10_000.0);
-    // On the way there and back 4 ms are spent beside the work.
+    // The round trip takes 4 ms in addition to the work.
     assert_eq!(mean("topology.transport.latency"), 2_000.0);
     let solve = found(&imported, "workload.workflow.step.researcher 1.solve");
     assert!((0.5..0.8).contains(&solve.mean) && solve.count > 100, "{solve:?}");
@@ -57,7 +58,7 @@ fn a_lead_is_told_from_those_whom_it_asks() {
 }
 
 #[test]
-fn order_repetitions_and_clocks_change_nothing() {
+fn order_duplicates_and_clock_skew_do_not_change_the_result() {
     let clean = imported(record(0).join("\n"));
     let mut lines = record(0);
     lines.reverse();
@@ -70,12 +71,13 @@ fn order_repetitions_and_clocks_change_nothing() {
     assert_eq!(mixed.record.left_out.get(&LeftOut::Twice), Some(&23));
     let ahead = imported(record(4_000).join("\n"));
     assert_eq!(ahead.scenario.parameters, clean.scenario.parameters);
-    let told = "the clock of researchers is 4.000 s ahead of that of its callers: put right";
-    assert_eq!(ahead.record.notes, [told]);
+    let note =
+        "the clock of researchers is 4.000 s ahead of that of its callers; its timestamps were corrected";
+    assert_eq!(ahead.record.notes, [note]);
 }
 
 #[test]
-fn a_workflow_without_its_root_is_left_out() {
+fn a_workflow_without_its_root_is_skipped() {
     let whole = record(0);
     let cut = whole[1..].join("\n");
     let imported = imported(cut);
@@ -83,14 +85,14 @@ fn a_workflow_without_its_root_is_left_out() {
 }
 
 #[test]
-fn nothing_of_a_name_is_left_if_it_is_not_wanted() {
+fn an_anonymous_import_omits_agent_names() {
     let record = record(0).join("\n").replace("researcher", "Ada of 10.0.0.7");
     let imported = Files::of(&[("spans.jsonl", record.as_bytes())]).imported(Import::default().anonymous());
     let written = format!("{}{}", imported.scenario.text, imported.scenario.table);
     assert!(!written.contains("Ada") && written.contains("role 1"), "{written}");
 }
 
-/// A span on a line of its own, as a program writes it: from when until when, in milliseconds of its workflow.
+/// Formats a span as one OTLP line. `ms` is its start and end, in milliseconds since the start of its workflow.
 fn line(service: &str, number: u64, id: &str, parent: &str, name: &str, ms: (i64, i64)) -> String {
     let at = |ms: i64| (1_797_530_000_000 + number as i64 * 3_000 + ms) * 1_000_000;
     let service = format!(r#"{{"key":"service.name","value":{{"stringValue":"{service}"}}}}"#);
@@ -101,8 +103,8 @@ fn line(service: &str, number: u64, id: &str, parent: &str, name: &str, ms: (i64
     )
 }
 
-/// A gateway that asks two services, 10 ms after it was asked, 20 ms later, and that answers 30 ms after that. A call takes
-/// 2 ms each way.
+/// Generates a request to a gateway that calls two services. The gateway works for 10 ms before, 20 ms between and 30
+/// ms after the calls. The one-way latency is 2 ms.
 fn request(number: u64) -> Vec<String> {
     let took_ms = 200 + (number as i64 * 37) % 100;
     let second_ms = 10 + took_ms + 20;
@@ -117,12 +119,12 @@ fn request(number: u64) -> Vec<String> {
 }
 
 #[test]
-fn the_service_at_the_root_coordinates_those_that_it_calls() {
+fn the_root_service_becomes_the_coordinator() {
     let requests: Vec<String> = (0..60).flat_map(request).collect();
     let is_call = |line: &&String| line.contains(r#""GET""#) || line.contains(r#""POST""#);
-    // Where callers write no spans, what lies between is longer by the ways there and back.
+    // Without client spans, the gaps also include the transit times.
     let servers_only: Vec<String> = requests.iter().filter(|line| !is_call(line)).cloned().collect();
-    // Whoever sends the requests has no part in the work; the way there and back is 5 ms each.
+    // The load generator is not part of the system. Its one-way latency is 5 ms.
     let sent = |number: u64| {
         let end_ms = 60 + 2 * (200 + (number as i64 * 37) % 100);
         let client = line("load generator", number, "a0", "", "GET", (-5, end_ms + 5));
@@ -146,20 +148,20 @@ fn the_service_at_the_root_coordinates_those_that_it_calls() {
     }
 }
 
-/// A program that calls a model `count` times, with `gap_ms` before each call and behind the last.
+/// Generates a program that calls a model `count` times, with a gap of `gap_ms` before each call and after the last.
 fn calls(root: &str, number: u64, count: i64, gap_ms: i64) -> Vec<String> {
     let call_ms = 500 + (number as i64 * 37) % 300;
     let every_ms = call_ms + gap_ms;
     let end_ms = count * every_ms + gap_ms;
-    let call = |place: i64| {
-        let (id, from_ms) = (format!("b{place}"), gap_ms + place * every_ms);
+    let call = |index: i64| {
+        let (id, from_ms) = (format!("b{index}"), gap_ms + index * every_ms);
         line("bot", number, &id, "a1", "chat gpt-4", (from_ms, from_ms + call_ms))
     };
     std::iter::once(line("bot", number, "a1", "", root, (0, end_ms))).chain((0..count).map(call)).collect()
 }
 
 #[test]
-fn calls_of_a_model_with_work_between_them_are_steps() {
+fn model_calls_with_processing_between_them_become_steps() {
     let record = |root: &str, count: fn(u64) -> i64, gap_ms: i64| {
         let lines = (0..60).flat_map(|number| calls(root, number, count(number), gap_ms));
         imported(lines.collect::<Vec<String>>().join("\n"))
@@ -167,7 +169,7 @@ fn calls_of_a_model_with_work_between_them_are_steps() {
     let steps = record("answer", |_| 2, 100);
     assert_eq!((found(&steps, "topology.coordination.hub.result").mean * 1e3).round(), 100.0);
     assert!((0.6..0.7).contains(&found(&steps, "workload.workflow.step.chat 1.solve").mean));
-    // The loop of a framework, one that differs, and that of an agent.
+    // Three loops: one with negligible gaps, one whose calls vary, and one inside an agent span.
     let loops = [
         (record("answer", |_| 2, 5), Some("5 ms")),
         (record("answer", |number| 1 + number as i64 % 3, 100), Some("differ")),
@@ -175,14 +177,17 @@ fn calls_of_a_model_with_work_between_them_are_steps() {
     ];
     let read = |imported: &Imported| {
         let all = imported.scenario.assumptions.iter().map(|one| one.what.clone());
-        all.filter(|what| what.starts_with("calls one after the other")).collect::<Vec<String>>()
+        all.filter(|what| what.starts_with("consecutive calls")).collect::<Vec<String>>()
     };
     assert!(read(&steps)[0].contains("steps") && read(&steps)[0].contains("100 ms"), "{:?}", read(&steps));
     for (imported, why) in &loops {
         assert!(imported.system.sentence().contains("of 1 step"), "{}", imported.system.sentence());
-        let told = read(imported);
-        assert_eq!(told.len(), usize::from(why.is_some()), "{told:?}");
-        assert!(why.is_none_or(|why| told[0].contains("loop") && told[0].contains(why)), "{told:?}");
+        let assumptions = read(imported);
+        assert_eq!(assumptions.len(), usize::from(why.is_some()), "{assumptions:?}");
+        assert!(
+            why.is_none_or(|why| assumptions[0].contains("loop") && assumptions[0].contains(why)),
+            "{assumptions:?}"
+        );
     }
 }
 
@@ -206,7 +211,7 @@ fn paths_hosts_users_and_prompts_in_names_are_not_written() {
 }
 
 #[test]
-fn work_that_the_end_of_the_record_cut_is_counted_as_left_out() {
+fn workflows_truncated_by_the_end_of_the_recording_are_skipped() {
     let whole = (0..60).map(|number| line("bot", number, "a", "", "invoke_agent bot", (0, 900)));
     let cut = (60..66)
         .map(|number| line("bot", number, "a", "", "invoke_agent bot", (0, (70 - number as i64) * 3_000)));

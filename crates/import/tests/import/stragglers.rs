@@ -1,30 +1,27 @@
-//! Stragglers: a few jobs far from the rest do not change the arrival rate, and logs of batches are imported as such.
+//! Tests that a few outlying jobs do not change the arrival rate, and that logs of batches are imported as bursts.
 
 use ceiling_import::{Import, Imported};
 
-use crate::generator::{Chance, Pool, Served, job};
+use crate::generator::{Pool, Rng, Served, job};
 use crate::helpers::{Files, assert_lacks, assert_near, found, imported};
 
 const DAY_S: f64 = 86_400.0;
-/// The start of the period that most jobs of a log lie in.
+/// The start of the period that contains most of the jobs.
 const START_S: f64 = 40.0 * DAY_S;
 const HEADER: &str = "queued,started,ended,worker\n";
 const RATE: &str = "workload.arrivals.rate";
 
-/// The rows of jobs of 26 s for 20 workers.
+/// Generates log rows for jobs with a mean duration of 26 s on 20 workers.
 fn rows(arrivals_s: impl IntoIterator<Item = f64>) -> String {
-    let (mut chance, mut pool) = (Chance(2), Pool::of(20));
-    arrivals_s
-        .into_iter()
-        .map(|at_s| job(at_s, pool.serve(at_s, chance.lognormal(26.0, 0.5))) + "\n")
-        .collect()
+    let (mut rng, mut pool) = (Rng(2), Pool::of(20));
+    arrivals_s.into_iter().map(|at_s| job(at_s, pool.serve(at_s, rng.lognormal(26.0, 0.5))) + "\n").collect()
 }
 
 fn steady_rows() -> String {
-    rows(Chance(1).arrivals(0.5, 1_200.0).into_iter().map(|at_s| START_S + at_s))
+    rows(Rng(1).arrivals(0.5, 1_200.0).into_iter().map(|at_s| START_S + at_s))
 }
 
-/// A job that is queued and begins so many seconds after `START_S`.
+/// Generates the row of a job that is queued at `queued_s` and starts at `began_s`, both relative to `START_S`.
 fn straggler(queued_s: f64, began_s: f64) -> String {
     job(START_S + queued_s, Pool::of(1).serve(START_S + began_s, 20.0)) + "\n"
 }
@@ -36,7 +33,7 @@ fn import(rows: &str) -> Imported {
 
 #[test]
 fn stragglers_do_not_change_the_arrival_rate() {
-    // Nothing is held back, so all cases estimate the rate from the same period.
+    // There is no holdout, so all cases estimate the rate from the same period.
     let import = |rows: &str| imported(format!("{HEADER}{rows}"));
     let rate_hz = found(&import(&steady_rows()), RATE).mean;
     let backlog: String =
@@ -74,8 +71,8 @@ fn nightly_batches_become_bursts_with_all_their_jobs() {
 
 #[test]
 fn arrivals_that_are_too_bursty_for_gamma_still_give_a_scenario() {
-    let mut chance = Chance(3);
-    let mut period = |day: f64| chance.arrivals(0.5, 3_000.0).into_iter().map(move |at_s| day * DAY_S + at_s);
+    let mut rng = Rng(3);
+    let mut period = |day: f64| rng.arrivals(0.5, 3_000.0).into_iter().map(move |at_s| day * DAY_S + at_s);
     let imported = import(&rows([0.0, 30.3, 200.7].map(&mut period).into_iter().flatten()));
     assert_eq!(imported.record.used_count(), imported.record.read_count);
     assert!(imported.scenario.text.contains("cv = 30.000"), "{}", imported.scenario.text);

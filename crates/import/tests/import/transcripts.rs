@@ -1,4 +1,4 @@
-//! Transcripts: how long a lead works, whom it asks, and how long a person thinks.
+//! Tests that a transcript gives the lead's step durations, its subagents and the user's think time.
 
 use crate::helpers::{found, imported};
 
@@ -11,8 +11,8 @@ const LINES: &str = r#"{"type":"user","timestamp":"2026-05-21T08:00:00Z","sessio
 "#;
 
 #[test]
-fn a_lead_with_two_scouts_is_a_workflow_with_a_join() {
-    // The same again, a quarter of an hour later.
+fn parallel_subagents_become_a_workflow_with_a_join() {
+    // Repeat the turn 16 minutes later.
     let again = LINES.replace("T08:00", "T08:16").replace("T08:01", "T08:17");
     let imported = imported(format!("{LINES}{}", again.replace("\"requestId\":\"", "\"requestId\":\"2.")));
     let seconds = |step: &str| found(&imported, &format!("workload.workflow.step.{step}.solve")).mean;

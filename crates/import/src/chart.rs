@@ -1,4 +1,4 @@
-//! Picture: what was forecast beside what was measured.
+//! Draws the chart that compares the forecast with the measurements.
 
 use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Colour, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
@@ -8,26 +8,26 @@ use ceiling_report::report::OutputFile;
 
 use super::backtest::{Backtest, Comparison};
 
-/// The chart of a backtest, as SVG and PNG; none if nothing was compared.
+/// Renders the chart of a backtest as SVG and PNG. Returns no files if nothing was compared.
 ///
 /// # Errors
-/// If it cannot be drawn.
+/// If the chart cannot be rendered.
 pub fn backtest_picture(backtest: &Backtest, name: &str) -> Result<Vec<OutputFile>, ChartError> {
     if backtest.comparisons.is_empty() {
         return Ok(Vec::new());
     }
-    let row = |one: &Comparison| {
-        let half = one.half_width / one.measured;
-        let ratio = one.forecast / one.measured;
-        let bar = IntervalBar::to(ratio, Colour::Topology(usize::from(one.is_covered())))
+    let row = |comparison: &Comparison| {
+        let half = comparison.half_width / comparison.measured;
+        let ratio = comparison.forecast / comparison.measured;
+        let bar = IntervalBar::to(ratio, Colour::Topology(usize::from(comparison.is_covered())))
             .with_interval((ratio - half).max(0.0), ratio + half)
-            .with_note(format!("{:+.1} %", 100.0 * one.error()))
+            .with_note(format!("{:+.1} %", 100.0 * comparison.error()))
             .with_marks([1.0]);
-        BarRow::new(one.what, [bar])
+        BarRow::new(comparison.label(), [bar])
     };
     let title = match backtest.comparisons.iter().all(Comparison::is_covered) {
-        true => "The forecast holds for what was held back",
-        false => "What the forecast meets, and what it misses",
+        true => "The forecast matches the holdout",
+        false => "The forecast misses at least one metric of the holdout",
     };
     let subtitle = format!(
         "{} agents, {} workflows in {:.0} s",
@@ -36,7 +36,7 @@ pub fn backtest_picture(backtest: &Backtest, name: &str) -> Result<Vec<OutputFil
     let source = format!("coordination-ceiling {} · {name}", env!("CARGO_PKG_VERSION"));
     let keys = [Key::new("95 % interval", Sample::Interval), Key::new("measured", Sample::Stroke)];
     let bars = IntervalBars::new(Axis::linear("forecast ÷ measured", Unit::Ratio))
-        .with_rows(backtest.comparisons.iter().filter(|one| one.measured > 0.0).map(row))
+        .with_rows(backtest.comparisons.iter().filter(|comparison| comparison.measured > 0.0).map(row))
         .with_keys(keys);
     Ok(rendered("backtest", Chart::intervals(Heading::new(title, subtitle, source), bars))?.into())
 }

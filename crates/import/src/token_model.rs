@@ -1,26 +1,26 @@
-//! Token law: the time of a call as a base and a time for each token read and written, where that tells nearly all.
+//! Fits the duration of a call as a linear function of its input and output tokens.
 
 use super::steps::NamedSample;
 
-/// The share of the variance that the law has to explain.
+/// The minimum fraction of the variance (R²) that the fit must explain.
 const EXPLAINED_MIN: f64 = 0.9;
 
-/// seconds = base + per_input × tokens read + per_output × tokens written.
+/// Duration = `base_s` + `per_input_s` × input tokens + `per_output_s` × output tokens.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct TokenLaw {
+pub(super) struct TokenModel {
     pub(super) base_s: f64,
     pub(super) per_input_s: f64,
     pub(super) per_output_s: f64,
-    /// Half of the 95 % intervals of the base, the time per output and, if it was fitted, that per input.
+    /// The half-widths of the 95 % intervals of `base_s`, `per_output_s` and, if it was fitted, `per_input_s`.
     pub(super) half_widths_s: [Option<f64>; 3],
-    /// Share of the variance that it explains.
+    /// The fraction of the variance that the fit explains (R²).
     pub(super) explained_ratio: f64,
     pub(super) count: usize,
 }
 
-impl TokenLaw {
-    /// The least-squares fit, if it explains enough and no token takes less than no time.
-    pub(super) fn of(samples: &[NamedSample]) -> Option<TokenLaw> {
+impl TokenModel {
+    /// Returns the least-squares fit, if it explains enough of the variance and has no negative coefficient.
+    pub(super) fn of(samples: &[NamedSample]) -> Option<TokenModel> {
         let rows: Vec<[f64; 3]> = samples
             .iter()
             .flat_map(|sample| sample.seconds.values().iter().zip(&sample.tokens))
@@ -31,12 +31,12 @@ impl TokenLaw {
         if rows.len() < 30 || rows.len() * 10 < call_count * 9 {
             return None;
         }
-        let law = Self::fitted(&rows, true).filter(|law| law.per_input_s >= 0.0);
-        let law = law.or_else(|| Self::fitted(&rows, false))?;
-        (law.explained_ratio >= EXPLAINED_MIN && law.base_s >= 0.0 && law.per_output_s >= 0.0).then_some(law)
+        let fit = Self::fitted(&rows, true).filter(|fit| fit.per_input_s >= 0.0);
+        let fit = fit.or_else(|| Self::fitted(&rows, false))?;
+        (fit.explained_ratio >= EXPLAINED_MIN && fit.base_s >= 0.0 && fit.per_output_s >= 0.0).then_some(fit)
     }
 
-    fn fitted(rows: &[[f64; 3]], counts_input: bool) -> Option<TokenLaw> {
+    fn fitted(rows: &[[f64; 3]], counts_input: bool) -> Option<TokenModel> {
         let count = rows.len() as f64;
         let mean = |column: usize| rows.iter().map(|row| row[column]).sum::<f64>() / count;
         let means = [mean(0), mean(1), mean(2)];
@@ -58,9 +58,9 @@ impl TokenLaw {
         let explained_ratio = (per_input_s * of_input + per_output_s * of_output) / total;
         let base_s = means[2] - per_input_s * means[0] - per_output_s * means[1];
         let is_finite = explained_ratio.is_finite() && base_s.is_finite();
-        // A base of less than nothing by a hair is none.
+        // Round a slightly negative intercept up to zero.
         let base_s = if base_s > -0.01 * means[2] { base_s.max(0.0) } else { base_s };
-        // The variance of input × per_input + output × per_output, in units of that of the residuals.
+        // The variance of input × per_input + output × per_output, as a multiple of the residual variance.
         let variance = |input: f64, output: f64| match has_input {
             true => {
                 (input * input * outputs - 2.0 * input * output * both + output * output * inputs)
@@ -74,7 +74,7 @@ impl TokenLaw {
             Some(variance(0.0, 1.0)),
             has_input.then(|| variance(1.0, 0.0)),
         ];
-        is_finite.then_some(TokenLaw {
+        is_finite.then_some(TokenModel {
             half_widths_s: variances.map(|variance| Some(1.96 * (variance? * residual).sqrt())),
             base_s,
             per_input_s,
@@ -91,16 +91,16 @@ mod tests {
     use crate::tokens::Tokens;
 
     #[test]
-    fn a_law_that_holds_is_found() {
+    fn an_exact_linear_relation_is_recovered() {
         let tokens: Vec<Tokens> = (0..60)
-            .map(|place| Tokens { input: 100 + place * 37 % 50, output: 20 + place * 17 % 41 })
+            .map(|index| Tokens { input: 100 + index * 37 % 50, output: 20 + index * 17 % 41 })
             .collect();
         let seconds = tokens
             .iter()
             .map(|tokens| 0.5 + 0.001 * f64::from(tokens.input) + 0.01 * f64::from(tokens.output));
         let sample = NamedSample { name: String::new(), seconds: seconds.collect(), tokens };
-        let law = TokenLaw::of(&[sample]).expect("it explains all");
-        assert!((law.base_s - 0.5).abs() < 1e-9 && (law.per_input_s - 0.001).abs() < 1e-9, "{law:?}");
-        assert!((law.per_output_s - 0.01).abs() < 1e-9 && law.explained_ratio > 0.999_999, "{law:?}");
+        let fit = TokenModel::of(&[sample]).expect("the fit is exact");
+        assert!((fit.base_s - 0.5).abs() < 1e-9 && (fit.per_input_s - 0.001).abs() < 1e-9, "{fit:?}");
+        assert!((fit.per_output_s - 0.01).abs() < 1e-9 && fit.explained_ratio > 0.999_999, "{fit:?}");
     }
 }
