@@ -1,4 +1,4 @@
-//! Difference: the first event in which two runs part.
+//! Finds the first event at which two runs diverge.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_model::swarm::{Coordination, Event, Learning};
@@ -7,22 +7,22 @@ use super::planes::{PlanesVisitor, with_planes};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
-/// The first event that is not the same in two runs.
+/// The first event that differs between two runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Difference {
-    /// How many events were the same before it.
+    /// The number of identical events before it.
     pub event_number: u64,
-    /// The one run's event, if it had not ended.
+    /// The event of the first run, or `None` if that run had ended.
     pub one: Option<(SimTime, Event)>,
-    /// The other's.
+    /// The event of the second run, or `None` if that run had ended.
     pub other: Option<(SimTime, Event)>,
 }
 
-/// Runs two requests of one topology side by side, event by event, until they part; `None` if they
-/// never do.
+/// Runs two requests for the same topology in lockstep, and returns the first event that differs, or `None` if there is
+/// none.
 ///
 /// # Errors
-/// If the work cannot be read.
+/// Returns an error if the workload cannot be read.
 pub fn first_difference(
     one: &RunRequest<'_>,
     other: &RunRequest<'_>,
@@ -44,7 +44,7 @@ impl PlanesVisitor for Pair<'_, '_> {
         learning: &L,
     ) -> Self::Outcome {
         let (one_settings, other_settings) = (self.one.settings(), self.other.settings());
-        let silent = StandardRecorder::of_pilot;
+        let silent = StandardRecorder::for_pilot;
         let mut one = self.one.begin::<C, L, _, IS_PLAIN>(
             coordination,
             learning,
@@ -72,16 +72,16 @@ impl PlanesVisitor for Pair<'_, '_> {
 
 impl std::fmt::Display for Difference {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let told = |event: Option<(SimTime, Event)>| match event {
+        let describe = |event: Option<(SimTime, Event)>| match event {
             Some((at, event)) => format!("{event:?} at {at}"),
             None => "the end of the run".to_owned(),
         };
         write!(
             formatter,
-            "event {} is {} in the one and {} in the other",
+            "event {} is {} in the first run and {} in the second",
             self.event_number,
-            told(self.one),
-            told(self.other)
+            describe(self.one),
+            describe(self.other)
         )
     }
 }

@@ -1,19 +1,20 @@
-//! Election record: what agents choose, where they choose between definitions of similarity or between networks.
+//! Measures the agents' choices between two similarity definitions or two networks.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, MetricKey, TimeWeightedLevel};
 use ceiling_core::stations::Window;
 
-/// What agents choose.
+/// Statistics on which similarity definition and which network the agents choose.
 #[derive(Default)]
 pub(super) struct ElectionRecord {
-    /// Decisions of the window, and those by the first definition of similarity.
+    /// The number of steps executed in the window. `by_first_count` counts those that used the first similarity
+    /// definition.
     pub(super) decided_count: u64,
     pub(super) by_first_count: u64,
     has_definitions: bool,
-    /// Since when more than half of the agents hold the first definition for the best.
+    /// The time since which a majority of the agents has preferred the first definition.
     won_at: Option<SimTime>,
-    /// Agents in the first network.
+    /// The number of agents in the first network.
     network: Option<TimeWeightedLevel>,
     moves_count: u64,
 }
@@ -33,7 +34,7 @@ impl ElectionRecord {
         window: Window,
     ) {
         let network = self.network.get_or_insert_with(|| {
-            // Nobody can have moved before the first decision.
+            // No agent can switch networks before the first comparison, so the count applies from time zero.
             let mut network = TimeWeightedLevel::default();
             network.set(SimTime::ZERO, first_count.into(), window);
             network
@@ -42,21 +43,21 @@ impl ElectionRecord {
         self.moves_count += u64::from(has_moved && window.contains(now));
     }
 
-    pub(super) fn figures(
+    pub(super) fn set_metrics(
         &self,
         window: Window,
         agent_count: u32,
         completed_count: u64,
-        figures: &mut Figures,
+        metrics: &mut Figures,
     ) {
         if self.has_definitions {
-            let share = self.by_first_count as f64 / self.decided_count as f64;
-            figures.set(MetricKey::FirstSimilarity, share);
-            figures.set(MetricKey::FirstSimilarityWins, self.won_at.map(SimTime::as_s));
+            let first_ratio = self.by_first_count as f64 / self.decided_count as f64;
+            metrics.set(MetricKey::FirstSimilarity, first_ratio);
+            metrics.set(MetricKey::FirstSimilarityWins, self.won_at.map(SimTime::as_s));
         }
         if let Some(network) = &self.network {
-            figures.set(MetricKey::FirstNetwork, network.mean_to_the_end(window) / f64::from(agent_count));
-            figures.set(MetricKey::Moves, self.moves_count as f64 / completed_count as f64);
+            metrics.set(MetricKey::FirstNetwork, network.mean_to_the_end(window) / f64::from(agent_count));
+            metrics.set(MetricKey::Moves, self.moves_count as f64 / completed_count as f64);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Latency record: how long workflows took that were released in the window, and on what.
+//! Measures the latency, and its components, of the workflows that arrive in the measurement window.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
@@ -7,83 +7,88 @@ use ceiling_model::swarm::{Part, Task};
 
 use super::start_record::StartRecord;
 
-/// The latencies of all workflows, or of those of one group.
+/// The latency statistics of all workflows, or of one group of them.
 #[derive(Clone)]
 pub(super) struct LatencyRecord {
     latency: Percentiles,
     coordination: Percentiles,
     parts_ns: [u128; Part::COUNT],
-    followed_count: u64,
+    recorded_count: u64,
     late_count: u64,
-    /// Workflows that were completed in the window, whenever they were released.
+    /// The number of workflows completed in the window, regardless of when they arrived.
     pub(super) completed_in_window: u64,
-    /// When agents began with them, if that is asked for.
+    /// The waits until an agent started each workflow, if the scenario sets `start_within`.
     pub(super) starts: Option<StartRecord>,
 }
 
-/// With more kinds and phases than this, no memory is reserved for them: it would be a MiB each.
+/// The largest number of groups (kinds and phases) for which memory is preallocated. Each group takes about 1 MiB.
 const RESERVED_COUNT_MAX: usize = 16;
 
 impl LatencyRecord {
-    /// One for each of `count` kinds and phases.
+    /// Creates one record for each of `count` groups (kinds and phases).
     pub(super) fn of_groups(count: usize, start_within: Option<SimDuration>) -> Vec<Self> {
         if count <= RESERVED_COUNT_MAX {
             return (0..count).map(|_| Self::new(start_within)).collect();
         }
-        // A clone has only the memory that it needs.
+        // Cloning does not copy the preallocated capacity.
         vec![Self::new(start_within); count]
     }
 
-    /// A record that also says how much of the work begins in time, if there is one.
+    /// Creates an empty record. If `start_within` is set, it also counts the workflows that start late.
     pub(super) fn new(start_within: Option<SimDuration>) -> Self {
         LatencyRecord {
             latency: Percentiles::with_room(),
             coordination: Percentiles::with_room(),
             parts_ns: [0; Part::COUNT],
-            followed_count: 0,
+            recorded_count: 0,
             late_count: 0,
             completed_in_window: 0,
             starts: start_within.map(StartRecord::new),
         }
     }
 
-    /// An agent has begun with work after `wait`.
+    /// Records that an agent started a workflow after `wait`.
     pub(super) fn note_start(&mut self, wait: SimDuration) {
         if let Some(starts) = &mut self.starts {
             starts.note(wait);
         }
     }
 
-    /// A workflow was completed after `latency`, or is followed no further.
+    /// Records the latency of a workflow that completed or was censored.
     #[inline]
-    pub(super) fn follow(&mut self, latency: SimDuration, task: &Task, deadline: Option<SimDuration>) {
+    pub(super) fn record_latency(
+        &mut self,
+        latency: SimDuration,
+        task: &Task,
+        deadline: Option<SimDuration>,
+    ) {
         self.latency.record(latency.as_ns());
         self.coordination.record(task.coordination_ns());
-        self.followed_count += 1;
+        self.recorded_count += 1;
         self.late_count += u64::from(deadline.is_some_and(|deadline| latency > deadline));
         for (sum, ns) in self.parts_ns.iter_mut().zip(task.parts_ns()) {
             *sum += u128::from(*ns);
         }
     }
 
-    /// Sets all that is told of it.
-    pub(super) fn figures(&mut self, window: Window, has_deadline: bool, figures: &mut Figures) {
+    /// Sets the throughput and latency metrics.
+    pub(super) fn set_metrics(&mut self, window: Window, has_deadline: bool, metrics: &mut Figures) {
         use MetricKey::*;
-        figures.set(Throughput, self.completed_in_window as f64 / window.length().as_s());
-        figures.set_distribution(TaskLatencyP50, &mut self.latency);
-        figures.set(TaskLatencyMean, self.latency.mean_s());
-        figures.set(TaskLatencyMax, self.latency.max_s());
-        figures.set_distribution(CoordinationLatencyP50, &mut self.coordination);
-        figures.set(CoordinationLatencyMean, self.coordination.mean_s());
-        figures.set(CoordinationLatencyMax, self.coordination.max_s());
-        let followed = self.followed_count as f64;
-        let is_timed = has_deadline && self.followed_count > 0;
-        figures.set(LateRatio, is_timed.then(|| self.late_count as f64 / followed));
+        metrics.set(Throughput, self.completed_in_window as f64 / window.length().as_s());
+        metrics.set_distribution(TaskLatencyP50, &mut self.latency);
+        metrics.set(TaskLatencyMean, self.latency.mean_s());
+        metrics.set(TaskLatencyMax, self.latency.max_s());
+        metrics.set_distribution(CoordinationLatencyP50, &mut self.coordination);
+        metrics.set(CoordinationLatencyMean, self.coordination.mean_s());
+        metrics.set(CoordinationLatencyMax, self.coordination.max_s());
+        let recorded = self.recorded_count as f64;
+        let is_timed = has_deadline && self.recorded_count > 0;
+        metrics.set(LateRatio, is_timed.then(|| self.late_count as f64 / recorded));
         if let Some(starts) = &mut self.starts {
-            starts.figures(figures);
+            starts.set_metrics(metrics);
         }
         for (metric, part) in MetricKey::PARTS.into_iter().zip(Part::ALL) {
-            figures.set(metric, self.parts_ns[part as usize] as f64 / followed / 1e9);
+            metrics.set(metric, self.parts_ns[part as usize] as f64 / recorded / 1e9);
         }
     }
 }

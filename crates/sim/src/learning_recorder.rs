@@ -1,4 +1,4 @@
-//! Learning recorder: what is measured of problems, where tasks have any.
+//! Measures solving, reuse and outcome propagation in scenarios whose tasks have problems.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{
@@ -11,29 +11,29 @@ use ceiling_outcome::Outcome;
 
 use super::election_record::ElectionRecord;
 
-/// The recorder of decisions and outcomes.
+/// Records how agents solve problems and share the outcomes.
 pub(super) struct LearningRecorder {
     window: Window,
-    /// Up to when it counts whom outcomes have reached and who has used them.
+    /// The time after which deliveries and reuses of outcomes no longer count toward propagation.
     spreads_until: SimTime,
     agent_count: u32,
     solved_problems: SolvedProblems,
     tally: Tally,
     propagation: Propagation,
-    /// Pairs of which one has decided by an outcome of the other.
+    /// The agent pairs in which one agent has reused an outcome of the other.
     paths: PairCounter,
     path_counts: Vec<PathCount>,
     completed_count: u64,
-    /// What becomes of wrong outcomes, where agents mislead others.
+    /// Tracks how wrong outcomes spread, if the scenario has misleading agents.
     pub(super) errors: Option<ErrorTrails>,
-    /// How far the swarm is with each problem, if that is asked for.
+    /// Tracks when the agents master each problem, if the scenario measures mastery.
     pub(super) mastery: Option<Mastery>,
     elections: ElectionRecord,
-    /// Every decision, if they are asked for.
+    /// The log of all decisions, if requested.
     pub(super) decisions: Option<Vec<DecisionRecord>>,
 }
 
-/// Counts of the window.
+/// Counters for the measurement window.
 #[derive(Default)]
 struct Tally {
     decided: u64,
@@ -41,13 +41,14 @@ struct Tally {
     redundant_by_itself: u64,
     redundant_by_others: u64,
     redundant_after_failed_reuse: u64,
-    redundant_mind_ns: u128,
+    redundant_solve_ns: u128,
     concurrent: u64,
     reuses: u64,
     failed_reuses: u64,
     wrong: u64,
     wrong_by_reuse: u64,
-    /// Decisions of agents that mislead others by mistake, and those of them that are wrong.
+    /// The number of decisions by agents that mislead others unintentionally. `wrong_of_mistaken` counts the wrong
+    /// ones.
     mistaken: u64,
     wrong_of_mistaken: u64,
     copies: u64,
@@ -65,7 +66,7 @@ impl LearningRecorder {
             tally: Tally::default(),
             propagation: Propagation::new(),
             paths: PairCounter::with_room(agent_count as usize),
-            // As many as a count can double: nothing is allocated while the run is under way.
+            // A `u64` count can double at most 64 times, so this never reallocates during the run.
             path_counts: Vec::with_capacity(64),
             completed_count: 0,
             errors: None,
@@ -83,7 +84,7 @@ impl LearningRecorder {
                 let novelty = self.solved_problems.novelty(agent.0, problem, began_at);
                 self.tally.count_solve(novelty, decision.has_failed, (now - began_at).as_ns());
             }
-            // Of what nobody meets twice nothing need be remembered.
+            // A problem that occurs only once cannot be solved redundantly, so it is not stored.
             if decision.is_right() && !task.work.problem.comes_once() {
                 self.solved_problems.note(agent.0, problem, now);
             }
@@ -99,7 +100,7 @@ impl LearningRecorder {
             self.elections.decided_count += 1;
             self.elections.by_first_count += u64::from(task.view().definition == 1);
         }
-        self.follow_errors(now, agent, decision);
+        self.track_errors(now, agent, decision);
         if let Some(mastery) = &mut self.mastery
             && !task.work.problem.comes_once()
         {
@@ -111,9 +112,9 @@ impl LearningRecorder {
         }
     }
 
-    /// A wrong outcome that was reused has reached one more decision, and one that is told begins a trail or goes on with
-    /// that of its source.
-    fn follow_errors(&mut self, now: SimTime, agent: AgentId, decision: &Decision) {
+    /// Tracks the spread of wrong outcomes. Reusing one extends its trail by a decision. Publishing one starts a new
+    /// trail, or continues the trail of the outcome that it was copied from.
+    fn track_errors(&mut self, now: SimTime, agent: AgentId, decision: &Decision) {
         let Some(errors) = &mut self.errors else { return };
         let reused = decision.reused.filter(|_| !decision.has_failed && !decision.is_right());
         let source = reused.map(|packet| packet.number());
@@ -170,52 +171,53 @@ impl LearningRecorder {
         }
     }
 
-    /// The figures of a run with so many tasks completed in the window and so much time of minds.
-    pub(super) fn figures(&mut self, completed_count: u64, minds_s: f64, figures: &mut Figures) {
+    /// Sets the learning metrics. `completed_count` is the number of tasks completed in the window, and `model_slots_s`
+    /// is the total busy time of the model slots.
+    pub(super) fn set_metrics(&mut self, completed_count: u64, model_slots_s: f64, metrics: &mut Figures) {
         use MetricKey::*;
         let tally = &self.tally;
         let per_task = |count: u64| Some(count as f64 / completed_count as f64);
         let per_decision = |count: u64| Some(count as f64 / tally.decided as f64);
         let redundant =
             tally.redundant_by_itself + tally.redundant_by_others + tally.redundant_after_failed_reuse;
-        figures.set(Solves, per_task(tally.solves));
-        figures.set(RedundantSolves, per_task(redundant));
-        figures.set(RedundantByItself, per_task(tally.redundant_by_itself));
-        figures.set(RedundantByOthers, per_task(tally.redundant_by_others));
-        figures.set(RedundantAfterFailedReuse, per_task(tally.redundant_after_failed_reuse));
-        figures.set(RedundantMind, tally.redundant_mind_ns as f64 / 1e9 / completed_count as f64);
-        figures.set(ConcurrentDuplicates, per_task(tally.concurrent));
-        figures.set(Reuse, per_decision(tally.reuses));
-        figures.set(FailedReuse, per_task(tally.failed_reuses));
-        figures.set(WrongAnswers, per_decision(tally.wrong));
-        figures.set(WrongSpread, per_decision(tally.wrong_by_reuse));
+        metrics.set(Solves, per_task(tally.solves));
+        metrics.set(RedundantSolves, per_task(redundant));
+        metrics.set(RedundantByItself, per_task(tally.redundant_by_itself));
+        metrics.set(RedundantByOthers, per_task(tally.redundant_by_others));
+        metrics.set(RedundantAfterFailedReuse, per_task(tally.redundant_after_failed_reuse));
+        metrics.set(RedundantMind, tally.redundant_solve_ns as f64 / 1e9 / completed_count as f64);
+        metrics.set(ConcurrentDuplicates, per_task(tally.concurrent));
+        metrics.set(Reuse, per_decision(tally.reuses));
+        metrics.set(FailedReuse, per_task(tally.failed_reuses));
+        metrics.set(WrongAnswers, per_decision(tally.wrong));
+        metrics.set(WrongSpread, per_decision(tally.wrong_by_reuse));
         if tally.mistaken > 0 {
             let others = (tally.decided - tally.mistaken) as f64;
-            figures.set(WrongOfOthers, (tally.wrong - tally.wrong_of_mistaken) as f64 / others);
+            metrics.set(WrongOfOthers, (tally.wrong - tally.wrong_of_mistaken) as f64 / others);
         }
-        figures.set(RightPerMind, (tally.decided - tally.wrong) as f64 / minds_s);
-        figures.set(Copies, per_task(tally.copies));
-        figures.set(RoutingHops, tally.hops as f64 / tally.routed as f64);
-        figures.set(PathsRealised, self.paths.count() as f64);
-        figures.set(PathsRealisedError, self.paths.error_ratio());
+        metrics.set(RightPerMind, (tally.decided - tally.wrong) as f64 / model_slots_s);
+        metrics.set(Copies, per_task(tally.copies));
+        metrics.set(RoutingHops, tally.hops as f64 / tally.routed as f64);
+        metrics.set(PathsRealised, self.paths.count() as f64);
+        metrics.set(PathsRealisedError, self.paths.error_ratio());
         let delays = &mut self.propagation.delays;
-        figures.set(PropagationMean, delays.mean_s());
-        figures.set_distribution(PropagationP50, delays);
-        figures.set(Coverage, self.propagation.coverage_ratio());
+        metrics.set(PropagationMean, delays.mean_s());
+        metrics.set_distribution(PropagationP50, delays);
+        metrics.set(Coverage, self.propagation.coverage_ratio());
         if let Some(spread) = self.errors.as_ref().and_then(|errors| errors.spread(self.window)) {
-            figures.set(ErrorReachMean, spread.reached_mean);
-            figures.set(ErrorReachMax, spread.reached_max);
-            figures.set(ErrorLifeMean, spread.life_s_mean);
+            metrics.set(ErrorReachMean, spread.reached_mean);
+            metrics.set(ErrorReachMax, spread.reached_max);
+            metrics.set(ErrorLifeMean, spread.life_s_mean);
         }
         if let Some((mastered_ratio, mastered_s)) = self.mastery.as_ref().map(|all| all.figures(self.window))
         {
-            figures.set(ProblemsMastered, mastered_ratio);
-            figures.set(MasteredMean, mastered_s);
+            metrics.set(ProblemsMastered, mastered_ratio);
+            metrics.set(MasteredMean, mastered_s);
         }
-        self.elections.figures(self.window, self.agent_count, completed_count, figures);
+        self.elections.set_metrics(self.window, self.agent_count, completed_count, metrics);
     }
 
-    /// How outcomes spread.
+    /// Returns statistics on how far outcomes spread.
     pub(super) fn spread(&self) -> OutcomeSpread {
         OutcomeSpread { reached_ratios: self.propagation.reached_ratios(), paths: self.path_counts.clone() }
     }
@@ -243,7 +245,7 @@ fn record(now: SimTime, agent: AgentId, task: &Task, decision: &Decision) -> Dec
 }
 
 impl Tally {
-    fn count_solve(&mut self, novelty: Novelty, is_after_failed_reuse: bool, mind_ns: u64) {
+    fn count_solve(&mut self, novelty: Novelty, is_after_failed_reuse: bool, solve_ns: u64) {
         self.solves += 1;
         match novelty {
             Novelty::New => return,
@@ -255,7 +257,7 @@ impl Tally {
             Novelty::KnownToItself => self.redundant_by_itself += 1,
             Novelty::KnownToOthers => self.redundant_by_others += 1,
         }
-        self.redundant_mind_ns += u128::from(mind_ns);
+        self.redundant_solve_ns += u128::from(solve_ns);
     }
 
     fn count_decision(&mut self, decision: &Decision) {

@@ -1,15 +1,15 @@
-//! Simulation: one run. It joins the swarm, the planes and the workload, and turns the loop.
+//! Runs one simulation: connects the swarm, the planes and the workload, and drives the event loop.
 
 mod availability;
 mod backlog_record;
-mod counted;
+mod counters;
 mod difference;
 mod election_record;
-mod figures;
+#[cfg(test)]
+mod event_order_tests;
 mod latency_record;
 mod learning_recorder;
-#[cfg(test)]
-mod order_of_events;
+mod measurements;
 mod pilot;
 mod planes;
 mod record_updates;
@@ -18,7 +18,7 @@ mod request;
 mod resources;
 mod simulation;
 mod start_record;
-mod summarise;
+mod summarize;
 mod trace;
 mod until_done;
 
@@ -26,7 +26,7 @@ pub use difference::{Difference, first_difference};
 pub use pilot::run_pilot;
 pub use request::{RunError, RunRequest, replicate_seed};
 pub use simulation::Simulation;
-pub use summarise::{run, run_planes};
+pub use summarize::{run, run_planes};
 pub use trace::{Trace, TraceRequest, trace};
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.

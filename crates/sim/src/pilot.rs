@@ -1,4 +1,4 @@
-//! Pilot: a run of which only the latencies are wanted, to see where its warm-up ends.
+//! Pilot runs, which record only latencies and are used to detect the end of the warm-up.
 
 use ceiling_core::metrics::LatencyBatches;
 use ceiling_model::swarm::{Coordination, Learning, RunSettings};
@@ -7,11 +7,11 @@ use super::planes::{PlanesVisitor, with_fastest_loop};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
-/// The latencies of one run up to the end of its window, in the order of completion. A run that
-/// exceeds its budget is followed until it does.
+/// Runs a request to the end of its window, and returns the latencies in order of completion. A run that exceeds its
+/// budget returns the latencies recorded until then.
 ///
 /// # Errors
-/// If the work cannot be read.
+/// Returns an error if the workload cannot be read.
 pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
     with_fastest_loop(request, Start { request })
 }
@@ -30,7 +30,7 @@ impl PlanesVisitor for Start<'_, '_> {
     ) -> Self::Outcome {
         let settings = self.request.settings();
         let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
-        let recorder = StandardRecorder::of_pilot(settings.window);
+        let recorder = StandardRecorder::for_pilot(settings.window);
         let mut run = self.request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
         run.finish()?;
         Ok(run.into_recorder().pilot.unwrap_or_default())

@@ -1,4 +1,4 @@
-//! Planes: from the two planes that text chose to a loop that knows their types.
+//! Dispatches from the planes that a scenario selects to an event loop compiled for their types.
 
 use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::learning::LearningPlane;
@@ -7,11 +7,12 @@ use ceiling_scenario::Topology;
 
 use super::request::RunRequest;
 
-/// Who does something with both planes of a topology, whichever they are.
+/// An operation that is generic over the coordination plane and the learning plane of a topology.
 pub(super) trait PlanesVisitor {
-    /// What comes of it.
+    /// The result of the operation.
     type Outcome;
-    /// Does it, with the [plain](ceiling_model::swarm::Ports::IS_PLAIN) loop or the other.
+    /// Runs the operation. `IS_PLAIN` selects the [plain](ceiling_model::swarm::Ports::IS_PLAIN) event loop instead of
+    /// the full-featured one.
     fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
@@ -19,29 +20,30 @@ pub(super) trait PlanesVisitor {
     ) -> Self::Outcome;
 }
 
-/// Hands the planes of `topology` to `visitor`, for the loop that can do everything. There is one for each coordination
-/// plane; learning planes are told apart at each call.
+/// Calls `visitor` with the planes of `topology`, using the full-featured event loop. The loop is compiled once per
+/// coordination plane, and dispatches on the learning plane at run time.
 pub(super) fn with_planes<V: PlanesVisitor>(topology: &Topology, visitor: V) -> V::Outcome {
-    topology.coordination.accept(OfCoordination::<_, V, false> { learning: &topology.learning, visitor })
+    topology.coordination.accept(PlanesDispatch::<_, V, false> { learning: &topology.learning, visitor })
 }
 
-/// The same, for the plain loop if that is enough for the run.
+/// Calls `visitor` with the planes of the request's topology, using the faster plain loop if it supports all features
+/// of the run.
 pub(super) fn with_fastest_loop<V: PlanesVisitor>(request: &RunRequest<'_>, visitor: V) -> V::Outcome {
     match &request.topology.learning {
         LearningPlane::None(learning) if request.scenario.features().fit_plain_loop() => {
-            request.topology.coordination.accept(OfCoordination::<_, V, true> { learning, visitor })
+            request.topology.coordination.accept(PlanesDispatch::<_, V, true> { learning, visitor })
         }
         _ => with_planes(request.topology, visitor),
     }
 }
 
-struct OfCoordination<'a, L, V, const IS_PLAIN: bool> {
+struct PlanesDispatch<'a, L, V, const IS_PLAIN: bool> {
     learning: &'a L,
     visitor: V,
 }
 
 impl<L: Learning + Clone, V: PlanesVisitor, const IS_PLAIN: bool> CoordinationVisitor
-    for OfCoordination<'_, L, V, IS_PLAIN>
+    for PlanesDispatch<'_, L, V, IS_PLAIN>
 {
     type Outcome = V::Outcome;
 

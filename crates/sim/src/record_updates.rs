@@ -1,17 +1,18 @@
-//! Record updates: what came of records that several write, and of context that changes.
+//! Measures updates to shared records, and the staleness of the context that steps use.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::Window;
 use ceiling_model::swarm::ContextAge;
 
-/// What came of the records of a run.
+/// Statistics on the shared records of a run.
 #[derive(Clone, Debug)]
 pub(super) struct RecordUpdates {
     window: Window,
-    /// By record that has been written: since when its age is not counted yet, and when its newest update was released.
+    /// For each record that has been written: the time up to which its age is integrated, and the arrival time of its
+    /// newest update.
     newest: Vec<Option<(SimTime, SimTime)>>,
-    /// Twice the ages, summed over the time of the window, in square nanoseconds.
+    /// Twice the integral of the record ages over the window, in square nanoseconds.
     double_area_ns2: u128,
     known_ns: u128,
     written_count: u64,
@@ -34,33 +35,33 @@ impl RecordUpdates {
         }
     }
 
-    /// A record has been written by work released at `released_at`.
+    /// Records a write by a workflow that arrived at `released_at`.
     pub(super) fn note_written(
         &mut self,
         now: SimTime,
-        place: usize,
+        index: usize,
         released_at: SimTime,
         is_overwrite: bool,
     ) {
-        if self.newest.len() <= place {
-            self.newest.resize(place + 1, None);
+        if self.newest.len() <= index {
+            self.newest.resize(index + 1, None);
         }
-        let newest = self.count_age(place, now);
+        let newest = self.count_age(index, now);
         if self.window.contains(now) {
             self.written_count += 1;
             self.lost_count += u64::from(is_overwrite);
             self.disordered_count += u64::from(newest.is_some_and(|newest| released_at < newest));
         }
-        self.newest[place] = Some((now, newest.map_or(released_at, |newest| newest.max(released_at))));
+        self.newest[index] = Some((now, newest.map_or(released_at, |newest| newest.max(released_at))));
     }
 
     pub(super) fn note_conflict(&mut self, now: SimTime) {
         self.conflict_count += u64::from(self.window.contains(now));
     }
 
-    /// Counts the age of a record up to an instant. Returns when its newest update was released.
-    fn count_age(&mut self, place: usize, until: SimTime) -> Option<SimTime> {
-        let (since, newest) = self.newest[place]?;
+    /// Integrates the age of a record up to `until`, and returns the arrival time of its newest update.
+    fn count_age(&mut self, index: usize, until: SimTime) -> Option<SimTime> {
+        let (since, newest) = self.newest[index]?;
         let (opens_at, closes_at) = (self.window.opens_at(), self.window.closes_at());
         let (from, until) = (since.clamp_to(opens_at, closes_at), until.clamp_to(opens_at, closes_at));
         let squared = |at: SimTime| u128::from((at - newest).as_ns()).pow(2);
@@ -71,19 +72,19 @@ impl RecordUpdates {
         Some(newest)
     }
 
-    pub(super) fn figures(mut self, completed_count: u64, figures: &mut Figures) {
-        for place in 0..self.newest.len() {
-            self.count_age(place, self.window.closes_at());
+    pub(super) fn set_metrics(mut self, completed_count: u64, metrics: &mut Figures) {
+        for index in 0..self.newest.len() {
+            self.count_age(index, self.window.closes_at());
         }
         let written = self.written_count as f64;
-        figures.set(MetricKey::LostUpdates, self.lost_count as f64 / written);
-        figures.set(MetricKey::DisorderedUpdates, self.disordered_count as f64 / written);
-        figures.set(MetricKey::Conflicts, self.conflict_count as f64 / completed_count as f64);
-        figures.set(MetricKey::RecordAge, self.double_area_ns2 as f64 / 2.0 / self.known_ns as f64 / 1e9);
+        metrics.set(MetricKey::LostUpdates, self.lost_count as f64 / written);
+        metrics.set(MetricKey::DisorderedUpdates, self.disordered_count as f64 / written);
+        metrics.set(MetricKey::Conflicts, self.conflict_count as f64 / completed_count as f64);
+        metrics.set(MetricKey::RecordAge, self.double_area_ns2 as f64 / 2.0 / self.known_ns as f64 / 1e9);
     }
 }
 
-/// On what context steps were decided in the window.
+/// Statistics on the age of the context that steps used in the measurement window.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ContextAges {
     count: u64,
@@ -100,10 +101,10 @@ impl ContextAges {
         self.superseded_ns += u128::from(superseded.unwrap_or(SimDuration::ZERO).as_ns());
     }
 
-    pub(super) fn figures(&self, figures: &mut Figures) {
+    pub(super) fn set_metrics(&self, metrics: &mut Figures) {
         let (count, superseded) = (self.count as f64, self.superseded_count as f64);
-        figures.set(MetricKey::ContextAge, self.age_ns as f64 / count / 1e9);
-        figures.set(MetricKey::Superseded, superseded / count);
-        figures.set(MetricKey::SupersededAge, self.superseded_ns as f64 / superseded / 1e9);
+        metrics.set(MetricKey::ContextAge, self.age_ns as f64 / count / 1e9);
+        metrics.set(MetricKey::Superseded, superseded / count);
+        metrics.set(MetricKey::SupersededAge, self.superseded_ns as f64 / superseded / 1e9);
     }
 }

@@ -1,4 +1,4 @@
-//! Recorder: what is measured of every run.
+//! The recorder that collects the measurements of every run.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Intraclass, LatencyBatches, Percentiles, TimeWeightedLevel, Timeline};
@@ -8,66 +8,66 @@ use ceiling_model::workload::Phases;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
-use super::counted::{Calls, Fetches, GateVisits, Losses, Visits};
+use super::counters::{Calls, Fetches, GateVisits, Losses, Visits};
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::record_updates::{ContextAges, RecordUpdates};
 
-/// The standard recorder.
+/// Collects the raw measurements from which the metrics of a run are computed.
 pub(super) struct StandardRecorder {
     window: Window,
-    /// Of all workflows.
+    /// The latencies of all workflows.
     pub(super) whole: LatencyRecord,
-    /// Of each kind of work, and then of each phase of arrivals.
+    /// The latencies by kind of work, followed by the latencies by arrival phase.
     pub(super) groups: Vec<LatencyRecord>,
     pub(super) kind_count: usize,
     pub(super) phases: Phases,
-    /// Barriers of the joins of workflows released in the window and completed, in total.
+    /// The total barrier wait at joins, over the completed workflows that arrived in the window.
     pub(super) barrier_ns: i128,
     pub(super) joined_count: u64,
-    /// The steps that repeat others, and how many were done of these and of all.
+    /// The steps that are rework. `repeated_count` counts their executions, and `step_count` those of all steps.
     pub(super) repetitions: StepSet,
     pub(super) repeated_count: u64,
     pub(super) step_count: u64,
-    /// How long a workflow may take.
+    /// The deadline of a workflow, measured from its arrival.
     pub(super) deadline: Option<SimDuration>,
     pub(super) released_in_window: u64,
     pub(super) input_tokens: u64,
     pub(super) output_tokens: u64,
-    /// Whether a plane's own model burns tokens.
+    /// Whether a plane makes its own model calls, which consume tokens.
     pub(super) has_supervisor: bool,
-    /// What became of calls at the provider.
     pub(super) calls: Calls,
-    /// One per coordinator.
+    /// The visits, by coordinator index.
     pub(super) coordinators: Vec<Visits>,
-    /// One per gate that was visited.
+    /// The waits, by gate index. The vector grows when a gate is first visited.
     pub(super) gates: Vec<GateVisits>,
-    /// One per resource of which a unit was taken.
+    /// The waits, by resource index. The vector grows when a resource is first acquired.
     pub(super) units: Vec<GateVisits>,
     pub(super) losses: Losses,
-    /// What came of records, where work has any in common.
+    /// Set if the workload has shared records.
     pub(super) records: Option<RecordUpdates>,
-    /// On what context steps were decided, where it changes.
+    /// Only used if the context changes during the run.
     pub(super) contexts: ContextAges,
-    /// When workflows were completed, if something fails.
+    /// The completion times, for measuring availability. Set if the scenario has faults.
     pub(super) completions: Option<Completions>,
-    /// What became of questions for work, where a queue has it.
+    /// Only used by work queues.
     pub(super) fetches: Fetches,
-    /// How many agents there are, if that changes.
+    /// The number of running agents over time, if it varies.
     pub(super) agents_up: Option<TimeWeightedLevel>,
-    /// What became of the work that waited at the beginning, if any did.
+    /// Set if the run starts with a backlog.
     pub(super) backlog: Option<BacklogRecord>,
     pub(super) rounds: Option<Intraclass>,
-    /// What came of problems, where tasks have any.
+    /// Set if tasks have problems.
     pub(super) learning: Option<LearningRecorder>,
     pub(super) timeline: Option<Timeline>,
-    /// All latencies in the order of completion, of a run of which nothing else is wanted.
+    /// All latencies in order of completion. Only set for pilot runs.
     pub(super) pilot: Option<LatencyBatches>,
 }
 
 impl StandardRecorder {
-    /// A recorder for `window` and so many coordinators; rounds are compared if they `are_alike`.
-    pub(super) fn new(window: Window, coordinator_count: usize, are_alike: bool) -> Self {
+    /// Creates a recorder for `window`. If `has_rounds` is set, it also measures the correlation of step durations
+    /// within rounds.
+    pub(super) fn new(window: Window, coordinator_count: usize, has_rounds: bool) -> Self {
         let visits = || Visits { waits: Percentiles::with_room(), waited_count: 0, stay_ns: 0 };
         StandardRecorder {
             window,
@@ -96,37 +96,38 @@ impl StandardRecorder {
             fetches: Fetches::default(),
             agents_up: None,
             backlog: None,
-            rounds: are_alike.then(Intraclass::default),
+            rounds: has_rounds.then(Intraclass::default),
             learning: None,
             timeline: None,
             pilot: None,
         }
     }
 
-    /// A recorder of latencies alone.
-    pub(super) fn of_pilot(window: Window) -> Self {
+    /// Creates a recorder for a pilot run, which only needs latencies.
+    pub(super) fn for_pilot(window: Window) -> Self {
         StandardRecorder { pilot: Some(LatencyBatches::default()), ..StandardRecorder::new(window, 0, false) }
     }
 
-    /// Workflows that ended in the window, completed or not.
+    /// Returns the number of workflows that completed or failed in the window.
     pub(super) fn ended_in_window(&self) -> u64 {
         self.whole.completed_in_window + self.losses.ended_count
     }
 
-    /// The records of the groups that a workflow belongs to, with the phase of an instant.
+    /// Returns the latency records for the kind of `task` and for the arrival phase at time `at`.
     fn groups_of(&mut self, task: &Task, at: SimTime) -> impl Iterator<Item = &mut LatencyRecord> {
         let kind = Some(usize::from(task.work.kind)).filter(|kind| *kind < self.kind_count);
         let phase = self.phases.at(at).map(|phase| self.kind_count + phase);
-        let is_own = move |place: usize| Some(place) == kind || Some(place) == phase;
-        self.groups.iter_mut().enumerate().filter(move |(place, _)| is_own(*place)).map(|(_, group)| group)
+        let is_own = move |index: usize| Some(index) == kind || Some(index) == phase;
+        self.groups.iter_mut().enumerate().filter(move |(index, _)| is_own(*index)).map(|(_, group)| group)
     }
 
-    /// A task that was released in the window has been completed, or is followed no further.
-    fn follow(&mut self, now: SimTime, task: &Task) {
+    /// Records the latency of a task that arrived in the window and has completed or been censored.
+    fn record_latency(&mut self, now: SimTime, task: &Task) {
         let (latency, deadline) = (now - task.released_at, self.deadline);
-        self.whole.follow(latency, task, deadline);
+        self.whole.record_latency(latency, task, deadline);
         if !self.groups.is_empty() {
-            self.groups_of(task, task.released_at).for_each(|group| group.follow(latency, task, deadline));
+            self.groups_of(task, task.released_at)
+                .for_each(|group| group.record_latency(latency, task, deadline));
         }
         if let Some(rounds) = &mut self.rounds {
             rounds.record(task.work.round as usize, task.work.solve.as_s());
@@ -168,7 +169,7 @@ impl Recorder for StandardRecorder {
             return latencies.record(now, (now - task.released_at).as_ns());
         }
         if self.window.contains(task.released_at) {
-            self.follow(now, task);
+            self.record_latency(now, task);
         }
         let is_in_window = u64::from(self.window.contains(now));
         self.whole.completed_in_window += is_in_window;
@@ -232,11 +233,11 @@ impl Recorder for StandardRecorder {
     }
 
     fn on_censored(&mut self, now: SimTime, task: &Task) {
-        // How long it has lasted is a lower bound of how long it will.
+        // The time elapsed so far is a lower bound on the latency.
         if self.window.contains(task.released_at) {
-            self.follow(now, task);
+            self.record_latency(now, task);
         }
-        // Nobody has begun with it: it has waited so long at least.
+        // If no agent has started the task, its wait so far is a lower bound on its start wait.
         if !task.has_begun() {
             self.on_begun(now, task);
         }
@@ -321,9 +322,9 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    fn on_record_written(&mut self, now: SimTime, place: usize, released_at: SimTime, is_overwrite: bool) {
+    fn on_record_written(&mut self, now: SimTime, index: usize, released_at: SimTime, is_overwrite: bool) {
         if let Some(records) = &mut self.records {
-            records.note_written(now, place, released_at, is_overwrite);
+            records.note_written(now, index, released_at, is_overwrite);
         }
     }
 
@@ -392,9 +393,9 @@ impl Recorder for StandardRecorder {
     }
 
     #[inline]
-    fn on_minds_changed(&mut self, now: SimTime, busy_minds: i64) {
+    fn on_minds_changed(&mut self, now: SimTime, busy_model_slots: i64) {
         if let Some(timeline) = &mut self.timeline {
-            timeline.change_minds(now, busy_minds);
+            timeline.change_minds(now, busy_model_slots);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Request: which run is asked for, and what can go wrong with it.
+//! The description of a single run, and the errors that a run can return.
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
@@ -16,43 +16,43 @@ use ceiling_scenario::{Model, Topology};
 pub struct RunRequest<'a> {
     /// The scenario.
     pub scenario: &'a Model,
-    /// One of its topologies.
+    /// The topology to simulate, which must belong to the scenario.
     pub topology: &'a Topology,
-    /// Size of the swarm.
+    /// The number of agents.
     pub agent_count: u32,
-    /// Which replicate, from zero.
+    /// The zero-based replicate number.
     pub replicate: u32,
-    /// When the measuring begins.
+    /// The start of the measurement window.
     pub opens_at: SimTime,
-    /// How many bins of a timeline to record; zero for none.
+    /// The number of timeline bins to record. Zero disables the timeline.
     pub timeline_bin_count: usize,
-    /// Whether every decision about a problem is recorded.
+    /// Whether to log every decision about a problem.
     pub logs_decisions: bool,
-    /// Which calendar to use: the results are the same.
+    /// The event queue implementation. It does not affect the results.
     pub queue_kind: QueueKind,
-    /// The order among events of the same instant.
+    /// The order in which simultaneous events run.
     pub tie_order: TieOrder,
 }
 
-/// A run that has no result.
+/// The reason why a run produced no result.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RunError {
-    /// The books do not close: a bug of the program.
-    #[error("the books of a run do not close: {0}")]
+    /// A conservation check failed, which indicates a bug in the simulator.
+    #[error("a conservation check failed: {0}")]
     Books(#[from] BooksError),
-    /// The work could not be read.
+    /// The workload could not be read.
     #[error("{0}")]
     Workload(#[from] WorkloadError),
 }
 
-/// The seed of a scenario's replicate: the same for all topologies and sizes.
+/// Returns the seed of a replicate. It is the same for all topologies and agent counts.
 pub fn replicate_seed(seed: u64, replicate: u32) -> u64 {
     let purpose = Purpose::ReplicateSeed;
     Address { seed, purpose, entity: 0, index: replicate.into() }.block().draw(0)
 }
 
-/// The ports of a run. One recorder serves all that the program asks of runs, since a loop is built for each; tests
-/// bring others.
+/// The workload and recorder types of a run. The event loop is compiled once per recorder type, so the program uses a
+/// single one. Only tests use others.
 pub(super) struct RunPorts<'a, const IS_PLAIN: bool, R>(std::marker::PhantomData<(&'a (), R)>);
 
 impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> {
@@ -62,12 +62,10 @@ impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> 
 }
 
 impl<'a> RunRequest<'a> {
-    /// The run's seed.
     pub(super) fn seed(&self) -> u64 {
         replicate_seed(self.scenario.seed, self.replicate)
     }
 
-    /// The run's settings.
     pub(super) fn settings(&self) -> RunSettings {
         let (window, drain_until) = self.scenario.window(self.agent_count, self.opens_at);
         RunSettings {
@@ -80,21 +78,22 @@ impl<'a> RunRequest<'a> {
         }
     }
 
-    /// What is measured.
+    /// Returns the measurement window.
     pub(super) fn window(&self) -> Window {
         self.settings().window
     }
 
-    /// Up to when it is watched how far outcomes spread: not up to the end of the slowest task, lest sizes and
-    /// topologies be compared after different times. That is the end of the drain, if the scenario sets one, and
-    /// at most as long behind the window as that lasts; else it is the end of the window, which costs no event.
+    /// Returns the time until which the spread of outcomes is measured.
+    ///
+    /// This is the end of the window plus the scenario's drain time, if any, capped at one window length. It does not
+    /// depend on the slowest task, so all agent counts and topologies are compared over the same period.
     pub(super) fn spreads_until(&self) -> SimTime {
         let window = self.window();
         let drain = self.scenario.horizon.drain.unwrap_or(SimDuration::ZERO);
         window.closes_at() + drain.min(window.length())
     }
 
-    /// The run at its beginning.
+    /// Builds the run in its initial state.
     pub(super) fn begin<C: Coordination + Clone, L: Learning + Clone, R: Recorder, const IS_PLAIN: bool>(
         &self,
         coordination: &C,

@@ -1,4 +1,4 @@
-//! One run of a model, for users of the library.
+//! The library API for running a single simulation.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::RunSummary;
@@ -7,10 +7,10 @@ use ceiling_scenario::Model;
 
 use super::{RunError, RunRequest, run, run_planes};
 
-/// One run of one topology at one size, on the calling thread.
+/// One run of one topology at one agent count, on the calling thread.
 ///
-/// The run measures from the scenario's `warm_up`, or from its start if the scenario sets none. A study detects the
-/// warm-up by itself, and adds replicates and confidence intervals.
+/// Measurement starts after the scenario's `warm_up`, or at time zero if it is unset. In contrast, a study detects the
+/// warm-up automatically, and adds replicates and confidence intervals.
 #[derive(Clone, Copy, Debug)]
 pub struct Simulation<'a>(RunRequest<'a>);
 
@@ -32,7 +32,7 @@ impl<'a> Simulation<'a> {
         }))
     }
 
-    /// The replicate with this number, from 0. Each replicate has different random numbers.
+    /// Selects a replicate by its zero-based number. Each replicate uses different random numbers.
     #[must_use]
     pub fn replicate(self, replicate: u32) -> Simulation<'a> {
         Simulation(RunRequest { replicate, ..self.0 })
@@ -46,7 +46,8 @@ impl<'a> Simulation<'a> {
         run(&self.0)
     }
 
-    /// Runs these planes in place of the topology's. Its transport, assignment and flow of context still apply.
+    /// Runs the given planes instead of the topology's own. The topology's transport, assignment and context flow still
+    /// apply.
     ///
     /// # Errors
     /// If a conservation check fails, or a trace cannot be read.

@@ -1,13 +1,13 @@
-//! Start record: how long work waits until an agent begins with it.
+//! Measures how long work waits before an agent starts it.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey, Percentiles};
 
-/// The waits of all first steps, or tasks, that were released in the window.
+/// The start waits of the tasks, or first workflow steps, that arrived in the measurement window.
 #[derive(Clone)]
 pub(super) struct StartRecord {
     waits: Percentiles,
-    /// In what time work is to begin.
+    /// A start counts as late if the wait is longer than this.
     within: SimDuration,
     late_count: u64,
 }
@@ -22,12 +22,12 @@ impl StartRecord {
         self.late_count += u64::from(wait > self.within);
     }
 
-    /// Sets all that is told of it.
-    pub(super) fn figures(&mut self, figures: &mut Figures) {
+    /// Sets the start wait metrics.
+    pub(super) fn set_metrics(&mut self, metrics: &mut Figures) {
         use MetricKey::*;
         let count = self.waits.count();
-        figures.set_distribution(StartWaitP50, &mut self.waits);
-        figures.set(StartWaitMean, self.waits.mean_s());
-        figures.set(LateStarts, (count > 0).then(|| self.late_count as f64 / count as f64));
+        metrics.set_distribution(StartWaitP50, &mut self.waits);
+        metrics.set(StartWaitMean, self.waits.mean_s());
+        metrics.set(LateStarts, (count > 0).then(|| self.late_count as f64 / count as f64));
     }
 }

@@ -1,6 +1,6 @@
-//! Trace: one task of a run, followed from its release to its completion, with what stations served meanwhile.
+//! Traces one task from arrival to completion, along with the jobs that stations served in the meantime.
 //!
-//! The run is repeated: once to find the task and how long it took, once to log it.
+//! The simulation runs twice: once to find the task and its time span, and once to log it.
 
 use std::collections::BTreeMap;
 
@@ -17,52 +17,52 @@ use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 use super::until_done::until_done;
 
-/// What is to be traced.
+/// Selects the task and the time span to trace.
 #[derive(Clone, Copy, Debug)]
 pub struct TraceRequest<'a> {
-    /// The run.
+    /// The run that contains the task.
     pub run: RunRequest<'a>,
-    /// The task; none: one of those that are released in the window.
+    /// The task to trace. If `None`, `finds_lost` selects one of the tasks that arrive in the window.
     pub task: Option<TaskAddress>,
-    /// Whether that is the first that was lost, and not the slowest that was completed.
+    /// If `task` is `None`: `true` selects the first lost task, and `false` the slowest completed task.
     pub finds_lost: bool,
-    /// From when on jobs and tasks are logged; none: from the release of that task.
+    /// The start of the span in which jobs and tasks are logged. Defaults to the arrival of the traced task.
     pub from: Option<SimTime>,
-    /// Until when they are; none: until its completion.
+    /// The end of the logged span. Defaults to the completion of the traced task.
     pub until: Option<SimTime>,
-    /// The most jobs that are logged.
+    /// The maximum number of jobs to log.
     pub job_count_max: usize,
 }
 
-/// A task and its surroundings.
+/// A traced task, and the other activity during its span.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Trace {
-    /// The task.
+    /// The traced task.
     pub task: CompletedTask,
-    /// What its latency was spent on, in order: the entries add up to it.
+    /// The components of the task's latency in chronological order. They add up to the latency.
     pub entries: Vec<TraceEntry>,
-    /// Its decisions about problems.
+    /// The task's decisions about problems.
     pub decisions: Vec<TracedDecision>,
     /// All tasks that were completed in the span.
     pub tasks: Vec<CompletedTask>,
     /// All jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
-    /// Jobs that were left out, since there were too many.
+    /// The number of jobs that were not logged because of `job_count_max`.
     pub left_out_count: u64,
-    /// From when to when jobs and tasks were logged.
+    /// The start and end of the logged span.
     pub span: (SimTime, SimTime),
     kinds: [&'static str; Kind::COUNT],
     stations: BTreeMap<u32, String>,
 }
 
 impl Trace {
-    /// What a station is called: `hub`, `inbox 12`, `mind 12`.
+    /// Returns the name of a station, such as `hub`, `inbox 12` or `mind 12`.
     pub fn station(&self, station: StationId) -> &str {
         self.stations.get(&station.0).map_or("client", String::as_str)
     }
 
-    /// What a station was busy with, in words.
+    /// Returns a label for the kind of job that a station served.
     pub fn occupation(&self, occupation: Occupation) -> String {
         let kind = |kind: Kind| self.kinds[kind.index()];
         match occupation {
@@ -74,10 +74,10 @@ impl Trace {
     }
 }
 
-/// Traces a task; `None` if there is no such task, or if it is not completed by the end of the run.
+/// Traces a task. Returns `None` if the task does not exist, or does not complete before the run ends.
 ///
 /// # Errors
-/// If the work cannot be read.
+/// Returns an error if the workload cannot be read.
 pub fn trace(request: &TraceRequest<'_>) -> Result<Option<Trace>, RunError> {
     with_planes(request.run.topology, Tracing { request })
 }
@@ -104,16 +104,16 @@ impl PlanesVisitor for Tracing<'_, '_> {
         let logged = |order: TraceOrder, ends_at: SimTime| {
             let mut settings = request.settings();
             settings.drain_until = settings.drain_until.min(ends_at);
-            let recorder = StandardRecorder::of_pilot(settings.window);
+            let recorder = StandardRecorder::for_pilot(settings.window);
             let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
             run.start_trace(order);
             run.finish()?;
-            let log = run.take_trace().expect("it was asked for");
+            let log = run.take_trace().expect("tracing was started above");
             let stations = names(&log, |station| run.station_name(station));
             Ok::<_, RunError>((log, stations))
         };
-        let nothing = (SimTime::MAX, SimTime::MAX);
-        let order = TraceOrder { followed: task, finds_lost, span: nothing, job_count_max: 0 };
+        let empty_span = (SimTime::MAX, SimTime::MAX);
+        let order = TraceOrder { followed: task, finds_lost, span: empty_span, job_count_max: 0 };
         let found = logged(order, SimTime::MAX)?.0.completed;
         let Some(found) = found else { return Ok(None) };
         let span = (from.unwrap_or(found.released_at), until.unwrap_or(found.completed_at));
@@ -135,10 +135,11 @@ impl PlanesVisitor for Tracing<'_, '_> {
     }
 }
 
-/// The names of the stations that a log speaks of.
+/// Returns the names of the stations that appear in a trace log.
 fn names(log: &TraceLog, name: impl Fn(StationId) -> String) -> BTreeMap<u32, String> {
-    let of_jobs = log.jobs.iter().flat_map(|job| [Some(job.station), job.sent.map(|(sender, _)| sender)]);
-    let all = of_jobs.chain(log.entries.iter().map(|entry| entry.station)).flatten();
+    let job_stations =
+        log.jobs.iter().flat_map(|job| [Some(job.station), job.sent.map(|(sender, _)| sender)]);
+    let all = job_stations.chain(log.entries.iter().map(|entry| entry.station)).flatten();
     let mut names = BTreeMap::new();
     for station in all.filter(|station| *station != StationId::CLIENT) {
         names.entry(station.0).or_insert_with(|| name(station));
@@ -146,14 +147,17 @@ fn names(log: &TraceLog, name: impl Fn(StationId) -> String) -> BTreeMap<u32, St
     names
 }
 
-/// What messages are called, by their kind.
-fn kinds(of_coordination: &[&'static str], of_learning: &[&'static str]) -> [&'static str; Kind::COUNT] {
+/// Returns the message names, indexed by kind.
+fn kinds(
+    coordination_kinds: &[&'static str],
+    learning_kinds: &[&'static str],
+) -> [&'static str; Kind::COUNT] {
     let mut kinds = [""; Kind::COUNT];
-    let of_context = Kind::OF_CONTEXT.iter().map(|(name, kind)| (usize::from(kind.0), *name));
-    let of_coordination = of_coordination.iter().copied().enumerate();
-    let of_learning = (usize::from(Kind::LEARNING)..).zip(of_learning.iter().copied());
-    for (place, name) in of_coordination.chain(of_context).chain(of_learning) {
-        kinds[place] = name;
+    let context_kinds = Kind::OF_CONTEXT.iter().map(|(name, kind)| (usize::from(kind.0), *name));
+    let coordination_kinds = coordination_kinds.iter().copied().enumerate();
+    let learning_kinds = (usize::from(Kind::LEARNING)..).zip(learning_kinds.iter().copied());
+    for (index, name) in coordination_kinds.chain(context_kinds).chain(learning_kinds) {
+        kinds[index] = name;
     }
     kinds
 }

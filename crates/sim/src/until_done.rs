@@ -1,4 +1,4 @@
-//! Until done: how long a run lasts whose work all waits at its beginning. A run that measures nothing finds it out.
+//! Uses a preliminary run to find the duration of a scenario that runs until its initial backlog is done.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{RunCounts, RunStatus, RunSummary};
@@ -9,8 +9,10 @@ use ceiling_scenario::Model;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
-/// The scenario of a request with the duration that its run takes, and the counts of the run if its work is stuck. If
-/// the work does not finish, the scenario allows no event, so that its run is unstable.
+/// Returns a copy of the scenario whose duration is the time needed to finish all work, and the counts of the run if
+/// the work is stuck.
+///
+/// If the work does not finish, the copy has an event budget of zero, so that its run is reported as unstable.
 pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
     coordination: &C,
@@ -20,13 +22,13 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
     let mut run = request.begin::<C, L, _, IS_PLAIN>(
         coordination,
         learning,
-        StandardRecorder::of_pilot(settings.window),
+        StandardRecorder::for_pilot(settings.window),
         settings,
     )?;
     let end = run.finish_all()?;
     let mut scenario = request.scenario.clone();
     let (duration, events) = match end {
-        // What ends with the window is not in it.
+        // The window excludes its end, so extend it by 1 ns to include the last completion.
         End::Finished => (run.now() - SimTime::ZERO + SimDuration::from_ns(1), scenario.budget.events),
         End::OverBudget | End::Stuck => (SimDuration::from_ns(1), 0),
     };
@@ -36,8 +38,10 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
     Ok((scenario, stuck))
 }
 
-/// Whether a run is unstable because its work can never finish, and not because of its budget. Only such a run reports
-/// more than the one event that `until_done` leaves to the others.
+/// Returns `true` if a run is unstable because its work can never finish, rather than because it exceeded its budget.
+///
+/// The event count distinguishes the two cases: `until_done` cuts an over-budget run off after one event, but keeps the
+/// real counts of a stuck run.
 pub fn is_stuck(scenario: &Model, run: &RunSummary) -> bool {
     run.status == RunStatus::Unstable && scenario.lasts_until_done() && run.counts.events > 1
 }

@@ -1,4 +1,4 @@
-//! Many runs and what they mean: replicates, searches for ceilings, confidence intervals and closed forms.
+//! Runs and analyzes sets of simulations: replicates, ceiling searches, confidence intervals and closed forms.
 
 pub mod analysis;
 #[cfg(feature = "experiment")]

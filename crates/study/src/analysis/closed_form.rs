@@ -1,28 +1,29 @@
-//! Closed forms: what queueing theory says about the station that saturates first.
+//! Closed-form queueing results for the bottleneck station.
 //!
-//! Exact for exponential demands (and, for a closed hub, any think and decide time). Charts show them dashed beside the
-//! simulation; with other demands they are an approximation.
+//! They are exact for exponential service times (in a closed hub, with any distribution of think and processing time),
+//! and approximate otherwise. Charts show them as dashed lines next to the simulated values.
 
-/// Σ of a birth–death chain's probabilities is kept from overflowing by scaling when it passes this.
+/// The unnormalized state probabilities of a birth–death chain are rescaled when they exceed this value, to avoid
+/// overflow.
 const SCALE_AT: f64 = 1e250;
 
-/// Weights below this share of the sum so far are neglected.
+/// Weights below this fraction of the running sum are ignored.
 const WEIGHT_RATIO_MIN: f64 = 1e-20;
-/// A Poisson count is taken never to exceed its mean by more standard deviations than this.
+/// A Poisson count is assumed never to exceed its mean by more than this many standard deviations.
 const SURE_DEVIATIONS: f64 = 12.0;
 
-/// A station's load by theory.
+/// The analytical steady state of a station.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ClosedForm {
-    /// Busy share of its cores, between 0 and 1.
+    /// The utilization of its cores, between 0 and 1.
     pub utilisation: f64,
-    /// Wait and service of a job in seconds; `None` where there is no steady state.
+    /// The mean response time (wait plus service) in seconds, or `None` if there is no steady state.
     pub time_s: Option<f64>,
     /// Jobs per second.
     pub throughput_hz: f64,
 }
 
-/// c servers in front of N clients that think for Z between visits: M/M/c//N.
+/// The M/M/c//N queue: c servers and N clients with think time Z between visits.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct FiniteSource {
     /// Servers c.
@@ -33,7 +34,7 @@ pub struct FiniteSource {
     pub think_s: f64,
 }
 
-/// c servers in front of a Poisson stream: M/M/c.
+/// The M/M/c queue: c servers with Poisson arrivals.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct OpenQueue {
     /// Servers c.
@@ -44,19 +45,19 @@ pub struct OpenQueue {
     pub rate_hz: f64,
 }
 
-/// The number of agents N at which N(D/(Z + D) + b) = c: the knee of the asymptotes, N* = c(Z+S)/S
-/// without background load b (cores per agent).
+/// Returns the agent count N at which a station saturates: the solution of N(S/(Z + S) + b) = c, where b is the
+/// background load in cores per agent. For b = 0, this is the asymptotic bound N* = c(Z + S)/S.
 pub fn saturation_agents(cores: u32, demand_s: f64, think_s: f64, background: f64) -> f64 {
     f64::from(cores) / (demand_s / (think_s + demand_s) + background)
 }
 
-/// The same without background load, where the demand S + gN grows with every agent: the positive root of
-/// gN² + (S − cg)N − c(Z + S) = 0.
+/// Returns the agent count N at which a station saturates if its demand per visit is S + gN and there is no background
+/// load: the positive root of gN² + (S − cg)N − c(Z + S) = 0.
 pub fn saturation_agents_growing(cores: u32, demand_s: f64, growth_s: f64, think_s: f64) -> f64 {
     let cores = f64::from(cores);
     let linear = demand_s - cores * growth_s;
     let constant = cores * (think_s + demand_s);
-    // In the form that does not cancel where growth is small.
+    // Choose the form of the quadratic formula that avoids cancellation when growth is small.
     let root = libm::sqrt(linear * linear + 4.0 * growth_s * constant);
     if linear >= 0.0 { 2.0 * constant / (linear + root) } else { (root - linear) / (2.0 * growth_s) }
 }
@@ -70,7 +71,7 @@ impl FiniteSource {
             let throughput_hz = clients / self.think_s;
             return ClosedForm { utilisation: 0.0, time_s: Some(0.0), throughput_hz };
         }
-        // If no core is ever idle, as many think as a Poisson count with this mean says.
+        // If the cores are always busy, the number of thinking clients is Poisson distributed with this mean.
         let thinking = cores * self.think_s / self.demand_s;
         if clients - cores > thinking + SURE_DEVIATIONS * (thinking.sqrt() + 1.0) {
             let throughput_hz = cores / self.demand_s;
@@ -89,7 +90,7 @@ impl FiniteSource {
             }
             let ratio = (clients - n) / self.think_s * self.demand_s / (n + 1.0).min(cores);
             weight *= ratio;
-            // Those that follow are smaller still, and change no digit.
+            // The remaining terms are even smaller and cannot change the result.
             if ratio < 1.0 && n > cores && weight * clients < WEIGHT_RATIO_MIN * busy {
                 break;
             }
@@ -104,7 +105,8 @@ impl FiniteSource {
 }
 
 impl OpenQueue {
-    /// Probability that a job has to wait (Erlang C), by the recursion of Erlang B; 1 from saturation on.
+    /// Returns the probability that a job has to wait (Erlang C), computed with the Erlang B recursion. It is 1 at or
+    /// above saturation.
     pub fn wait_ratio(&self) -> f64 {
         let load = self.rate_hz * self.demand_s;
         let cores = f64::from(self.cores);
@@ -118,7 +120,7 @@ impl OpenQueue {
         blocked / (1.0 - load / cores * (1.0 - blocked))
     }
 
-    /// The steady state, as far as there is one.
+    /// Returns the steady state. A saturated queue has a utilization of 1 and no response time.
     pub fn solve(&self) -> ClosedForm {
         let cores = f64::from(self.cores);
         let load = self.rate_hz * self.demand_s;
@@ -137,8 +139,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_closed_hub_of_eight_cores_has_its_published_loads() {
-        // S = 195 ms, Z = 6.078 s: utilisation and mean hub time.
+    fn a_closed_hub_with_eight_cores_matches_published_values() {
+        // S = 195 ms, Z = 6.078 s. Each case has the client count, the utilization and the mean time at the hub.
         let hub = FiniteSource { cores: 8, demand_s: 0.195, think_s: 6.078 };
         let cases = [
             (100, 0.389, 0.196),
@@ -157,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_growing_demand_saturates_where_its_load_is_full() {
+    fn a_growing_demand_saturates_where_the_load_equals_the_core_count() {
         for (demand_s, growth_s) in [(0.195, 1e-9), (0.195, 0.002), (0.001, 0.5)] {
             let agents = saturation_agents_growing(8, demand_s, growth_s, 6.078);
             let each_s = demand_s + growth_s * agents;

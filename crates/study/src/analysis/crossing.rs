@@ -1,12 +1,12 @@
-//! Crossing: the value at which a figure passes its limit, from replicates measured around it.
+//! Estimates the value at which a metric crosses its limit, from replicates measured around that value.
 //!
-//! Replicates of the same number have the same work at every value, so the difference between two replicates is about
-//! the same at all values. The curve is therefore fitted with one slope and one curvature for all, and an intercept for
-//! each replicate; where each curve is zero is that replicate's crossing, and the Student-t interval over them is the
-//! crossing's. Errors of slope and curvature move all crossings in proportion to their distance from the middle value:
-//! a second-order effect, as long as the values lie around the crossing.
+//! A replicate gets the same work at every value, so the offset between two replicates is nearly constant. The fit
+//! therefore uses a common slope and curvature, with one intercept per replicate. The root of each curve is that
+//! replicate's crossing, and the Student-t interval over the roots is the confidence interval. Errors in slope and
+//! curvature shift each root in proportion to its distance from the middle value, which is a second-order effect as
+//! long as the values surround the crossing.
 
-/// How far beyond the outer values a crossing may lie, as a share of their distance to the middle one.
+/// How far a crossing may be extrapolated beyond the outer values, as a fraction of half their range.
 const REACH: f64 = 0.5;
 
 /// A curve for each replicate: a + d(r) + b u + c u², with u running from −1 to 1 over the values.
@@ -14,15 +14,15 @@ const REACH: f64 = 0.5;
 pub struct LocalCurves {
     middle: f64,
     half_range: f64,
-    /// a + d(r), of each replicate.
+    /// a + d(r) for each replicate r.
     intercepts: Vec<f64>,
     slope: f64,
     curvature: f64,
 }
 
 impl LocalCurves {
-    /// The curves through the scores of each replicate at three ascending values; `None` without replicates, or
-    /// where a score is no finite number.
+    /// Fits the curves to each replicate's scores at three ascending values. Returns `None` if there are no replicates,
+    /// or if a score is not finite.
     pub fn through(values: [f64; 3], scores: &[[f64; 3]]) -> Option<LocalCurves> {
         let (middle, half_range) = ((values[0] + values[2]) / 2.0, (values[2] - values[0]) / 2.0);
         let is_finite = scores.iter().flatten().all(|score| score.is_finite());
@@ -30,20 +30,21 @@ impl LocalCurves {
             return None;
         }
         let count = scores.len() as f64;
-        let mean = |place: usize| scores.iter().map(|score| score[place]).sum::<f64>() / count;
+        let mean = |index: usize| scores.iter().map(|score| score[index]).sum::<f64>() / count;
         let means = [mean(0), mean(1), mean(2)];
         // The parabola through (−1, left), (u, centre), (1, right).
         let u = (values[1] - middle) / half_range;
         let slope = (means[2] - means[0]) / 2.0;
         let level = (means[2] + means[0]) / 2.0;
         let curvature = (level + slope * u - means[1]) / (1.0 - u * u);
-        let whole = means.iter().sum::<f64>() / 3.0;
-        let intercept = |score: &[f64; 3]| level - curvature + score.iter().sum::<f64>() / 3.0 - whole;
+        let grand_mean = means.iter().sum::<f64>() / 3.0;
+        let intercept = |score: &[f64; 3]| level - curvature + score.iter().sum::<f64>() / 3.0 - grand_mean;
         let intercepts = scores.iter().map(intercept).collect();
         Some(LocalCurves { middle, half_range, intercepts, slope, curvature })
     }
 
-    /// The same with the curves of further replicates, of which only the score at one value is known.
+    /// Adds curves for more replicates, whose scores are only known at `value`. Returns `None` if a score is not
+    /// finite.
     pub fn with_further(mut self, value: f64, scores: &[f64]) -> Option<LocalCurves> {
         let u = (value - self.middle) / self.half_range;
         let shared = self.slope * u + self.curvature * u * u;
@@ -51,30 +52,30 @@ impl LocalCurves {
         scores.iter().all(|score| score.is_finite()).then_some(self)
     }
 
-    /// Where each replicate's curve is zero; `None` where the curves are level. Where some parabola has no zero,
-    /// straight lines take the place of all.
+    /// Returns the root of each replicate's curve, or `None` if the slope is zero. If any parabola has no root, all
+    /// replicates use straight lines instead.
     pub fn crossings(&self) -> Option<Vec<f64>> {
         if self.slope == 0.0 {
             return None;
         }
-        let bent = self.intercepts.iter().map(|intercept| self.root(*intercept));
-        let bent: Option<Vec<f64>> = bent.collect();
-        let straight = || self.intercepts.iter().map(|intercept| -intercept / self.slope).collect();
-        let roots: Vec<f64> = bent.unwrap_or_else(straight);
+        let quadratic_roots = self.intercepts.iter().map(|intercept| self.root(*intercept));
+        let quadratic_roots: Option<Vec<f64>> = quadratic_roots.collect();
+        let linear_roots = || self.intercepts.iter().map(|intercept| -intercept / self.slope).collect();
+        let roots: Vec<f64> = quadratic_roots.unwrap_or_else(linear_roots);
         Some(roots.into_iter().map(|root| self.middle + self.half_range * root).collect())
     }
 
-    /// Whether scores rise along the values.
+    /// Returns `true` if the score increases with the value.
     pub fn is_rising(&self) -> bool {
         self.slope > 0.0
     }
 
-    /// Whether a crossing lies where the curves can be trusted: among the values, or not far from them.
+    /// Returns `true` if `crossing` is inside or near the range of the values, where the fit is reliable.
     pub fn reaches(&self, crossing: f64) -> bool {
         (crossing - self.middle).abs() <= (1.0 + REACH) * self.half_range
     }
 
-    /// The zero of a parabola that becomes that of its tangent as the curvature vanishes.
+    /// Returns the root of the parabola that tends to the root of its tangent as the curvature goes to zero.
     fn root(&self, intercept: f64) -> Option<f64> {
         let square = self.slope * self.slope - 4.0 * self.curvature * intercept;
         (square >= 0.0).then(|| -2.0 * intercept / (self.slope + libm::sqrt(square).copysign(self.slope)))
@@ -92,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_parabola_is_crossed_where_it_is_zero() {
+    fn the_crossing_is_the_root_of_the_parabola() {
         let curves = LocalCurves::through(VALUES, &[scores(|x| x * x - 400.0 - 41.0)]).expect("it is finite");
         let crossings = curves.crossings().expect("it rises");
         assert!((crossings[0] - 21.0).abs() < 1e-9, "{crossings:?}");
@@ -100,14 +101,14 @@ mod tests {
     }
 
     #[test]
-    fn each_replicate_crosses_where_its_own_curve_does() {
+    fn each_replicate_has_its_own_crossing() {
         let curves = LocalCurves::through(VALUES, &[scores(|x| x - 19.0), scores(|x| x - 21.5)]);
         let crossings = curves.and_then(|curves| curves.crossings()).expect("they rise");
         assert!((crossings[0] - 19.0).abs() < 1e-9 && (crossings[1] - 21.5).abs() < 1e-9, "{crossings:?}");
     }
 
     #[test]
-    fn a_further_replicate_crosses_where_its_shifted_curve_does() {
+    fn an_added_replicate_shifts_the_common_curve() {
         let curve = |x: f64| x * x - 400.0;
         let curves = LocalCurves::through(VALUES, &[scores(curve)]).expect("it is finite");
         let shifted = curves.with_further(19.0, &[curve(19.0) - 41.0]).expect("it is finite");
@@ -116,14 +117,14 @@ mod tests {
     }
 
     #[test]
-    fn values_need_not_lie_evenly() {
+    fn values_may_be_unevenly_spaced() {
         let curve = |x: f64| (x - 1.9) * (x + 7.0);
         let curves = LocalCurves::through([1.0, 2.0, 5.0], &[[1.0, 2.0, 5.0].map(curve)]).expect("finite");
         assert!((curves.crossings().expect("it rises")[0] - 1.9).abs() < 1e-9);
     }
 
     #[test]
-    fn a_parabola_without_a_zero_gives_way_to_a_line() {
+    fn a_parabola_without_a_root_falls_back_to_a_line() {
         let curves = LocalCurves::through(VALUES, &[[1.0, 0.6, 0.4]]).expect("it is finite");
         let crossings = curves.crossings().expect("it falls");
         assert!(crossings[0].is_finite() && !curves.is_rising());

@@ -1,4 +1,4 @@
-//! Interval: a mean over replicates with its confidence interval.
+//! Means over replicates, with confidence intervals.
 
 use ceiling_core::random::special::student_quantile;
 
@@ -7,9 +7,9 @@ use ceiling_core::random::special::student_quantile;
 pub struct Estimate {
     /// Mean over replicates.
     pub mean: f64,
-    /// Half of the width of the 95 % Student-t interval; `None` from a single replicate.
+    /// The half-width of the 95 % Student-t interval, or `None` for a single replicate.
     pub half_width: Option<f64>,
-    /// How many replicates it is from.
+    /// The number of replicates.
     pub count: usize,
 }
 
@@ -27,8 +27,8 @@ impl Estimate {
         if values.len() == references.len() { Self::of(&differences) } else { None }
     }
 
-    /// The ratio of the means of paired values, with its interval by linearisation: a single reference of zero does no harm.
-    /// `None` without values, or if all references are zero.
+    /// Estimates the ratio of the means of paired values. The interval uses the delta method, so individual references
+    /// may be zero. Returns `None` if there are no values, or if the references sum to zero.
     pub fn of_ratio(pairs: &[(f64, f64)]) -> Option<Estimate> {
         let (values, references) =
             pairs.iter().fold((0.0, 0.0), |sums, pair| (sums.0 + pair.0, sums.1 + pair.1));
@@ -38,7 +38,8 @@ impl Estimate {
         Some(Estimate { mean: ratio, ..spread })
     }
 
-    /// The same with an interval of another confidence, between 0 and 1.
+    /// Estimates the mean of independent values at the given confidence level, between 0 and 1. Returns `None` if there
+    /// are no values.
     pub fn with_confidence(values: &[f64], confidence: f64) -> Option<Estimate> {
         if values.is_empty() {
             return None;
@@ -60,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_ratio_is_that_of_the_means() {
+    fn the_ratio_estimate_is_the_ratio_of_the_means() {
         let estimate = Estimate::of_ratio(&[(2.0, 1.0), (4.0, 3.0), (3.0, 0.0)]).unwrap();
         assert_eq!((estimate.mean, estimate.count), (2.25, 3));
         // Residuals −0.1875, −2.0625 and 2.25, and t = 4.303 with two degrees of freedom.
@@ -71,7 +72,6 @@ mod tests {
 
     #[test]
     fn matches_a_textbook_interval() {
-        // Ten values with mean 2 and standard deviation 1: t(0.975, 9) = 2.262157.
         let values: Vec<f64> = [-1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5].iter().map(|v| v + 2.0).collect();
         let estimate = Estimate::of(&values).expect("seven values");
         // s = 1.0801, t(0.975, 6) = 2.446912, n = 7.
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn what_pairs_have_in_common_widens_no_interval() {
+    fn variation_common_to_both_sides_of_a_pair_does_not_widen_the_interval() {
         let estimate = Estimate::of_differences(&[11.0, 105.0, 1002.0], &[10.0, 102.0, 1000.0]);
         // 1, 3, 2: mean 2, s = 1, t(0.975, 2) = 4.302653, n = 3.
         let estimate = estimate.expect("three pairs");

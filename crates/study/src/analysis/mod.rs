@@ -1,4 +1,4 @@
-//! Analysis: interprets results, by pure functions. Nothing is run here, and no file is read or written.
+//! Pure functions that interpret results. This module runs no simulations and does no file I/O.
 
 mod binding;
 mod closed_form;

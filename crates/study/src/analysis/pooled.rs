@@ -1,18 +1,17 @@
-//! Pooled: a percentile of the observations of several runs together, with its confidence interval.
+//! Estimates a percentile, with a confidence interval, from the pooled observations of several runs.
 //!
-//! The mean of the percentiles of single runs is biased: few runs of an M/M/1 at 90 % load that last 300 s see the
-//! long queue that makes its 99th percentile, so that the mean is 3.5 s in the place of 4.6 s. So all observations
-//! are taken together.
+//! Averaging per-run percentiles is biased. For example, few 300 s runs of an M/M/1 queue at 90 % load see the long
+//! queues that determine its 99th percentile, so the average is 3.5 s instead of 4.6 s.
 //!
-//! Runs are independent but their observations are not, so the interval is based on whole runs. For a duration, each
-//! run has an excess: how many more of its observations are below it than the percentile's share. The interval has all
-//! durations for which the true mean of the excesses over the runs can be zero (Woodruff, Confidence intervals for
-//! medians and other position measures, JASA 47, 1952). How many standard errors from zero the mean can be is found by
-//! resampling whole runs. With fewer than ten runs, which have too few different samples, the quantile of Student's t
-//! is used instead. An [`Estimate`] has one half-width: that of the longer side.
+//! Runs are independent, but the observations within a run are not, so the interval treats each run as one sample. For
+//! a given duration, the *excess* of a run is the number of its observations below that duration, minus the number
+//! expected at the percentile. The interval contains every duration at which the mean excess is not significantly
+//! different from zero (Woodruff, Confidence intervals for medians and other position measures, JASA 47, 1952). The
+//! critical values come from bootstrapping whole runs, or from Student's t if there are fewer than ten runs. An
+//! [`Estimate`] is symmetric, so it uses the longer side of the interval.
 //!
-//! Of 95 % intervals of the 99th percentile of an M/M/1, 92 to 97 in 100 hold the true one, with three runs as with
-//! thirty, if runs are long. In those of 300 s at 90 % load it is 80 to 88: most of them have not seen its tail.
+//! For the 99th percentile of an M/M/1 queue, the 95 % intervals cover the true value 92 to 97 % of the time with 3 to
+//! 30 long runs. With 300 s runs at 90 % load, coverage is 80 to 88 %, because most runs miss the tail.
 
 use ceiling_core::metrics::Observations;
 use ceiling_core::random::special::student_quantile;
@@ -21,19 +20,19 @@ use rand::RngExt;
 
 use super::Estimate;
 
-/// The smallest number of runs that are resampled.
+/// The minimum number of runs for bootstrapping.
 const RESAMPLED_COUNT_MIN: usize = 10;
-/// How often they are resampled.
+/// The number of bootstrap samples.
 const SAMPLE_COUNT: usize = 400;
-/// The share outside of a 95 % interval at either end.
+/// The probability in each tail outside a 95 % interval.
 const TAIL: f64 = 0.025;
 
-/// A run of a pooled percentile.
+/// One run's contribution to a pooled percentile.
 #[derive(Clone, Copy, Debug)]
 pub struct Part<'a> {
-    /// Its observations.
+    /// The run's observations.
     pub observed: &'a Observations,
-    /// The percentile of these alone, in seconds.
+    /// The percentile of this run by itself, in seconds.
     pub own_s: f64,
 }
 
@@ -42,13 +41,13 @@ pub struct Part<'a> {
 pub struct Pooled<'a> {
     parts: &'a [Part<'a>],
     ratio: f64,
-    /// The values that any of the runs has kept, ascending.
+    /// The distinct values that the runs have stored, in ascending order.
     values_s: Vec<f32>,
-    /// The excesses at the values at which they were computed.
+    /// A cache of the excesses at each entry of `values_s`.
     excesses: Vec<Option<Excesses>>,
 }
 
-/// For each run, how many more of its observations are below a value than the percentile's share.
+/// For each run, the number of observations below a value, minus the number expected at the percentile.
 #[derive(Clone, Debug)]
 struct Excesses {
     /// With observations equal to the value.
@@ -58,10 +57,10 @@ struct Excesses {
 }
 
 impl<'a> Pooled<'a> {
-    /// The percentile that the share `ratio` of all observations does not exceed; `None` without observations.
+    /// Pools `parts` for the quantile `ratio`, such as 0.99. Returns `None` if there are no observations.
     pub fn new(parts: &'a [Part<'a>], ratio: f64) -> Option<Self> {
-        let kept = parts.iter().flat_map(|part| part.observed.values_s());
-        let mut values_s: Vec<f32> = kept.copied().collect();
+        let stored = parts.iter().flat_map(|part| part.observed.values_s());
+        let mut values_s: Vec<f32> = stored.copied().collect();
         values_s.sort_unstable_by(f32::total_cmp);
         values_s.dedup();
         let excesses = vec![None; values_s.len()];
@@ -73,27 +72,27 @@ impl<'a> Pooled<'a> {
         self.percentile_without(None)
     }
 
-    /// The percentile with its 95 % interval; from a single run there is none.
+    /// Returns the percentile with its 95 % confidence interval. A single run gives no interval.
     pub fn estimate(&mut self, seed: u64) -> Estimate {
         let mean = self.percentile_s();
         let half_width = (self.parts.len() > 1).then(|| self.half_width(mean, seed));
         Estimate { mean, half_width, count: self.parts.len() }
     }
 
-    /// A value for each run, whose mean is the percentile: the pseudo-values of the jackknife, from the percentiles
-    /// without each run. They may be below zero.
+    /// Returns the jackknife pseudo-values, one per run, centered so that their mean is the pooled percentile. They may
+    /// be negative.
     pub fn pseudo_values(&mut self) -> Vec<f64> {
-        let (whole, count) = (self.percentile_s(), self.parts.len());
+        let (pooled_s, count) = (self.percentile_s(), self.parts.len());
         if count < 2 {
-            return vec![whole; count];
+            return vec![pooled_s; count];
         }
         let without: Vec<f64> = (0..count).map(|run| self.percentile_without(Some(run))).collect();
         let mean = without.iter().sum::<f64>() / count as f64;
-        without.into_iter().map(|one| whole + (count - 1) as f64 * (mean - one)).collect()
+        without.into_iter().map(|one| pooled_s + (count - 1) as f64 * (mean - one)).collect()
     }
 
-    /// The pseudo-values, scaled around their mean until its Student-t interval is that of the estimate: so intervals
-    /// of figures that are derived from them run by run are right.
+    /// Returns the pseudo-values, scaled around their mean so that their Student-t interval equals that of the
+    /// estimate. Quantities that are derived from them run by run then get correct intervals.
     pub fn values(&mut self, seed: u64) -> Vec<f64> {
         let (values, estimate) = (self.pseudo_values(), self.estimate(seed));
         let Some(half_width) = estimate.half_width else { return values };
@@ -110,11 +109,11 @@ impl<'a> Pooled<'a> {
             .unwrap_or(values)
     }
 
-    /// The percentile of all runs but one.
-    fn percentile_without(&mut self, left_out: Option<usize>) -> f64 {
-        let is_in = |run: &usize| Some(*run) != left_out;
+    /// Returns the pooled percentile, optionally excluding one run.
+    fn percentile_without(&mut self, excluded: Option<usize>) -> f64 {
+        let is_in = |run: &usize| Some(*run) != excluded;
         let runs = || (0..self.parts.len()).filter(is_in);
-        // It lies between the percentiles of the runs, which are exact.
+        // The pooled percentile lies between the per-run percentiles, which are exact.
         let own_s = runs().map(|run| self.parts[run].own_s);
         let (least_s, most_s) =
             own_s.fold((f64::MAX, 0.0_f64), |(least, most), own| (least.min(own), most.max(own)));
@@ -124,11 +123,11 @@ impl<'a> Pooled<'a> {
         percentile_s.max(least_s).min(most_s)
     }
 
-    /// The longer side of the interval.
+    /// Returns the length of the longer side of the confidence interval.
     fn half_width(&mut self, percentile_s: f64, seed: u64) -> f64 {
         let at = self.values_s.partition_point(|value_s| f64::from(*value_s) < percentile_s);
         let there = &self.excesses_at(at.min(self.values_s.len() - 1)).through;
-        let [least, most] = errors_from_zero(there, seed);
+        let [least, most] = critical_values(there, seed);
         let [lower_s, upper_s] = [least, most].map(|errors| {
             self.crossing(|excesses| {
                 let (mean, error) = mean_and_error(excesses);
@@ -159,9 +158,9 @@ impl<'a> Pooled<'a> {
     fn excesses_at(&mut self, index: usize) -> &Excesses {
         let value_s = self.values_s[index];
         let excess = |part: &Part<'_>| {
-            let share = self.ratio * part.observed.count() as f64;
+            let expected_count = self.ratio * part.observed.count() as f64;
             let [through, before] = part.observed.ranks_of(value_s);
-            (through - share, before - share)
+            (through - expected_count, before - expected_count)
         };
         self.excesses[index].get_or_insert_with(|| {
             let (through, before) = self.parts.iter().map(excess).unzip();
@@ -170,7 +169,7 @@ impl<'a> Pooled<'a> {
     }
 }
 
-/// Excesses closer to zero than this are zero: they are differences of whole numbers and products.
+/// Excesses closer to zero than this are floating-point error, and are treated as zero.
 const ROUNDING: f64 = 1e-6;
 
 /// Values whose interval is narrower than this fraction of their mean differ only by rounding.
@@ -190,8 +189,8 @@ fn mean_and_error(values: &[f64]) -> (f64, f64) {
     (mean, ((squares / count - mean * mean).max(0.0) / (count - 1.0)).sqrt())
 }
 
-/// The 95 % range, in standard errors, of the mean of values whose true mean is zero.
-fn errors_from_zero(values: &[f64], seed: u64) -> [f64; 2] {
+/// Returns the lower and upper 95 % critical values for the mean of `values`, in standard errors.
+fn critical_values(values: &[f64], seed: u64) -> [f64; 2] {
     let count = values.len();
     let student = student_quantile((count - 1) as f64, 1.0 - TAIL);
     if count < RESAMPLED_COUNT_MIN {
@@ -223,13 +222,13 @@ mod tests {
         pooled.percentile_s()
     }
 
-    /// What so many M/M/1 queues at 90 % load see in 300 s: sojourn times with a 99th percentile of 4.605 s in steady
-    /// state, by Lindley's recursion.
+    /// Simulates `count` M/M/1 queues at 90 % load for 300 s with Lindley's recursion, and returns their sorted sojourn
+    /// times. The steady-state 99th percentile is 4.605 s.
     fn queues(count: u64, seed: u64) -> Vec<Vec<f64>> {
         let exponential = |random: &mut rand_chacha::ChaCha8Rng, mean_s: f64| {
             -libm::log(1.0 - random.random::<f64>()) * mean_s
         };
-        let of_queue = |entity| {
+        let simulate = |entity| {
             let mut random = Address { seed, purpose: Purpose::Own, entity, index: 0 }.generator();
             let (mut now_s, mut stay_s, mut stays_s) = (0.0, 0.0_f64, Vec::new());
             while now_s < 350.0 {
@@ -243,24 +242,24 @@ mod tests {
             stays_s.sort_unstable_by(f64::total_cmp);
             stays_s
         };
-        (0..count).map(of_queue).collect()
+        (0..count).map(simulate).collect()
     }
 
     fn percentile(sorted: &[f64], ratio: f64) -> f64 {
         sorted[(ratio * sorted.len() as f64).ceil() as usize - 1]
     }
 
-    /// Does something with the 99th percentile of runs that observed these values.
-    fn pooled<T>(runs: &[Vec<f64>], ask: impl FnOnce(&mut Pooled<'_>) -> T) -> T {
+    /// Pools the 99th percentile of `runs`, and passes it to `query`.
+    fn pooled<T>(runs: &[Vec<f64>], query: impl FnOnce(&mut Pooled<'_>) -> T) -> T {
         let observed = |run: &Vec<f64>| Observations::of(run.len() as u64, |rank| run[rank as usize - 1]);
         let observations: Vec<Observations> = runs.iter().map(observed).collect();
         let part = |(observed, run): (_, &Vec<f64>)| Part { observed, own_s: percentile(run, 0.99) };
         let parts: Vec<Part<'_>> = observations.iter().zip(runs).map(part).collect();
-        ask(&mut Pooled::new(&parts, 0.99).expect("something was observed"))
+        query(&mut Pooled::new(&parts, 0.99).expect("something was observed"))
     }
 
     #[test]
-    fn runs_are_taken_together_by_what_they_observed() {
+    fn the_pooled_percentile_matches_the_percentile_of_all_observations() {
         let (mut pooled_s, mut averaged_s) = (0.0, 0.0);
         for seed in 0..20 {
             let runs = queues(10, seed);
@@ -286,36 +285,36 @@ mod tests {
     }
 
     #[test]
-    fn what_always_takes_as_long_is_known_exactly() {
+    fn constant_observations_give_a_zero_width_interval() {
         let runs = vec![vec![6.1; 1_000]; 12];
         let estimate = pooled(&runs, |pooled| pooled.estimate(1));
         assert_eq!(estimate, Estimate { mean: 6.1, half_width: Some(0.0), count: 12 });
     }
 
     #[test]
-    fn a_value_for_each_run_says_the_same_as_the_estimate() {
+    fn per_run_values_reproduce_the_estimate_and_its_interval() {
         for count in [3, 12] {
             let runs = queues(count, 5);
             let (estimate, values) = pooled(&runs, |pooled| (pooled.estimate(1), pooled.values(1)));
-            let of_values = Estimate::of(&values).expect("there are values");
-            assert!((of_values.mean - estimate.mean).abs() < 1e-9);
-            let [found, expected] = [of_values, estimate].map(|one| one.half_width.expect("several runs"));
+            let from_values = Estimate::of(&values).expect("there are values");
+            assert!((from_values.mean - estimate.mean).abs() < 1e-9);
+            let [found, expected] = [from_values, estimate].map(|one| one.half_width.expect("several runs"));
             assert!((found - expected).abs() < 1e-9, "{found} and {expected}");
         }
     }
 
-    /// Of 95 % intervals; no more, as few runs see the longest queues. The interval of the mean of the runs' own
-    /// percentiles holds it in 25 % with ten runs.
+    /// The required coverage is below the nominal 95 %, because few runs see the longest queues. For comparison,
+    /// averaging the percentiles of ten runs gives a coverage of only 25 %.
     #[test]
-    fn intervals_hold_what_theory_says_most_of_the_time() {
+    fn intervals_usually_cover_the_theoretical_percentile() {
         for (count, ratio_min) in [(3, 0.75), (10, 0.75)] {
-            let holds = |seed: &u64| {
+            let covers = |seed: &u64| {
                 let Estimate { mean, half_width, .. } =
                     pooled(&queues(count, 100 + seed), |pooled| pooled.estimate(*seed));
                 half_width.is_some_and(|half| (mean - 4.605).abs() <= half)
             };
-            let held = (0..200).filter(holds).count() as f64 / 200.0;
-            assert!(held > ratio_min, "{held} with {count} runs");
+            let coverage = (0..200).filter(covers).count() as f64 / 200.0;
+            assert!(coverage > ratio_min, "{coverage} with {count} runs");
         }
     }
 }

@@ -1,20 +1,20 @@
-//! Precision: whether the interval of a mean is narrow enough.
+//! Checks whether the confidence interval of a mean is narrow enough.
 
 use ceiling_core::metrics::Metric;
 
 use super::Estimate;
 
-/// How narrow intervals are to be.
+/// The target width of confidence intervals.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Precision {
-    /// The largest half-width of a 95 % interval in proportion to its mean.
+    /// The maximum half-width of a 95 % confidence interval, as a fraction of the mean.
     pub half_width_ratio_max: f64,
-    /// Replicates of a cell after which it is given up.
+    /// The maximum number of replicates per cell, even if the target is not met.
     pub replicate_count_max: u32,
 }
 
 impl Precision {
-    /// The metrics whose intervals must be so narrow.
+    /// The metrics that must meet the target.
     pub const METRICS: [Metric; 4] = [
         Metric::Throughput,
         Metric::TaskLatencyMean,
@@ -22,13 +22,13 @@ impl Precision {
         Metric::HottestStation,
     ];
 
-    /// The smallest number of replicates that are added at a time: intervals from two or three are not reliable.
+    /// The minimum number of replicates to add at a time. Intervals from two or three replicates are unreliable.
     pub const BLOCK_MIN: u32 = 4;
 
-    /// Whether the interval of the mean of `figures` is narrow enough. It is so without figures, and if the mean is
-    /// zero.
-    pub fn is_met(&self, figures: &[f64]) -> bool {
-        match Estimate::of(figures) {
+    /// Returns `true` if the confidence interval of the mean of `values` is narrow enough, if there are no values, or
+    /// if the mean is zero.
+    pub fn is_met(&self, values: &[f64]) -> bool {
+        match Estimate::of(values) {
             None => true,
             Some(estimate) if estimate.mean == 0.0 => true,
             Some(Estimate { half_width: None, .. }) => false,
@@ -43,21 +43,21 @@ impl Precision {
 mod tests {
     use super::*;
 
-    fn is_met(percent: f64, figures: &[f64]) -> bool {
+    fn is_met(percent: f64, values: &[f64]) -> bool {
         let precision = Precision { half_width_ratio_max: percent / 100.0, replicate_count_max: 100 };
-        precision.is_met(figures)
+        precision.is_met(values)
     }
 
     #[test]
-    fn a_mean_is_precise_when_its_interval_is_narrow_in_proportion_to_it() {
+    fn precision_is_relative_to_the_mean() {
         // Mean 2, s = 1, n = 3: half-width t(0.975, 2) ÷ √3 = 2.4841, which is 124.2 % of the mean.
-        let figures = [1.0, 3.0, 2.0];
-        assert!(is_met(125.0, &figures));
-        assert!(!is_met(124.0, &figures));
+        let values = [1.0, 3.0, 2.0];
+        assert!(is_met(125.0, &values));
+        assert!(!is_met(124.0, &values));
     }
 
     #[test]
-    fn one_figure_is_not_enough_and_none_or_zeros_are() {
+    fn one_value_is_imprecise_but_no_values_or_all_zeros_are_precise() {
         assert!(!is_met(100.0, &[5.0]));
         assert!(is_met(1.0, &[]));
         assert!(is_met(1.0, &[0.0, 0.0]));

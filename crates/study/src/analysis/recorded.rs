@@ -1,4 +1,4 @@
-//! Recorded: the results of a study as read from its files, to be compared with those of another one.
+//! The results of a study as read from its files, for comparison with another study.
 
 use ceiling_core::metrics::RunStatus;
 use csv::StringRecord;
@@ -14,58 +14,58 @@ pub struct RecordedStudy {
     pub version: String,
     /// The names of the columns; those that identify a cell come first.
     pub columns: Vec<String>,
-    /// How many of these columns hold what is swept: those before the topology.
+    /// The number of swept keys. Their columns come first, before the topology.
     pub axis_count: usize,
-    /// In the order of the file.
+    /// The cells, in file order.
     pub cells: Vec<RecordedCell>,
 }
 
 /// The runs of a cell.
 #[derive(Clone, Debug)]
 pub struct RecordedCell {
-    /// Which cell it is.
+    /// The key that identifies the cell.
     pub key: CellKey,
-    /// By replicate.
+    /// The runs, in replicate order.
     pub runs: Vec<RecordedRun>,
 }
 
 /// Identifies a cell within its study.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CellKey {
-    /// The values that are swept, as they are written, in the order of the columns.
+    /// The values of the swept keys as text, in column order.
     pub axes: Vec<String>,
     /// The name of the topology.
     pub topology: String,
-    /// How many agents there are.
+    /// The number of agents.
     pub agent_count: u64,
 }
 
 /// One run.
 #[derive(Clone, Debug)]
 pub struct RecordedRun {
-    /// Its number: runs of the same number and seed have the same work.
+    /// The replicate number. Runs with the same number and seed get the same work.
     pub replicate: u64,
-    /// How it ended.
+    /// How the run ended.
     pub status: RunStatus,
-    /// Every field of its row, as it is written.
+    /// The fields of the run's CSV row, as text.
     pub fields: StringRecord,
 }
 
 impl RecordedStudy {
-    /// The names of what is swept.
+    /// Returns the names of the swept keys.
     pub fn axes(&self) -> &[String] {
         &self.columns[..self.axis_count]
     }
 
-    /// The place of a column.
+    /// Returns the index of the column called `name`.
     pub fn column(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| column == name)
     }
 }
 
 impl RecordedRun {
-    /// The number in a column, `None` where there is none.
+    /// Returns the value in a column, or `None` if it is not a finite number.
     pub fn figure(&self, column: usize) -> Option<f64> {
-        self.fields.get(column)?.parse().ok().filter(|figure: &f64| figure.is_finite())
+        self.fields.get(column)?.parse().ok().filter(|value: &f64| value.is_finite())
     }
 }

@@ -1,30 +1,30 @@
-//! Scalability law: throughput against size, X(N) = γN ÷ (1 + α(N − 1) + βN(N − 1)).
+//! Fits the Universal Scalability Law to throughput by agent count: X(N) = γN ÷ (1 + α(N − 1) + βN(N − 1)).
 //!
-//! Gunther's Universal Scalability Law (Guerrilla Capacity Planning, 2007): α is contention, β coherency, γ what
-//! one agent does alone. Fitted by unweighted nonlinear least squares (Levenberg and Marquardt) with α and β no
-//! less than zero: each of the four choices of which of them are held at zero is fitted, and the best that is
-//! allowed is taken. Standard errors are those of the parameters that are free, from the Jacobian at the optimum.
+//! α is contention, β is coherency, and γ is the throughput of one agent (Gunther, Guerrilla Capacity Planning, 2007).
+//! The fit uses unweighted nonlinear least squares (Levenberg–Marquardt). To enforce α, β ≥ 0, it tries all four
+//! combinations of fixing them at zero, and takes the best feasible result. Standard errors of the free parameters come
+//! from the Jacobian at the optimum.
 //!
-//! The curve can always be fitted, and for β > 0 it has a peak, even if the throughput never falls, as at a hub that is
-//! simply full. So a law has its largest error, and a peak only if the measured throughputs fall.
+//! The curve has a peak whenever β > 0, even if the throughput only levels off, as it does at a saturated hub. The
+//! result therefore includes the largest fit error, and reports a peak only if the measured throughput falls.
 
 use super::Estimate;
 
-/// Steps of the descent; it takes a few dozens.
+/// The iteration limit of the fit, which typically needs a few dozen.
 const STEP_COUNT_MAX: usize = 500;
-/// A step that improves the squares by no more than this share is the last.
+/// The fit stops when a step reduces the sum of squares by at most this fraction.
 const IMPROVEMENT_MIN: f64 = 1e-15;
 
 /// A fitted parameter with its standard error.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Fitted {
-    /// Its value.
+    /// The fitted value.
     pub value: f64,
-    /// Its standard error; `None` if it is held at zero, or if there are no more points than parameters.
+    /// The standard error, or `None` if the parameter is fixed at zero or there are no more points than parameters.
     pub standard_error: Option<f64>,
 }
 
-/// The law as fitted to measured throughputs.
+/// The Universal Scalability Law, fitted to measured throughputs.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ScalabilityLaw {
     /// Contention α, zero or more.
@@ -33,11 +33,12 @@ pub struct ScalabilityLaw {
     pub beta: Fitted,
     /// Throughput γ of one agent, in the unit of the throughputs.
     pub gamma: Fitted,
-    /// Sizes that it was fitted to.
+    /// The number of points used in the fit.
     pub point_count: usize,
-    /// Its largest relative error at a measured size: from the nearer end of the interval, if there is one.
+    /// The largest relative error at any measured point. If a point has a confidence interval, the error is measured
+    /// from its nearer end.
     pub error_ratio_max: f64,
-    /// Whether a swarm had a significantly lower throughput than a smaller one.
+    /// Whether the throughput at some agent count was significantly lower than at a smaller one.
     pub has_fallen: bool,
 }
 
@@ -45,8 +46,8 @@ pub struct ScalabilityLaw {
 type Parameters = [f64; 3];
 
 impl ScalabilityLaw {
-    /// The law that fits pairs of a size, 1 or more, and a mean throughput with its interval best; `None` from fewer
-    /// than three sizes, or where nothing is done.
+    /// Fits the law to pairs of an agent count (at least 1) and an estimated throughput. Returns `None` if there are
+    /// fewer than three agent counts, or if all throughputs are zero.
     pub fn fit_estimates(points: &[(f64, Estimate)]) -> Option<ScalabilityLaw> {
         let means: Vec<(f64, f64)> = points.iter().map(|(size, estimate)| (*size, estimate.mean)).collect();
         // A single run has no interval.
@@ -57,21 +58,21 @@ impl ScalabilityLaw {
         let bounds: Vec<(f64, f64, f64)> = points.iter().map(bounds).collect();
         let law = Self::fit(&means)?;
         let off = |(size, estimate): &(f64, Estimate)| {
-            let by_chance = estimate.half_width.unwrap_or(0.0);
-            ((law.throughput(*size) - estimate.mean).abs() - by_chance).max(0.0) / estimate.mean
+            let noise = estimate.half_width.unwrap_or(0.0);
+            ((law.throughput(*size) - estimate.mean).abs() - noise).max(0.0) / estimate.mean
         };
         let error_ratio_max = points.iter().map(off).filter(|off| off.is_finite()).fold(0.0, f64::max);
         Some(ScalabilityLaw { has_fallen: has_fallen(&bounds), error_ratio_max, ..law })
     }
 
-    /// The same for throughputs that are taken as they are.
+    /// Fits the law to throughputs that are treated as exact.
     pub fn fit(points: &[(f64, f64)]) -> Option<ScalabilityLaw> {
         let mut sizes: Vec<f64> = points.iter().map(|(size, _)| *size).collect();
         sizes.sort_by(f64::total_cmp);
         sizes.dedup();
-        let is_sound = |(size, rate): &(f64, f64)| size.is_finite() && *size >= 1.0 && rate.is_finite();
+        let is_valid = |(size, rate): &(f64, f64)| size.is_finite() && *size >= 1.0 && rate.is_finite();
         let does_nothing = points.iter().all(|(_, rate)| *rate <= 0.0);
-        if sizes.len() < 3 || does_nothing || !points.iter().all(is_sound) {
+        if sizes.len() < 3 || does_nothing || !points.iter().all(is_valid) {
             return None;
         }
         let choices = [[true, true], [true, false], [false, true], [false, false]];
@@ -91,21 +92,21 @@ impl ScalabilityLaw {
         })
     }
 
-    /// The throughput that it gives to a swarm of so many agents.
+    /// Returns the fitted throughput at `size` agents.
     pub fn throughput(&self, size: f64) -> f64 {
         throughput([self.alpha.value, self.beta.value, self.gamma.value], size)
     }
 
-    /// The size √((1 − α) ÷ β) at which throughput is largest; `None` if the curve has no such size, or if the measured
-    /// throughputs never fall.
+    /// Returns the agent count √((1 − α) ÷ β) at which the throughput peaks. Returns `None` if the curve has no peak,
+    /// or if the measured throughput never falls.
     pub fn peak(&self) -> Option<f64> {
         let (alpha, beta) = (self.alpha.value, self.beta.value);
         (self.has_fallen && beta > 0.0 && alpha < 1.0).then(|| libm::sqrt((1.0 - alpha) / beta))
     }
 }
 
-/// Whether any size has a throughput that is surely below that of a smaller one; of each size the lower and the upper
-/// bound.
+/// Returns `true` if some throughput is significantly lower than one at a smaller agent count. Each entry is (agent
+/// count, lower bound, upper bound).
 fn has_fallen(bounds: &[(f64, f64, f64)]) -> bool {
     let is_above = |one: &(f64, f64, f64), other: &(f64, f64, f64)| one.0 < other.0 && one.1 > other.2;
     bounds.iter().any(|one| bounds.iter().any(|other| is_above(one, other)))
@@ -131,12 +132,12 @@ fn squares(points: &[(f64, f64)], parameters: Parameters) -> f64 {
     points.iter().map(|point| off(point) * off(point)).sum()
 }
 
-/// Whether the law has a value at every size.
+/// Returns `true` if the parameters give a positive throughput at every measured agent count.
 fn is_defined(points: &[(f64, f64)], [alpha, beta, gamma]: Parameters) -> bool {
     gamma > 0.0 && points.iter().all(|(size, _)| divisor(alpha, beta, *size) > 0.0)
 }
 
-/// The least squares over the free parameters; those that are not free stay at zero.
+/// Minimizes the sum of squares over the free parameters, with the others fixed at zero.
 fn descend(points: &[(f64, f64)], is_free: [bool; 3]) -> Option<Descent> {
     let mut parameters = start(points, is_free);
     let mut sum = squares(points, parameters);
@@ -144,11 +145,11 @@ fn descend(points: &[(f64, f64)], is_free: [bool; 3]) -> Option<Descent> {
     for _ in 0..STEP_COUNT_MAX {
         let (normal, gradient) = normal_equations(points, parameters, is_free);
         let mut damped = normal;
-        for (place, row) in damped.iter_mut().enumerate() {
-            row[place] += damping * row[place];
+        for (index, row) in damped.iter_mut().enumerate() {
+            row[index] += damping * row[index];
         }
         let step = solve(damped, gradient)?;
-        let moved = [0, 1, 2].map(|place| parameters[place] + step[place]);
+        let moved = [0, 1, 2].map(|index| parameters[index] + step[index]);
         let moved_sum = if is_defined(points, moved) { squares(points, moved) } else { f64::INFINITY };
         if moved_sum <= sum {
             let is_last = sum - moved_sum <= IMPROVEMENT_MIN * sum;
@@ -166,7 +167,7 @@ fn descend(points: &[(f64, f64)], is_free: [bool; 3]) -> Option<Descent> {
     Some(Descent { parameters, is_free, squares: sum })
 }
 
-/// Where the descent begins: no contention but a little of what is free, and γ, which is linear, at its best.
+/// Returns the initial guess: small values for α and β if they are free, and the least-squares γ for those values.
 fn start(points: &[(f64, f64)], is_free: [bool; 3]) -> Parameters {
     let largest = points.iter().map(|(size, _)| *size).fold(1.0, f64::max);
     let alpha = if is_free[0] { 1.0 / largest } else { 0.0 };
@@ -177,7 +178,7 @@ fn start(points: &[(f64, f64)], is_free: [bool; 3]) -> Parameters {
     [alpha, beta, (along / norm).max(f64::MIN_POSITIVE)]
 }
 
-/// JᵀJ and Jᵀr; a parameter that is not free has the row of a unit matrix.
+/// Returns JᵀJ and Jᵀr. A fixed parameter gets a row of the identity matrix.
 fn normal_equations(
     points: &[(f64, f64)],
     parameters: Parameters,
@@ -194,23 +195,23 @@ fn normal_equations(
             }
         }
     }
-    for place in (0..3).filter(|place| !is_free[*place]) {
-        normal[place][place] = 1.0;
+    for index in (0..3).filter(|index| !is_free[*index]) {
+        normal[index][index] = 1.0;
     }
     (normal, gradient)
 }
 
-/// The derivatives of the throughput at a size by α, β and γ.
+/// Returns the partial derivatives of the throughput with respect to α, β and γ.
 fn slopes([alpha, beta, gamma]: Parameters, size: f64) -> Parameters {
     let divisor = divisor(alpha, beta, size);
     let by_divisor = -gamma * size / (divisor * divisor);
     [by_divisor * (size - 1.0), by_divisor * size * (size - 1.0), size / divisor]
 }
 
-/// Solves three linear equations after scaling them to a unit diagonal, for parameters are of unlike sizes;
-/// `None` where they are not independent.
+/// Solves a 3 × 3 linear system, or returns `None` if it is singular. The system is first scaled to a unit diagonal,
+/// because the parameters differ by orders of magnitude.
 fn solve(mut rows: [Parameters; 3], mut right: Parameters) -> Option<Parameters> {
-    let scales = [0, 1, 2].map(|place| libm::sqrt(rows[place][place]));
+    let scales = [0, 1, 2].map(|index| libm::sqrt(rows[index][index]));
     if scales.iter().any(|scale| *scale <= 0.0 || !scale.is_finite()) {
         return None;
     }
@@ -220,28 +221,28 @@ fn solve(mut rows: [Parameters; 3], mut right: Parameters) -> Option<Parameters>
             rows[row][column] /= scales[row] * scales[column];
         }
     }
-    for place in 0..3 {
+    for index in 0..3 {
         let pivot =
-            (place..3).max_by(|one, other| rows[*one][place].abs().total_cmp(&rows[*other][place].abs()))?;
-        if rows[pivot][place].abs() < 1e-14 {
+            (index..3).max_by(|one, other| rows[*one][index].abs().total_cmp(&rows[*other][index].abs()))?;
+        if rows[pivot][index].abs() < 1e-14 {
             return None;
         }
-        rows.swap(place, pivot);
-        right.swap(place, pivot);
-        for row in place + 1..3 {
-            let factor = rows[row][place] / rows[place][place];
-            let above = rows[place];
-            rows[row].iter_mut().zip(above).skip(place).for_each(|(left, above)| *left -= factor * above);
-            right[row] -= factor * right[place];
+        rows.swap(index, pivot);
+        right.swap(index, pivot);
+        for row in index + 1..3 {
+            let factor = rows[row][index] / rows[index][index];
+            let above = rows[index];
+            rows[row].iter_mut().zip(above).skip(index).for_each(|(left, above)| *left -= factor * above);
+            right[row] -= factor * right[index];
         }
     }
-    for place in (0..3).rev() {
-        for column in place + 1..3 {
-            right[place] -= rows[place][column] * right[column];
+    for index in (0..3).rev() {
+        for column in index + 1..3 {
+            right[index] -= rows[index][column] * right[column];
         }
-        right[place] /= rows[place][place];
+        right[index] /= rows[index][index];
     }
-    Some([0, 1, 2].map(|place| right[place] / scales[place]))
+    Some([0, 1, 2].map(|index| right[index] / scales[index]))
 }
 
 impl Descent {
@@ -250,12 +251,12 @@ impl Descent {
         let free_count = self.is_free.iter().filter(|is_free| **is_free).count();
         let freedom = points.len().saturating_sub(free_count);
         let (normal, _) = normal_equations(points, self.parameters, self.is_free);
-        [0, 1, 2].map(|place| {
+        [0, 1, 2].map(|index| {
             let mut unit = [0.0; 3];
-            unit[place] = 1.0;
-            let inverse = solve(normal, unit).filter(|_| self.is_free[place] && freedom > 0);
-            let variance = inverse.map(|column| column[place] * self.squares / freedom as f64);
-            Fitted { value: self.parameters[place], standard_error: variance.map(libm::sqrt) }
+            unit[index] = 1.0;
+            let inverse = solve(normal, unit).filter(|_| self.is_free[index] && freedom > 0);
+            let variance = inverse.map(|column| column[index] * self.squares / freedom as f64);
+            Fitted { value: self.parameters[index], standard_error: variance.map(libm::sqrt) }
         })
     }
 }
@@ -290,13 +291,13 @@ mod tests {
         (216.0, 1702.2),
     ];
 
-    /// Equal in four digits, or in those that are published.
+    /// Returns `true` if `found` rounds to `published`, whose last digit has the value `unit`.
     fn is_near(found: f64, published: f64, unit: f64) -> bool {
         (found - published).abs() <= 0.501 * unit
     }
 
     #[test]
-    fn the_ray_tracer_has_its_published_law() {
+    fn the_ray_tracer_fit_matches_the_published_parameters() {
         let law = ScalabilityLaw::fit(&RAYTRACER).expect("eleven sizes");
         assert!(is_near(law.alpha.value, 0.057_771, 1e-6), "{law:?}");
         assert!(is_near(law.gamma.value, 21.849, 1e-3), "{law:?}");
@@ -304,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn the_benchmark_of_many_users_has_its_published_law_and_peak() {
+    fn the_sdm91_fit_matches_the_published_parameters_and_peak() {
         let law = ScalabilityLaw::fit(&SPECSDM91).expect("seven sizes");
         assert!(is_near(law.alpha.value, 0.027_73, 1e-5), "{law:?}");
         assert!(is_near(law.beta.value, 1.0436e-4, 1e-7), "{law:?}");
@@ -314,13 +315,13 @@ mod tests {
         assert!([law.alpha, law.beta, law.gamma].iter().all(|one| one.standard_error.is_some()), "{law:?}");
     }
 
-    /// M/M/8//N with S = 195 ms and Z = 6.078 s does 41 tasks a second at the most, whatever its size.
+    /// M/M/8//N with S = 195 ms and Z = 6.078 s levels off at 41 tasks per second.
     #[test]
-    fn a_full_hub_has_no_peak_and_no_such_law() {
+    fn a_saturated_hub_fits_poorly_and_has_no_peak() {
         let hub = FiniteSource { cores: 8, demand_s: 0.195, think_s: 6.078 };
         let sizes = [1, 2, 4, 8, 16, 32, 64, 128, 181, 198, 207, 215, 256, 414, 828];
         let estimate = |size: u32| {
-            // Chance has the largest do a little less than the one before it.
+            // Simulate noise that puts the last point slightly below the previous one.
             let off = if size == 828 { 0.999 } else { 1.0 };
             let mean = off * hub.solve(size).throughput_hz;
             (f64::from(size), Estimate { mean, half_width: Some(0.002 * mean), count: 4 })
@@ -331,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fall_beyond_chance_is_a_peak() {
+    fn a_peak_requires_a_significant_drop() {
         let estimate = |half_width: f64| {
             move |(size, mean): (f64, f64)| (size, Estimate { mean, half_width: Some(half_width), count: 4 })
         };
@@ -340,12 +341,12 @@ mod tests {
             ScalabilityLaw::fit_estimates(&points).expect("seven sizes").peak()
         };
         assert!(peak(50.0).is_some_and(|peak| is_near(peak, 96.52, 1e-2)), "{:?}", peak(50.0));
-        // From 1853 to 1702 it may be chance.
+        // With intervals this wide, the drop from 1853 to 1702 is not significant.
         assert_eq!(peak(80.0), None);
     }
 
     #[test]
-    fn what_grows_in_proportion_has_neither_contention_nor_peak() {
+    fn linear_scaling_has_no_contention_or_coherency_cost() {
         let law = ScalabilityLaw::fit(&[(1.0, 2.0), (2.0, 4.0), (8.0, 16.0), (16.0, 32.0)]).expect("four");
         assert!(law.alpha.value.abs() < 1e-9 && law.beta.value < 1e-9, "{law:?}");
         assert!((law.gamma.value - 2.0).abs() < 1e-9, "{law:?}");

@@ -1,22 +1,23 @@
-//! Sensitivity: by how much a ceiling moves when a parameter does, paired by replicate.
+//! Measures how much a ceiling changes when a parameter changes, using paired replicates.
 
 use super::Estimate;
 
-/// The mean relative difference of values from their references, pair by pair. Values without a partner are left out,
-/// since one of two searches may have needed more replicates. `None` without pairs.
+/// Returns the mean relative difference between paired values and references, or `None` if there are no pairs. Unpaired
+/// values are ignored, because one search may have used more replicates than the other.
 pub fn relative_change(values: &[f64], references: &[f64]) -> Option<Estimate> {
     let pairs = values.iter().zip(references);
     let changes: Vec<f64> = pairs.map(|(value, reference)| value / reference - 1.0).collect();
     Estimate::of(&changes).filter(|estimate| estimate.mean.is_finite())
 }
 
-/// Percent by which a ceiling moves for each percent of a parameter: the ratio of the two relative changes.
+/// Returns the elasticity: the relative change of the ceiling (`moved`) divided by the relative `change` of the
+/// parameter.
 pub fn elasticity(moved: Estimate, change: f64) -> Estimate {
     let half_width = moved.half_width.map(|half_width| half_width / change.abs());
     Estimate { mean: moved.mean / change, half_width, ..moved }
 }
 
-/// Whether an interval contains zero, so that the effect may be chance. It is so without an interval.
+/// Returns `true` if the effect is not significant: its confidence interval contains zero, or it has no interval.
 pub fn could_be_zero(estimate: Estimate) -> bool {
     estimate.half_width.is_none_or(|half_width| estimate.mean.abs() <= half_width)
 }
@@ -26,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pairs_cancel_what_they_have_in_common() {
+    fn pairing_removes_common_variation() {
         let references = [100.0, 200.0, 400.0, 50.0];
         let values = [110.0, 220.0, 440.0];
         let moved = relative_change(&values, &references).expect("there are pairs");
@@ -44,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lies_within_its_interval_could_be_nothing() {
+    fn an_effect_is_insignificant_if_its_interval_contains_zero() {
         let estimate = |mean, half_width| Estimate { mean, half_width, count: 10 };
         assert!(could_be_zero(estimate(-0.01, Some(0.02))) && could_be_zero(estimate(0.0, Some(0.0))));
         assert!(!could_be_zero(estimate(-0.03, Some(0.02))));
@@ -52,7 +53,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_can_be_compared_with_nothing() {
+    fn relative_change_needs_a_pair_with_a_nonzero_reference() {
         assert_eq!(relative_change(&[], &[100.0]), None);
         assert_eq!(relative_change(&[1.0], &[0.0]), None);
     }

@@ -1,10 +1,10 @@
-//! Sharing: the same swarm in which agents tell each other nothing, with which wrong answers are compared.
+//! Selects the reference topology without knowledge sharing, against which wrong answers are compared.
 
 use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::{Loaded, TopologyFile};
 
-/// The topology without sharing with which `topology` is compared: the same with the learning plane `none`. `None` if no
-/// agents mislead others, if `topology` does not share itself, or if there is no such topology.
+/// Returns the index of the topology that equals `topology` except for having the learning plane `none`. Returns `None`
+/// if the scenario has no misleading agents, if `topology` does not share outcomes, or if there is no such topology.
 pub fn without_sharing(loaded: &Loaded, topology: usize) -> Option<usize> {
     loaded.file.knowledge.misleading.as_ref()?;
     let shares = |file: &TopologyFile| file.learning != LearningChoice::default();
@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_swarm_is_compared_with_the_same_one_that_keeps_silent() {
+    fn the_reference_is_the_same_topology_without_learning() {
         let topologies =
             ["hub", "hub = {}\nlearning.hub_memory", "peer", "independent = {}\nlearning.broadcast"];
         let written = topologies.iter().enumerate().map(|(index, planes)| {
@@ -37,7 +37,7 @@ mod tests {
                 "agents = [4]\nduration = \"10 s\"\nworkload.problems = {{}}\n{misleading}\n{written}"
             );
             let loaded = Loaded::from_sources(Sources::from_text("a test", text), "a test", &mut NoFiles);
-            let loaded = loaded.unwrap_or_else(|mistakes| panic!("{mistakes}"));
+            let loaded = loaded.unwrap_or_else(|errors| panic!("{errors}"));
             (0..4).map(|topology| without_sharing(&loaded, topology)).collect::<Vec<_>>()
         };
         assert_eq!(references("knowledge.misleading = {}"), [None, Some(0), None, None]);

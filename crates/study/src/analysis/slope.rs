@@ -1,7 +1,7 @@
-//! Slope: the power of the swarm's size with which a figure grows.
+//! Estimates the exponent with which a metric grows with the agent count.
 
-/// The least-squares slope of ln y over ln x: 1 where y grows in proportion to x, 2 as its square, 0 where it
-/// stays. `None` for fewer than two different x, or a number that has no logarithm.
+/// Returns the least-squares slope of ln y against ln x: 0 for a constant, 1 for linear growth and 2 for quadratic
+/// growth. Returns `None` if there are fewer than two distinct x values, or if any value is not positive.
 pub fn log_log_slope(points: &[(f64, f64)]) -> Option<f64> {
     let is_positive = |(x, y): &(f64, f64)| *x > 0.0 && *y > 0.0;
     if !points.iter().all(is_positive) {
@@ -21,7 +21,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_power_is_found_again() {
+    fn the_exponent_of_a_power_law_is_recovered() {
         for power in [-1, 0, 1, 2] {
             let points = [10.0_f64, 100.0, 250.0].map(|x| (x, 3.0 * libm::pow(x, f64::from(power))));
             let slope = log_log_slope(&points).expect("all are above zero");
@@ -30,7 +30,7 @@ mod tests {
     }
 
     #[test]
-    fn a_single_point_and_zero_have_none() {
+    fn there_is_no_slope_for_a_single_x_or_a_zero_value() {
         assert_eq!(log_log_slope(&[(10.0, 1.0)]), None);
         assert_eq!(log_log_slope(&[(10.0, 1.0), (10.0, 2.0)]), None);
         assert_eq!(log_log_slope(&[(10.0, 0.0), (20.0, 2.0)]), None);

@@ -1,11 +1,12 @@
-//! Start-up: by how much busy shares are off because a run begins with an empty swarm.
+//! Estimates the initialization bias: the error in utilization caused by starting a run with an empty system.
 //!
-//! In the long run, the share E[(L − t)⁺] ÷ E[L] of the work under way is older than t, where L is the latency. At time t
-//! of a run that work is missing (exactly so for M/G/∞). With long-tailed latencies this lasts for many mean latencies, and
-//! the latencies themselves show no trend by which a warm-up would be found.
+//! In steady state, a fraction E[(L − t)⁺] ÷ E[L] of the work in progress is older than t, where L is the latency. At
+//! time t of a run, that work is missing (exactly so for M/G/∞). With long-tailed latencies the bias lasts for many
+//! mean latencies, and warm-up detection misses it because the latencies show no trend.
 //!
-//! Two further errors are estimated by rules of thumb. Queues of open arrivals take several mean waits to fill. Closed
-//! clients start together and stay in step: a cycle with the coefficient of variation c leaves exp(−2π²c²) of their wave.
+//! Two more errors are estimated by rules of thumb. In an open system, queues take several mean waits to fill. In a
+//! closed system, clients start in sync, and each cycle with a coefficient of variation c damps the resulting
+//! oscillation by a factor of exp(−2π²c²).
 
 use std::f64::consts::PI;
 
@@ -14,44 +15,46 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Scenario;
 use libm::exp;
 
-/// The time constant with which a queue fills, in mean waits: about that of M/M/1 at a load of 0.8.
+/// The time constant with which a queue fills, in mean waits. This is about the value for M/M/1 at a load of 0.8.
 const FILLING_WAIT_COUNT: f64 = 8.0;
 
-/// The error of the busy time in a window if clients are in step, in cycles: half of the idle time at a load of 0.8.
+/// The error in busy time caused by synchronized clients, in cycles. This is half of the idle time at a load of 0.8.
 const IN_STEP_CYCLE_COUNT: f64 = 0.1;
 
-/// A distribution is divided into so many classes, each with this ratio of the tasks of the one before: down to one in 10⁷.
+/// A distribution is discretized into `CLASS_COUNT` classes. Each has `CLASS_RATIO` times the probability of the
+/// previous one, which reaches a tail probability of 10⁻⁷.
 const CLASS_COUNT: usize = 45;
 const CLASS_RATIO: f64 = 0.7;
 
-/// The share of the work under way that is missing, averaged over the window of a run if that closed at `closes_s`. It is a
-/// lower bound if tasks were not followed to their end.
+/// Returns the missing fraction of the work in progress, averaged over a run's window up to `closes_s`. The result is a
+/// lower bound if tasks were censored.
 pub fn start_up_bias(run: &RunSummary, closes_s: f64) -> Option<f64> {
     let (latencies, _) = run.figures.distribution(MetricKey::TaskLatencyP50)?;
     let bias = missing_s(latencies.classes(), run.warm_up_s, closes_s) / (closes_s - run.warm_up_s);
     bias.is_finite().then_some(bias)
 }
 
-/// The same by the distributions of the work, whose tails are longer than a short run shows: for the step or kind that lacks
-/// most, with a window between two times.
+/// Returns the missing fraction of the work in progress between `opens_s` and `closes_s`, for the worst step or kind of
+/// work. It uses the scenario's distributions, whose tails are longer than a short run reveals.
 pub fn work_bias(scenario: &Scenario, opens_s: f64, closes_s: f64) -> f64 {
-    let missing = scenario.workload.decided().map(|law| {
-        let shares_above =
+    let missing = scenario.workload.decided().map(|config| {
+        let tail_probabilities =
             std::iter::successors(Some(1.0), |above| Some(above * CLASS_RATIO)).take(CLASS_COUNT);
-        let classes = shares_above.map(|above| (law.solve_s_at(1.0 - above * CLASS_RATIO.sqrt()), above));
+        let classes =
+            tail_probabilities.map(|above| (config.solve_s_at(1.0 - above * CLASS_RATIO.sqrt()), above));
         missing_s(classes, opens_s, closes_s)
     });
     missing.fold(0.0, f64::max) / (closes_s - opens_s)
 }
 
-/// What the latencies of a run say about the beginning of others like it.
+/// The latency statistics of a run, used to predict the initialization bias of similar runs.
 #[derive(Clone, Debug)]
 pub struct StartUp {
-    /// Latencies in seconds, each with the number of workflows that have about as much.
+    /// The latency histogram, as pairs of a latency in seconds and a number of workflows.
     classes: Vec<(f64, f64)>,
     /// The mean latency.
     pub latency_s: f64,
-    /// The part of it that is spent in queues.
+    /// The mean time spent in queues.
     pub wait_s: f64,
 }
 
@@ -67,10 +70,12 @@ impl StartUp {
         })
     }
 
-    /// The relative error of busy shares that are measured between two times of a run of `scenario`.
+    /// Returns the relative error of utilizations measured between `opens_s` and `closes_s` in a run of `scenario`.
     pub fn bias(&self, scenario: &Scenario, opens_s: f64, closes_s: f64) -> f64 {
         let further_s = match &scenario.workload.arrivals {
-            ArrivalPlan::Closed { think, .. } => self.in_step_s(think.mean(), think.cv(), opens_s),
+            ArrivalPlan::Closed { think, .. } => {
+                self.synchronization_error_s(think.mean(), think.cv(), opens_s)
+            }
             _ if self.wait_s > 0.0 => {
                 let unfilled = |at_s: f64| exp(-at_s / (FILLING_WAIT_COUNT * self.wait_s));
                 self.wait_s * (unfilled(opens_s) - unfilled(closes_s))
@@ -80,8 +85,8 @@ impl StartUp {
         missing_s(self.classes.iter().copied(), opens_s, closes_s).max(further_s) / (closes_s - opens_s)
     }
 
-    /// The error of the busy time from `opens_s` on, of clients that all begin with a pause.
-    fn in_step_s(&self, think_s: f64, think_cv: f64, opens_s: f64) -> f64 {
+    /// Returns the error in busy time after `opens_s` caused by all clients starting their think time together.
+    fn synchronization_error_s(&self, think_s: f64, think_cv: f64, opens_s: f64) -> f64 {
         let square = |value: f64| value * value;
         let count: f64 = self.classes.iter().map(|(_, count)| count).sum();
         let squares: f64 =
@@ -93,7 +98,7 @@ impl StartUp {
     }
 }
 
-/// The missing share of the work under way, integrated over a window.
+/// Returns the missing fraction of the work in progress, integrated over a window.
 fn missing_s(classes: impl Iterator<Item = (f64, f64)>, opens_s: f64, closes_s: f64) -> f64 {
     let (mut missing, mut total_s) = (0.0, 0.0);
     for (latency_s, count) in classes {

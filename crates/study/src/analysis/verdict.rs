@@ -1,46 +1,47 @@
-//! Verdict: whether a value over replicates lies within bounds, as far as its interval lets one say.
+//! Decides from its confidence interval whether a mean over replicates lies within bounds.
 
 use ceiling_core::random::special::student_quantile;
 use ceiling_scenario::{Bound, Bounds};
 
 use super::Estimate;
 
-/// If more replicates than this were needed to decide, the value is taken to be on its bound.
+/// If a decision would need more replicates than this, the value is treated as equal to its bound.
 const REPLICATES_MAX: usize = 1_000_000;
 
-/// Whether the figures are exact, or bounds of the true value.
+/// How the measured values relate to the true value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
-    /// They estimate it.
+    /// The values estimate the true value.
     Exact,
-    /// They are lower bounds: some tasks were not done at the end.
+    /// The values are lower bounds, because some tasks were unfinished when the run ended.
     AtLeast,
-    /// They are upper bounds.
+    /// The values are upper bounds.
     AtMost,
-    /// It may be above or below them.
+    /// The true value may be higher or lower.
     Unknown,
 }
 
-/// The verdict on a statement, ordered from the best to the worst.
+/// The verdict on an expectation or claim, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
-    /// Its cells were not run, by choice.
+    /// The cells that the check needs were deliberately not run.
     NotRun,
     /// The whole interval lies within the bounds.
     Holds,
-    /// The interval lies on both sides of a bound.
+    /// The interval straddles a bound.
     Undecided {
-        /// How many replicates would decide it, if the values go on to scatter as they do; none if no number would.
+        /// The number of replicates needed for a decision at the observed variance, or `None` if no number would be
+        /// enough.
         replicate_count: Option<u32>,
     },
-    /// There is no figure.
+    /// The metric has no values.
     NoData,
     /// The whole interval lies beyond a bound.
     DoesNotHold,
 }
 
 impl Verdict {
-    /// The word that stands for it in records.
+    /// Returns the name used in CSV and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Verdict::NotRun => "not_run",
@@ -51,29 +52,29 @@ impl Verdict {
         }
     }
 
-    /// Whether an expectation fails by it.
+    /// Returns `true` if this verdict fails an expectation.
     pub fn fails(self) -> bool {
         matches!(self, Verdict::NoData | Verdict::DoesNotHold)
     }
 }
 
-/// A value and its bounds, with a verdict.
+/// The result of checking a value against its bounds.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Judgement {
-    /// The value with its interval; none without data.
+    /// The value with its confidence interval, or `None` without data.
     pub estimate: Option<Estimate>,
     /// Whether the value is exact, or a bound of the true one.
     pub side: Side,
     /// The verdict.
     pub verdict: Verdict,
-    /// How far the value is inside of its nearest bound, in its own unit; negative outside.
+    /// The distance from the value to its nearest bound, in the value's unit. It is negative outside the bounds.
     pub margin: Option<f64>,
-    /// The same in proportion to the bound; none where that is zero.
+    /// The margin as a fraction of the bound, or `None` if the bound is zero.
     pub margin_ratio: Option<f64>,
 }
 
 impl Judgement {
-    /// For a statement whose cells were not run.
+    /// The result for a check whose cells were not run.
     pub const NOT_RUN: Judgement = Judgement {
         estimate: None,
         side: Side::Unknown,
@@ -82,7 +83,7 @@ impl Judgement {
         margin_ratio: None,
     };
 
-    /// Judges the values of replicates, none if there are no figures, by the 95 % Student-t interval of their mean.
+    /// Checks the 95 % Student-t interval of the mean of `values`, one per replicate, against `bounds`.
     pub fn of(values: &[f64], side: Side, bounds: &Bounds) -> Judgement {
         let Some(estimate) = Estimate::of(values) else {
             return Judgement { verdict: Verdict::NoData, ..Judgement::NOT_RUN };
@@ -102,12 +103,12 @@ impl Judgement {
         }
     }
 
-    /// The worse of two judgements of one statement: by verdict, then by margin. Of equals it is the first.
+    /// Returns the worse of two results for the same check, by verdict and then by margin. A tie returns `self`.
     pub fn worse(self, other: Judgement) -> Judgement {
         if other.is_worse_than(&self) { other } else { self }
     }
 
-    /// Whether this judgement is worse for a statement than another.
+    /// Returns `true` if this result has a worse verdict than `other`, or the same verdict and a smaller margin.
     pub fn is_worse_than(&self, other: &Judgement) -> bool {
         let margin =
             |judgement: &Judgement| judgement.margin_ratio.or(judgement.margin).unwrap_or(f64::NEG_INFINITY);
@@ -148,7 +149,7 @@ struct Limit {
 }
 
 impl Limit {
-    /// How far inside of the bound the value is.
+    /// Returns the signed distance to the bound, which is positive if the bound is met.
     fn distance(self) -> f64 {
         self.sign * (self.estimate.mean - self.bound.level)
     }
@@ -166,18 +167,18 @@ impl Limit {
         }
     }
 
-    /// Whether the true value is at least as far inside as the figures are.
+    /// Returns `true` if the data can prove that the bound is met, because any bias is toward violating it.
     fn can_hold(self) -> bool {
         self.side == Side::Exact || self.side == if self.sign > 0.0 { Side::AtLeast } else { Side::AtMost }
     }
 
-    /// Whether it is at least as far outside.
+    /// Returns `true` if the data can prove that the bound is violated, because any bias is toward meeting it.
     fn can_fail(self) -> bool {
         self.side == Side::Exact || self.side == if self.sign > 0.0 { Side::AtMost } else { Side::AtLeast }
     }
 
-    /// How many replicates narrow the interval until the bound is outside of it: the least n with
-    /// `t(n − 1) · s / √n` below the distance, where s is the standard deviation that is seen now.
+    /// Returns the number of replicates at which the interval would exclude the bound: the smallest n for which `t(n −
+    /// 1) · s / √n` is below the distance, where s is the observed standard deviation.
     fn deciding_count(self) -> Option<u32> {
         let distance = self.distance();
         let can_decide = if distance > 0.0 { self.can_hold() } else { self.can_fail() };
@@ -197,7 +198,7 @@ impl Limit {
     }
 }
 
-/// The half-width of the interval of a mean of `count` values, per standard deviation of theirs.
+/// Returns the half-width of the 95 % interval of a mean of `count` values with a standard deviation of 1.
 fn per_deviation(count: usize) -> f64 {
     student_quantile((count - 1) as f64, 0.975) / (count as f64).sqrt()
 }
@@ -222,7 +223,7 @@ mod tests {
     const VALUES: [f64; 7] = [0.5, 1.0, 1.5, 2.0, 2.5, 3.0, 3.5];
 
     #[test]
-    fn a_verdict_is_passed_where_the_whole_interval_is_on_one_side() {
+    fn a_decision_requires_the_whole_interval_on_one_side_of_the_bound() {
         let levels = [3.1, 2.9, 1.1, 0.9];
         let found = levels.map(|level| verdict(&VALUES, &at_most(level)).name());
         assert_eq!(found, ["holds", "undecided", "undecided", "does_not_hold"]);
@@ -231,16 +232,16 @@ mod tests {
     }
 
     #[test]
-    fn equal_values_decide_and_a_strict_bound_excludes_itself() {
+    fn a_value_exactly_at_the_bound_meets_it_unless_it_is_strict() {
         let equal = [2.0; 3];
         assert_eq!(verdict(&equal, &at_most(2.0)), Verdict::Holds);
         assert_eq!(verdict(&equal, &above(2.0)), Verdict::DoesNotHold);
     }
 
     #[test]
-    fn the_least_number_of_replicates_that_decides_is_told() {
-        let told = verdict(&VALUES, &at_most(2.5));
-        let Verdict::Undecided { replicate_count: Some(count) } = told else { panic!("{told:?}") };
+    fn an_undecided_verdict_reports_the_fewest_replicates_needed() {
+        let undecided = verdict(&VALUES, &at_most(2.5));
+        let Verdict::Undecided { replicate_count: Some(count) } = undecided else { panic!("{undecided:?}") };
         let half_width = |count| 1.166_667_f64.sqrt() * per_deviation(count);
         assert!(half_width(count as usize) < 0.5 && half_width(count as usize - 1) >= 0.5, "{count}");
     }
@@ -251,13 +252,13 @@ mod tests {
     }
 
     #[test]
-    fn one_replicate_decides_nothing_and_none_is_no_data() {
+    fn one_replicate_is_undecided_and_zero_replicates_are_no_data() {
         assert_eq!(verdict(&[1.0], &at_most(2.0)), Verdict::Undecided { replicate_count: Some(2) });
         assert_eq!(verdict(&[], &at_most(2.0)), Verdict::NoData);
     }
 
     #[test]
-    fn a_lower_bound_of_the_truth_proves_that_it_is_above() {
+    fn a_lower_bound_can_only_prove_that_the_value_is_high() {
         let judge = |bounds: Bounds| Judgement::of(&VALUES, Side::AtLeast, &bounds).verdict;
         assert_eq!(judge(above(0.5)), Verdict::Holds);
         assert_eq!(judge(at_most(0.5)), Verdict::DoesNotHold);
@@ -266,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn both_bounds_count_and_the_nearer_is_the_margin() {
+    fn both_bounds_are_checked_and_the_nearer_one_sets_the_margin() {
         let bounds = Bounds { lower: above(0.5).lower, upper: at_most(4.0).upper };
         let judgement = Judgement::of(&VALUES, Side::Exact, &bounds);
         assert_eq!((judgement.verdict, judgement.margin), (Verdict::Holds, Some(1.5)));
@@ -276,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn the_worst_of_several_is_told() {
+    fn combining_results_keeps_the_worst() {
         let judge = |values: &[f64]| Judgement::of(values, Side::Exact, &at_most(3.0));
         let worst =
             |all: &[Judgement]| all.iter().copied().reduce(Judgement::worse).map(|worst| worst.verdict);

@@ -1,7 +1,7 @@
-//! Cell status: whether the runs of a cell have a steady state, by all of them together.
+//! Decides from all runs of a cell whether it has a steady state.
 //!
-//! In a single run a growing backlog may be chance. So whether there is too much work is decided when all runs of the
-//! cell are finished: neither their order nor the run cache can change it.
+//! Backlog growth in a single run may be noise. Overload is therefore assessed after all runs of the cell have
+//! finished, so that neither their order nor the run cache affects the result.
 
 use ceiling_core::metrics::{RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationPlane;
@@ -12,8 +12,8 @@ use super::start::Start;
 use super::{Cell, RunResult};
 use crate::analysis::is_overloaded;
 
-/// Sets the status of the runs of an open system: if the cell is overloaded, no run has a steady state; if it is not, a
-/// growing backlog alone does not deny it.
+/// Sets the status of the runs of an open system. If the cell is overloaded, no run has a steady state. Otherwise,
+/// backlog growth in an individual run is treated as noise.
 pub(super) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mut [RunResult]) {
     let topology = &scenario.topologies[cell.topology];
     if scenario.workload.arrivals.source(cell.agent_count) != Source::Open {
@@ -21,7 +21,7 @@ pub(super) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mu
     }
     let is_overloaded =
         is_overloaded(scenario, topology, cell.agent_count, runs.iter().map(|run| &run.summary));
-    // Polls may pile up although tasks do not: then the status of each run stays.
+    // Polls can pile up even if tasks do not, so a polling topology keeps the status of each run.
     let has_polls = matches!(topology.coordination, CoordinationPlane::PointToPoint(_));
     for RunSummary { status, is_growing, counts, .. } in runs.iter_mut().map(|run| &mut run.summary) {
         if *status == RunStatus::Unstable {
@@ -30,8 +30,9 @@ pub(super) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mu
         if is_overloaded {
             (*status, *is_growing) = (RunStatus::NoSteadyState, true);
         } else if *is_growing && !has_polls {
-            let followed = if counts.censored > 0 { RunStatus::Censored } else { RunStatus::Complete };
-            (*status, *is_growing) = (start.status(followed), false);
+            let completion_status =
+                if counts.censored > 0 { RunStatus::Censored } else { RunStatus::Complete };
+            (*status, *is_growing) = (start.status(completion_status), false);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Encoding: the records of the run cache as bytes, in the `postcard` format. Floats keep every bit.
+//! Serializes run cache entries in the `postcard` format, which preserves floats exactly.
 //!
 //! The format has no field names. That is safe for runs, because their cache keys include the hash of the sources.
 
@@ -23,12 +23,12 @@ struct StoredRun<'a> {
     kinds: Vec<&'a str>,
 }
 
-/// Encodes a record of the run cache.
+/// Encodes a run cache entry.
 pub fn encoded(record: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(record).expect("records hold only types that postcard supports")
+    postcard::to_allocvec(record).expect("cache entries only contain types that postcard supports")
 }
 
-/// Decodes a record of the run cache. Returns `None` unless `bytes` is exactly one valid `T`.
+/// Decodes a run cache entry. Returns `None` unless `bytes` is exactly one valid `T`.
 pub fn decoded<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
     let (record, rest) = postcard::take_from_bytes(bytes).ok()?;
     rest.is_empty().then_some(record)
@@ -40,7 +40,7 @@ pub(super) fn encoded_run(run: &RunResult) -> Vec<u8> {
     encoded(&StoredRun { replicate, wall_ns, summary: Cow::Borrowed(summary), kinds })
 }
 
-/// Decodes a run from the run cache. Returns `None` if the bytes are damaged or hold another kind of record.
+/// Decodes a run from the run cache. Returns `None` if the bytes are corrupt or hold another kind of entry.
 pub fn decoded_run(bytes: &[u8]) -> Option<RunResult> {
     let StoredRun { replicate, wall_ns, summary, kinds } = decoded(bytes)?;
     let mut summary = summary.into_owned();
@@ -55,10 +55,10 @@ pub fn decoded_run(bytes: &[u8]) -> Option<RunResult> {
 
 /// Looks up the static name of a message kind among those of all planes.
 fn kind_named(name: &str) -> Option<&'static str> {
-    let of_coordination = CoordinationChoice::PLANES.iter().flat_map(|plane| plane.kinds);
-    let of_learning = LearningChoice::PLANES.iter().flat_map(|plane| plane.kinds);
-    let of_context = Kind::OF_CONTEXT.iter().map(|(name, _)| name);
-    of_coordination.chain(of_context).chain(of_learning).copied().find(|known| *known == name)
+    let coordination_kinds = CoordinationChoice::PLANES.iter().flat_map(|plane| plane.kinds);
+    let learning_kinds = LearningChoice::PLANES.iter().flat_map(|plane| plane.kinds);
+    let context_kinds = Kind::OF_CONTEXT.iter().map(|(name, _)| name);
+    coordination_kinds.chain(context_kinds).chain(learning_kinds).copied().find(|known| *known == name)
 }
 
 #[cfg(test)]
@@ -136,19 +136,22 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_reads_back_the_same() {
+    fn a_run_round_trips() {
         let (run, decoded) = (run(), decoded_run(&encoded_run(&run())).expect("it is whole"));
         assert_eq!((decoded.replicate, decoded.wall_ns), (run.replicate, run.wall_ns));
         assert_eq!(decoded.summary, run.summary);
         let last = MetricKey::ALL[MetricKey::ALL.len() - 1];
-        assert!(decoded.summary.figures.value(last).is_some_and(f64::is_sign_negative), "to the last bit");
+        assert!(
+            decoded.summary.figures.value(last).is_some_and(f64::is_sign_negative),
+            "the sign of zero is preserved"
+        );
     }
 
     #[test]
-    fn what_is_cut_anywhere_is_nothing() {
+    fn truncated_or_padded_bytes_are_rejected() {
         let whole = encoded_run(&run());
         assert!((0..whole.len()).all(|length| decoded_run(&whole[..length]).is_none()));
-        assert!(decoded_run(&[whole.as_slice(), &[0]].concat()).is_none(), "nor is what has more behind it");
+        assert!(decoded_run(&[whole.as_slice(), &[0]].concat()).is_none(), "trailing bytes are rejected");
     }
 
     #[test]
@@ -168,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_start_reads_back_the_same() {
+    fn a_start_round_trips() {
         let start = Start { opens_at: SimTime::from_ns(123), is_steady: false };
         assert_eq!(decoded(&encoded(&start)), Some(start));
         assert_eq!(decoded::<Start>(&[]), None);

@@ -1,4 +1,4 @@
-//! Evidence: the values for a statement, replicate by replicate.
+//! Collects the per-replicate values on which an expectation or claim is checked.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Measure, Sizes, Statement, Subject};
@@ -7,20 +7,20 @@ use super::results::above_zero;
 use super::{CellResult, pooled_values};
 use crate::analysis::{Side, log_log_slope};
 
-/// The values of a statement at one size, or of a slope over several.
+/// The values for a check at one agent count, or for a slope over several.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Evidence {
-    /// The sizes, ascending.
+    /// The agent counts, in ascending order.
     pub agent_counts: Vec<u32>,
-    /// A value for each replicate, in their order; none if a cell has no figures.
+    /// One value per replicate, in replicate order. Empty if a cell lacks the metric.
     pub values: Vec<f64>,
     /// Whether the values are exact, or bounds of the true ones.
     pub side: Side,
 }
 
 impl Evidence {
-    /// The evidence of `cells` for a statement, at each of its sizes; `None` if a cell was not run, or if the statement
-    /// needs a search.
+    /// Collects the evidence for `statement` at each of its agent counts. Returns `None` if a required cell was not
+    /// run, or if the check needs a search.
     pub fn for_statement(statement: &Statement, cells: &[CellResult]) -> Option<Vec<Evidence>> {
         if let Some(group) = statement.group {
             let cells: Vec<CellResult> = cells.iter().map(|cell| cell.of_group(group)).collect();
@@ -31,15 +31,17 @@ impl Evidence {
             Measure::Slope(metric) => (metric, true),
             Measure::Ceiling | Measure::Crossover(_) => return None,
         };
-        let of_topologies: Vec<Vec<&CellResult>> = statement
+        let cells_by_topology: Vec<Vec<&CellResult>> = statement
             .subject
             .topologies()
             .into_iter()
             .map(|topology| cells.iter().filter(|cell| cell.cell.topology == topology).collect())
             .collect();
-        let sizes = sizes(&statement.sizes, of_topologies.first()?)?;
-        let points: Option<Vec<Evidence>> =
-            sizes.into_iter().map(|size| at_size(statement.subject, metric, &of_topologies, size)).collect();
+        let sizes = sizes(&statement.sizes, cells_by_topology.first()?)?;
+        let points: Option<Vec<Evidence>> = sizes
+            .into_iter()
+            .map(|size| at_size(statement.subject, metric, &cells_by_topology, size))
+            .collect();
         let points = points.filter(|points| !points.is_empty())?;
         if !is_slope {
             return Some(points);
@@ -53,10 +55,11 @@ impl Evidence {
     }
 }
 
-/// The sizes of a statement; of a range, those that were run. `None` if one is missing.
-fn sizes(asked: &Sizes, cells: &[&CellResult]) -> Option<Vec<u32>> {
+/// Returns the agent counts that a check applies to, or `None` if a listed count was not run. A range selects the
+/// counts within it that were run.
+fn sizes(requested: &Sizes, cells: &[&CellResult]) -> Option<Vec<u32>> {
     let run: Vec<u32> = cells.iter().map(|cell| cell.cell.agent_count).collect();
-    match asked {
+    match requested {
         Sizes::Each(sizes) => sizes.iter().all(|size| run.contains(size)).then(|| sizes.clone()),
         Sizes::Between(from, to) => {
             Some(run.into_iter().filter(|size| (from..=to).contains(&size)).collect())
@@ -68,14 +71,14 @@ fn sizes(asked: &Sizes, cells: &[&CellResult]) -> Option<Vec<u32>> {
 fn at_size(
     subject: Subject,
     metric: MetricKey,
-    of_topologies: &[Vec<&CellResult>],
+    cells_by_topology: &[Vec<&CellResult>],
     size: u32,
 ) -> Option<Evidence> {
     let at_size = |cells: &Vec<&CellResult>| {
         let cell = cells.iter().find(|cell| cell.cell.agent_count == size)?;
         Some((pooled_values(&cell.runs, metric), side(cell, metric)))
     };
-    let mut found = of_topologies.iter().map(at_size).collect::<Option<Vec<_>>>()?.into_iter();
+    let mut found = cells_by_topology.iter().map(at_size).collect::<Option<Vec<_>>>()?.into_iter();
     let (own, own_side) = found.next()?;
     let (values, side) = match (subject, found.next()) {
         (Subject::Ratio(..), Some((other, side))) if metric.is_percentile() => {
@@ -98,8 +101,8 @@ pub(super) fn pairs(own: &[f64], other: &[f64], value: impl Fn(f64, f64) -> f64)
     if values.iter().all(|value| value.is_finite()) { values } else { Vec::new() }
 }
 
-/// The ratio of two means, linearised for each replicate: the mean of the results is that ratio, also when single
-/// values are near zero or below.
+/// Linearizes the ratio of two means into one value per replicate. The results average to that ratio, even if
+/// individual values are near zero or negative.
 fn ratios(own: &[f64], other: &[f64]) -> Vec<f64> {
     let count = own.len().min(other.len());
     let [own_mean, other_mean] =
@@ -108,13 +111,13 @@ fn ratios(own: &[f64], other: &[f64]) -> Vec<f64> {
     pairs(own, other, |own, other| ratio + (own - ratio * other) / other_mean)
 }
 
-/// A latency is a lower bound if some tasks of the cell were not done at the end.
+/// Returns whether a cell's values are exact. A latency is a lower bound if any task was censored.
 fn side(cell: &CellResult, metric: MetricKey) -> Side {
     let is_censored = cell.runs.iter().any(|run| run.summary.counts.censored > 0);
     if is_censored && metric.is_of_latency() { Side::AtLeast } else { Side::Exact }
 }
 
-/// Whether a difference or a ratio is exact or a bound, given that of both values.
+/// Returns whether a difference or ratio is exact or a bound, given the sides of its two operands.
 pub(super) fn joined(own: Side, other: Side) -> Side {
     match (own, other) {
         (side, Side::Exact) => side,
@@ -123,14 +126,14 @@ pub(super) fn joined(own: Side, other: Side) -> Side {
     }
 }
 
-/// The slope over all sizes, of each replicate.
+/// Returns each replicate's log-log slope over all agent counts.
 fn slope(points: &[Evidence]) -> Evidence {
     let replicate_count = points.iter().map(|point| point.values.len()).min().unwrap_or(0);
-    let of_replicate = |replicate: usize| {
+    let replicate_slope = |replicate: usize| {
         let at = |point: &Evidence| (f64::from(point.agent_counts[0]), point.values[replicate]);
         log_log_slope(&points.iter().map(at).collect::<Vec<_>>())
     };
-    let values: Option<Vec<f64>> = (0..replicate_count).map(of_replicate).collect();
+    let values: Option<Vec<f64>> = (0..replicate_count).map(replicate_slope).collect();
     let is_exact = points.iter().all(|point| point.side == Side::Exact);
     Evidence {
         agent_counts: points.iter().map(|point| point.agent_counts[0]).collect(),

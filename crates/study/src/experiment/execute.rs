@@ -1,7 +1,6 @@
-//! Execute: runs the cells of a plan on several threads. One run is never divided.
+//! Runs the cells of a plan on a thread pool. Each run is single-threaded.
 //!
-//! Results are in the order of the plan, and do not depend on the schedule of the threads: a run is a pure function of
-//! its request.
+//! Results are in plan order and do not depend on thread scheduling, because a run is a pure function of its request.
 
 use std::ops::Range;
 
@@ -16,10 +15,11 @@ use super::start::{Start, starts};
 use super::work::{Failed, Work, in_parallel};
 use super::{Cell, CellResult, Keeping, Piece, Plan, RunResult};
 
-/// Reads the wall clock, in nanoseconds since any instant. It is injected, since only the command line may read it.
+/// Reads the wall clock, in nanoseconds since an arbitrary origin. The caller supplies it, because only the CLI may
+/// read the clock.
 pub type Clock = fn() -> u64;
 
-/// Nobody looks on.
+/// An observer that ignores all progress events.
 #[derive(Clone, Copy, Debug)]
 pub struct Unobserved;
 
@@ -27,54 +27,54 @@ impl Observer for Unobserved {}
 
 /// Observes the progress of an execution. Called from any thread, in any order.
 pub trait Observer: Sync {
-    /// These pieces of work are to be done.
+    /// Called when work units are scheduled.
     fn on_started(&self, _pieces: &[Piece]) {}
 
-    /// One of them begins. To end the execution, unwind from here.
+    /// Called when a work unit starts. To cancel the execution, unwind from here.
     fn on_piece_started(&self, _piece: Piece) {}
 
-    /// One of them is done: its wall-clock time, and the number of events that a run has handled.
+    /// Called when a work unit finishes, with its wall-clock time and the number of events that it simulated.
     fn on_piece_done(&self, _piece: Piece, _wall_ns: u64, _event_count: u64) {}
 
-    /// A search has found a value at which all criteria hold, and one at which some break.
+    /// Called when a search updates its bracket: the latest values at which the criteria held and were violated.
     fn on_bracketed(&self, _holds_at: Option<f64>, _breaks_at: Option<f64>) {}
 
-    /// One of them is not needed: its result is in the run cache.
+    /// Called when a work unit is skipped because its result is in the run cache.
     fn on_piece_kept(&self, _piece: Piece) {}
 }
 
-/// How a plan is executed. Results do not depend on it.
+/// The settings for executing a plan.
 #[derive(Clone, Copy)]
 pub struct Execution<'a> {
-    /// Threads.
+    /// The number of worker threads.
     pub job_count: usize,
-    /// Whether cells are begun in the opposite order.
+    /// Whether to start the runs in reverse order.
     pub is_reversed: bool,
-    /// The order among events of the same instant: no conclusion may depend on it.
+    /// The order in which simultaneous events run. No conclusion may depend on it.
     pub tie_order: TieOrder,
-    /// Whether every decision about a problem is recorded.
+    /// Whether to log every decision about a problem.
     pub logs_decisions: bool,
     /// The wall clock.
     pub clock: Clock,
-    /// Observes the progress.
+    /// The receiver of progress events.
     pub observer: &'a dyn Observer,
-    /// The cache from which finished runs are taken instead of being done again, if there is one.
+    /// The cache of finished runs, if any.
     pub keeping: Option<Keeping<'a>>,
 }
 
-/// A plan that could not be executed.
+/// The reason why a plan could not be executed.
 #[derive(Debug, thiserror::Error)]
 pub enum ExperimentError {
-    /// One of its runs has no result.
+    /// A run failed.
     #[error("topology `{topology}` with {agent_count} agents, replicate {replicate}: {error}")]
     Run {
         /// The topology's name.
         topology: String,
-        /// The swarm's size.
+        /// The number of agents.
         agent_count: u32,
-        /// Which replicate.
+        /// The replicate number.
         replicate: u32,
-        /// Why.
+        /// The cause of the failure.
         error: RunError,
     },
     /// The threads could not be started.
@@ -85,25 +85,27 @@ pub enum ExperimentError {
 /// Which runs record a timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Timelines {
-    /// Those of the largest swarm of each topology.
-    OfLargest,
-    /// None.
-    OfNone,
+    /// Only the runs with the largest agent count of each topology.
+    LargestOnly,
+    /// No runs.
+    Disabled,
 }
 
 /// Runs every cell of `plan`.
 ///
 /// # Errors
-/// If a run fails; the first in the order of the plan is returned.
+/// If runs fail, returns the first error in plan order.
 pub fn execute(plan: &Plan<'_>, execution: &Execution<'_>) -> Result<Vec<CellResult>, ExperimentError> {
     execute_replicates(plan, 0..plan.scenario.replicate_count, execution)
 }
 
-/// Runs some replicates of every cell of `plan`, numbered from zero. Where a warm-up has to be found, it is that of
-/// the replicates that the scenario asks for: so a run does not depend on how many others there are.
+/// Runs the given zero-based replicates of every cell of `plan`.
+///
+/// Warm-up detection always uses the scenario's own number of replicates, so a run does not depend on which others are
+/// requested.
 ///
 /// # Errors
-/// If a run fails; the first in the order of the plan is returned.
+/// If runs fail, returns the first error in plan order.
 pub fn execute_replicates(
     plan: &Plan<'_>,
     replicates: Range<u32>,
@@ -112,7 +114,7 @@ pub fn execute_replicates(
     execution.observer.on_started(&plan.pieces(replicates.clone()));
     let cache_keys = execution.keeping.map(|keeping| CacheKeys::of_resolved(plan.scenario, keeping.files));
     let plans = [(plan.clone(), cache_keys)];
-    let work = Work::of(&plans, Timelines::OfLargest);
+    let work = Work::of(&plans, Timelines::LargestOnly);
     let wanted = vec![replicates; work.len()];
     let done = in_pool(execution.job_count, || {
         let starts = starts(&work, execution)?;
@@ -127,37 +129,39 @@ pub fn execute_replicates(
     Ok(plan.cells.iter().zip(done).map(result).collect())
 }
 
-/// When the measuring of each cell of `plan` begins: after the warm-up that the scenario sets, or that pilot runs find.
+/// Returns the start of the measurement window of each cell: the end of the scenario's warm-up, or of the one that
+/// pilot runs detect.
 ///
 /// # Errors
-/// If a pilot run fails.
+/// Returns an error if a pilot run fails.
 pub fn measuring_starts(plan: &Plan<'_>, execution: &Execution<'_>) -> Result<Vec<SimTime>, ExperimentError> {
     let plans = [(plan.clone(), None)];
-    let work = Work::of(&plans, Timelines::OfNone);
+    let work = Work::of(&plans, Timelines::Disabled);
     let starts = in_pool(execution.job_count, || starts(&work, execution))?.map_err(|(_, error)| error)?;
     Ok(starts.into_iter().map(|start| start.opens_at).collect())
 }
 
-/// Runs the wanted replicates of each cell. The caller announces them to the observer.
+/// Runs the `wanted` replicates of each cell. The caller must announce them to the observer.
 ///
 /// # Errors
-/// If a run fails; the first is returned.
+/// If runs fail, returns the first error.
 pub(super) fn execute_work(
     work: &[Work<'_>],
     starts: &[Start],
     wanted: &[Range<u32>],
     execution: &Execution<'_>,
 ) -> Result<Vec<Vec<RunResult>>, Failed> {
-    let of_cell = |(index, replicates): (usize, &Range<u32>)| replicates.clone().map(move |one| (index, one));
-    let pieces: Vec<(usize, u32)> = wanted.iter().enumerate().flat_map(of_cell).collect();
-    let kept =
-        |(index, replicate): &(usize, u32)| work[*index].kept_run(execution, *replicate, starts[*index]);
-    let kept: Vec<Option<RunResult>> = pieces.par_iter().map(kept).collect();
-    let missing = pieces.iter().zip(&kept).filter_map(|(piece, run)| run.is_none().then_some(*piece));
+    let cell_units =
+        |(index, replicates): (usize, &Range<u32>)| replicates.clone().map(move |one| (index, one));
+    let units: Vec<(usize, u32)> = wanted.iter().enumerate().flat_map(cell_units).collect();
+    let cached =
+        |(index, replicate): &(usize, u32)| work[*index].cached_run(execution, *replicate, starts[*index]);
+    let cached: Vec<Option<RunResult>> = units.par_iter().map(cached).collect();
+    let missing = units.iter().zip(&cached).filter_map(|(unit, run)| run.is_none().then_some(*unit));
     let execute = |index: usize, replicate| -> Result<RunResult, RunError> {
         work[index].run(execution, replicate, starts[index])
     };
     let mut done = in_parallel(work, missing.collect(), execution, execute)?.into_iter();
-    let mut runs = kept.into_iter().filter_map(|kept| kept.or_else(|| done.next()));
+    let mut runs = cached.into_iter().filter_map(|cached| cached.or_else(|| done.next()));
     Ok(wanted.iter().map(|replicates| runs.by_ref().take(replicates.len()).collect()).collect())
 }

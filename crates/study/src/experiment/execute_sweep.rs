@@ -1,4 +1,4 @@
-//! Execute sweep: runs the cells of all combinations of a sweep as one list of work.
+//! Runs the cells of all combinations of a sweep from one work list.
 //!
 //! Only the scenarios of one block of combinations are in memory at a time.
 
@@ -15,27 +15,28 @@ use super::work::Work;
 use super::{CellResult, Execution, ExperimentError, Piece, Plan, SweepCell, SweepPlan};
 use crate::analysis::Precision;
 
-/// Combinations whose cells are run as one list.
+/// The number of combinations in a block.
 const BLOCK: usize = 1024;
-/// With more combinations than this no timelines are recorded: they would fill the disk.
+/// A sweep with more combinations than this records no timelines, because they would take too much disk space.
 pub const TIMELINE_COMBINATIONS_MAX: usize = 100;
 
-/// A sweep that could not be executed.
+/// The reason why a sweep could not be executed.
 #[derive(Debug, thiserror::Error)]
 #[error("{error}")]
 pub struct SweepError {
-    /// The combination that failed; `None` if the error concerns none of them.
+    /// The combination that failed, or `None` if the error is not specific to one.
     pub combination: Option<usize>,
-    /// Why.
+    /// The cause of the failure.
     pub error: ExperimentError,
 }
 
-/// Runs every cell of a sweep: the results of each combination, in plan order. A timeline is recorded where there are
-/// at most `TIMELINE_COMBINATIONS_MAX` combinations. Where a `precision` is asked for, more replicates of each cell
-/// follow, block by block, until it is met.
+/// Runs every cell of a sweep, and returns the results of each combination in plan order.
+///
+/// Timelines are recorded if there are at most `TIMELINE_COMBINATIONS_MAX` combinations. If `precision` is set,
+/// replicates are added to each cell in blocks until it is met.
 ///
 /// # Errors
-/// If a run fails; the first in plan order within its block is returned.
+/// If runs fail, returns the first error in plan order.
 pub fn execute_sweep(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
@@ -57,10 +58,11 @@ pub fn execute_sweep(
     })
 }
 
-/// Runs the cell with a number in plan order, as a whole sweep would; `None` if there is no such cell.
+/// Runs the cell at `index` in plan order, exactly as the full sweep would. Returns `None` if the index is out of
+/// range.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn execute_cell(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
@@ -78,7 +80,7 @@ pub fn execute_cell(
     Ok(cells.into_iter().next())
 }
 
-/// Does `work` on the threads of an execution.
+/// Runs `work` in the execution's thread pool.
 pub(super) fn on_threads<Done: Send>(
     execution: &Execution<'_>,
     work: impl FnOnce() -> Result<Done, SweepError> + Send,
@@ -87,7 +89,7 @@ pub(super) fn on_threads<Done: Send>(
     done.map_err(|error| SweepError { combination: None, error: ExperimentError::Threads(error) })?
 }
 
-/// Runs some cells of some combinations as one list of work.
+/// Runs the planned cells of one block of combinations as a single work list.
 fn execute_block(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
@@ -107,14 +109,14 @@ fn execute_block(
         .map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })
 }
 
-/// The scenario at a combination, and the keys of its runs if there is a run cache.
+/// Returns the scenario for a combination, and its cache keys if there is a run cache.
 pub(super) fn variant(
     loaded: &LoadedSweep,
     combination: usize,
     execution: &Execution<'_>,
 ) -> (Loaded, Option<CacheKeys>) {
     let variant = loaded.combination(combination);
-    // The scenario has only the names of its traces, which may be the same in several folders.
+    // The scenario only contains the file names of its traces, which need not be unique across directories.
     let several = if loaded.traces().len() > 1 { loaded.values(combination) } else { Vec::new() };
     let values: Vec<String> = several.into_iter().map(SweptValue::text).collect();
     let cache_keys = execution.keeping.map(|keeping| CacheKeys::of(&variant, keeping.files, &values));
@@ -123,23 +125,23 @@ pub(super) fn variant(
 
 pub(super) fn timelines(plan: &SweepPlan) -> Timelines {
     if plan.combination_count() <= TIMELINE_COMBINATIONS_MAX {
-        Timelines::OfLargest
+        Timelines::LargestOnly
     } else {
-        Timelines::OfNone
+        Timelines::Disabled
     }
 }
 
-/// Neither seed nor replicates can be swept.
+/// Returns the replicate count, which is the same for all combinations because it cannot be swept.
 fn replicate_count(loaded: &LoadedSweep) -> u32 {
     loaded.base().scenario.replicate_count
 }
 
-/// Every piece of work of a sweep.
+/// Returns all work units of a sweep.
 fn pieces(loaded: &LoadedSweep, plan: &SweepPlan) -> Vec<Piece> {
     let is_warm_up_swept =
         loaded.axes().iter().any(|axis| axis.keys.all().iter().any(|key| key == "warm_up"));
     let replicates = 0..replicate_count(loaded);
-    let of_combination = |combination| {
+    let combination_units = |combination| {
         if is_warm_up_swept {
             return plan
                 .plan(combination, &loaded.combination(combination).scenario)
@@ -147,5 +149,5 @@ fn pieces(loaded: &LoadedSweep, plan: &SweepPlan) -> Vec<Piece> {
         }
         plan.plan(combination, &loaded.base().scenario).pieces(replicates.clone())
     };
-    (0..plan.combination_count()).flat_map(of_combination).collect()
+    (0..plan.combination_count()).flat_map(combination_units).collect()
 }

@@ -1,8 +1,8 @@
-//! Judgement: whether a topology supports a number of agents, decided from the runs at that size.
+//! Decides whether a topology supports an agent count, based on the runs at that count.
 //!
-//! Every answer takes its verdict from [`judge`]: `run`, `explain`, charts, the page and Python apply it to the cells
-//! that they ran, and a search applies it to the size that it reports. A size is supported if the work succeeds there
-//! and every limit holds.
+//! Every answer takes its verdict from [`judge`]. `run`, `explain`, charts, the web page and Python apply it to the
+//! cells that they ran, and a search applies it to the count that it reports. An agent count is supported if the work
+//! succeeds and every limit holds.
 
 mod sizes;
 mod utilization;
@@ -18,13 +18,13 @@ pub use violation::Violation;
 use super::{RunResult, pooled_estimate};
 use crate::analysis::Estimate;
 
-/// A latency is no more than a lower bound if this fraction of the workflows did not finish.
+/// If more than this fraction of the workflows did not finish, latencies are only lower bounds.
 const CENSORED_RATIO_MAX: f64 = 0.02;
 
 /// A backlog of up to this fraction of all work does not distort utilization.
 const BACKLOG_RATIO_MAX: f64 = 0.05;
 
-/// The runs of one topology at one size.
+/// The runs of one topology at one agent count.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample<'a> {
     /// The model that was run.
@@ -39,29 +39,29 @@ pub struct Sample<'a> {
     pub solo_throughput_hz: Option<f64>,
 }
 
-/// The verdict on a size.
+/// The verdict on an agent count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Support {
-    /// All limits and demands hold.
+    /// All limits and requirements hold.
     Supported,
-    /// A limit or a demand is violated.
+    /// A limit or a requirement is violated.
     Unsupported,
-    /// The runs do not decide.
+    /// The runs are inconclusive.
     Unknown,
 }
 
-/// Why the runs do not decide.
+/// The reason why the runs are inconclusive.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Doubt {
     /// A run exceeded its budget, and has no metrics.
     OverBudget,
-    /// A search has no events left to run the scenario as written.
+    /// The search has no event budget left to run the original scenario.
     SearchBudgetSpent,
     /// No work arrived.
     NoArrivals,
-    /// Nothing completed, but the run is too short to expect it.
+    /// No work completed, but the run was too short to expect any.
     TooShort,
-    /// All work completed after the measured window, the last of it with this latency in seconds.
+    /// All work completed after the measurement window. Holds the maximum latency in seconds.
     DoneAfterWindow(f64),
     /// A latency limit holds, but unfinished work makes the latency a lower bound.
     Censored,
@@ -69,7 +69,7 @@ pub enum Doubt {
     NoSmallestSwarm,
     /// The work is a backlog without a deadline, which any number of agents finishes.
     NoDeadline,
-    /// The runs measure a mean utilization, from which that at the peak or after a fault does not follow.
+    /// The runs only measure mean utilization, which does not determine the utilization at the peak or after a fault.
     MeanOnly,
 }
 
@@ -78,9 +78,9 @@ pub enum Doubt {
 pub enum Standing {
     /// The limit holds.
     Holds,
-    /// The mean breaks the limit, but chance may explain that.
+    /// The mean violates the limit, but not significantly.
     Borderline,
-    /// Only an upper bound of a utilization breaks the limit.
+    /// Only an upper bound on the utilization violates the limit.
     Unknown,
     /// The limit is exceeded.
     Broken,
@@ -91,27 +91,27 @@ pub enum Standing {
 pub struct LimitCheck {
     /// The limit that was checked.
     pub limit: Limit,
-    /// For a utilization, the value at the peak of the phases and after lasting faults.
+    /// The value of the metric. A utilization is scaled to the peak phase, with lasting faults in effect.
     pub value: Estimate,
     pub(crate) standing: Standing,
-    /// The busiest resource that a limit on utilization covers.
+    /// For a limit on utilization: the most utilized resource that it covers.
     pub resource: Option<ResourceLoad>,
 }
 
-/// The verdict on a size, with its reasons.
+/// The verdict on an agent count, with its reasons.
 #[derive(Clone, Debug, Default)]
 pub struct Judgement {
-    /// The demands of the scenario that the work does not meet, the most serious first.
+    /// The scenario's requirements that are violated, most serious first.
     pub violations: Vec<Violation>,
-    /// The reason why the runs do not decide, if any.
+    /// The reason why the runs are inconclusive, if they are.
     pub doubt: Option<Doubt>,
-    /// The limits whose metrics the runs have.
+    /// The result for each limit whose metric was measured.
     pub checks: Vec<LimitCheck>,
     /// The resource with the highest utilization.
     pub bottleneck: Option<ResourceLoad>,
 }
 
-/// Judges one size.
+/// Checks the runs at one agent count against the scenario's requirements and limits.
 pub fn judge(sample: Sample<'_>) -> Judgement {
     let steady = SteadyLoad::of(sample);
     let violations = violation::violations(sample, &steady);
@@ -119,7 +119,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     if doubt.is_some() {
         return Judgement { violations, doubt, ..Judgement::default() };
     }
-    // While a backlog lasts, something is busy all the time at any size.
+    // A backlog saturates some resource at any agent count, so utilization limits do not apply.
     let has_backlog = sample.has_large_backlog();
     let limits = sample.scenario.ceiling.limits.iter();
     let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
@@ -139,7 +139,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
 }
 
 impl Judgement {
-    /// Whether the size is supported.
+    /// Returns whether the agent count is supported.
     pub fn support(&self) -> Support {
         if !self.violations.is_empty() || self.first(Standing::Broken).is_some() {
             Support::Unsupported
@@ -155,7 +155,7 @@ impl Judgement {
         self.checks.iter().find(|check| check.standing == standing)
     }
 
-    /// The first limit that is broken, or else borderline.
+    /// Returns the first violated limit or, if there is none, the first borderline one.
     pub fn exceeded(&self) -> Option<&LimitCheck> {
         self.first(Standing::Broken).or_else(|| self.first(Standing::Borderline))
     }
@@ -214,7 +214,7 @@ impl Sample<'_> {
         (opens_s, self.scenario.closes_at(self.agent_count).as_s())
     }
 
-    /// Why the runs have no metrics to compare with the limits, if they have none.
+    /// Returns the reason why the runs have no metrics to check, or `None` if they have some.
     fn missing_measurement(&self) -> Option<Doubt> {
         let summaries = || self.runs.iter().map(|run| &run.summary);
         if summaries().any(|run| run.status == RunStatus::Unstable) {
@@ -231,7 +231,7 @@ impl Sample<'_> {
         Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
     }
 
-    /// Whether a backlog is so much of the work that the measured utilization is not that of the arrivals.
+    /// Returns `true` if the initial backlog is large enough to distort the measured utilization.
     fn has_large_backlog(&self) -> bool {
         let Some(backlog) = self.scenario.workload.backlog else { return false };
         let released = self.runs.iter().map(|run| run.summary.counts.released).min().unwrap_or(0);
@@ -243,7 +243,7 @@ impl Sample<'_> {
         self.solo_throughput_hz.is_none() && limits.iter().any(|limit| limit.limited == Limited::Efficiency)
     }
 
-    /// Whether unfinished work may hide that an upper limit on a latency is broken.
+    /// Returns `true` if unfinished work could hide a violation of an upper limit on latency.
     fn is_lower_bound(&self, limit: &Limit) -> bool {
         let counts = || self.runs.iter().map(|run| run.summary.counts);
         let censored: u64 = counts().map(|counts| counts.censored).sum();

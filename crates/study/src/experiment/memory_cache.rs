@@ -1,16 +1,16 @@
-//! Memory cache: finished runs of one process, in its memory.
+//! An in-memory run cache.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::{Key, RunCache};
 
-/// A run cache that ends with its process.
+/// A run cache that lasts only as long as the process.
 #[derive(Debug, Default)]
 pub struct MemoryCache(Mutex<BTreeMap<Key, Vec<u8>>>);
 
 impl MemoryCache {
-    /// Everything in it, by key. It is empty afterwards.
+    /// Removes and returns all entries, sorted by key.
     pub fn take(&self) -> Vec<(Key, Vec<u8>)> {
         std::mem::take(&mut *self.lock()).into_iter().collect()
     }

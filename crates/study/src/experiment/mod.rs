@@ -1,4 +1,4 @@
-//! Experiment: many runs, searches over them, and the judgement whether a size is supported.
+//! Executes sets of runs, searches for ceilings, and decides whether an agent count is supported.
 
 mod ceiling;
 mod cell_status;
@@ -40,7 +40,7 @@ pub use memory_cache::MemoryCache;
 pub use plan::{Cell, Piece, Plan, PlanError};
 pub use portion::{Portion, execute_portion, missing_portions};
 pub use results::{CellResult, RunResult, fullest_resource, pooled_estimate, pooled_values};
-/// The former name of [`RunCache`].
+/// An alias of [`RunCache`], for compatibility.
 pub use run_cache::RunCache as Keeper;
 pub use run_cache::{FileHash, Keeping, Key, RunCache, SOURCES_BLAKE3};
 pub use searched::Searched;

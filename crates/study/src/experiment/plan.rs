@@ -1,63 +1,63 @@
-//! Plan: which cells of a scenario are run.
+//! Selects the cells of a scenario to run.
 
 use std::ops::Range;
 
 use ceiling_scenario::Model;
 
-/// One point of the grid.
+/// A combination of a topology and an agent count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cell {
     /// Index of the topology in the scenario.
     pub topology: usize,
-    /// Size of the swarm.
+    /// The number of agents.
     pub agent_count: u32,
 }
 
-/// A run, or a pilot run that finds a warm-up. Equal pieces take about the same time.
+/// A work unit: a run, or a pilot run for warm-up detection. Equal units take about the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Piece {
     /// Index of the topology in the scenario.
     pub topology: usize,
-    /// Size of the swarm.
+    /// The number of agents.
     pub agent_count: u32,
     /// Whether it is a pilot run.
     pub is_pilot: bool,
 }
 
 impl Cell {
-    /// A piece of its work.
+    /// Returns the work unit for one run or pilot run of this cell.
     pub fn piece(self, is_pilot: bool) -> Piece {
         Piece { topology: self.topology, agent_count: self.agent_count, is_pilot }
     }
 }
 
-/// The cells of a scenario, in the order of their results: by topology, then by size.
+/// The cells to run, in result order: by topology, then by agent count.
 #[derive(Clone, Debug)]
 pub struct Plan<'a> {
     /// The scenario.
     pub scenario: &'a Model,
-    /// What is run of it.
+    /// The cells to run.
     pub cells: Vec<Cell>,
 }
 
-/// A topology that was asked for does not exist.
+/// The reason why a plan could not be created.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PlanError {
-    /// There is no such topology.
+    /// A requested topology does not exist.
     #[error("the scenario has no topology `{name}`")]
     UnknownTopology {
-        /// What was asked for.
+        /// The requested name.
         name: String,
-        /// What there is.
+        /// The names of the scenario's topologies.
         known: Vec<String>,
     },
 }
 
 impl<'a> Plan<'a> {
-    /// All sizes of the topologies in `names`, or of all topologies if there are none.
+    /// Plans all agent counts for the topologies in `names`, or for all topologies if `names` is empty.
     ///
     /// # Errors
-    /// If a name is unknown.
+    /// Returns an error if a name is unknown.
     pub fn new(scenario: &'a Model, names: &[String]) -> Result<Self, PlanError> {
         let known = || scenario.topologies.iter().map(|topology| topology.name.clone()).collect();
         let is_known = |name: &&String| scenario.topologies.iter().any(|topology| topology.name == **name);
@@ -72,21 +72,21 @@ impl<'a> Plan<'a> {
         Ok(Plan { scenario, cells })
     }
 
-    /// How many runs it takes.
+    /// Returns the number of runs, excluding pilot runs.
     pub fn run_count(&self) -> usize {
         self.cells.len() * self.scenario.replicate_count as usize
     }
 
-    /// Every piece of work that some replicates take: runs, and pilot runs where warm-ups must be found.
+    /// Returns the work units for `replicates`, including pilot runs if the warm-up has to be detected.
     pub fn pieces(&self, replicates: Range<u32>) -> Vec<Piece> {
         let pilot_count = match self.scenario.horizon.warm_up {
             Some(_) => 0,
             None => self.scenario.replicate_count as usize,
         };
-        let of_cell = |cell: &Cell| {
+        let cell_units = |cell: &Cell| {
             let pilots = std::iter::repeat_n(cell.piece(true), pilot_count);
             pilots.chain(std::iter::repeat_n(cell.piece(false), replicates.len()))
         };
-        self.cells.iter().flat_map(of_cell).collect()
+        self.cells.iter().flat_map(cell_units).collect()
     }
 }

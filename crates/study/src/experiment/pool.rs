@@ -1,11 +1,11 @@
-//! Pool: the threads on which runs are executed.
+//! The thread pool that executes runs.
 
 use rayon::ThreadPoolBuildError;
 
-/// Does `work` on so many threads.
+/// Runs `work` in a pool of `job_count` threads.
 ///
 /// # Errors
-/// If they cannot be started.
+/// Returns an error if the threads cannot be started.
 #[cfg(not(target_family = "wasm"))]
 pub(super) fn in_pool<Done: Send>(
     job_count: usize,
@@ -14,7 +14,7 @@ pub(super) fn in_pool<Done: Send>(
     Ok(rayon::ThreadPoolBuilder::new().num_threads(job_count).build()?.install(work))
 }
 
-/// Does `work` on the only thread that there is.
+/// Runs `work` on the current thread, because WebAssembly has no others.
 #[cfg(target_family = "wasm")]
 pub(super) fn in_pool<Done>(
     _job_count: usize,

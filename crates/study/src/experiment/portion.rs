@@ -1,4 +1,4 @@
-//! Portion: some replicates of a cell, as work for another process. What it finishes is found in the run cache.
+//! Splits a plan into portions that other processes can execute. They return their results through the run cache.
 
 use std::ops::Range;
 
@@ -10,17 +10,17 @@ use super::start::{known, starts};
 use super::work::Work;
 use super::{Plan, SweepCell, SweepError, SweepPlan};
 
-/// Some replicates of a cell.
+/// A range of replicates of one cell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Portion {
-    /// The cell's number in plan order.
+    /// The index of the cell in plan order.
     pub cell: usize,
-    /// Which replicates.
+    /// The replicates to run.
     pub replicates: Range<u32>,
 }
 
 impl Portion {
-    /// About how much work it is, in agents that are simulated. A cell whose warm-up has to be found costs it twice.
+    /// Estimates the cost as agent count × replicates, doubled if pilot runs are needed.
     pub fn cost(&self, loaded: &LoadedSweep, plan: &SweepPlan) -> u64 {
         let SweepCell { cell, .. } = plan.cell(self.cell);
         let passes = if loaded.base().scenario.horizon.warm_up.is_some() { 1 } else { 2 };
@@ -28,8 +28,8 @@ impl Portion {
     }
 }
 
-/// What the run cache of an execution lacks of a plan: single replicates, or whole cells where the warm-up has to be
-/// found first, since all replicates together tell it.
+/// Returns the portions of a plan that are not in the run cache. Each is a single replicate, or a whole cell if its
+/// warm-up is still unknown, because detection uses all replicates together.
 pub fn missing_portions(loaded: &LoadedSweep, plan: &SweepPlan, execution: &Execution<'_>) -> Vec<Portion> {
     let execution = &Execution { observer: &Unobserved, ..*execution };
     let mut portions = Vec::new();
@@ -42,17 +42,17 @@ pub fn missing_portions(loaded: &LoadedSweep, plan: &SweepPlan, execution: &Exec
                 portions.push(Portion { cell, replicates });
                 continue;
             };
-            let missing = replicates.filter(|one| work.kept_run(execution, *one, start).is_none());
+            let missing = replicates.filter(|one| work.cached_run(execution, *one, start).is_none());
             portions.extend(missing.map(|one| Portion { cell, replicates: one..one + 1 }));
         }
     }
     portions
 }
 
-/// Does a portion of a plan, whose runs go to the run cache of the execution.
+/// Executes a portion, and stores its runs in the execution's run cache.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn execute_portion(
     loaded: &LoadedSweep,
     plan: &SweepPlan,

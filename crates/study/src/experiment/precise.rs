@@ -1,6 +1,6 @@
-//! Precise: runs more replicates of the cells whose intervals are too wide, block by block.
+//! Adds replicates, in blocks, to cells whose confidence intervals are too wide.
 //!
-//! Whether a cell gets more replicates is decided after each complete block, so it does not depend on timing.
+//! The decision is made after each complete block, so it does not depend on timing.
 
 use std::ops::Range;
 
@@ -14,8 +14,8 @@ use super::{CellResult, Piece};
 use crate::analysis::Precision;
 
 impl CellResult {
-    /// Whether the interval of every mean that is asked for is narrow enough. An unstable cell has no means, so more
-    /// replicates would not help.
+    /// Returns `true` if all [`Precision::METRICS`] are precise enough. An unstable cell also returns `true`, because
+    /// it has no means and more replicates would not help.
     #[doc(hidden)]
     pub fn meets(&self, precision: &Precision) -> bool {
         self.status() == RunStatus::Unstable
@@ -23,44 +23,43 @@ impl CellResult {
     }
 }
 
-/// Runs the replicates of the scenario and, if a precision is asked for, more until it is met or their number reaches
-/// its limit.
+/// Runs the scenario's replicates. If `precision` is set, adds more until it is met or the replicate limit is reached.
 ///
 /// # Errors
-/// If a run has no result; the first is told.
+/// If runs fail, returns the first error.
 pub(super) fn execute_to_precision(
     work: &[Work<'_>],
     execution: &Execution<'_>,
     precision: Option<&Precision>,
 ) -> Result<Vec<CellResult>, Failed> {
     let starts = starts(work, execution)?;
-    let asked: Vec<Range<u32>> = work.iter().map(|work| 0..work.scenario.replicate_count).collect();
-    let runs = execute_work(work, &starts, &asked, execution)?;
+    let initial: Vec<Range<u32>> = work.iter().map(|work| 0..work.scenario.replicate_count).collect();
+    let runs = execute_work(work, &starts, &initial, execution)?;
     let cells = work.iter().zip(runs);
     let mut cells: Vec<CellResult> = cells.map(|(work, runs)| CellResult { cell: work.cell, runs }).collect();
-    let judged = |mut cells: Vec<CellResult>| {
+    let with_statuses = |mut cells: Vec<CellResult>| {
         for ((work, start), cell) in work.iter().zip(&starts).zip(&mut cells) {
             set_statuses(work.scenario, work.cell, *start, &mut cell.runs);
         }
         cells
     };
-    let Some(precision) = precision else { return Ok(judged(cells)) };
+    let Some(precision) = precision else { return Ok(with_statuses(cells)) };
     loop {
         let pairs = work.iter().zip(&cells);
         let wanted: Vec<Range<u32>> = pairs.map(|(work, cell)| wanted(work, cell, precision)).collect();
         if wanted.iter().all(Range::is_empty) {
-            return Ok(judged(cells));
+            return Ok(with_statuses(cells));
         }
-        let pieces = work.iter().zip(&wanted);
-        let pieces = pieces.flat_map(|(work, more)| std::iter::repeat_n(work.cell.piece(false), more.len()));
-        execution.observer.on_started(&pieces.collect::<Vec<Piece>>());
+        let units = work.iter().zip(&wanted);
+        let units = units.flat_map(|(work, more)| std::iter::repeat_n(work.cell.piece(false), more.len()));
+        execution.observer.on_started(&units.collect::<Vec<Piece>>());
         for (cell, more) in cells.iter_mut().zip(execute_work(work, &starts, &wanted, execution)?) {
             cell.runs.extend(more);
         }
     }
 }
 
-/// The next replicates of a cell; none if it has enough.
+/// Returns the next replicates to run for a cell, or an empty range if it has enough.
 fn wanted(work: &Work<'_>, cell: &CellResult, precision: &Precision) -> Range<u32> {
     let done = cell.runs.len() as u32;
     if done >= precision.replicate_count_max || cell.meets(precision) {

@@ -1,4 +1,4 @@
-//! Results: those of the cells of a plan.
+//! The results of runs and cells, and estimates over their replicates.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus, RunSummary};
 
@@ -8,18 +8,18 @@ use crate::analysis::{Estimate, Part, Pooled};
 /// A finished run with its wall-clock time.
 #[derive(Clone, Debug)]
 pub struct RunResult {
-    /// Which replicate, from zero.
+    /// The zero-based replicate number.
     pub replicate: u32,
-    /// Its figures.
+    /// The run's status and metrics.
     pub summary: RunSummary,
-    /// How long it took, in nanoseconds of wall-clock time. It is part of no hash.
+    /// The wall-clock time in nanoseconds. It is not included in any hash.
     pub wall_ns: u64,
 }
 
 /// A finished cell.
 #[derive(Clone, Debug)]
 pub struct CellResult {
-    /// Which cell.
+    /// The topology and agent count.
     pub cell: Cell,
     /// Its runs, by replicate.
     pub runs: Vec<RunResult>,
@@ -31,8 +31,8 @@ impl CellResult {
         self.runs.iter().map(|run| run.summary.status).max().unwrap_or(RunStatus::Complete)
     }
 
-    /// The same cell as it is for one kind of work or phase, in the order of [`ceiling_model::workload::WorkloadPlan::groups`]:
-    /// with its latencies alone.
+    /// Returns a copy of the cell that has only the metrics of one kind of work or phase. `group` indexes
+    /// [`ceiling_model::workload::WorkloadPlan::groups`].
     #[doc(hidden)]
     pub fn of_group(&self, group: usize) -> CellResult {
         let mut cell = self.clone();
@@ -42,7 +42,7 @@ impl CellResult {
         cell
     }
 
-    /// Whether any task arrived in any of its runs. Without arrivals a run is complete, but has no figures.
+    /// Returns `true` if a task arrived in any run. A run without arrivals is complete, but has no metrics.
     #[doc(hidden)]
     pub fn has_arrivals(&self) -> bool {
         self.runs.iter().any(|run| run.summary.counts.released > 0)
@@ -54,19 +54,19 @@ impl CellResult {
         pooled_estimate(&self.runs, metric)
     }
 
-    /// A metric's figure of every run; none at all if the cell is unstable or any run lacks it.
+    /// Returns a metric's value in each run. The result is empty if the cell is unstable or any run lacks the metric.
     pub fn values_of(&self, metric: MetricKey) -> Vec<f64> {
         figures(&self.runs, metric)
     }
 
-    /// How busy the busiest resource of a sort was, with its 95 % interval; `None` if the cell is unstable or any run
-    /// lacks it.
+    /// Returns the peak utilization among resources of type `sort`, with its 95 % interval. Returns `None` if the cell
+    /// is unstable or any run lacks such a resource.
     #[doc(hidden)]
     pub fn busy_share(&self, sort: &str) -> Option<Estimate> {
         self.estimate_of_resource(sort, |load| Some(load.busy_ratio))
     }
 
-    /// The mean wait for a unit of a resource that work holds, in seconds, with its 95 % interval.
+    /// Returns the mean wait to acquire a lock or pool unit of type `sort`, in seconds, with its 95 % interval.
     #[doc(hidden)]
     pub fn wait_for(&self, sort: &str) -> Option<Estimate> {
         self.estimate_of_resource(sort, |load| load.wait_s)
@@ -75,19 +75,20 @@ impl CellResult {
     fn estimate_of_resource(
         &self,
         sort: &str,
-        figure: impl Fn(&ResourceLoad) -> Option<f64>,
+        value: impl Fn(&ResourceLoad) -> Option<f64>,
     ) -> Option<Estimate> {
-        let of_run = |run: &RunResult| {
+        let run_value = |run: &RunResult| {
             let loads = run.summary.figures.resources().iter().filter(|load| load.sort() == sort);
-            loads.filter_map(&figure).reduce(f64::max)
+            loads.filter_map(&value).reduce(f64::max)
         };
         let is_stable = self.status() != RunStatus::Unstable;
-        let ratios = self.runs.iter().map(of_run).collect::<Option<Vec<f64>>>();
+        let ratios = self.runs.iter().map(run_value).collect::<Option<Vec<f64>>>();
         ratios.filter(|_| is_stable).and_then(|ratios| Estimate::of(&ratios))
     }
 }
 
-/// The resource that is the fullest in the mean of the runs: its name if it is the same in all, else its sort.
+/// Returns the bottleneck: the resource with the highest mean utilization. It is labeled by its name if all runs agree,
+/// and otherwise by its type.
 pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
     ResourceLoad::fullest(&mean_resources(runs)).cloned()
 }
@@ -108,41 +109,42 @@ pub(super) fn mean_resources(runs: &[RunResult]) -> Vec<ResourceLoad> {
     runs.iter().take(1).flat_map(|run| run.summary.figures.resources()).map(mean).collect()
 }
 
-/// The estimate of a metric over replicates, with its 95 % interval: the mean of their figures or, for percentiles of
-/// durations, the percentile of all their observations together. `None` if a run lacks it.
+/// Estimates a metric over replicates, with its 95 % interval. Duration percentiles pool the observations of all runs,
+/// and other metrics are averaged. Returns `None` if a run lacks the metric.
 pub fn pooled_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
     let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return Estimate::of(&figures) };
-    // The digest follows from the scenario, so the same runs are drawn wherever this is asked.
+    // The digest is deterministic, so every caller gets the same bootstrap samples.
     Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(runs[0].summary.digest))
 }
 
-/// A value for each replicate, whose mean and Student-t interval are the pooled estimate: its figure, or, where the
-/// metric is a percentile of durations, its pseudo-value, which may be below zero ([`Pooled::values`]). Empty if a run
-/// lacks it.
+/// Returns one value per replicate, such that their mean and Student-t interval equal the pooled estimate. For duration
+/// percentiles these are pseudo-values, which may be negative ([`Pooled::values`]). The result is empty if a run lacks
+/// the metric.
 pub fn pooled_values(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
     let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
     Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(runs[0].summary.digest))
 }
 
-/// The same for comparisons by logarithms: of a percentile, values above zero. `None` if a run lacks it.
+/// Returns the [`pooled_values`] for comparison on a log scale, with percentiles transformed to be positive. Returns
+/// `None` if a run lacks the metric.
 pub(super) fn values_above_zero(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
     let values = pooled_values(runs, metric);
     let values = if metric.is_percentile() { above_zero(&values) } else { values };
     Some(values).filter(|values| !values.is_empty())
 }
 
-/// Values above zero, the mean of whose logarithms is that of the mean, and whose logarithms scatter as the values do
-/// in proportion to it. Where the mean is not above zero there are none, and the values stay.
+/// Maps each value v to m · exp(v ÷ m − 1), where m is the mean. The results are positive, and their logarithms have
+/// the mean ln m and the relative spread of the input. If m is not positive, the values are returned unchanged.
 pub(super) fn above_zero(values: &[f64]) -> Vec<f64> {
     let mean = values.iter().sum::<f64>() / values.len() as f64;
     let above_zero = |value: &f64| if mean > 0.0 { mean * libm::exp(value / mean - 1.0) } else { *value };
     values.iter().map(above_zero).collect()
 }
 
-/// The figure of every run. In runs of a few tasks, the mean of the largest latencies can be below the 99th percentile
-/// of all runs together; the largest latencies are then raised to it.
+/// Returns a metric's value in each run. In runs with few tasks, the mean of the maximum latencies can be below the
+/// pooled 99th percentile. The maxima are then shifted up to match it.
 fn not_below_percentile(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
     let own = figures(runs, metric);
     let percentile = match metric {
@@ -156,18 +158,19 @@ fn not_below_percentile(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
     own.into_iter().map(|largest_s| largest_s + shortfall_s.max(0.0)).collect()
 }
 
-/// The figure of every run; none at all if one is unstable or lacks it.
+/// Returns a metric's value in each run. The result is empty if any run is unstable or lacks the metric.
 fn figures(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
-    let of_run = |run: &RunResult| {
+    let run_value = |run: &RunResult| {
         run.summary.figures.value(metric).filter(|_| run.summary.status != RunStatus::Unstable)
     };
-    runs.iter().map(of_run).collect::<Option<Vec<f64>>>().unwrap_or_default()
+    runs.iter().map(run_value).collect::<Option<Vec<f64>>>().unwrap_or_default()
 }
 
-/// The observations of several runs, and the share that a percentile stands for; `None` if the metric is no percentile
-/// of durations, or if a run has no distribution.
+/// Returns the observations of the runs, and the quantile that `metric` represents. Returns `None` if the metric is not
+/// a duration percentile, or if a run has no distribution.
 fn parts<'r>(runs: &'r [RunResult], metric: MetricKey, figures: &[f64]) -> Option<(Vec<Part<'r>>, f64)> {
-    // The time until a part of a backlog is done is one value for each run, like the time until all of it is.
+    // The time to finish part of a backlog is a single value per run, like the time to finish all of it, so it is not
+    // pooled.
     let is_per_run =
         matches!(metric, MetricKey::BacklogDoneP50 | MetricKey::BacklogDoneP90 | MetricKey::BacklogDoneP99);
     let ([first, _, ..], false) = (runs, is_per_run) else { return None };

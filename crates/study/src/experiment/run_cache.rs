@@ -1,7 +1,7 @@
-//! Run cache: finished runs that need not be done again, and the keys under which they are found.
+//! The interface of the run cache, and the computation of its keys.
 //!
-//! A run is a pure function of its request, so its key is a hash of the request: two runs with the same key are the same
-//! to the last bit. Where the cache is stored is up to the implementation of [`RunCache`].
+//! A run is a pure function of its request, so its key is a hash of the request, and runs with the same key are
+//! bit-identical. The implementation of [`RunCache`] decides where entries are stored.
 
 use blake3::Hasher;
 use ceiling_core::kernel::TieOrder;
@@ -11,12 +11,12 @@ use serde::{Deserialize, Serialize};
 
 use super::start::Start;
 
-/// Hash of what of the program's sources decides about figures, when it was built.
+/// The build-time hash of the source files that affect results.
 pub const SOURCES_BLAKE3: &str = env!("CEILING_SOURCES_BLAKE3");
 
-/// Parts of a scenario that are left out of the hash: no run depends on them, or the key has them in another form (the
-/// size, the topology, and when the measuring begins).
-const NOT_OF_A_RUN: [&str; 10] = [
+/// The scenario keys that are excluded from the hash. They either do not affect runs, or enter the cache key in another
+/// form (the agent count, the topology and the warm-up).
+const UNHASHED_KEYS: [&str; 10] = [
     "name",
     "question",
     "agents",
@@ -29,7 +29,7 @@ const NOT_OF_A_RUN: [&str; 10] = [
     "topology",
 ];
 
-/// Stands in for a scenario's own question about ceilings, on which no run depends.
+/// A placeholder for the scenario's `[ceiling]` settings, which do not affect runs.
 const NO_QUESTION: CeilingQuestion = CeilingQuestion {
     limits: Vec::new(),
     is_stability_asked: false,
@@ -38,51 +38,51 @@ const NO_QUESTION: CeilingQuestion = CeilingQuestion {
     event_count_max: 0,
 };
 
-/// The key of a record in a run cache.
+/// The key of an entry in a run cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Key(pub [u8; 32]);
 
 /// A cache of finished runs. Called from any thread, in any order.
 pub trait RunCache: Sync {
-    /// The record under `key`, if there is one.
+    /// Returns the entry for `key`, if there is one.
     fn kept(&self, key: &Key) -> Option<Vec<u8>>;
 
-    /// Adds a record.
+    /// Stores an entry.
     fn keep(&self, key: &Key, bytes: &[u8]);
 }
 
-/// Makes the keys of a scenario's runs.
+/// Computes the cache keys of a scenario's runs.
 #[derive(Clone, Debug)]
 pub(super) struct CacheKeys {
-    /// For each topology, a hash of all that its runs have in common.
+    /// For each topology, a hash of the inputs that all its runs have in common.
     topologies: Vec<[u8; 32]>,
 }
 
-/// A file that a scenario reads beside itself.
+/// The hash of an external file that a scenario reads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileHash {
-    /// Its name.
+    /// The file name.
     pub name: String,
-    /// blake3 of its bytes.
+    /// The BLAKE3 hash of the contents.
     pub blake3: [u8; 32],
 }
 
-/// The run cache of a sweep.
+/// A run cache, and the external files that its keys must cover.
 #[derive(Clone, Copy)]
 pub struct Keeping<'a> {
     /// The cache.
     pub keeper: &'a dyn RunCache,
-    /// The files on which its runs depend beside the scenario.
+    /// The external files that the runs depend on.
     pub files: &'a [FileHash],
 }
 
 impl CacheKeys {
-    /// For the runs of a scenario that has read `files`; `more` is whatever else they depend on.
+    /// Creates the keys for a scenario that reads `files`. `more` lists any other inputs that affect its runs.
     pub(super) fn of(loaded: &Loaded, files: &[FileHash], more: &[String]) -> Self {
-        let mut whole =
-            toml::Table::try_from(&loaded.file).expect("what was read as TOML can be written as TOML");
+        let mut whole = toml::Table::try_from(&loaded.file)
+            .expect("a scenario that was parsed from TOML can be serialized to TOML");
         let topologies = whole.get("topology").and_then(toml::Value::as_array).cloned().unwrap_or_default();
-        for name in NOT_OF_A_RUN {
+        for name in UNHASHED_KEYS {
             whole.remove(name);
         }
         let mut common = Hasher::new();
@@ -93,7 +93,7 @@ impl CacheKeys {
             add(&mut common, &file.blake3);
         }
         more.iter().for_each(|text| add(&mut common, text.as_bytes()));
-        let of_topology = |mut topology: toml::Value| {
+        let topology_hash = |mut topology: toml::Value| {
             if let Some(table) = topology.as_table_mut() {
                 table.remove("name");
             }
@@ -101,14 +101,14 @@ impl CacheKeys {
             add(&mut hasher, topology.to_string().as_bytes());
             *hasher.finalize().as_bytes()
         };
-        CacheKeys { topologies: topologies.into_iter().map(of_topology).collect() }
+        CacheKeys { topologies: topologies.into_iter().map(topology_hash).collect() }
     }
 
-    /// For the runs of a scenario that a search has varied, so that there is no file of it: all of the resolved scenario
-    /// is hashed.
+    /// Creates the keys for a scenario that a search has modified. It has no source file, so the resolved scenario is
+    /// hashed.
     pub(super) fn of_resolved(scenario: &Model, files: &[FileHash]) -> Self {
-        let of_topology = |topology: &Topology| {
-            let alone = scenario.changed(|model| {
+        let topology_hash = |topology: &Topology| {
+            let normalized = scenario.changed(|model| {
                 model.name.clear();
                 model.question.clear();
                 model.agent_counts.clear();
@@ -118,16 +118,16 @@ impl CacheKeys {
             });
             let mut hasher = Hasher::new();
             add(&mut hasher, SOURCES_BLAKE3.as_bytes());
-            add(&mut hasher, format!("{alone:?}").as_bytes());
+            add(&mut hasher, format!("{normalized:?}").as_bytes());
             for file in files {
                 add(&mut hasher, &file.blake3);
             }
             *hasher.finalize().as_bytes()
         };
-        CacheKeys { topologies: scenario.topologies.iter().map(of_topology).collect() }
+        CacheKeys { topologies: scenario.topologies.iter().map(topology_hash).collect() }
     }
 
-    /// The key of a run of the topology with this index, in which measuring begins at `start`.
+    /// Returns the key of a run of the topology with index `topology`, whose measurement begins at `start`.
     pub(super) fn run_key(&self, topology: usize, request: &RunRequest<'_>, start: Start) -> Key {
         let mut hasher = self.hasher(topology, "run");
         let numbers = [
@@ -145,7 +145,7 @@ impl CacheKeys {
         Key(*hasher.finalize().as_bytes())
     }
 
-    /// The key of the start that `replicate_count` pilot runs of a swarm find.
+    /// Returns the key of the warm-up that `replicate_count` pilot runs detect.
     pub(super) fn start_key(
         &self,
         topology: usize,
@@ -160,7 +160,7 @@ impl CacheKeys {
         Key(*hasher.finalize().as_bytes())
     }
 
-    /// A hasher that begins with what the key is for and what the runs of the topology have in common.
+    /// Returns a hasher initialized with the key's purpose and the topology's hash.
     fn hasher(&self, topology: usize, purpose: &str) -> Hasher {
         let mut hasher = Hasher::new();
         add(&mut hasher, purpose.as_bytes());
@@ -181,9 +181,9 @@ mod tests {
 
     use super::*;
 
-    /// Tables of a scenario on which runs depend, and which are hashed as they are written. A new table belongs here or
-    /// in `NOT_OF_A_RUN`.
-    const OF_A_RUN: [&str; 13] = [
+    /// The scenario keys that affect runs, and are hashed as written. Every new key must be added here or to
+    /// `UNHASHED_KEYS`.
+    const HASHED_KEYS: [&str; 13] = [
         "agent",
         "agent_class",
         "budget",
@@ -200,11 +200,11 @@ mod tests {
     ];
 
     #[test]
-    fn every_table_of_a_scenario_is_in_the_key_or_taken_out_on_purpose() {
+    fn every_scenario_key_is_hashed_or_explicitly_excluded() {
         let schema = schemars::schema_for!(ScenarioFile);
         let properties = schema.get("properties").and_then(|all| all.as_object()).expect("it is a table");
         let mut found: Vec<&str> = properties.keys().map(String::as_str).collect();
-        let mut expected: Vec<&str> = OF_A_RUN.into_iter().chain(NOT_OF_A_RUN).collect();
+        let mut expected: Vec<&str> = HASHED_KEYS.into_iter().chain(UNHASHED_KEYS).collect();
         found.sort_unstable();
         expected.sort_unstable();
         assert_eq!(found, expected);

@@ -1,6 +1,6 @@
-//! Searched: the evidence for statements about ceilings and crossovers, which need searches.
+//! Collects the evidence for checks on ceilings and crossovers, which require a search.
 //!
-//! The searches are those of `ceiling find`, with replicates of their own.
+//! The searches are the same as in `ceiling find`, and run their own replicates.
 
 use std::collections::BTreeMap;
 
@@ -14,15 +14,15 @@ use super::{
 };
 use crate::analysis::{Estimate, Side};
 
-/// The evidence for each statement that needs a search, by its index and the combination.
+/// The evidence for each check that requires a search, keyed by check index and combination.
 #[derive(Clone, Debug, Default)]
 pub struct Searched(BTreeMap<(usize, usize), Evidence>);
 
 impl Searched {
-    /// Does the searches for the statements of a scenario whose topologies are in `plan`.
+    /// Runs the searches for all checks whose topologies are in `plan`.
     ///
     /// # Errors
-    /// If a run has no result.
+    /// Returns an error if a run fails.
     pub fn for_statements(
         loaded: &LoadedSweep,
         plan: &SweepPlan,
@@ -36,20 +36,22 @@ impl Searched {
             }
             for combination in (0..plan.combination_count()).filter(|at| loaded.is_at(*at, &statement.at)) {
                 let evidence = evidence(statement, &loaded.combination(combination), execution);
-                let blamed = |error| SweepError { combination: Some(combination), error };
-                found.extend(evidence.map_err(blamed)?.map(|evidence| ((index, combination), evidence)));
+                let with_combination = |error| SweepError { combination: Some(combination), error };
+                found.extend(
+                    evidence.map_err(with_combination)?.map(|evidence| ((index, combination), evidence)),
+                );
             }
         }
         Ok(Searched(found))
     }
 
-    /// The evidence for a statement, by its index, at a combination.
+    /// Returns the evidence for the check with index `statement` at a combination.
     pub fn evidence(&self, statement: usize, combination: usize) -> Option<&Evidence> {
         self.0.get(&(statement, combination))
     }
 }
 
-/// Does the searches for a statement; `None` if it needs none.
+/// Runs the searches for one check. Returns `None` if it needs none.
 fn evidence(
     statement: &Statement,
     loaded: &Loaded,
@@ -61,38 +63,38 @@ fn evidence(
     let question = CeilingQuestion { agent_count_max: to, ..scenario.ceiling.clone() };
     let ceiling = |topology| {
         let found = find_ceiling(scenario, topology, &question, execution);
-        found.map(|found| of_ceiling(&found, &question))
+        found.map(|found| ceiling_evidence(&found, &question))
     };
     let found = match (statement.measure, statement.subject) {
         (Measure::Crossover(metric), Subject::Difference(one, other)) => {
-            of_crossover(metric, (one, other), from..=to, loaded, execution)?
+            crossover_evidence(metric, (one, other), from..=to, loaded, execution)?
         }
         (Measure::Ceiling, Subject::Topology(one)) => ceiling(one)?,
         (Measure::Ceiling, Subject::Ratio(one, other)) => {
-            both(&ceiling(one)?, &ceiling(other)?, |one, other| one / other)
+            combine(&ceiling(one)?, &ceiling(other)?, |one, other| one / other)
         }
         (Measure::Ceiling, Subject::Difference(one, other)) => {
-            both(&ceiling(one)?, &ceiling(other)?, |one, other| one - other)
+            combine(&ceiling(one)?, &ceiling(other)?, |one, other| one - other)
         }
         _ => return Ok(None),
     };
     Ok(Some(found))
 }
 
-fn both(one: &Evidence, other: &Evidence, value: impl Fn(f64, f64) -> f64) -> Evidence {
+fn combine(one: &Evidence, other: &Evidence, value: impl Fn(f64, f64) -> f64) -> Evidence {
     let side = joined(one.side, other.side);
     Evidence { agent_counts: Vec::new(), values: pairs(&one.values, &other.values, value), side }
 }
 
-/// If everything held up to the largest size, that size is a lower bound, unless a broken limit could be hidden by
-/// chance. Without figures for a limit nothing is known.
-fn of_ceiling(found: &FoundCeiling, question: &CeilingQuestion) -> Evidence {
-    // If the work does not succeed at the size that the limits allow, the ceiling is lower.
+/// Converts the result of a ceiling search to evidence. If all limits held up to the largest agent count, that count is
+/// a lower bound, unless noise could hide a violation. If a limited metric was never measured, nothing is known.
+fn ceiling_evidence(found: &FoundCeiling, question: &CeilingQuestion) -> Evidence {
+    // If the work fails at the agent count that the limits allow, the true ceiling is lower.
     let fails = found.violation().is_some();
     if fails && found.is_need {
         return Evidence { agent_counts: Vec::new(), values: Vec::new(), side: Side::Unknown };
     }
-    // If more agents bring no more work, the ceiling is the size at which there are too many.
+    // If the workload does not grow with the agent count, the ceiling is the result of the upper search (`too_many`).
     let found = found.too_many.as_deref().unwrap_or(found);
     let (values, side) = match (&found.estimate, found.ending) {
         (None, _) if fails && found.holds_at.is_some() => (bound(found.holds_at), Side::AtMost),
@@ -109,14 +111,14 @@ fn of_ceiling(found: &FoundCeiling, question: &CeilingQuestion) -> Evidence {
     Evidence { agent_counts: Vec::new(), values, side }
 }
 
-/// Whether the whole 95 % interval of every limited metric is on the right side at the largest swarm that holds.
+/// Returns `true` if the entire 95 % interval of every limited metric meets its limit at `holds_at`.
 fn holds_surely(found: &FoundCeiling, question: &CeilingQuestion) -> bool {
     let Some(at) = found.evaluations.iter().rfind(|one| Some(one.value) == found.holds_at) else {
-        // It was not run, since no resource is ever used.
+        // That agent count was not simulated, because no resource has any load.
         return true;
     };
     if found.ending == Ending::HoldsThroughout && at.runs.len() == 1 {
-        // A search ends with a single run only where that is far below every limit.
+        // A search only ends with a single run if that run is far below every limit.
         return true;
     }
     question.limits.iter().all(|limit| {
@@ -130,8 +132,9 @@ fn holds_surely(found: &FoundCeiling, question: &CeilingQuestion) -> bool {
     })
 }
 
-/// If two topologies differ at some size, and never change places up to the largest, that size is a lower bound.
-fn of_crossover(
+/// Searches for a crossover, and converts the result to evidence. If the topologies differ but never cross, the largest
+/// agent count tried is a lower bound.
+fn crossover_evidence(
     metric: MetricKey,
     topologies: (usize, usize),
     sizes: std::ops::RangeInclusive<u32>,
@@ -150,7 +153,7 @@ fn of_crossover(
     Ok(Evidence { agent_counts: Vec::new(), values, side })
 }
 
-/// A bound, as the same value from two replicates.
+/// Represents a bound as two identical replicates, which gives an interval of zero width.
 fn bound(value: Option<f64>) -> Vec<f64> {
     value.map_or_else(Vec::new, |value| vec![value; 2])
 }

@@ -1,16 +1,16 @@
-//! Sensitivity: how the ceiling of a topology moves when one parameter at a time is varied.
+//! One-at-a-time sensitivity analysis of a topology's ceiling.
 
 use ceiling_scenario::{CeilingQuestion, Model, Parameter, Variation};
 
 use super::ceiling::find_ceiling_beside;
 use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling};
 
-/// The ceiling of a topology, and those with other parameters.
+/// The ceiling of a topology, and its ceilings under parameter variations.
 #[derive(Clone, Debug)]
 pub struct Sensitivity {
     /// Index of the topology in the scenario.
     pub topology: usize,
-    /// The ceiling of the scenario as it is.
+    /// The ceiling of the unmodified scenario.
     pub base: FoundCeiling,
     /// The variations, in the order of the parameters; empty if there is no ceiling.
     pub tried: Vec<Tried>,
@@ -19,20 +19,20 @@ pub struct Sensitivity {
 /// A parameter, with the ceilings of its variations.
 #[derive(Clone, Debug)]
 pub struct Tried {
-    /// Which parameter.
+    /// The varied parameter.
     pub parameter: Parameter,
     /// The ceiling for each variation; `None` if the scenario does not allow it.
     pub found: Vec<(Variation, Option<FoundBeside>)>,
 }
 
 /// The event budget of a search that begins at a known ceiling, as a multiple of the events of the first search.
-const SPENT_AGAIN: u64 = 6;
+const VARIATION_BUDGET_FACTOR: u64 = 6;
 
-/// Looks for the ceiling of a topology with each of the parameters a little lower and higher, with the same seeds.
-/// `read` makes the scenario of a variation, if there is one.
+/// Finds the ceiling of a topology with each parameter slightly lowered and raised, using the same seeds. `read`
+/// returns the scenario for a variation, or `None` if it is invalid.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn sensitivity(
     scenario: &Model,
     topology: usize,
@@ -41,17 +41,17 @@ pub fn sensitivity(
     execution: &Execution<'_>,
 ) -> Result<Sensitivity, ExperimentError> {
     let base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
-    let event_count_max = base.event_count.saturating_mul(SPENT_AGAIN);
+    let event_count_max = base.event_count.saturating_mul(VARIATION_BUDGET_FACTOR);
     let question = &CeilingQuestion { event_count_max, ..scenario.ceiling.clone() };
     let mut tried = Vec::new();
     for parameter in parameters.into_iter().filter(|_| base.estimate.is_some()) {
         let mut found = Vec::new();
         for variation in parameter.variations.clone() {
-            let beside = match read(&variation) {
+            let result = match read(&variation) {
                 Some(varied) => Some(find_ceiling_beside(&varied, topology, question, &base, execution)?),
                 None => None,
             };
-            found.push((variation, beside));
+            found.push((variation, result));
         }
         tried.push(Tried { parameter, found });
     }

@@ -1,4 +1,4 @@
-//! Start: when the measuring of each cell begins, as its scenario says or as its pilot runs show.
+//! Determines when each cell's measurement window opens, from the scenario's warm-up or from pilot runs.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::execute::Execution;
 use super::work::{Failed, Work, in_parallel};
 
-/// When the measuring of a cell begins.
+/// The start of a cell's measurement window, and whether the cell reaches a steady state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Start {
     pub(super) opens_at: SimTime,
@@ -16,18 +16,18 @@ pub(super) struct Start {
 }
 
 impl Start {
-    /// The summary with the status [`Start::status`].
+    /// Applies [`Start::status`] to a summary.
     pub(super) fn with_own_status(self, summary: RunSummary) -> RunSummary {
         RunSummary { status: self.status(summary.status), ..summary }
     }
 
-    /// The status of a run: without a steady state if its cell has none, else its own.
+    /// Returns a run's status, downgraded to `NoSteadyState` if its cell has no steady state.
     pub(super) fn status(self, own: RunStatus) -> RunStatus {
         if self.is_steady { own } else { own.max(RunStatus::NoSteadyState) }
     }
 
-    /// The start that the pilot runs of a cell suggest. If more than half of the run would be cut, there is no steady
-    /// state.
+    /// Detects the warm-up from a cell's pilot runs with MSER-5. If it would discard more than half of the run, the
+    /// cell has no steady state.
     fn found(work: &Work<'_>, latencies: Vec<LatencyBatches>) -> Start {
         let half = SimTime::from_ns(work.scenario.closes_at(work.cell.agent_count).as_ns() / 2);
         match truncation_by_mser5(latencies) {
@@ -37,7 +37,7 @@ impl Start {
     }
 }
 
-/// When the measuring of each cell begins.
+/// Returns the start of each cell, executing pilot runs where needed.
 pub(super) fn starts(work: &[Work<'_>], execution: &Execution<'_>) -> Result<Vec<Start>, Failed> {
     let known: Vec<Option<Start>> = work.iter().map(|work| known(work, execution)).collect();
     let unknown = (0..work.len()).filter(|index| known[*index].is_none());
@@ -55,19 +55,19 @@ pub(super) fn starts(work: &[Work<'_>], execution: &Execution<'_>) -> Result<Vec
         known.unwrap_or_else(|| {
             let latencies = pilots.by_ref().take(work.scenario.replicate_count as usize).collect();
             let start = Start::found(work, latencies);
-            work.keep_start(execution, start);
+            work.cache_start(execution, start);
             start
         })
     };
     Ok(work.iter().zip(known).map(start).collect())
 }
 
-/// The start of a cell for which no pilot runs are needed.
+/// Returns a cell's start if the scenario sets the warm-up, or if the run cache has it.
 pub(super) fn known(work: &Work<'_>, execution: &Execution<'_>) -> Option<Start> {
     if let Some(warm_up) = work.scenario.horizon.warm_up {
         return Some(Start { opens_at: SimTime::ZERO + warm_up, is_steady: true });
     }
-    let start = work.kept_start(execution)?;
+    let start = work.cached_start(execution)?;
     for _ in 0..work.scenario.replicate_count {
         execution.observer.on_piece_kept(work.cell.piece(true));
     }

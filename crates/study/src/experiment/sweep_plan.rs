@@ -1,4 +1,4 @@
-//! Sweep plan: which cells of a whole sweep are run, and in which order they are numbered.
+//! Selects and numbers the cells of a sweep.
 
 use std::ops::Range;
 
@@ -9,41 +9,41 @@ use super::{Cell, Plan, PlanError};
 /// A cell of a sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SweepCell {
-    /// Which combination of the axes' values: an argument of `LoadedSweep::variant`.
+    /// The index of the combination of axis values, as passed to `LoadedSweep::combination`.
     pub combination: usize,
-    /// Which topology and size.
+    /// The topology and agent count.
     pub cell: Cell,
 }
 
-/// The cells of a sweep in **plan order**: by combination, then topology in the order of the scenario, then size
-/// ascending. Cells that the sweep's conditions leave out have no number.
+/// The cells of a sweep in **plan order**: by combination, then by topology in scenario order, then by ascending agent
+/// count. Cells that the sweep's conditions exclude are not numbered.
 #[derive(Clone, Debug)]
 pub struct SweepPlan {
     cells: Vec<SweepCell>,
-    /// The number of the first cell of each combination, and at the end the number of all cells.
+    /// The index of each combination's first cell, followed by the total number of cells.
     begins: Vec<usize>,
     left_out_count: usize,
 }
 
 impl SweepPlan {
-    /// All cells of the topologies in `names`, or of all topologies if there are none.
+    /// Plans all cells for the topologies in `names`, or for all topologies if `names` is empty.
     ///
     /// # Errors
-    /// If a name is unknown.
+    /// Returns an error if a name is unknown.
     pub fn new(loaded: &LoadedSweep, names: &[String]) -> Result<Self, PlanError> {
-        // Neither topologies nor sizes can be swept.
-        let of_each = Plan::new(&loaded.base().scenario, names)?.cells;
+        // Topologies and agent counts cannot be swept, so all combinations have the same cells.
+        let base_cells = Plan::new(&loaded.base().scenario, names)?.cells;
         let (mut cells, mut begins) = (Vec::new(), vec![0]);
         for combination in 0..loaded.combination_count() {
-            let kept = of_each.iter().filter(|cell| loaded.keeps(combination, cell.agent_count));
-            cells.extend(kept.map(|cell| SweepCell { combination, cell: *cell }));
+            let included = base_cells.iter().filter(|cell| loaded.keeps(combination, cell.agent_count));
+            cells.extend(included.map(|cell| SweepCell { combination, cell: *cell }));
             begins.push(cells.len());
         }
-        let left_out_count = loaded.combination_count_unfiltered() * of_each.len() - cells.len();
+        let left_out_count = loaded.combination_count_unfiltered() * base_cells.len() - cells.len();
         Ok(SweepPlan { cells, begins, left_out_count })
     }
 
-    /// The plan with only those cells whose number `is_wanted`.
+    /// Returns a plan with only the cells whose index satisfies `is_wanted`.
     pub fn only(&self, is_wanted: impl Fn(usize) -> bool) -> SweepPlan {
         let (mut cells, mut begins) = (Vec::new(), vec![0]);
         for combination in 0..self.combination_count() {
@@ -59,12 +59,12 @@ impl SweepPlan {
         self.cells.len()
     }
 
-    /// How many cells the sweep's conditions leave out.
+    /// Returns the number of cells that the sweep's conditions exclude.
     pub fn left_out_count(&self) -> usize {
         self.left_out_count
     }
 
-    /// The cell with a number, counted from zero.
+    /// Returns the cell at a zero-based index.
     pub fn cell(&self, index: usize) -> SweepCell {
         self.cells[index]
     }
@@ -79,12 +79,12 @@ impl SweepPlan {
         self.begins.len() - 1
     }
 
-    /// The numbers of the cells of a combination.
+    /// Returns the indices of a combination's cells.
     pub fn cells_of(&self, combination: usize) -> Range<usize> {
         self.begins[combination]..self.begins[combination + 1]
     }
 
-    /// What is run of a combination, `scenario` being its variant.
+    /// Returns the plan for one combination. `scenario` must be that combination's scenario.
     pub fn plan<'a>(&self, combination: usize, scenario: &'a Model) -> Plan<'a> {
         let cells = &self.cells[self.cells_of(combination)];
         Plan { scenario, cells: cells.iter().map(|cell| cell.cell).collect() }

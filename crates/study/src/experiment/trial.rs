@@ -1,4 +1,4 @@
-//! Trial: a short part of a run, from which the time of all runs is estimated.
+//! Estimates the wall-clock time of a plan by timing short partial runs.
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_scenario::{Horizon, Model};
@@ -9,30 +9,30 @@ use super::{Cell, Clock};
 /// The shortest wall-clock time of a trial, unless the whole run is shorter.
 const WALL_NS_MIN: u64 = 50_000_000;
 
-/// The part of a run that is tried first.
+/// The fraction of a run that the first trial simulates.
 const RATIO_MIN: f64 = 1.0 / 4096.0;
 
-/// A part of a run, and the time that it took.
+/// A partial run and its wall-clock time.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Trial {
-    /// Which run it is a part of.
+    /// The cell that was run.
     pub cell: Cell,
-    /// Its share of the run's simulated time, up to 1.
+    /// The fraction of the full run's simulated time, at most 1.
     pub ratio: f64,
-    /// How long it took, in nanoseconds of the clock on the wall.
+    /// The wall-clock time in nanoseconds.
     pub wall_ns: u64,
 }
 
 impl Trial {
-    /// Runs longer and longer parts of a run of `cell`, until one is long enough for an estimate.
+    /// Times increasingly long partial runs of `cell` until one is long enough for an estimate.
     ///
     /// # Errors
-    /// If the run has no result.
+    /// Returns an error if a run fails.
     pub(crate) fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
-        // What lasts until it is done has no part that is known beforehand.
+        // A scenario that runs until done has no known duration, so it must be run in full.
         let mut ratio = if scenario.lasts_until_done() { 1.0 } else { RATIO_MIN };
         loop {
-            let trial = Self::of_part(scenario, cell, ratio, clock)?;
+            let trial = Self::time_fraction(scenario, cell, ratio, clock)?;
             if trial.wall_ns >= WALL_NS_MIN || ratio >= 1.0 {
                 return Ok(trial);
             }
@@ -40,7 +40,7 @@ impl Trial {
         }
     }
 
-    fn of_part(scenario: &Model, cell: Cell, ratio: f64, clock: Clock) -> Result<Trial, RunError> {
+    fn time_fraction(scenario: &Model, cell: Cell, ratio: f64, clock: Clock) -> Result<Trial, RunError> {
         let whole = scenario.closes_at(cell.agent_count).since(SimTime::ZERO);
         let duration = whole.scaled(ratio).max(SimDuration::from_ns(1));
         let horizon = Horizon {
@@ -66,41 +66,41 @@ impl Trial {
         Ok(Trial { cell, ratio, wall_ns: clock() - began_ns })
     }
 
-    /// How long a whole run of the same topology takes at another size, in nanoseconds, if it is in proportion to
-    /// the agents and to the simulated time.
+    /// Estimates the time of a full run at `agent_count` agents, in nanoseconds. Assumes that it is proportional to the
+    /// agent count and the simulated time.
     pub fn run_ns(&self, agent_count: u32) -> f64 {
         self.wall_ns as f64 / self.ratio * f64::from(agent_count) / f64::from(self.cell.agent_count)
     }
 }
 
-/// Two parts of a run: its beginning alone, and a longer one. All agents begin at the same instant, which in a large swarm
-/// takes longer than what follows.
+/// Two partial runs: one of only the start, and a longer one. The start is timed separately because all agents start at
+/// once, which dominates a short trial of a large swarm.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Trials {
-    /// The beginning, of no simulated time.
+    /// A trial that covers only the first instant of the run.
     pub beginning: Trial,
-    /// A part that took clearly longer, or all that could be tried.
+    /// A trial that took clearly longer, or else the longest one that the time budget allowed.
     pub longer: Trial,
 }
 
-/// What is tried in all, unless a single part takes longer.
+/// No further trial starts once the trials have taken this long in total.
 const ALL_WALL_NS_MAX: u64 = 4_000_000_000;
 
 impl Trials {
-    /// Runs the beginning of a run of `cell`, and longer and longer parts, until one says how long the rest takes.
+    /// Times the start of a run of `cell`, and then increasingly long partial runs until one predicts the rest.
     ///
     /// # Errors
-    /// If the run has no result.
+    /// Returns an error if a run fails.
     pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trials, RunError> {
         if scenario.lasts_until_done() {
-            // What lasts until it is done has no part that is known beforehand.
-            let whole = Trial::of_part(scenario, cell, 1.0, clock)?;
+            // A scenario that runs until done has no known duration, so it must be run in full.
+            let whole = Trial::time_fraction(scenario, cell, 1.0, clock)?;
             return Ok(Trials { beginning: Trial { ratio: 0.0, wall_ns: 0, ..whole }, longer: whole });
         }
-        let beginning = Trial { ratio: 0.0, ..Trial::of_part(scenario, cell, 0.0, clock)? };
+        let beginning = Trial { ratio: 0.0, ..Trial::time_fraction(scenario, cell, 0.0, clock)? };
         let (mut ratio, mut all_wall_ns) = (RATIO_MIN, beginning.wall_ns);
         loop {
-            let longer = Trial::of_part(scenario, cell, ratio, clock)?;
+            let longer = Trial::time_fraction(scenario, cell, ratio, clock)?;
             all_wall_ns += longer.wall_ns;
             let beyond_ns = longer.wall_ns.saturating_sub(beginning.wall_ns);
             let is_clear = beyond_ns >= WALL_NS_MIN.max(beginning.wall_ns / 4);
@@ -111,8 +111,8 @@ impl Trials {
         }
     }
 
-    /// How long a whole run of the same topology takes at another size, in nanoseconds, if both parts are in proportion to
-    /// the agents, and what follows the beginning to the simulated time.
+    /// Estimates the time of a full run at `agent_count` agents, in nanoseconds. Assumes that both phases scale with
+    /// the agent count, and that only the time after the start scales with the simulated time.
     pub fn run_ns(&self, agent_count: u32) -> f64 {
         let beyond_ns = self.longer.wall_ns.saturating_sub(self.beginning.wall_ns) as f64;
         let whole_ns = self.beginning.wall_ns as f64 + beyond_ns / self.longer.ratio;
@@ -120,8 +120,8 @@ impl Trials {
     }
 }
 
-/// How long all pieces of work take on so many threads, in nanoseconds: that of the threads together, or that of the
-/// longest piece, which is never divided.
+/// Estimates the wall-clock time of all work units on `job_count` threads, in nanoseconds: the total divided by the
+/// thread count, but at least the longest unit.
 pub fn forecast_ns(piece_ns: impl IntoIterator<Item = f64>, job_count: usize) -> f64 {
     let (mut all_ns, mut longest_ns) = (0.0, 0.0_f64);
     for ns in piece_ns {
@@ -136,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_takes_in_proportion_to_its_agents_and_to_its_time() {
+    fn run_time_scales_with_agent_count_and_simulated_time() {
         let cell = Cell { topology: 0, agent_count: 100 };
         let trial = Trial { cell, ratio: 0.25, wall_ns: 1_000 };
         assert!((trial.run_ns(100) - 4_000.0).abs() < 1e-9);
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn the_beginning_of_a_run_is_not_multiplied() {
+    fn start_up_time_does_not_scale_with_simulated_time() {
         let trial = |ratio, wall_ns| Trial { cell: Cell { topology: 0, agent_count: 100 }, ratio, wall_ns };
         let trials = Trials { beginning: trial(0.0, 1_000), longer: trial(0.01, 1_100) };
         assert!((trials.run_ns(100) - 11_000.0).abs() < 1e-9);
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn threads_share_the_pieces_but_no_piece_is_divided() {
+    fn the_forecast_is_at_least_the_longest_work_unit() {
         assert!((forecast_ns([10.0, 10.0, 10.0, 10.0], 2) - 20.0).abs() < 1e-9);
         assert!((forecast_ns([100.0, 10.0], 2) - 100.0).abs() < 1e-9);
     }

@@ -1,4 +1,4 @@
-//! Work: the cells of one or several plans as one list, whose runs are executed in parallel.
+//! Flattens the cells of one or more plans into a work list, and executes their runs in parallel.
 
 use ceiling_core::kernel::{QueueKind, SimTime};
 use ceiling_scenario::Model;
@@ -11,7 +11,7 @@ use super::start::Start;
 use super::{Cell, ExperimentError, Plan, RunResult};
 use crate::experiment::encoding::{decoded, decoded_run, encoded, encoded_run};
 
-/// Bins of the timelines, which the largest swarms of each topology get.
+/// The number of bins in a timeline. Only the largest agent count of each topology records one.
 const TIMELINE_BIN_COUNT: usize = 200;
 
 /// The index of the plan that has failed, and the error.
@@ -29,16 +29,16 @@ pub(super) struct Work<'a> {
 }
 
 impl<'a> Work<'a> {
-    /// The cells of several plans, each with the keys of its runs if there is a run cache.
+    /// Builds the work list from plans, each paired with its cache keys if there is a run cache.
     pub(super) fn of(plans: &'a [(Plan<'a>, Option<CacheKeys>)], timelines: Timelines) -> Vec<Work<'a>> {
-        let of_plan = |(plan, (planned, cache_keys)): (usize, &'a (Plan<'a>, Option<CacheKeys>))| {
+        let plan_work = |(plan, (planned, cache_keys)): (usize, &'a (Plan<'a>, Option<CacheKeys>))| {
             let (scenario, cache_keys) = (planned.scenario, cache_keys.as_ref());
             planned.cells.iter().map(move |cell| Work { plan, scenario, cell: *cell, timelines, cache_keys })
         };
-        plans.iter().enumerate().flat_map(of_plan).collect()
+        plans.iter().enumerate().flat_map(plan_work).collect()
     }
 
-    /// The request for one of its runs.
+    /// Builds the request for one replicate.
     pub(super) fn request(
         &self,
         execution: &Execution<'_>,
@@ -47,7 +47,7 @@ impl<'a> Work<'a> {
     ) -> RunRequest<'a> {
         let Work { scenario, cell: Cell { topology, agent_count }, timelines, .. } = *self;
         let is_largest = scenario.agent_counts.iter().max() == Some(&agent_count);
-        let has_timeline = is_largest && timelines == Timelines::OfLargest;
+        let has_timeline = is_largest && timelines == Timelines::LargestOnly;
         RunRequest {
             scenario,
             topology: &scenario.topologies[topology],
@@ -61,7 +61,7 @@ impl<'a> Work<'a> {
         }
     }
 
-    /// Runs a replicate of it, and adds the result to the run cache.
+    /// Runs one replicate, and stores the result in the run cache.
     pub(super) fn run(
         &self,
         execution: &Execution<'_>,
@@ -81,8 +81,8 @@ impl<'a> Work<'a> {
         Ok(result)
     }
 
-    /// A replicate of it from the run cache.
-    pub(super) fn kept_run(
+    /// Looks up a replicate in the run cache.
+    pub(super) fn cached_run(
         &self,
         execution: &Execution<'_>,
         replicate: u32,
@@ -94,11 +94,11 @@ impl<'a> Work<'a> {
         Some(run)
     }
 
-    pub(super) fn kept_start(&self, execution: &Execution<'_>) -> Option<Start> {
+    pub(super) fn cached_start(&self, execution: &Execution<'_>) -> Option<Start> {
         decoded(&execution.keeping?.keeper.kept(&self.start_key(execution)?)?)
     }
 
-    pub(super) fn keep_start(&self, execution: &Execution<'_>, start: Start) {
+    pub(super) fn cache_start(&self, execution: &Execution<'_>, start: Start) {
         if let (Some(keeping), Some(key)) = (execution.keeping, self.start_key(execution)) {
             keeping.keeper.keep(&key, &encoded(&start));
         }
@@ -121,24 +121,27 @@ impl<'a> Work<'a> {
     }
 }
 
-/// Executes all pieces, each a cell by its index and a replicate, and returns their results in the same order. Large
-/// swarms are started first, so that no thread is busy with one alone at the end.
+/// Executes work units, given as (cell index, replicate), and returns their results in the same order. Large swarms
+/// start first, so that one long run does not leave the other threads idle at the end.
 pub(super) fn in_parallel<T: Send>(
     work: &[Work<'_>],
-    pieces: Vec<(usize, u32)>,
+    units: Vec<(usize, u32)>,
     execution: &Execution<'_>,
     execute: impl Fn(usize, u32) -> Result<T, RunError> + Sync,
 ) -> Result<Vec<T>, Failed> {
-    let mut order: Vec<usize> = (0..pieces.len()).collect();
-    order.sort_by_key(|place| std::cmp::Reverse(work[pieces[*place].0].cell.agent_count));
+    let mut order: Vec<usize> = (0..units.len()).collect();
+    order.sort_by_key(|position| std::cmp::Reverse(work[units[*position].0].cell.agent_count));
     if execution.is_reversed {
         order.reverse();
     }
     // One queue for all threads, so that the largest runs start first.
-    let done = order.into_iter().par_bridge().map(|place| (place, execute(pieces[place].0, pieces[place].1)));
+    let done = order
+        .into_iter()
+        .par_bridge()
+        .map(|position| (position, execute(units[position].0, units[position].1)));
     let mut done: Vec<_> = done.collect();
-    done.sort_by_key(|(place, _)| *place);
-    let outcomes = done.into_iter().zip(pieces);
+    done.sort_by_key(|(position, _)| *position);
+    let outcomes = done.into_iter().zip(units);
     outcomes
         .map(|((_, outcome), (index, replicate))| {
             outcome.map_err(|error| work[index].failed(replicate, error))

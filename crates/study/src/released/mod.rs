@@ -1,5 +1,5 @@
-//! The closed types of version 0.1.0 that contain a `Metric`, a `Limit` or a `Scenario`, and the methods that take or
-//! return them. Each converts to the current type of the same name.
+//! The exhaustive types of version 0.1.0 that contain a `Metric`, a `Limit` or a `Scenario`, and the methods that take
+//! or return them. Each converts to the current type of the same name.
 
 pub mod analysis;
 #[cfg(feature = "experiment")]

@@ -1,4 +1,4 @@
-//! Change: the change of a metric in a cell, and whether it is a regression.
+//! Computes the change of a metric in a cell, and decides whether it is a regression.
 
 use ceiling_core::metrics::{Better, MetricKey};
 use ceiling_core::random::special::{student_cdf, student_quantile};
@@ -10,36 +10,36 @@ use crate::analysis::Estimate;
 /// The change of a metric in a cell.
 #[derive(Clone, Debug)]
 pub struct Change {
-    /// Which metric.
+    /// The metric.
     pub metric: MetricKey,
-    /// Its mean over the paired runs of the baseline, in its unit.
+    /// The baseline's mean over the paired runs, in the unit of the metric.
     pub base: f64,
-    /// The same of the new results.
+    /// The new results' mean over the paired runs.
     pub new: f64,
-    /// The mean of the differences, new less baseline, with its 95 % interval.
+    /// The mean paired difference (new minus baseline), with its 95 % confidence interval.
     pub difference: Estimate,
-    /// The two-sided p-value of the mean difference; `None` for a single pair, without a difference, or if neither
-    /// direction is better.
+    /// The two-sided p-value of the mean difference. `None` if there is only one pair, if nothing changed, or if the
+    /// metric has no better direction.
     pub p_value: Option<f64>,
-    /// Whether it is a regression.
+    /// Whether the change is a regression.
     pub standing: Standing,
-    /// If there are too few replicates to decide: how many would be enough, with the present variance.
+    /// If the change is not significant: the number of replicates that would make it so at the observed variance.
     pub replicates_needed: Option<u64>,
 }
 
-/// A metric that has figures in more paired runs of one side than of the other.
+/// A metric that has values in more of the paired runs on one side than on the other.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct OneSided {
-    /// Which metric.
+    /// The metric.
     pub metric: MetricKey,
-    /// In how many of the paired runs it has a figure: in the baseline, and now.
+    /// The number of paired runs that have a value, in the baseline and in the new results.
     pub figure_counts: [usize; 2],
-    /// The means of these figures, where there are any.
+    /// The mean on each side, or `None` for a side without values.
     pub means: [Option<f64>; 2],
 }
 
 impl OneSided {
-    /// From the figures of the paired runs; `None` if both sides have as many.
+    /// Compares the values of the paired runs. Returns `None` if both sides have the same number of values.
     pub(super) fn of(metric: MetricKey, base: &[Option<f64>], new: &[Option<f64>]) -> Option<OneSided> {
         let sides = [base, new].map(|side| side.iter().copied().flatten().collect::<Vec<f64>>());
         let means = [0, 1].map(|side| Estimate::of(&sides[side]).map(|estimate| estimate.mean));
@@ -48,7 +48,8 @@ impl OneSided {
         is_one_sided.then_some(OneSided { metric, figure_counts, means })
     }
 
-    /// Missing figures may hide anything, so they count as a regression.
+    /// Returns the assessment. Values missing from the new results could hide any change, so they count as a
+    /// regression.
     pub fn standing(&self) -> Standing {
         if self.figure_counts[1] < self.figure_counts[0] { Standing::Regressed } else { Standing::Within }
     }
@@ -59,16 +60,16 @@ impl OneSided {
 pub enum Standing {
     /// There is no change.
     Identical,
-    /// It is better, or not worse than the gate allows.
+    /// The metric improved, or worsened by no more than the gate allows.
     Within,
-    /// It is worse than the gate allows, but may be chance: more replicates would tell.
+    /// The metric worsened by more than the gate allows, but the change is not statistically significant.
     Unproven,
-    /// It is worse than the gate allows.
+    /// The metric worsened by more than the gate allows.
     Regressed,
 }
 
 impl Change {
-    /// The change between the figures of paired runs, not assessed yet; `None` without figures.
+    /// Computes the change between paired runs, without assessing it. Returns `None` if there are no values.
     pub(super) fn of(metric: MetricKey, base: &[f64], new: &[f64]) -> Option<Change> {
         let difference = Estimate::of_differences(new, base)?;
         let is_tested = base != new && metric.better().is_some();
@@ -96,41 +97,41 @@ impl Change {
         })
     }
 
-    /// Decides whether it is a regression; `is_proven` if it is significant.
-    pub(super) fn judge(&mut self, is_proven: bool, test_count: usize, gate: &Gate) {
-        let is_beyond = self.worsening().is_some_and(|worsening| worsening > gate.increase_max)
+    /// Decides whether the change is a regression.
+    pub(super) fn judge(&mut self, is_significant: bool, test_count: usize, gate: &Gate) {
+        let exceeds_gate = self.worsening().is_some_and(|worsening| worsening > gate.increase_max)
             && self.difference.mean.abs() >= gate.delta_min(self.metric);
-        if is_beyond {
-            self.standing = if is_proven { Standing::Regressed } else { Standing::Unproven };
+        if exceeds_gate {
+            self.standing = if is_significant { Standing::Regressed } else { Standing::Unproven };
         }
         if self.standing == Standing::Unproven {
             self.replicates_needed = self.replicates_needed(test_count);
         }
     }
 
-    /// The number of replicates with which the t-test would reject even with the strictest level of Holm's procedure,
-    /// if mean and variance of the differences stay the same.
+    /// Returns the number of replicates at which the t-test would reject even at the strictest level of Holm's
+    /// procedure, assuming that the mean and variance of the differences stay the same.
     fn replicates_needed(&self, test_count: usize) -> Option<u64> {
         let deviation = standard_error(&self.difference)? * (self.difference.count as f64).sqrt();
-        let share = 1.0 - ERROR_RATIO / (2.0 * test_count.max(1) as f64);
+        let quantile = 1.0 - ERROR_RATIO / (2.0 * test_count.max(1) as f64);
         let rejects = |count: &u64| {
             let count = *count as f64;
-            student_quantile(count - 1.0, share) * deviation / count.sqrt() <= self.difference.mean.abs()
+            student_quantile(count - 1.0, quantile) * deviation / count.sqrt() <= self.difference.mean.abs()
         };
-        (self.difference.count as u64 + 1..=REPLICATES_TOLD_MAX).find(rejects)
+        (self.difference.count as u64 + 1..=REPLICATES_REPORTED_MAX).find(rejects)
     }
 }
 
-/// Larger numbers of replicates are not reported.
-const REPLICATES_TOLD_MAX: u64 = 1000;
+/// The largest required number of replicates that is reported.
+const REPLICATES_REPORTED_MAX: u64 = 1000;
 
-/// The standard error of a mean, out of the half-width of its 95 % interval.
+/// Recovers the standard error of a mean from the half-width of its 95 % confidence interval.
 fn standard_error(estimate: &Estimate) -> Option<f64> {
     let freedom = estimate.count.checked_sub(1).filter(|freedom| *freedom > 0)? as f64;
     Some(estimate.half_width? / student_quantile(freedom, 0.975))
 }
 
-/// Two-sided, by Student's t; `None` from a single pair.
+/// Returns the two-sided p-value of Student's t-test, or `None` for a single pair.
 fn p_value(difference: &Estimate) -> Option<f64> {
     let error = standard_error(difference)?;
     if error == 0.0 {

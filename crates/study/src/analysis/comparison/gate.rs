@@ -1,4 +1,4 @@
-//! Gate: which metrics may get worse, and by how much.
+//! The regression gate, which sets how much each metric may worsen.
 
 use ceiling_core::metrics::MetricKey;
 
@@ -11,14 +11,14 @@ pub struct Gate {
     pub metrics: Vec<MetricKey>,
     /// The largest relative change for the worse: 0.03 for 3 %.
     pub increase_max: f64,
-    /// The smallest absolute change for the worse that counts, in the unit of the metric; a later entry wins.
+    /// The smallest absolute worsening that counts, per metric and in its unit. Later entries override earlier ones.
     pub deltas_min: Vec<(MetricKey, f64)>,
     /// Whether the new results may lack cells of the baseline.
     pub allows_missing: bool,
 }
 
 impl Gate {
-    /// The metrics that are compared by default.
+    /// The headline metrics, which are compared by default.
     pub const HEADLINE: [MetricKey; 10] = [
         MetricKey::Throughput,
         MetricKey::TaskLatencyMean,
@@ -32,8 +32,9 @@ impl Gate {
         MetricKey::Cost,
     ];
 
-    /// Those that are compared as well where a scenario has them: work that starts late, waits as a backlog, or fails.
-    const OF_SERVICE: [MetricKey; 6] = [
+    /// Additional default metrics for late starts, backlogs and failures. They are compared if the scenario produces
+    /// them.
+    const SERVICE_LEVEL: [MetricKey; 6] = [
         MetricKey::LateStarts,
         MetricKey::BacklogDoneMax,
         MetricKey::CaughtUp,
@@ -42,17 +43,17 @@ impl Gate {
         MetricKey::Availability,
     ];
 
-    /// What is compared unless metrics are named.
+    /// Returns the metrics that are compared unless the user selects others.
     pub fn usual_metrics() -> Vec<MetricKey> {
-        [&Gate::HEADLINE[..], &Gate::OF_SERVICE].concat()
+        [&Gate::HEADLINE[..], &Gate::SERVICE_LEVEL].concat()
     }
 
-    /// The verdict if the new results lack a cell of the baseline: at best a change.
+    /// Returns the verdict for new results that lack a cell of the baseline. It is never `Identical`.
     pub(super) fn verdict_of_missing(&self) -> ComparisonVerdict {
         if self.allows_missing { ComparisonVerdict::Within } else { ComparisonVerdict::Incomplete }
     }
 
-    /// The change of a metric below which nothing counts, in its unit; zero if none was asked for.
+    /// Returns the smallest absolute change of `metric` that counts, in its unit. The default is zero.
     pub fn delta_min(&self, metric: MetricKey) -> f64 {
         let asked = self.deltas_min.iter().rev().find(|(asked, _)| *asked == metric);
         asked.map_or(0.0, |(_, delta)| *delta)

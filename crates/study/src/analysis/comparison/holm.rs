@@ -1,11 +1,13 @@
-//! Holm: which of several tests reject, with a family-wise error rate of 5 %.
+//! Holm's correction for multiple tests, at a family-wise error rate of 5 %.
 
 /// The family-wise error rate.
 pub(super) const ERROR_RATIO: f64 = 0.05;
 
-/// Which of the tests reject: the step-down procedure of S. Holm, "A simple sequentially rejective multiple test
-/// procedure" (1979). The smallest p-value is compared with α ÷ m, the next one against α ÷ (m − 1), and so on,
-/// up to the first that is not small enough. It holds however the tests depend on each other.
+/// Returns, for each test, whether it rejects its null hypothesis.
+///
+/// This is the step-down procedure of S. Holm, "A simple sequentially rejective multiple test procedure" (1979). The
+/// smallest p-value is compared with α ÷ m, the next with α ÷ (m − 1), and so on until one is too large. It is valid
+/// for any dependence between the tests.
 pub(super) fn rejections(p_values: &[f64]) -> Vec<bool> {
     let mut order: Vec<usize> = (0..p_values.len()).collect();
     order.sort_by(|one, other| p_values[*one].total_cmp(&p_values[*other]));
@@ -24,13 +26,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn steps_down_until_the_first_that_does_not_reject() {
-        // 0.01 ≤ 0.05/4, 0.015 ≤ 0.05/3, 0.03 > 0.05/2; 0.04 ≤ 0.05/1 comes too late.
+    fn stops_at_the_first_test_that_does_not_reject() {
+        // 0.01 ≤ 0.05/4 and 0.015 ≤ 0.05/3, but 0.03 > 0.05/2. The procedure stops there, although 0.04 ≤ 0.05/1.
         assert_eq!(rejections(&[0.03, 0.01, 0.04, 0.015]), [false, true, false, true]);
     }
 
     #[test]
-    fn one_test_is_held_against_the_whole() {
+    fn a_single_test_needs_no_correction() {
         assert_eq!(rejections(&[0.049]), [true]);
         assert_eq!(rejections(&[]), [false; 0]);
     }

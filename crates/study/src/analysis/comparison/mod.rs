@@ -1,10 +1,10 @@
-//! Comparison: whether results got worse than those of a baseline, from pairs of runs with the same random numbers.
+//! Detects regressions against a baseline, using pairs of runs with common random numbers.
 //!
-//! A run is a pure function of its scenario, so results of the same scenario and program are the same to the last
-//! digit. The change of a metric is the mean difference of paired runs. It is a regression if the metric got worse by
-//! more than the gate allows *and* the difference is significant: the paired Student-t test rejects "nothing changed"
-//! at 5 % over all pairs of cell and metric together, by the step-down procedure of Holm (1979). With a single
-//! replicate there is no test, and the size of the change alone decides.
+//! A run is a pure function of its scenario, so the same scenario and program give identical results. The change of a
+//! metric is the mean difference between paired runs. It is a regression if the metric worsened by more than the gate
+//! allows *and* the difference is significant. Significance is tested with a paired t-test at a family-wise error rate
+//! of 5 % over all cells and metrics (Holm, 1979). With a single replicate there is no test, and only the size of the
+//! change counts.
 
 mod change;
 mod gate;
@@ -22,7 +22,7 @@ use super::recorded::RecordedStudy;
 /// The verdict of a comparison, from the least to the most serious.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ComparisonVerdict {
-    /// Every figure is the same, to the last digit.
+    /// All metric values are exactly equal.
     Identical,
     /// Something changed, but nothing got worse by more than the gate allows.
     Within,
@@ -37,24 +37,24 @@ pub enum ComparisonVerdict {
 /// A study and the baseline of the same name.
 #[derive(Clone, Debug)]
 pub struct StudyComparison {
-    /// The name of both.
+    /// The name that the study and its baseline have in common.
     pub name: String,
     /// Their comparison, or why they cannot be compared.
     pub outcome: Result<PairedStudy, Incomparable>,
 }
 
-/// All studies with their baselines.
+/// The comparison of a set of studies with their baselines.
 #[derive(Clone, Debug)]
 pub struct Comparison {
     /// The gate that was applied.
     pub gate: Gate,
-    /// In the order of their names.
+    /// The studies, sorted by name.
     pub studies: Vec<StudyComparison>,
-    /// The number of significance tests: pairs of cell and metric with a difference.
+    /// The number of significance tests: one for each cell and metric that changed.
     pub test_count: usize,
 }
 
-/// A study's name with its baseline and its new results, as far as there are any.
+/// The name of a study, its baseline and its new results. Either side may be missing.
 pub type Pair = (String, Option<RecordedStudy>, Option<RecordedStudy>);
 
 impl Comparison {
@@ -73,16 +73,17 @@ impl Comparison {
         comparison
     }
 
-    /// The worst verdict on any study. Studies without a baseline are left out; of a study without new results, every
-    /// cell is missing. [`ComparisonVerdict::NoBaseline`] if no cell could be compared.
+    /// Returns the worst verdict of any study, or [`ComparisonVerdict::NoBaseline`] if no cell could be compared.
+    ///
+    /// Studies without a baseline are skipped. If a study has no new results, all its cells count as missing.
     pub fn verdict(&self) -> ComparisonVerdict {
-        let of_study = |study: &StudyComparison| match &study.outcome {
+        let for_study = |study: &StudyComparison| match &study.outcome {
             Ok(paired) => Some(paired.verdict()),
             Err(Incomparable::OnlyNew) => None,
             Err(Incomparable::OnlyBaseline { .. }) => Some(self.gate.verdict_of_missing()),
             Err(_) => Some(ComparisonVerdict::NoBaseline),
         };
-        let worst = self.studies.iter().filter_map(of_study).max();
+        let worst = self.studies.iter().filter_map(for_study).max();
         match worst {
             Some(worst) if self.cells().next().is_some() => worst,
             _ => ComparisonVerdict::NoBaseline,
@@ -91,12 +92,12 @@ impl Comparison {
 
     /// How many cells of the baseline the new results lack.
     pub fn lacking_count(&self) -> usize {
-        let of_study = |study: &StudyComparison| match &study.outcome {
+        let for_study = |study: &StudyComparison| match &study.outcome {
             Ok(paired) => paired.lacking().count(),
             Err(Incomparable::OnlyBaseline { cell_count }) => *cell_count,
             Err(_) => 0,
         };
-        self.studies.iter().map(of_study).sum()
+        self.studies.iter().map(for_study).sum()
     }
 
     /// The studies that could be compared, with their names.
@@ -109,7 +110,7 @@ impl Comparison {
         self.paired().flat_map(|(_, study)| &study.cells)
     }
 
-    /// Every change, judged.
+    /// Returns the assessed changes of all cells.
     pub fn changes(&self) -> impl Iterator<Item = &Change> {
         self.cells().flat_map(|cell| &cell.changes)
     }
@@ -121,11 +122,11 @@ impl Comparison {
         let (test_count, mut rejections) = (self.test_count, holm::rejections(&p_values).into_iter());
         let studies = self.studies.iter_mut().filter_map(|study| study.outcome.as_mut().ok());
         for change in studies.flat_map(|study| &mut study.cells).flat_map(|cell| &mut cell.changes) {
-            let is_proven = match change.p_value {
+            let is_significant = match change.p_value {
                 Some(_) => rejections.next().unwrap_or(false),
                 None => true,
             };
-            change.judge(is_proven, test_count, &self.gate);
+            change.judge(is_significant, test_count, &self.gate);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Paired: the cells of two studies side by side, run by run.
+//! Pairs the cells and runs of a study with those of its baseline.
 
 use std::collections::BTreeMap;
 
@@ -14,104 +14,107 @@ use crate::analysis::recorded::{CellKey, RecordedCell, RecordedRun, RecordedStud
 pub struct PairedStudy {
     /// The name of their scenario.
     pub scenario: String,
-    /// The seed of both.
+    /// The seed that both studies used.
     pub seed: u64,
-    /// The versions of the program, that of the baseline first.
+    /// The program versions of the baseline and of the new results.
     pub versions: [String; 2],
-    /// What is swept.
+    /// The swept keys.
     pub axes: Vec<String>,
     /// The cells that both have, in the baseline's order.
     pub cells: Vec<CellComparison>,
     /// Cells that only one of the two has.
     pub missing: Vec<Missing>,
-    /// The verdict if the baseline has one of them.
+    /// The verdict to give if the new results lack a cell of the baseline.
     pub verdict_of_missing: ComparisonVerdict,
 }
 
 /// A cell that only one of the two studies has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Missing {
-    /// Which cell it is.
+    /// The cell.
     pub key: CellKey,
-    /// Whether the baseline has it, and not the new results.
+    /// `true` if only the baseline has the cell, and `false` if only the new results have it.
     pub is_in_baseline: bool,
 }
 
-/// A cell with its baseline.
+/// The comparison of one cell with its baseline.
 #[derive(Clone, Debug)]
 pub struct CellComparison {
-    /// Which cell it is.
+    /// The cell.
     pub key: CellKey,
     /// How many runs were paired.
     pub replicate_count: usize,
-    /// Runs of either side that the other one does not have.
+    /// The number of runs, on either side, that have no counterpart.
     pub unpaired_count: usize,
-    /// How the worst of the paired runs ended: in the baseline, and now.
+    /// The worst status among the paired runs, in the baseline and in the new results.
     pub statuses: [RunStatus; 2],
     /// Whether every field that both sides have is the same.
     pub is_identical: bool,
-    /// Metrics with figures on both sides, in the same number of paired runs.
+    /// The changes of the metrics that have values on both sides, except metrics that lost values.
     pub changes: Vec<Change>,
-    /// Metrics with figures in more runs of one side.
+    /// The metrics that have values in more runs on one side than on the other.
     pub one_sided: Vec<OneSided>,
 }
 
 /// Why two studies cannot be compared.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Incomparable {
-    /// No baseline of this name.
-    #[error("the baseline has no results of it")]
+    /// The baseline has no study with this name.
+    #[error("the baseline has no results for this study")]
     OnlyNew,
-    /// No new results of this name.
-    #[error("only the baseline has results of it")]
+    /// The new results have no study with this name.
+    #[error("only the baseline has results for this study")]
     OnlyBaseline {
-        /// How many cells these are.
+        /// The number of cells in the baseline.
         cell_count: usize,
     },
-    /// They are about different things.
-    #[error("the baseline is of scenario `{base}`, the new results are of `{new}`")]
+    /// The studies ran different scenarios.
+    #[error("the baseline is for scenario `{base}`, but the new results are for `{new}`")]
     OtherScenario {
-        /// Name of the baseline's.
+        /// The scenario name of the baseline.
         base: String,
-        /// Name of the other.
+        /// The scenario name of the new results.
         new: String,
     },
     /// Their seeds differ.
-    #[error("the baseline has seed {base}, the new results have seed {new}")]
+    #[error("the baseline has seed {base}, but the new results have seed {new}")]
     OtherSeed {
         /// Seed of the baseline.
         base: u64,
-        /// The other seed.
+        /// Seed of the new results.
         new: u64,
     },
     /// They sweep different keys.
-    #[error("the baseline varies {}, the new results vary {}", named(base), named(new))]
+    #[error("the baseline varies {}, but the new results vary {}", describe_axes(base), describe_axes(new))]
     OtherAxes {
         /// The keys that the baseline sweeps.
         base: Vec<String>,
         /// The keys that the new results sweep.
         new: Vec<String>,
     },
-    /// No cell is in both with a run of the same number.
-    #[error("no topology has runs of the same size and replicate on both sides")]
+    /// The studies have no cell with a replicate number in common.
+    #[error("the baseline and the new results have no run with the same topology, agent count and replicate")]
     NoCommonRuns,
 }
 
-fn named(axes: &[String]) -> String {
-    if axes.is_empty() { "nothing but sizes".to_owned() } else { axes.join(", ") }
+fn describe_axes(axes: &[String]) -> String {
+    if axes.is_empty() { "only the number of agents".to_owned() } else { axes.join(", ") }
 }
 
 impl Incomparable {
-    /// What to do about it.
+    /// Returns advice on how to make the studies comparable.
     pub fn help(&self) -> &'static str {
         match self {
-            Incomparable::OnlyNew => "keep these results as its baseline",
-            Incomparable::OnlyBaseline { .. } => "run it again, or drop it from the baseline",
-            Incomparable::OtherScenario { .. } => "name two results of the same scenario",
+            Incomparable::OnlyNew => "save these results as the study's baseline",
+            Incomparable::OnlyBaseline { .. } => "run the study again, or remove it from the baseline",
+            Incomparable::OtherScenario { .. } => "compare two results of the same scenario",
             Incomparable::OtherSeed { .. } => {
-                "only runs with the same random numbers can be paired: run one of them again with the other's `--seed`"
+                "runs can only be paired if they use the same random numbers; rerun one side with the \
+                     `--seed` of the other"
             }
-            Incomparable::OtherAxes { .. } => "run the baseline again with what is swept now",
+            Incomparable::OtherAxes { .. } => {
+                "rerun the baseline with the same swept keys as the new results"
+            }
             Incomparable::NoCommonRuns => {
                 "run the same `--topology`, `--agents` and `--replicates` on both sides, or make a new baseline"
             }
@@ -173,29 +176,29 @@ struct Columns {
 impl Columns {
     fn of(base: &RecordedStudy, new: &RecordedStudy, gate: &Gate) -> Columns {
         let names = base.columns.iter().enumerate();
-        let common = names.filter_map(|(place, name)| Some([place, new.column(name)?]));
-        let places = |metric: &MetricKey| (*metric, [base.column(metric.name()), new.column(metric.name())]);
-        Columns { common: common.collect(), metrics: gate.metrics.iter().map(places).collect() }
+        let common = names.filter_map(|(index, name)| Some([index, new.column(name)?]));
+        let indices = |metric: &MetricKey| (*metric, [base.column(metric.name()), new.column(metric.name())]);
+        Columns { common: common.collect(), metrics: gate.metrics.iter().map(indices).collect() }
     }
 
-    /// The two sides of a cell; `None` if no run has a partner.
+    /// Compares the two sides of a cell. Returns `None` if they have no replicate in common.
     fn cell(&self, base: &RecordedCell, new: &RecordedCell) -> Option<CellComparison> {
         let partner = |run: &RecordedRun| new.runs.iter().find(|other| other.replicate == run.replicate);
         let pairs = base.runs.iter().filter_map(|run| Some([run, partner(run)?]));
         let pairs: Vec<[&RecordedRun; 2]> = pairs.collect();
         let worst = |side: usize| pairs.iter().map(|pair| pair[side].status).max();
-        let figures = self
-            .metrics
-            .iter()
-            .map(|(metric, places)| (*metric, [0, 1].map(|side| figures(&pairs, side, places[side]))));
-        let figures: Vec<(MetricKey, [Vec<Option<f64>>; 2])> = figures.collect();
-        let one_sided = figures.iter().filter_map(|(metric, [base, new])| OneSided::of(*metric, base, new));
+        let metric_values = self.metrics.iter().map(|(metric, indices)| {
+            (*metric, [0, 1].map(|side| metric_values(&pairs, side, indices[side])))
+        });
+        let metric_values: Vec<(MetricKey, [Vec<Option<f64>>; 2])> = metric_values.collect();
+        let one_sided =
+            metric_values.iter().filter_map(|(metric, [base, new])| OneSided::of(*metric, base, new));
         let one_sided: Vec<OneSided> = one_sided.collect();
         let is_gone = |metric: MetricKey| {
             let mut gone = one_sided.iter().filter(|one| one.standing() == Standing::Regressed);
             gone.any(|one| one.metric == metric)
         };
-        let changes = figures.iter().filter(|(metric, _)| !is_gone(*metric));
+        let changes = metric_values.iter().filter(|(metric, _)| !is_gone(*metric));
         Some(CellComparison {
             key: base.key.clone(),
             replicate_count: pairs.len(),
@@ -213,12 +216,12 @@ impl Columns {
     }
 }
 
-/// The figures of one side, as far as its runs have any.
-fn figures(pairs: &[[&RecordedRun; 2]], side: usize, place: Option<usize>) -> Vec<Option<f64>> {
-    pairs.iter().map(|pair| pair[side].figure(place?)).collect()
+/// Returns the value in `column` for each run on one side of the pairs.
+fn metric_values(pairs: &[[&RecordedRun; 2]], side: usize, column: Option<usize>) -> Vec<Option<f64>> {
+    pairs.iter().map(|pair| pair[side].figure(column?)).collect()
 }
 
-/// The change of a metric over the pairs in which both runs have a figure.
+/// Computes the change of a metric over the pairs in which both runs have a value.
 fn change(metric: MetricKey, [base, new]: &[Vec<Option<f64>>; 2]) -> Option<Change> {
     let both = base.iter().zip(new).filter_map(|(base, new)| Some(((*base)?, (*new)?)));
     let (base, new): (Vec<f64>, Vec<f64>) = both.unzip();
@@ -226,7 +229,7 @@ fn change(metric: MetricKey, [base, new]: &[Vec<Option<f64>>; 2]) -> Option<Chan
 }
 
 impl PairedStudy {
-    /// The verdict.
+    /// Returns the worst verdict over the compared and the missing cells.
     pub fn verdict(&self) -> ComparisonVerdict {
         let missing = self.lacking().map(|_| self.verdict_of_missing);
         let worst = self.cells.iter().map(CellComparison::verdict).chain(missing).max();
@@ -240,7 +243,7 @@ impl PairedStudy {
 }
 
 impl CellComparison {
-    /// The verdict.
+    /// Returns the verdict for this cell.
     pub fn verdict(&self) -> ComparisonVerdict {
         let is_worse = |change: &Change| change.standing == Standing::Regressed;
         if self.has_worse_status() || self.changes.iter().any(is_worse) || self.gone().next().is_some() {
@@ -258,7 +261,7 @@ impl CellComparison {
         self.statuses[1] > self.statuses[0].max(RunStatus::Censored)
     }
 
-    /// Metrics of which figures are gone.
+    /// Returns the metrics that have fewer values in the new results than in the baseline.
     pub fn gone(&self) -> impl Iterator<Item = &OneSided> {
         self.one_sided.iter().filter(|one| one.standing() == Standing::Regressed)
     }

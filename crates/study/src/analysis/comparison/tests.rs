@@ -1,4 +1,4 @@
-//! Tests of comparison: what is a regression, and what is not.
+//! Tests of which changes count as regressions.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::random::special::normal_quantile;
@@ -9,7 +9,7 @@ use rand_chacha::rand_core::{Rng, SeedableRng};
 use super::*;
 use crate::analysis::recorded::{CellKey, RecordedCell, RecordedRun};
 
-/// A study of one cell, a row for each latency.
+/// Builds a study with one cell, which has one run for each latency.
 fn study(latencies: &[&str]) -> RecordedStudy {
     let columns = ["topology", "agents", "replicate", "status", "task_latency_s_mean", "links_count"];
     let run = |(replicate, latency): (usize, &&str)| RecordedRun {
@@ -42,32 +42,32 @@ fn verdict(base: &[&str], new: &[&str], gate: Gate) -> ComparisonVerdict {
 }
 
 #[test]
-fn the_same_figures_are_identical() {
+fn equal_values_are_identical() {
     assert_eq!(verdict(&["1.5", "2.5"], &["1.5", "2.5"], gate()), ComparisonVerdict::Identical);
 }
 
 #[test]
-fn every_pair_worse_by_about_a_tenth_is_a_regression() {
+fn a_consistent_ten_percent_slowdown_is_a_regression() {
     let comparison = compared(study(&["2", "2.1", "2.2"]), study(&["2.2", "2.31", "2.43"]), gate());
     // Mean 0.2133, s = 0.0153, so t = 24.2 and p = 0.002 with two degrees of freedom.
     let standings: Vec<Standing> = comparison.changes().map(|change| change.standing).collect();
-    // The number of links is neither better nor worse for being larger.
+    // The link count has no better direction, so it cannot regress.
     assert_eq!(standings, [Standing::Regressed, Standing::Within]);
     assert_eq!((comparison.verdict(), comparison.test_count), (ComparisonVerdict::Regressed, 1));
 }
 
 #[test]
-fn what_the_gate_allows_is_within_it() {
+fn a_worsening_below_the_threshold_passes() {
     assert_eq!(verdict(&["1", "2", "3"], &["1.02", "2.04", "3.06"], gate()), ComparisonVerdict::Within);
 }
 
 #[test]
-fn what_got_better_is_within_the_gate() {
+fn an_improvement_passes() {
     assert_eq!(verdict(&["1", "2", "3"], &["0.5", "1", "1.5"], gate()), ComparisonVerdict::Within);
 }
 
 #[test]
-fn a_change_that_may_be_chance_is_told_with_the_replicates_it_would_take() {
+fn an_insignificant_change_reports_the_replicates_needed() {
     let comparison = compared(study(&["1", "1", "1"]), study(&["1.5", "0.9", "1.1"]), gate());
     let change = comparison.changes().next().expect("one metric");
     assert_eq!((comparison.verdict(), change.standing), (ComparisonVerdict::Within, Standing::Unproven));
@@ -76,20 +76,20 @@ fn a_change_that_may_be_chance_is_told_with_the_replicates_it_would_take() {
 }
 
 #[test]
-fn a_single_pair_is_judged_by_its_change() {
+fn a_single_pair_is_judged_only_by_the_size_of_the_change() {
     assert_eq!(verdict(&["1"], &["1.04"], gate()), ComparisonVerdict::Regressed);
     assert_eq!(verdict(&["1"], &["1.02"], gate()), ComparisonVerdict::Within);
 }
 
 #[test]
-fn too_small_a_change_does_not_count() {
+fn a_change_below_the_minimum_delta_passes() {
     let gate = |delta| Gate { deltas_min: vec![(MetricKey::TaskLatencyMean, delta)], ..gate() };
     assert_eq!(verdict(&["0.1"], &["0.2"], gate(0.2)), ComparisonVerdict::Within);
     assert_eq!(verdict(&["0.1"], &["0.2"], gate(0.05)), ComparisonVerdict::Regressed);
 }
 
 #[test]
-fn a_worse_status_is_a_regression_whatever_the_figures_say() {
+fn a_worse_status_is_a_regression_even_with_equal_values() {
     let mut new = study(&["1", "2"]);
     new.cells[0].runs[1].status = RunStatus::NoSteadyState;
     assert_eq!(compared(study(&["1", "2"]), new.clone(), gate()).verdict(), ComparisonVerdict::Regressed);
@@ -97,7 +97,7 @@ fn a_worse_status_is_a_regression_whatever_the_figures_say() {
 }
 
 #[test]
-fn what_is_censored_now_fails_nothing_by_itself() {
+fn a_newly_censored_run_is_not_a_regression() {
     let mut new = study(&["1", "2"]);
     new.cells[0].runs[1].status = RunStatus::Censored;
     assert_eq!(compared(study(&["1", "2"]), new.clone(), gate()).verdict(), ComparisonVerdict::Identical);
@@ -107,7 +107,7 @@ fn what_is_censored_now_fails_nothing_by_itself() {
 }
 
 #[test]
-fn figures_that_are_gone_are_a_regression_and_new_ones_are_not() {
+fn missing_values_are_a_regression_but_added_values_are_not() {
     let verdict = |base: &[&str], new: &[&str]| verdict(base, new, gate());
     assert_eq!(verdict(&["1", "2"], &["", ""]), ComparisonVerdict::Regressed);
     assert_eq!(verdict(&["1", "2"], &["1", ""]), ComparisonVerdict::Regressed);
@@ -121,14 +121,14 @@ fn figures_that_are_gone_are_a_regression_and_new_ones_are_not() {
 }
 
 #[test]
-fn a_pair_without_figures_on_either_side_leaves_the_others_compared() {
+fn a_pair_without_values_is_skipped() {
     assert_eq!(verdict(&["1", "", "2"], &["1", "", "2"], gate()), ComparisonVerdict::Identical);
     let comparison = compared(study(&["1", ""]), study(&["1.5", ""]), gate());
     assert_eq!(comparison.verdict(), ComparisonVerdict::Regressed);
 }
 
 #[test]
-fn new_results_that_lack_a_cell_are_incomplete_unless_they_may() {
+fn a_missing_cell_makes_the_comparison_incomplete_unless_allowed() {
     let mut base = study(&["1"]);
     let key = CellKey { agent_count: 20, ..base.cells[0].key.clone() };
     base.cells.push(RecordedCell { key, runs: base.cells[0].runs.clone() });
@@ -140,7 +140,7 @@ fn new_results_that_lack_a_cell_are_incomplete_unless_they_may() {
 }
 
 #[test]
-fn other_seeds_have_nothing_in_common() {
+fn studies_with_different_seeds_are_incomparable() {
     let comparison = compared(study(&["1"]), RecordedStudy { seed: 2, ..study(&["1"]) }, gate());
     assert_eq!(comparison.verdict(), ComparisonVerdict::NoBaseline);
     assert_eq!(
@@ -161,7 +161,7 @@ fn cells_that_are_only_new_are_listed_and_the_others_compared() {
 }
 
 #[test]
-fn a_study_that_is_only_new_leaves_the_others_their_verdict_and_one_that_is_gone_does_not() {
+fn an_added_study_is_ignored_but_a_missing_study_makes_the_comparison_incomplete() {
     let pairs = [
         ("both".to_owned(), Some(study(&["1"])), Some(study(&["1"]))),
         ("new".to_owned(), None, Some(study(&["1"]))),
@@ -173,10 +173,10 @@ fn a_study_that_is_only_new_leaves_the_others_their_verdict_and_one_that_is_gone
     assert_eq!((with_gone.verdict(), with_gone.lacking_count()), (ComparisonVerdict::Incomplete, 1));
 }
 
-/// Where nothing changed but the accidents of each run, a whole comparison fails one time in twenty at most: in
-/// 400 of them, 20 and three standard deviations of 4.4.
+/// If the results differ only by noise, at most 5 % of comparisons should fail. Out of 400, that is 20, plus a margin
+/// of three standard deviations (4.4 each).
 #[test]
-fn noise_is_no_regression() {
+fn noise_rarely_counts_as_a_regression() {
     let mut random = ChaCha8Rng::seed_from_u64(7);
     let mut latency = || {
         format!("{}", 10.0 + 2.0 * normal_quantile((f64::from(random.next_u32()) + 0.5) / 4_294_967_296.0))

@@ -1,8 +1,9 @@
-//! Closed: closed clients at the station that saturates first.
+//! The closed form for a closed system, based on its bottleneck station.
 //!
-//! M/M/c//N, with any distribution of the time between visits, and three corrections: clients whose agents differ
-//! arrive at rates that add up; waits with demands that are not exponential are those of Pollaczek and Khinchine; and
-//! background load leaves only the rest of each core to the tasks. With epochs, it is applied to each of them.
+//! The model is M/M/c//N with any distribution of the time between visits, plus three corrections. Clients with agents
+//! of different speeds have their arrival rates added. Non-exponential service times use the Pollaczek–Khinchine wait.
+//! Background load reduces the core capacity available to tasks. If the scenario has epochs, the model is applied to
+//! each epoch.
 
 use ceiling_model::coordination::Bottleneck;
 use ceiling_scenario::{Scenario, Topology};
@@ -13,19 +14,20 @@ use super::slowdown::Slowdowns;
 use super::stations::bottlenecks;
 use super::{Approximation, Prediction, mean};
 
-/// The largest relative change of the throughput by demands that are not exponential with which the closed form counts
-/// as accurate: the simulation lies between the two.
+/// The closed form counts as accurate if the correction for non-exponential service times changes the throughput by at
+/// most this fraction. The simulated value lies between the corrected and the uncorrected one.
 const CORRECTION_RATIO_MAX: f64 = 0.015;
-/// Up to this many different clients the exact product form is used; beyond it each counts as an average one.
+/// The exact product form is used for up to this many heterogeneous clients. With more, each is treated as an average
+/// client.
 const PRODUCT_FORM_MAX: u32 = 1_000;
-/// Weights are kept from overflowing by scaling when one passes this.
+/// Weights are rescaled when one exceeds this value, to avoid overflow.
 const SCALE_AT: f64 = 1e250;
-/// Steps of the search for a wait; it takes a dozen.
+/// The iteration limit of the root finder, which typically needs about a dozen.
 const STEP_COUNT_MAX: usize = 200;
-/// A wait is known when it is within this share of a demand.
+/// The tolerance of the computed wait, as a fraction of the service time.
 const PRECISION: f64 = 1e-10;
 
-/// The closed form for closed clients with an agent each.
+/// Returns the prediction for closed-loop clients that each have a dedicated agent.
 pub(super) fn approximation(
     scenario: &Scenario,
     topology: &Topology,
@@ -33,7 +35,8 @@ pub(super) fn approximation(
     mix: Mix,
 ) -> Option<Approximation> {
     let bottlenecks = bottlenecks(scenario, topology, agent_count)?;
-    let runs = bottlenecks.iter().map(|bottleneck| of_run(scenario, topology, agent_count, mix, bottleneck));
+    let runs =
+        bottlenecks.iter().map(|bottleneck| predict_run(scenario, topology, agent_count, mix, bottleneck));
     let runs = runs.collect::<Option<Vec<Approximation>>>()?;
     let mean_of =
         |value: &dyn Fn(&Prediction) -> f64| mean(runs.iter().map(|run| (value(&run.prediction), 1.0)));
@@ -46,8 +49,8 @@ pub(super) fn approximation(
     Some(Approximation { prediction, is_accurate: runs.iter().all(|run| run.is_accurate) })
 }
 
-/// The closed form of one run.
-fn of_run(
+/// Returns the prediction for a single run.
+fn predict_run(
     scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
@@ -55,7 +58,7 @@ fn of_run(
     bottleneck: &Bottleneck,
 ) -> Option<Approximation> {
     let cycle = Cycle::of(scenario, topology, bottleneck, mix)?;
-    // The classes of the agents at each station are not known.
+    // With several stations, the mix of agent classes at each one is unknown.
     if bottleneck.agent_counts.len() > 1 && !cycle.is_alike() {
         return None;
     }
@@ -81,7 +84,7 @@ fn of_run(
     let throughput_hz: f64 = solved_hz.iter().sum();
     let largest = f64::from(bottleneck.agent_count_max());
     let busy_cores = busiest_hz * bottleneck.demand_s + largest * bottleneck.background_cores_per_agent;
-    // Little's law: every client that does not think has a task under way.
+    // Little's law: every client that is not thinking has a task in progress.
     let latency_s = f64::from(agent_count) / throughput_hz - cycle.think_s;
     let prediction = Prediction {
         utilisation: (busy_cores / f64::from(bottleneck.cores)).min(1.0),
@@ -91,29 +94,29 @@ fn of_run(
     Some(Approximation { prediction, is_accurate })
 }
 
-/// A station with its closed clients.
+/// A station that serves closed-loop clients.
 struct Station {
     cores: u32,
     demand_s: f64,
-    /// The same on what background load leaves of a core.
+    /// The service time, stretched because background load takes part of each core.
     slowed_s: f64,
-    /// Its wait ÷ that with exponential demands.
+    /// The ratio of the mean wait to the mean wait with exponential service times.
     wait_factor: f64,
     is_on_path: bool,
 }
 
 impl Station {
-    /// `None` if the waits have no closed form.
+    /// Returns `None` if there is no closed form for the wait.
     fn of(bottleneck: &Bottleneck, agent_count: u32) -> Option<Station> {
         let Bottleneck { cores, demand_s, wait_factor, is_on_path, .. } = *bottleneck;
         let background = f64::from(agent_count) * bottleneck.background_cores_per_agent / f64::from(cores);
-        let left = (1.0 - background).max(f64::MIN_POSITIVE);
+        let free_ratio = (1.0 - background).max(f64::MIN_POSITIVE);
         let station = Station {
             cores,
             demand_s,
-            slowed_s: demand_s / left,
-            // A job waits for what is before it, and not for what comes while it is served.
-            wait_factor: wait_factor * left,
+            slowed_s: demand_s / free_ratio,
+            // A job only waits for work that is ahead of it, not for background work that arrives during its service.
+            wait_factor: wait_factor * free_ratio,
             is_on_path,
         };
         wait_factor.is_finite().then_some(station)
@@ -123,21 +126,25 @@ impl Station {
         !self.is_on_path || (self.wait_factor - 1.0).abs() < 1e-9
     }
 
-    /// The same with exponential demands, on what background load leaves of a core.
+    /// Returns this station with exponential service times, stretched by the background load.
     fn exponential(&self) -> Station {
         Station { demand_s: self.slowed_s, wait_factor: 1.0, ..*self }
     }
 
-    /// Tasks per second of clients with these times between visits, each with its share of the clients.
+    /// Returns the throughput in tasks per second. `outside` holds, for each class, its fraction of the clients and its
+    /// time between visits.
     fn throughput_hz(&self, agent_count: u32, outside: &[(f64, f64)]) -> f64 {
         let agents = f64::from(agent_count);
-        // What one client that is like all of them together does elsewhere, if a visit takes so long.
+        // The time between visits of an equivalent average client, given the duration of a visit.
         let elsewhere_s = |visit_s: f64| match outside {
             [(_, outside_s)] => *outside_s,
-            _ => 1.0 / outside.iter().map(|(share, at_s)| share / (at_s + visit_s)).sum::<f64>() - visit_s,
+            _ => {
+                1.0 / outside.iter().map(|(fraction, at_s)| fraction / (at_s + visit_s)).sum::<f64>()
+                    - visit_s
+            }
         };
         if !self.is_on_path {
-            // No task waits for it as long as it keeps up.
+            // The station is off the critical path, so it only limits the throughput once it saturates.
             return (agents / elsewhere_s(0.0)).min(f64::from(self.cores) / self.slowed_s);
         }
         let source = |think_s| FiniteSource { cores: self.cores, demand_s: self.slowed_s, think_s };
@@ -147,55 +154,56 @@ impl Station {
         if self.is_exponential() && agent_count <= PRODUCT_FORM_MAX {
             return self.product_form_hz(agent_count, outside);
         }
-        // The exponential station with the same throughput: what its wait is longer or shorter, its clients think less
-        // or more.
-        let like_this = |wait_s: f64| {
+        // Solve an equivalent exponential station, whose think time absorbs the difference between its wait and the
+        // real one.
+        let equivalent = |wait_s: f64| {
             let visit_s = self.demand_s + self.wait_factor * wait_s;
             let think_s = elsewhere_s(visit_s) + visit_s - self.slowed_s - wait_s;
             source(think_s.max(1e-9 * self.demand_s)).solve(agent_count)
         };
         let excess_s =
-            |wait_s| like_this(wait_s).time_s.map_or(0.0, |time_s| time_s - self.slowed_s) - wait_s;
+            |wait_s| equivalent(wait_s).time_s.map_or(0.0, |time_s| time_s - self.slowed_s) - wait_s;
         let longest_s = agents * self.slowed_s / f64::from(self.cores);
-        let wait_s = falling_root(excess_s, longest_s, PRECISION * self.demand_s);
-        like_this(wait_s).throughput_hz
+        let wait_s = root_of_decreasing(excess_s, longest_s, PRECISION * self.demand_s);
+        equivalent(wait_s).throughput_hz
     }
 }
 
 impl Station {
-    /// The exact throughput of clients that are not alike (Baskett, Chandy, Muntz and Palacios 1975): n of them are at
-    /// the station with a probability in proportion to eₙ(1/Z₁, …, 1/Z_N) n! Sⁿ ÷ Π min(i, c), where eₙ is the
-    /// elementary symmetric polynomial. It takes the square of their number.
+    /// Returns the exact throughput of heterogeneous clients (Baskett, Chandy, Muntz and Palacios 1975).
+    ///
+    /// The probability that n clients are at the station is proportional to eₙ(1/Z₁, …, 1/Z_N) n! Sⁿ ÷ Π min(i, c),
+    /// where eₙ is the elementary symmetric polynomial. This takes O(N²) time.
     fn product_form_hz(&self, agent_count: u32, outside: &[(f64, f64)]) -> f64 {
         let cores = f64::from(self.cores);
         let mut weights = vec![1.0];
         let mut add = |rate_hz: f64| {
             weights.push(0.0);
-            for place in (1..weights.len()).rev() {
-                let present = place as f64;
-                weights[place] += weights[place - 1] * rate_hz * self.demand_s * present / present.min(cores);
+            for index in (1..weights.len()).rev() {
+                let present = index as f64;
+                weights[index] += weights[index - 1] * rate_hz * self.demand_s * present / present.min(cores);
             }
             let largest = weights.iter().copied().fold(0.0, f64::max);
             if largest > SCALE_AT {
                 weights.iter_mut().for_each(|weight| *weight /= largest);
             }
         };
-        let whole = |share: f64| (share * f64::from(agent_count) + 1e-6) as u32;
-        for (share, outside_s) in outside {
-            (0..whole(*share)).for_each(|_| add(1.0 / outside_s));
+        let whole = |fraction: f64| (fraction * f64::from(agent_count) + 1e-6) as u32;
+        for (fraction, outside_s) in outside {
+            (0..whole(*fraction)).for_each(|_| add(1.0 / outside_s));
         }
-        // Who is left over where shares make no whole clients is like the mean of all.
-        let mean_hz: f64 = outside.iter().map(|(share, outside_s)| share / outside_s).sum();
-        let dealt: u32 = outside.iter().map(|(share, _)| whole(*share)).sum();
+        // Clients left over after rounding the class sizes down get the mean rate.
+        let mean_hz: f64 = outside.iter().map(|(fraction, outside_s)| fraction / outside_s).sum();
+        let dealt: u32 = outside.iter().map(|(fraction, _)| whole(*fraction)).sum();
         (dealt..agent_count).for_each(|_| add(mean_hz));
         let busy = weights.iter().enumerate().map(|(present, weight)| cores.min(present as f64) * weight);
         busy.sum::<f64>() / weights.iter().sum::<f64>() / self.demand_s
     }
 }
 
-/// Where a falling function that is no less than zero at zero crosses it, up to `upper`: regula falsi, halving the
-/// value at an end that stays (Dowell and Jarratt 1971).
-fn falling_root(of: impl Fn(f64) -> f64, upper: f64, precision: f64) -> f64 {
+/// Finds the root in [0, `upper`] of a decreasing function that is non-negative at zero. Uses the Illinois variant of
+/// regula falsi (Dowell and Jarratt 1971).
+fn root_of_decreasing(of: impl Fn(f64) -> f64, upper: f64, precision: f64) -> f64 {
     let (mut low, mut high) = (0.0, upper);
     let (mut at_low, mut at_high) = (of(low), of(high));
     if at_low <= 0.0 || at_high >= 0.0 {
@@ -231,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_that_are_alike_are_a_finite_source() {
+    fn identical_clients_match_the_finite_source_model() {
         for (cores, agent_count) in [(1, 4), (4, 200), (8, 900)] {
             let source = FiniteSource { cores, demand_s: 0.2, think_s: 4.0 }.solve(agent_count);
             let found_hz = station(cores, 0.2).product_form_hz(agent_count, &[(0.25, 4.0), (0.75, 4.0)]);
@@ -239,9 +247,9 @@ mod tests {
         }
     }
 
-    /// With a wait factor next to 1, clients that are not alike are taken for as many that are.
+    /// A wait factor slightly different from 1 forces the average-client approximation.
     #[test]
-    fn many_clients_are_as_good_as_the_mean_of_them() {
+    fn the_average_client_approximation_matches_the_product_form() {
         for (cores, agent_count) in [(4, 60), (4, 122), (4, 400), (8, 1_000)] {
             let outside = [(0.5, 1.0), (0.5, 8.0)];
             let exact_hz = station(cores, 0.05).product_form_hz(agent_count, &outside);
@@ -251,9 +259,10 @@ mod tests {
         }
     }
 
-    /// One core, 27 clients that think for 6.078 s, demands of 195 ms: simulated by other means.
+    /// One core, 27 clients, 6.078 s think time and 195 ms service time. The reference values come from an independent
+    /// simulation.
     #[test]
-    fn demands_that_are_not_exponential_are_between_two_theories() {
+    fn simulated_throughput_lies_between_the_corrected_and_exponential_forms() {
         for (cv, simulated_hz) in [(0.0, 4.113), (1.0, 4.006), (2.0, 3.830)] {
             let own = Station { wait_factor: (1.0 + cv * cv) / 2.0, ..station(1, 0.195) };
             let found_hz = own.throughput_hz(27, &[(1.0, 6.078)]);

@@ -1,9 +1,9 @@
-//! Prediction: the closed form for a topology at a size.
+//! Closed-form predictions for a topology at a given agent count.
 //!
-//! Charts show it dashed beside the simulation. It is computed from the stations that the plane states, from the means
-//! of the workload, and from the means and variances of the demands. If stations of one kind divide the swarm, their
-//! throughputs are added; if the division is random, the runs are averaged. Scenarios for which it does not hold have
-//! no prediction: docs/explanation/theory.md has the list.
+//! Charts show them as dashed lines next to the simulated values. A prediction uses the stations that the plane
+//! declares, the means of the workload, and the means and variances of the service times. If the agents are divided
+//! among several stations, the throughputs are added, and if that division is random, the runs are averaged.
+//! docs/explanation/theory.md lists the scenarios that have no prediction.
 
 mod client;
 mod closed;
@@ -22,12 +22,12 @@ pub use self::known_load::{KnownLoad, known_loads};
 pub(super) use self::open::is_surely_steady;
 pub use self::placement::{Excess, excess_of_placement};
 pub use self::saturation::saturation;
-use self::stations::has_stations_alone;
+use self::stations::queues_only_at_stations;
 
-/// The closed form for a topology at a size.
+/// The closed-form prediction for a topology at one agent count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Prediction {
-    /// Busy share of the bottleneck's cores.
+    /// The utilization of the bottleneck's cores.
     pub utilisation: f64,
     /// Tasks per second.
     pub throughput_hz: f64,
@@ -35,7 +35,8 @@ pub struct Prediction {
     pub task_latency_s: Option<f64>,
 }
 
-/// The prediction for `topology` with `agent_count` agents; `None` if no closed form holds, or without a steady state.
+/// Returns the prediction for `topology` at `agent_count` agents, or `None` if no closed form applies or there is no
+/// steady state.
 pub fn predict(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<Prediction> {
     let Approximation { prediction, is_accurate } =
         approximation(scenario, topology, agent_count, Mix::Dealt(agent_count))?;
@@ -50,30 +51,30 @@ pub(super) struct Approximation {
     pub(super) is_accurate: bool,
 }
 
-/// The closed form, accurate or not.
+/// Returns the closed-form prediction, even if it is inaccurate.
 pub(super) fn approximation(
     scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     mix: Mix,
 ) -> Option<Approximation> {
-    // There is no closed form here for lost messages and their retries, nor for two stations in a row.
-    if !has_stations_alone(scenario, topology, agent_count) || scenario.provider.is_some() {
+    // Message loss with retries, and two stations in series, have no closed form here.
+    if !queues_only_at_stations(scenario, topology, agent_count) || scenario.provider.is_some() {
         return None;
     }
-    // Agents with correlated decisions arrive at a hub together.
+    // Agents with correlated step durations reach a hub in bursts.
     if scenario.workload.task.round.is_some() {
         return None;
     }
     match scenario.workload.arrivals {
         ArrivalPlan::Closed { .. } => closed::approximation(scenario, topology, agent_count, mix),
         ArrivalPlan::Open { .. } => open::approximation(scenario, topology, agent_count),
-        // Their rate changes all the time.
+        // These arrival rates vary over time.
         ArrivalPlan::Bursts { .. } | ArrivalPlan::Trace(_) => None,
     }
 }
 
-/// The mean of values with their weights; exactly the first where all are equal to it.
+/// Returns the weighted mean of (value, weight) pairs. The result is exact if all values are equal.
 fn mean(weighted: impl Iterator<Item = (f64, f64)> + Clone) -> f64 {
     let first = weighted.clone().next().map_or(0.0, |(value, _)| value);
     let total: f64 = weighted.clone().map(|(_, weight)| weight).sum();

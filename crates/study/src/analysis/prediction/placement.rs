@@ -1,28 +1,29 @@
-//! Placement: a control variate for the random division of agents among stations.
+//! A control variate for the random placement of agents on stations.
 //!
-//! Consistent hashing gives some shards more agents than others, differently in each replicate. That causes most of the
-//! variance of the busiest shard's load. Since theory knows the load for any placement, the placement of a replicate
-//! can be replaced by the mean over many. So few replicates are as precise as many.
+//! Consistent hashing gives some shards more agents than others, differently in each replicate. This causes most of the
+//! variance in the peak shard load. The load of any placement is known analytically, so the effect of a replicate's
+//! placement can be replaced by the mean over many placements. A few replicates are then as precise as many.
 
 use ceiling_scenario::{Scenario, Topology};
 use ceiling_sim::replicate_seed;
 
 use super::open::station_load;
 use super::saturation::load_of_clients_on;
-use super::stations::is_of_tasks_alone;
+use super::stations::has_only_simple_tasks;
 
-/// How many placements are averaged at most, and at least: with fewer the variance would grow.
+/// The maximum and minimum number of placements to average. With fewer than the minimum, the correction would add
+/// variance.
 const PLACEMENT_COUNT_MAX: u64 = 64;
 const PLACEMENT_COUNT_MIN: u64 = 8;
 
-/// From this busy share on, more agents make a station no busier.
+/// At or above this utilization, more agents do not make a station any busier.
 const SATURATED_RATIO: f64 = 0.98;
 
-/// The largest number of random draws for them: beyond that more runs are faster.
+/// The maximum number of random draws to spend on placements. Beyond that, adding runs is faster.
 const DRAW_COUNT_MAX: u64 = 200_000;
 
-/// The load of the busiest coordinator of a replicate, less the mean over all placements; `None` if theory does not
-/// know it, or if the placement is not random.
+/// Returns the peak coordinator load of a replicate minus its mean over all placements. Returns `None` if the load has
+/// no closed form, or if the placement is not random.
 pub fn excess_of_placement(
     scenario: &Scenario,
     topology: &Topology,
@@ -33,17 +34,17 @@ pub fn excess_of_placement(
     own_and_mean(scenario, topology, agent_count, replicate, load).map(|(own, mean)| own - mean)
 }
 
-/// How much busier the busiest coordinator of a replicate is for its placement.
+/// The extra load that a replicate's placement puts on its most loaded coordinator.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Excess {
-    /// By this busy share, as theory has it.
+    /// The extra utilization, computed analytically.
     Load(f64),
-    /// By this factor, since it has so many times the usual number of agents: for work without a closed form.
+    /// The coordinator's agent count relative to the mean over placements. Used for workloads without a closed form.
     Agents(f64),
 }
 
 impl Excess {
-    /// That of a replicate; `None` if the placement is not random.
+    /// Returns the excess of a replicate, or `None` if the placement is not random.
     pub fn of_placement(
         scenario: &Scenario,
         topology: &Topology,
@@ -59,15 +60,16 @@ impl Excess {
             let (own, mean) = own_and_mean(scenario, topology, agent_count, replicate, largest)?;
             Some(Excess::Agents(own / mean))
         };
-        match is_of_tasks_alone(scenario) {
+        match has_only_simple_tasks(scenario) {
             true => excess_of_placement(scenario, topology, agent_count, replicate).map(Excess::Load),
-            // The agents of a small role bring more work to their hub than others.
+            // Agents of a small role send more work to their hub than others, so agent counts do not predict the load.
             false if scenario.roles.len() > 1 => None,
             false => by_agents(),
         }
     }
 
-    /// As a busy share, where that of all replicates is `busy_ratio_mean`. Its mean over all placements is zero.
+    /// Converts the excess to a utilization, given the mean utilization over all replicates. The result averages zero
+    /// over all placements.
     pub fn load(self, busy_ratio_mean: f64) -> f64 {
         match self {
             Excess::Load(load) => load,
@@ -77,13 +79,13 @@ impl Excess {
     }
 }
 
-/// A figure of the placement of a replicate, by its seed, and its mean over other placements.
+/// Evaluates `value_for_seed` for the replicate's own placement, and averages it over other random placements.
 fn own_and_mean(
     scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
     replicate: u32,
-    figure: impl Fn(u64) -> Option<f64>,
+    value_for_seed: impl Fn(u64) -> Option<f64>,
 ) -> Option<(f64, f64)> {
     let draw_count = topology.coordination.draws_of_placement(agent_count);
     let placement_count = DRAW_COUNT_MAX.checked_div(draw_count)?.min(PLACEMENT_COUNT_MAX);
@@ -91,16 +93,16 @@ fn own_and_mean(
         return None;
     }
     let own_seed = replicate_seed(scenario.seed, replicate);
-    let own = figure(own_seed)?;
-    // Each replicate has placements of its own, so that replicates stay independent.
-    let others = (0..placement_count as u32).map(|other| figure(replicate_seed(own_seed, other)));
+    let own = value_for_seed(own_seed)?;
+    // Each replicate draws its own reference placements, so that replicates stay independent.
+    let others = (0..placement_count as u32).map(|other| value_for_seed(replicate_seed(own_seed, other)));
     let others = others.collect::<Option<Vec<f64>>>()?;
     Some((own, others.iter().sum::<f64>() / placement_count as f64))
 }
 
-/// The load of the busiest coordinator in a run of `seed`, at most 1.
+/// Returns the peak coordinator load in a run with `seed`, capped at 1.
 fn load_of_placement(scenario: &Scenario, topology: &Topology, agent_count: u32, seed: u64) -> Option<f64> {
-    if !is_of_tasks_alone(scenario) {
+    if !has_only_simple_tasks(scenario) {
         return None;
     }
     let (plane, costs) = (&topology.coordination, &scenario.costs);

@@ -1,4 +1,4 @@
-//! Saturation: the size at which the asymptotes meet: a station would be busy all the time if nothing ever waited.
+//! Predicts capacity: the agent count at which a station would reach 100 % utilization if there were no queueing.
 
 use ceiling_model::coordination::{Bottleneck, CoordinationPlane};
 use ceiling_model::workload::ArrivalPlan;
@@ -9,12 +9,13 @@ use super::client::{Cycle, Mix};
 use super::mean;
 use super::open::{approximation, station_load};
 use super::slowdown::Slowdowns;
-use super::stations::{bottlenecks, has_stations_alone, is_of_tasks_alone, stations};
+use super::stations::{bottlenecks, has_only_simple_tasks, queues_only_at_stations, stations};
 
-/// The largest size at which saturation is searched for.
+/// The largest agent count that the search for saturation considers.
 const AGENT_COUNT_MAX: u32 = 1 << 20;
 
-/// The number of agents at which `topology` saturates first, its bottleneck or the provider that all call.
+/// Returns the agent count at which the bottleneck station of `topology` or the provider saturates, whichever comes
+/// first.
 pub fn saturation(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     if !scenario.is_undisturbed() {
         return None;
@@ -23,9 +24,9 @@ pub fn saturation(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     bounds.into_iter().flatten().reduce(f64::min)
 }
 
-/// Where the bottleneck of a plane saturates, if the load grows with the size.
+/// Returns the agent count at which the plane's bottleneck saturates, if the load grows with the agent count.
 fn saturation_of_plane(scenario: &Scenario, topology: &Topology) -> Option<f64> {
-    if !has_stations_alone(scenario, topology, 1) {
+    if !queues_only_at_stations(scenario, topology, 1) {
         return None;
     }
     match scenario.workload.arrivals {
@@ -34,12 +35,13 @@ fn saturation_of_plane(scenario: &Scenario, topology: &Topology) -> Option<f64> 
     }
 }
 
-/// N* = c(Z+S)/S for closed clients. If clients differ, their loads are added. If stations divide the swarm or have
-/// background load, or if a demand grows with the size, it is the smallest swarm with which the busiest station
-/// saturates, averaged over the runs.
+/// Returns N* = c(Z+S)/S for closed-loop clients, adding the loads of heterogeneous clients.
+///
+/// If the agents are divided among stations, or if the background load or the demand depends on the agent count, the
+/// result is the smallest agent count that saturates the most loaded station, averaged over the runs.
 fn saturation_by_clients(scenario: &Scenario, topology: &Topology) -> Option<f64> {
-    let of_size = |agent_count| Some(bottlenecks(scenario, topology, agent_count)?.swap_remove(0));
-    let (small, large) = (of_size(1)?, of_size(2)?);
+    let bottleneck_at = |agent_count| Some(bottlenecks(scenario, topology, agent_count)?.swap_remove(0));
+    let (small, large) = (bottleneck_at(1)?, bottleneck_at(2)?);
     if small.demand_s <= 0.0 {
         return None;
     }
@@ -63,7 +65,7 @@ fn saturation_by_clients(scenario: &Scenario, topology: &Topology) -> Option<f64
     Some(f64::from(cores) / demanded_cores(scenario, &cycle, &small)?)
 }
 
-/// The smallest swarm whose arrivals overload the busiest station, if the rate grows with the size.
+/// Returns the smallest agent count whose arrivals overload a station, if the arrival rate grows with the agent count.
 fn saturation_by_rate(scenario: &Scenario, topology: &Topology) -> Option<f64> {
     let rate_of = |agent_count| scenario.workload.arrivals.rate_hz(agent_count);
     let (small, large) = (stations(scenario, topology, 1)?, stations(scenario, topology, 2)?);
@@ -90,11 +92,11 @@ fn saturation_by_rate(scenario: &Scenario, topology: &Topology) -> Option<f64> {
             ))
         })
     };
-    // Overloaded agents keep tasks from the stations.
+    // If the agents are overloaded first, the full load never reaches the stations.
     found.filter(|size| approximation(scenario, topology, size.max(1.0) as u32).is_some())
 }
 
-/// The smallest swarm with which a load that grows with it is 1 or more.
+/// Returns the smallest agent count at which the increasing function `load` reaches 1.
 fn smallest_saturated(load: impl Fn(u32) -> Option<f64>) -> Option<f64> {
     let mut above = 1;
     while load(above)? < 1.0 {
@@ -108,17 +110,18 @@ fn smallest_saturated(load: impl Fn(u32) -> Option<f64>) -> Option<f64> {
     Some(f64::from(above))
 }
 
-/// The load of closed clients on the busiest station if nothing waits, averaged over the runs: 1 is its capacity.
+/// Returns the load that closed-loop clients would put on the most loaded station without queueing, averaged over the
+/// runs. A load of 1 saturates it.
 pub(super) fn load_of_clients(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<f64> {
-    let of_run = |bottleneck: &Bottleneck| {
+    let run_load = |bottleneck: &Bottleneck| {
         load_of_clients_on(scenario, topology, agent_count, bottleneck).map(|load| (load, 1.0))
     };
     let loads = bottlenecks(scenario, topology, agent_count)?;
-    let loads = loads.iter().map(of_run).collect::<Option<Vec<(f64, f64)>>>()?;
+    let loads = loads.iter().map(run_load).collect::<Option<Vec<(f64, f64)>>>()?;
     Some(mean(loads.into_iter()))
 }
 
-/// The same of the stations of one run.
+/// Returns the load that closed-loop clients would put on `bottleneck` in a single run without queueing.
 pub(super) fn load_of_clients_on(
     scenario: &Scenario,
     topology: &Topology,
@@ -133,7 +136,7 @@ pub(super) fn load_of_clients_on(
     Some(agents * demanded_cores(scenario, &cycle, bottleneck)? / f64::from(bottleneck.cores))
 }
 
-/// Cores of a station that a client and its agent keep busy if nobody waits.
+/// Returns the number of station cores that one client and its agent keep busy without queueing.
 fn demanded_cores(scenario: &Scenario, cycle: &Cycle, bottleneck: &Bottleneck) -> Option<f64> {
     let Bottleneck { demand_s, background_cores_per_agent, is_on_path, .. } = *bottleneck;
     let visit_s = if is_on_path { demand_s } else { 0.0 };
@@ -142,25 +145,26 @@ fn demanded_cores(scenario: &Scenario, cycle: &Cycle, bottleneck: &Bottleneck) -
     Some(busy + background_cores_per_agent)
 }
 
-/// The size at which the provider saturates, by its concurrency or by its tokens, if agents wait for nothing else.
+/// Returns the agent count at which the provider reaches its concurrency, token or request limit, assuming no other
+/// queueing.
 fn saturation_of_provider(scenario: &Scenario, topology: &Topology) -> Option<f64> {
-    let law = scenario.provider.as_ref()?;
+    let provider = scenario.provider.as_ref()?;
     let workload = &scenario.workload;
-    if !is_of_tasks_alone(scenario) || topology.transport.loss_ratio > 0.0 {
+    if !has_only_simple_tasks(scenario) || topology.transport.loss_ratio > 0.0 {
         return None;
     }
-    let tokens = law.tokens.zip(workload.tokens_mean());
-    let tokens_of_task = tokens.map(|(limit, tokens)| tokens * 60.0 / f64::from(limit.per_minute));
-    let share_of_request = law.requests.map(|limit| 60.0 / f64::from(limit.per_minute));
-    let concurrency = law.concurrency_at_full_speed();
-    let shares = match &workload.arrivals {
+    let tokens = provider.tokens.zip(workload.tokens_mean());
+    let fraction_per_task = tokens.map(|(limit, tokens)| tokens * 60.0 / f64::from(limit.per_minute));
+    let fraction_per_request = provider.requests.map(|limit| 60.0 / f64::from(limit.per_minute));
+    let concurrency = provider.concurrency_at_full_speed();
+    let fractions = match &workload.arrivals {
         ArrivalPlan::Closed { .. } => {
             let (cycle, visit_s) = match bottlenecks(scenario, topology, 1) {
                 Some(bottlenecks) => {
                     let cycle = Cycle::of(scenario, topology, &bottlenecks[0], Mix::InProportion)?;
                     (cycle, bottlenecks[0].demand_s)
                 }
-                // The time of messages between peers is in no bottleneck.
+                // The cycle time is unknown here, because no station accounts for the messages between peers.
                 None if !matches!(topology.coordination, CoordinationPlane::Independent(_)) => return None,
                 None => (Cycle::alone(scenario)?, 0.0),
             };
@@ -168,8 +172,8 @@ fn saturation_of_provider(scenario: &Scenario, topology: &Topology) -> Option<f6
             let mean = |of: &dyn Fn(f64) -> f64| slowdowns.mean(|slowdown| cycle.rate(slowdown, visit_s, of));
             [
                 concurrency.map(|calls| mean(&|decide_s| decide_s) / calls),
-                tokens_of_task.map(|share| mean(&|_| share)),
-                share_of_request.map(|share| mean(&|_| share)),
+                fraction_per_task.map(|fraction| mean(&|_| fraction)),
+                fraction_per_request.map(|fraction| mean(&|_| fraction)),
             ]
         }
         arrivals => {
@@ -181,11 +185,11 @@ fn saturation_of_provider(scenario: &Scenario, topology: &Topology) -> Option<f6
             let by_calls = concurrency.filter(|_| are_alike);
             [
                 by_calls.map(|calls| one_hz * workload.solve_s_mean() / calls),
-                tokens_of_task.map(|share| one_hz * share),
-                share_of_request.map(|share| one_hz * share),
+                fraction_per_task.map(|fraction| one_hz * fraction),
+                fraction_per_request.map(|fraction| one_hz * fraction),
             ]
         }
     };
-    // The part of the provider that each agent uses.
-    shares.into_iter().flatten().reduce(f64::max).map(|share| 1.0 / share)
+    // Each entry is the fraction of one provider limit that a single agent uses.
+    fractions.into_iter().flatten().reduce(f64::max).map(|fraction| 1.0 / fraction)
 }

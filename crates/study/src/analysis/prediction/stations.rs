@@ -1,64 +1,68 @@
-//! Stations: the stations of a plane in each run, as far as theory covers them.
+//! Lists the stations of a plane in each run, for the scenarios that the closed forms cover.
 
 use ceiling_model::coordination::{Bottleneck, CoordinationVisitor};
 use ceiling_model::swarm::Coordination;
 use ceiling_scenario::{Scenario, Topology};
 use ceiling_sim::replicate_seed;
 
-/// The stations of a plane in one run, or in all if they are the same.
-pub(super) type OfRun = Vec<Bottleneck>;
+/// The stations of a plane in one run.
+pub(super) type RunStations = Vec<Bottleneck>;
 
-/// Whether tasks wait only at the stations of the plane: no message is lost or refused and sent again.
-pub(super) fn has_stations_alone(scenario: &Scenario, topology: &Topology, agent_count: u32) -> bool {
-    let refuses = topology.coordination.accept(Refuses { agent_count });
-    is_of_tasks_alone(scenario) && topology.transport.loss_ratio <= 0.0 && !refuses
+/// Returns `true` if tasks only queue at the plane's stations, and no message is lost or rejected.
+pub(super) fn queues_only_at_stations(scenario: &Scenario, topology: &Topology, agent_count: u32) -> bool {
+    let can_reject = topology.coordination.accept(HasBoundedQueue { agent_count });
+    has_only_simple_tasks(scenario) && topology.transport.loss_ratio <= 0.0 && !can_reject
 }
 
-/// Whether every workflow is a single decision from scratch. The time of decisions about problems depends on what
-/// agents know, and workflows of several steps have no closed form here; nor has what is disturbed.
-pub(super) fn is_of_tasks_alone(scenario: &Scenario) -> bool {
+/// Returns `true` if every workflow is a single step that is solved from scratch, in an undisturbed scenario. The
+/// closed forms do not cover multi-step workflows, or problems, whose duration depends on what agents know.
+pub(super) fn has_only_simple_tasks(scenario: &Scenario) -> bool {
     scenario.knowledge.is_none() && scenario.workload.blueprint.is_a_task_alone() && scenario.is_undisturbed()
 }
 
-/// The station that saturates first in each of the runs, or once if it is the same in all.
+/// Returns the bottleneck station of each run, or a single entry if all runs have the same one.
 pub(super) fn bottlenecks(
     scenario: &Scenario,
     topology: &Topology,
     agent_count: u32,
 ) -> Option<Vec<Bottleneck>> {
     let source = scenario.workload.arrivals.source(agent_count);
-    let of_seed = |seed| topology.coordination.bottleneck(&scenario.costs, source, agent_count, seed);
-    of_runs(scenario, of_seed)
+    let for_seed = |seed| topology.coordination.bottleneck(&scenario.costs, source, agent_count, seed);
+    per_run(scenario, for_seed)
 }
 
-/// The stations that could saturate first, in each of the runs.
-pub(super) fn stations(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<Vec<OfRun>> {
+/// Returns the candidate bottleneck stations of each run.
+pub(super) fn stations(
+    scenario: &Scenario,
+    topology: &Topology,
+    agent_count: u32,
+) -> Option<Vec<RunStations>> {
     let source = scenario.workload.arrivals.source(agent_count);
-    let of_seed = |seed| {
+    let for_seed = |seed| {
         let stations = topology.coordination.stations(&scenario.costs, source, agent_count, seed);
         (!stations.is_empty()).then_some(stations)
     };
-    of_runs(scenario, of_seed)
+    per_run(scenario, for_seed)
 }
 
-fn of_runs<T: PartialEq>(scenario: &Scenario, of_seed: impl Fn(u64) -> Option<T>) -> Option<Vec<T>> {
-    if !is_of_tasks_alone(scenario) {
+fn per_run<T: PartialEq>(scenario: &Scenario, for_seed: impl Fn(u64) -> Option<T>) -> Option<Vec<T>> {
+    if !has_only_simple_tasks(scenario) {
         return None;
     }
     let seeds = (0..scenario.replicate_count).map(|replicate| replicate_seed(scenario.seed, replicate));
-    let mut all = seeds.map(of_seed).collect::<Option<Vec<T>>>()?;
+    let mut all = seeds.map(for_seed).collect::<Option<Vec<T>>>()?;
     if all.iter().all(|run| *run == all[0]) {
         all.truncate(1);
     }
     Some(all)
 }
 
-/// Whether any coordinator has a limited queue.
-struct Refuses {
+/// A visitor that checks whether any coordinator has a bounded queue.
+struct HasBoundedQueue {
     agent_count: u32,
 }
 
-impl CoordinationVisitor for Refuses {
+impl CoordinationVisitor for HasBoundedQueue {
     type Outcome = bool;
 
     fn visit<C: Coordination + Clone>(self, plane: &C) -> bool {

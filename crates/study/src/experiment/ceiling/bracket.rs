@@ -1,31 +1,32 @@
-//! Bracket: finds one value at which all criteria hold and one at which some break, by larger and larger steps, and
-//! narrows the bracket by bisection.
+//! The first phase of a search: takes growing steps to find one value that meets all criteria and one that does not,
+//! and then narrows that bracket by bisection.
 
 use super::evaluations::Halt;
 use super::length::RunSize;
 use super::objective::{Broken, Measurement, Objective, mean};
 use super::variable::Range;
 
-/// Replicates of a brief measurement.
+/// The number of replicates in a brief measurement.
 pub(super) const BRIEF_REPLICATES: u32 = 4;
 
-/// Bisection ends at this width of the bracket, relative to its lower end.
+/// Bisection stops when the bracket's width is at most this fraction of its lower end.
 const WIDTH_RATIO: f64 = 0.1;
 
-/// Steps go beyond the crossing that the load predicts by this factor, so that it lies between two values.
+/// Steps overshoot the predicted crossing by this factor, so that they bracket it.
 const STEP_MARGIN: f64 = 1.15;
 
-/// The largest factor of a step.
+/// The largest factor by which one step changes the value.
 const STEP_MAX: f64 = 16.0;
 
-/// The same for a step to the end of the range, if the limit is expected to be far away there.
+/// The largest factor for a step to the end of the range, which is taken if the load there is expected to be far below
+/// the limit.
 const LAST_STEP_MAX: f64 = 4.0 * STEP_MAX;
 
-/// Up to this load, relative to its limit, a glance is enough to know that the limit holds.
+/// Up to this fraction of the limit, a probe is enough to show that the limit holds.
 const FAR_LOAD: f64 = 0.5;
 
-/// A mean score that is this many standard errors from zero keeps its sign with more replicates (Student's t for the
-/// replicates of a brief measurement, 99.9 % one-sided).
+/// A mean score this many standard errors from zero is unlikely to change sign with more replicates. This is the
+/// one-sided 99.9 % quantile of Student's t for `BRIEF_REPLICATES`.
 const SURE_ERRORS: f64 = 10.2;
 
 /// The largest factor of a step if the crossing is expected nearby.
@@ -34,13 +35,13 @@ const FACTOR_MAX: f64 = 4.0;
 /// The result of the first phase of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Bracket {
-    /// All criteria hold at one value, and some break at the other.
+    /// All criteria hold at `holds`, and at least one is violated at `breaks`.
     Between { holds: f64, breaks: f64 },
-    /// All criteria hold at all values that were tried, up to this one.
+    /// All criteria hold at every value tried, up to `up_to`.
     Holds { up_to: f64, is_budget_spent: bool },
-    /// No resource is ever used, so none is full at any value, up to this one. It was not run.
+    /// No resource has any load, so none can saturate up to `up_to`. That value was not simulated.
     Unused { up_to: f64 },
-    /// Some criteria break at all values that were tried, down to this one.
+    /// A criterion is violated at every value tried, down to `from`.
     Breaks { from: f64, is_budget_spent: bool },
 }
 
@@ -49,11 +50,11 @@ pub(super) enum Bracket {
 pub(super) struct Ends {
     /// A value at which all criteria hold.
     pub(super) holds: f64,
-    /// A value at which a criterion breaks.
+    /// A value at which a criterion is violated.
     pub(super) breaks: f64,
 }
 
-/// Doubles the value, from the smallest one, until a criterion breaks.
+/// Doubles the value, starting at the minimum, until a criterion is violated.
 pub(super) fn bracket_by_doubling(objective: &mut dyn Objective, range: Range) -> Result<Bracket, Halt> {
     let mut holds = None;
     let mut value = range.min;
@@ -80,8 +81,8 @@ pub(super) fn bracket_by_doubling(objective: &mut dyn Objective, range: Range) -
     }
 }
 
-/// Steps towards the crossing, by distances that the load predicts, until the crossing lies between two values. If
-/// `is_need`, criteria hold at large values and break at small ones.
+/// Steps toward the crossing that the measured load predicts, until it is bracketed. If `is_need`, the criteria hold at
+/// large values and are violated at small ones.
 pub(super) fn bracket_by_load(
     objective: &mut dyn Objective,
     range: Range,
@@ -91,7 +92,7 @@ pub(super) fn bracket_by_load(
     let (mut holds, mut breaks) = (None, None);
     let mut value = range.nearest(start);
     loop {
-        let measurement = match look(objective, range, value) {
+        let measurement = match probe_or_measure(objective, range, value) {
             Ok(measurement) => measurement,
             Err(halt @ (Halt::BudgetSpent | Halt::OutOfRange)) => {
                 let is_budget_spent = matches!(halt, Halt::BudgetSpent);
@@ -105,14 +106,14 @@ pub(super) fn bracket_by_load(
         if let (Some(holds), Some(breaks)) = (holds, breaks) {
             return Ok(Bracket::Between { holds, breaks });
         }
-        if measurement.load == Some(0.0) && !is_broken && !is_need && objective.is_even() {
+        if measurement.load == Some(0.0) && !is_broken && !is_need && objective.is_linear() {
             return Ok(Bracket::Unused { up_to: range.max });
         }
-        if is_need && is_broken && measurement.is_full_beside_agents {
+        if is_need && is_broken && measurement.has_non_agent_bottleneck {
             return Ok(Bracket::Breaks { from: value, is_budget_spent: false });
         }
         let step = match measurement.load {
-            // A last small step would cost as much as the one before it.
+            // Jump to the end of the range, because a separate small final step would cost as much as this one.
             Some(load)
                 if !is_need && !is_broken && range.max / value <= LAST_STEP_MAX.min(FAR_LOAD / load) =>
             {
@@ -125,7 +126,7 @@ pub(super) fn bracket_by_load(
             false => range.nearest((value / step).min(value - if range.is_whole { 1.0 } else { 0.0 })),
         };
         let affordable = if next > value { range.nearest(objective.within_run_budget(next)) } else { next };
-        // Where the budget of a run is nearly spent, larger swarms cannot be seen.
+        // Stop if the event budget of a run does not allow a usefully larger value.
         let least_step = if is_far(&measurement) { 2.0 } else { STEP_MARGIN };
         let is_budget_spent = affordable < next && affordable <= least_step * value;
         if next == value || is_budget_spent {
@@ -138,30 +139,30 @@ pub(super) fn bracket_by_load(
     }
 }
 
-/// Looks at a value by a glance if that will do, and measures it otherwise. Beyond the ends of the range there is no
-/// further step that could correct a glance.
-fn look(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
+/// Probes a value if that is sufficient, and measures it otherwise. At the ends of the range a probe must be
+/// conclusive, because no later step can correct it.
+fn probe_or_measure(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
     let is_end = value <= range.min || value >= range.max;
-    match objective.glance(value)? {
+    match objective.probe(value)? {
         Some(measurement) if !is_end || is_far(&measurement) => Ok(measurement),
         Some(measurement)
             if value >= range.max
-                && objective.is_plain(&measurement)
+                && objective.is_conclusive(&measurement)
                 && objective.broken(&measurement).is_any() =>
         {
             Ok(measurement)
         }
-        _ => measure_on_the_way(objective, range, value),
+        _ => measure_roughly(objective, range, value),
     }
 }
 
-/// Whether the fullest resource is far below its limit.
+/// Returns `true` if the bottleneck is far below its limit and no run is unstable.
 pub(super) fn is_far(measurement: &Measurement) -> bool {
     measurement.load.is_some_and(|load| load <= FAR_LOAD) && !measurement.is_unstable.contains(&true)
 }
 
-/// The factor of the next step, given the load of the fullest resource relative to its limit: a little beyond the
-/// crossing.
+/// Returns the factor for the next step, which slightly overshoots the crossing. `load` is the bottleneck's load
+/// relative to its limit.
 fn step(load: Option<f64>, is_broken: bool) -> f64 {
     let step = match load {
         Some(load) if load > 0.0 => STEP_MARGIN * load.max(1.0 / load),
@@ -172,8 +173,8 @@ fn step(load: Option<f64>, is_broken: bool) -> f64 {
     step.clamp(least, STEP_MAX)
 }
 
-/// Steps away from a value near the crossing: upwards if all criteria hold there and downwards if some break, or the
-/// other way round if `is_need`. Steps grow until the crossing lies between two values.
+/// Takes growing steps from a value near the crossing until it is bracketed. The search goes up if all criteria hold at
+/// `start` and down otherwise, or the reverse if `is_need`.
 pub(super) fn bracket_near(
     objective: &mut dyn Objective,
     range: Range,
@@ -203,8 +204,8 @@ pub(super) fn bracket_near(
     }
 }
 
-/// Narrows a bracket to a tenth of its lower end, or to consecutive whole numbers. If the budget is spent before, the
-/// bracket is returned as it is.
+/// Narrows a bracket to a tenth of its lower end, or to consecutive integers. If the budget runs out first, returns the
+/// current bracket.
 pub(super) fn narrow(
     objective: &mut dyn Objective,
     range: Range,
@@ -228,42 +229,42 @@ pub(super) fn is_narrow(range: Range, holds: f64, breaks: f64, ratio: f64) -> bo
     width <= ratio * holds.min(breaks) || (range.is_whole && width <= 1.0)
 }
 
-/// Where the first broken limit is passed between the ends of a bracket, by linear interpolation.
+/// Estimates by interpolation where the first violated limit is crossed inside a bracket.
 pub(super) fn estimate(objective: &mut dyn Objective, range: Range, ends: Ends) -> Result<f64, Halt> {
     let Ends { holds, breaks } = ends;
-    let mut known = |value| match objective.glanced(value) {
+    let mut known = |value| match objective.probed(value) {
         Some(measurement) => Ok(measurement),
-        None => measure_on_the_way(objective, range, value),
+        None => measure_roughly(objective, range, value),
     };
     let [before, after] = [known(holds)?, known(breaks)?];
-    let shares = objective.broken(&after).limits.into_iter().filter_map(|index| {
+    let fractions = objective.broken(&after).limits.into_iter().filter_map(|index| {
         let [low, high] =
             [before.scores[index].as_deref().map(mean)?, after.scores[index].as_deref().map(mean)?];
         (high > low).then(|| (-low / (high - low)).clamp(0.0, 1.0))
     });
-    let share = shares.reduce(f64::min).unwrap_or(0.5);
-    let by_load = estimate_by_load(ends, &before, &after).filter(|_| objective.is_even());
-    Ok(by_load.unwrap_or(holds + share * (breaks - holds)))
+    let fraction = fractions.reduce(f64::min).unwrap_or(0.5);
+    let by_load = estimate_by_load(ends, &before, &after).filter(|_| objective.is_linear());
+    Ok(by_load.unwrap_or(holds + fraction * (breaks - holds)))
 }
 
-/// The same by a load that is a power of the value, which fits a wide bracket better. If one end is saturated, the load is taken
-/// to be in proportion to the value or its inverse.
+/// Estimates the crossing by modeling the load as a power of the value, which fits a wide bracket better than a line.
+/// If one end is saturated, the load is assumed to be proportional to the value or to its inverse.
 fn estimate_by_load(Ends { holds, breaks }: Ends, before: &Measurement, after: &Measurement) -> Option<f64> {
     let (low, high) = (libm::log(before.load?), libm::log(after.load?));
     let width = libm::log(breaks / holds);
     let rise = if after.is_saturated { width.abs() } else { high - low };
-    let share = -low / rise;
-    (low < 0.0 && share > 0.0 && share < 1.0).then(|| holds * libm::exp(share * width))
+    let fraction = -low / rise;
+    (low < 0.0 && fraction > 0.0 && fraction < 1.0).then(|| holds * libm::exp(fraction * width))
 }
 
 fn broken_at(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Broken, Halt> {
-    let measurement = measure_on_the_way(objective, range, value)?;
+    let measurement = measure_roughly(objective, range, value)?;
     Ok(objective.broken(&measurement))
 }
 
-/// Measures a value that only leads towards the crossing. One run that is not small will do, except at the ends of the range:
-/// if it falls on the wrong side, the crossing is so near that the next phase finds it all the same.
-fn measure_on_the_way(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
+/// Measures a value that only guides the search. A single medium or large run is enough, except at the ends of the
+/// range. If that run falls on the wrong side, the crossing is close enough for the next phase to find it.
+fn measure_roughly(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
     let first = objective.evaluate(value, 1)?;
     let is_inside = range.min < value && value < range.max;
     if is_inside && objective.run_size(value) > RunSize::Small {
@@ -273,7 +274,8 @@ fn measure_on_the_way(objective: &mut dyn Objective, range: Range, value: f64) -
     }
 }
 
-/// Whether all criteria hold at a value by so many replicates. Fewer are run if the rest could hardly change that.
+/// Returns `true` if all criteria hold at a value over `replicate_count` replicates. Runs fewer if the rest are
+/// unlikely to change the answer.
 pub(super) fn holds_at(
     objective: &mut dyn Objective,
     value: f64,
@@ -286,23 +288,23 @@ pub(super) fn holds_at(
         mean.abs() > SURE_ERRORS * (squares / (count * (count - 1.0))).sqrt()
     };
     let is_decided = measurement.scores.iter().flatten().all(is_sure);
-    if !is_decided || !objective.is_even() {
+    if !is_decided || !objective.is_linear() {
         measurement = objective.evaluate(value, replicate_count)?;
     }
     Ok(!objective.broken(&measurement).is_any())
 }
 
-/// Measures one replicate, or a few if one is not clear enough.
+/// Measures one replicate, or `BRIEF_REPLICATES` if one is inconclusive.
 pub(super) fn measure_briefly(objective: &mut dyn Objective, value: f64) -> Result<Measurement, Halt> {
     let measurement = objective.evaluate(value, 1)?;
-    if objective.is_plain(&measurement) {
+    if objective.is_conclusive(&measurement) {
         Ok(measurement)
     } else {
         objective.evaluate(value, BRIEF_REPLICATES)
     }
 }
 
-/// Doubles and halves the starting value in turn until the crossing lies between two values.
+/// Alternately doubles and halves the starting value until the crossing is bracketed.
 pub(super) fn bracket_both_ways(
     objective: &mut dyn Objective,
     range: Range,
@@ -336,7 +338,8 @@ pub(super) fn bracket_both_ways(
     Ok(ended(farthest, false))
 }
 
-/// Measures the largest value first, at which often all criteria hold; if not, steps upwards from the smallest.
+/// Measures the largest value first, because all criteria often hold there. If they do not, steps up from the smallest
+/// value.
 pub(super) fn bracket_from_above(objective: &mut dyn Objective, range: Range) -> Result<Bracket, Halt> {
     if !broken_at(objective, range, range.max)?.is_any() {
         return Ok(Bracket::Holds { up_to: range.max, is_budget_spent: false });

@@ -1,7 +1,7 @@
-//! Check: whether the work succeeds at the value that a search reports.
+//! Verifies that the work succeeds at the value that a search reports.
 //!
-//! A search may leave out phases, brief faults and a backlog, and it shortens its runs. So the scenario is run once more
-//! as written, at the reported value, and judged as `ceiling run` would judge it.
+//! A search shortens its runs, and may omit phases, brief faults and the backlog. The original scenario is therefore
+//! run once more at the reported value, and assessed as `ceiling run` would assess it.
 
 use std::borrow::Cow;
 
@@ -14,27 +14,29 @@ use super::found::{Criterion, FoundCeiling};
 use crate::experiment::judgement::{Doubt, Judgement, Sample, Violation, judge};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 
-/// Events that a check may always take. Beyond them, it takes no more than the search did.
+/// The minimum event budget of a check. If the search used more events, the check may use as many.
 const EVENT_COUNT_MIN: f64 = 30e6;
 
-/// The findings about the reported value of a search.
+/// The result of verifying the value that a search reports.
 #[derive(Clone, Debug, Default)]
 pub struct Check {
     /// The number of agents, or the value of the searched key.
     pub value: f64,
     pub violations: Vec<Violation>,
-    /// Why the check could not show that the work succeeds, in a scenario in which it can fail.
+    /// The reason why the check was inconclusive, if the scenario allows work to fail.
     pub doubt: Option<Doubt>,
-    /// The default values that decide the result.
+    /// The default values on which the result depends.
     pub defaults: Vec<DefaultValue>,
 }
 
-/// The scenario as written and its number of agents, at a value of the searched variable.
-pub(super) type Written<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
+/// Returns the original scenario and its agent count at a value of the searched variable.
+pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
 
 impl FoundCeiling {
-    /// The findings about the reported value. They are stored in an evaluation: a new field here would break
-    /// programs that build this type by a literal.
+    /// Returns the result of verifying the reported value.
+    ///
+    /// It is stored in the first evaluation, because a new field would break code that builds this type with a struct
+    /// literal.
     pub fn check(&self) -> Option<&Check> {
         self.evaluations.first()?.check.as_deref()
     }
@@ -44,7 +46,7 @@ impl FoundCeiling {
         self.check()?.violations.first()
     }
 
-    /// Records the default values that decide the result.
+    /// Records the default values on which the result depends.
     pub fn set_defaults(&mut self, defaults: Vec<DefaultValue>) {
         if let Some(check) = self.evaluations.first_mut().and_then(|first| first.check.as_mut()) {
             check.defaults = defaults;
@@ -61,17 +63,17 @@ impl FoundCeiling {
         self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))
     }
 
-    /// Checks the `reported` value, or the last value that broke a limit if none held.
+    /// Verifies the `reported` value or, if no value met the limits, the last value that violated one.
     pub(super) fn checked(
         mut self,
         reported: Option<f64>,
         topology: usize,
         question: &CeilingQuestion,
         execution: &Execution<'_>,
-        written: Written<'_>,
+        original: OriginalScenario<'_>,
     ) -> Result<Self, ExperimentError> {
         let Some(value) = reported.or(self.breaks_at) else { return Ok(self) };
-        let (Some(nearest), Some((scenario, agent_count))) = (self.nearest_to(value), written(value)) else {
+        let (Some(nearest), Some((scenario, agent_count))) = (self.nearest_to(value), original(value)) else {
             return Ok(self);
         };
         let mut scenario = scenario;
@@ -87,7 +89,7 @@ impl FoundCeiling {
                 runs_of_cell(&scenario, Cell { topology, agent_count }, 0..replicate_count, execution)?;
             self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
             let Judgement { mut violations, doubt, .. } = judged(&scenario, agent_count, &runs);
-            // At the edge of stability, chance decides whether a queue grows.
+            // At the stability limit, whether a queue grows is a matter of chance.
             violations.retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
             (violations, doubt.filter(|doubt| matches!(doubt, Doubt::OverBudget | Doubt::TooShort)))
         } else {
@@ -96,13 +98,13 @@ impl FoundCeiling {
             violations.retain(|one| !one.is_overload());
             (violations, is_needed.then_some(Doubt::SearchBudgetSpent))
         };
-        // Where no value holds, late work is a consequence of the broken limit.
+        // If no value meets the limits, late work is only a consequence of the violated limit.
         violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
         self.evaluations[0].check = Some(Box::new(Check { value, violations, doubt, defaults: Vec::new() }));
         Ok(self)
     }
 
-    /// The number of whole runs next to `nearest` that a check may take.
+    /// Returns the number of full-length runs that the check can afford, based on the cost of `nearest`.
     fn affordable_count(&self, nearest: &Evaluation, question: &CeilingQuestion) -> u32 {
         let run_event_count = nearest.volume().event_count.max(1.0);
         let left = question.event_count_max.saturating_sub(self.event_count) as f64;
@@ -111,7 +113,7 @@ impl FoundCeiling {
     }
 }
 
-/// Whether a scenario has a demand, or a way to fail, that the runs of a search may not show.
+/// Returns `true` if a scenario has a requirement or a failure mode that the runs of a search may miss.
 fn can_fail(scenario: &Model) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()

@@ -1,4 +1,4 @@
-//! Crossover: the size at which two topologies change places in a metric.
+//! Finds the agent count at which one topology overtakes another in a metric.
 
 use std::ops::RangeInclusive;
 
@@ -9,35 +9,35 @@ use super::super::results::values_above_zero;
 use super::super::{Execution, ExperimentError};
 use super::evaluations::{Evaluations, Halt};
 use super::found::Ending;
-use super::objective::{Broken, FIGURE_MIN, Measurement, Objective};
+use super::objective::{Broken, Measurement, Objective, VALUE_MIN};
 use super::search::{Crossed, Search};
 use super::variable::{Range, Size};
 use crate::analysis::Estimate;
 
-/// The crossover of two topologies, or why there is none.
+/// The crossover of two topologies, or the reason why none was found.
 #[derive(Clone, Debug)]
 pub struct FoundCrossover {
-    /// Where the curves of each replicate cross; empty where there is no estimate.
+    /// The crossover of each replicate. Empty if there is no estimate.
     pub per_replicate: Vec<f64>,
-    /// Their mean with its 95 % interval.
+    /// The mean crossover with its 95 % confidence interval.
     pub estimate: Option<Estimate>,
-    /// How the search ended: *holds throughout* where the topologies never change places.
+    /// How the search ended. [`Ending::HoldsThroughout`] means that the curves never cross.
     pub ending: Ending,
-    /// Whether the first topology has the smaller figure below the crossing; `None` where no size tells them apart.
+    /// Whether the first topology has the smaller value below the crossover. `None` if they never differ significantly.
     pub is_first_smaller: Option<bool>,
-    /// The largest size tried at which they have not changed places.
+    /// The largest agent count tried that is before the crossover.
     pub holds_at: Option<f64>,
-    /// The smallest size tried at which they have.
+    /// The smallest agent count tried that is after the crossover.
     pub breaks_at: Option<f64>,
-    /// Events that the runs of the search handled.
+    /// The total number of events that the search simulated.
     pub event_count: u64,
 }
 
-/// Searches for the smallest swarm in `sizes` at which two topologies change places in a metric. The precision and the
-/// event budget, of both together, are those of `question`.
+/// Searches `sizes` for the smallest agent count at which one topology overtakes the other in `metric`. `question`
+/// provides the precision, and the event budget for both topologies together.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_crossover(
     scenario: &Model,
     (one, other): (usize, usize),
@@ -68,7 +68,7 @@ pub fn find_crossover(
     })
 }
 
-/// The difference of two topologies, run by run.
+/// An objective that measures the paired difference between two topologies.
 struct Difference<'a> {
     evaluations: [Evaluations<'a>; 2],
     metric: MetricKey,
@@ -80,18 +80,18 @@ struct Difference<'a> {
 impl Objective for Difference<'_> {
     fn evaluate(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt> {
         let metric = self.metric;
-        let (mut is_given_up, mut is_censored) = (false, false);
-        let mut figures: Vec<Option<Vec<f64>>> = Vec::new();
+        let (mut is_over_budget, mut is_censored) = (false, false);
+        let mut samples: Vec<Option<Vec<f64>>> = Vec::new();
         for evaluations in &mut self.evaluations {
             let runs = evaluations.runs(value, replicate_count)?;
-            is_given_up |= runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
+            is_over_budget |= runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
             is_censored |= runs.iter().any(|run| run.summary.counts.censored > 0);
             let levels = |values: Vec<f64>| values.into_iter().map(|value| level(metric, value)).collect();
-            figures.push(values_above_zero(runs, metric).map(levels));
+            samples.push(values_above_zero(runs, metric).map(levels));
         }
         let sign = self.sign.unwrap_or(1.0);
-        let scores = match (&figures[0], &figures[1]) {
-            (Some(first), Some(second)) if !is_given_up => {
+        let scores = match (&samples[0], &samples[1]) {
+            (Some(first), Some(second)) if !is_over_budget => {
                 Some(first.iter().zip(second).map(|(first, second)| sign * (first - second)).collect())
             }
             _ => None,
@@ -100,58 +100,58 @@ impl Objective for Difference<'_> {
         Ok(Measurement {
             scores: vec![scores],
             is_unstable,
-            is_given_up,
+            is_over_budget,
             is_censored,
             load: None,
             is_saturated: false,
-            is_full_beside_agents: false,
+            has_non_agent_bottleneck: false,
         })
     }
 
     /// Only a significant difference counts.
     fn broken(&mut self, measurement: &Measurement) -> Broken {
         let estimate = measurement.scores[0].as_deref().and_then(Estimate::of);
-        let is_beyond_chance = |one: &Estimate| one.mean.abs() > one.half_width.unwrap_or(f64::INFINITY);
+        let is_significant = |one: &Estimate| one.mean.abs() > one.half_width.unwrap_or(f64::INFINITY);
         let mut limits = Vec::new();
-        if let Some(Estimate { mean, .. }) = estimate.filter(is_beyond_chance) {
+        if let Some(Estimate { mean, .. }) = estimate.filter(is_significant) {
             match self.sign {
                 None => self.sign = Some(-mean.signum()),
                 Some(_) if mean > 0.0 => limits.push(0),
                 Some(_) => (),
             }
         }
-        Broken { limits, is_unstable: measurement.is_given_up }
+        Broken { limits, is_unstable: measurement.is_over_budget }
     }
 }
 
-/// The value that is compared: of a latency its logarithm.
-fn level(metric: MetricKey, figure: f64) -> f64 {
-    if metric.unit() == "s" { libm::log(figure.max(FIGURE_MIN)) } else { figure }
+/// Transforms a value for comparison. Latencies are compared on a log scale.
+fn level(metric: MetricKey, value: f64) -> f64 {
+    if metric.unit() == "s" { libm::log(value.max(VALUE_MIN)) } else { value }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::samples::{PLAINLY, hubs};
+    use super::super::fixtures::{SINGLE_THREADED, hubs};
     use super::*;
 
     fn found(sizes: RangeInclusive<u32>) -> FoundCrossover {
         let scenario = hubs(&["ceiling.precision=5 %"]);
         let metric = MetricKey::TaskLatencyMean;
-        find_crossover(&scenario, (0, 1), metric, sizes, &scenario.ceiling, &PLAINLY)
+        find_crossover(&scenario, (0, 1), metric, sizes, &scenario.ceiling, &SINGLE_THREADED)
             .unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// A task of M/M/1//N takes 0.4 s longer than its decision and its demand, which is what the way to the other
-    /// hub takes, between 21 and 24 agents.
+    /// In M/M/1//N, the wait at the near hub reaches 0.4 s between 21 and 24 agents. That equals the round trip to the
+    /// far hub.
     #[test]
-    fn the_near_hub_is_quicker_until_it_is_busy() {
+    fn the_near_hub_is_faster_until_its_queue_outweighs_the_distance() {
         let found = found(1..=1000);
         assert_eq!((found.ending, found.is_first_smaller), (Ending::Precise, Some(true)));
         assert!(found.estimate.is_some_and(|one| (18.0..27.0).contains(&one.mean)), "{:?}", found.estimate);
     }
 
     #[test]
-    fn what_does_not_cross_has_no_crossover() {
+    fn curves_that_do_not_cross_have_no_crossover() {
         let found = found(1..=8);
         assert_eq!((found.ending, found.estimate), (Ending::HoldsThroughout, None));
     }

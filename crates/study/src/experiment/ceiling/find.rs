@@ -1,4 +1,4 @@
-//! Find: the ceiling of a topology.
+//! The entry points for searching over the number of agents.
 
 use std::ops::RangeInclusive;
 
@@ -15,44 +15,47 @@ use super::search::{Crossed, Search};
 use super::variable::{Range, Size, Variable};
 use crate::analysis::{Estimate, closed_form_ceiling};
 
-/// Searches for the largest swarm of a topology that meets all criteria. If more agents bring no more work, the result
-/// is the smallest such swarm, and [`FoundCeiling::too_many`] the largest.
+/// Searches for the largest agent count at which a topology meets all criteria.
+///
+/// If the workload does not grow with the agent count, the result is the smallest such count, and
+/// [`FoundCeiling::too_many`] holds the largest.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_ceiling(
     scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, IsLawAsked(false))
+    find(scenario, topology, question, execution, FitsScalabilityLaw(false))
 }
 
-/// The same, with runs at smaller and larger sizes for the scalability law.
+/// Searches like [`find_ceiling`], and also measures smaller and larger agent counts to fit the Universal Scalability
+/// Law.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_ceiling_and_law(
     scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, IsLawAsked(true))
+    find(scenario, topology, question, execution, FitsScalabilityLaw(true))
 }
 
-/// Whether there are runs at other sizes for the scalability law.
-struct IsLawAsked(bool);
+/// Whether to measure extra agent counts for the scalability law.
+struct FitsScalabilityLaw(bool);
 
 fn find(
     scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
-    IsLawAsked(is_law_asked): IsLawAsked,
+    FitsScalabilityLaw(fits_law): FitsScalabilityLaw,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let (written, scenario) = (scenario, &*scenario.as_searched(question));
+    let (original, scenario) = (scenario, &*scenario.as_searched(question));
     let (variable, range) = (Size::of(scenario), sizes(scenario, question));
     let is_need = !scenario.grows_with_agents();
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
@@ -61,18 +64,18 @@ fn find(
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
             None => search.bracket_by_load(scenario.agent_counts[0].into(), is_need),
         };
-        if is_law_asked && !is_need {
+        if fits_law && !is_need {
             search.measure_around();
         }
         ending
     })?;
     found.is_need = is_need;
     if is_need && (scenario.roles.len() > 1 || scenario.workload.backlog.is_some()) {
-        decide_whole(&mut found, scenario, topology, question, range, execution)?;
+        snap_to_whole_count(&mut found, scenario, topology, question, range, execution)?;
     }
     if let Some(enough) = found.holds_at.filter(|_| is_need && found.estimate.is_some()) {
         let max = match scenario.topologies[topology].coordination.is_asked_by_idle_agents() {
-            true => range.max.min(OFTEN * enough),
+            true => range.max.min(IDLE_SEARCH_FACTOR * enough),
             false => range.max,
         };
         let above = Range { min: enough.max(range.min), max, ..range };
@@ -83,15 +86,15 @@ fn find(
         found.too_many = Some(Box::new(too_many));
     }
     let reported = found.whole().map(|whole| (whole as f64).max(range.min)).or(found.holds_at);
-    found.checked(reported, topology, question, execution, &|size| Some((written.clone(), size as u32)))
+    found.checked(reported, topology, question, execution, &|size| Some((original.clone(), size as u32)))
 }
 
-/// How many times the agents that are enough are tried, where each idle one takes events.
-const OFTEN: f64 = 20.0;
+/// If idle agents generate events, the search for an upper limit stops at this multiple of the required agent count.
+const IDLE_SEARCH_FACTOR: f64 = 20.0;
 
-/// Replaces an estimate between sizes by the smallest whole swarm that is enough. Roles divide small swarms by steps, and
-/// agents do a backlog in rounds, so that nothing lies between two sizes.
-fn decide_whole(
+/// Replaces an interpolated estimate with the smallest sufficient whole agent count. Interpolation is meaningless if
+/// results change in jumps, as they do when a few agents are divided among roles, or work through a backlog in rounds.
+fn snap_to_whole_count(
     found: &mut FoundCeiling,
     scenario: &Model,
     topology: usize,
@@ -111,14 +114,14 @@ fn decide_whole(
     Ok(())
 }
 
-/// In larger swarms a step more or less of a role makes no difference.
+/// Above this agent count, one agent more or less in a role is negligible.
 const WHOLE_MAX: f64 = 100.0;
 
-/// Searches for the smallest swarm between two sizes that meets all criteria: [`FoundCeiling::holds_at`], a whole
-/// number.
+/// Searches between `ends` for the smallest whole agent count that meets all criteria. The result is in
+/// [`FoundCeiling::holds_at`].
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_enough_agents(
     scenario: &Model,
     topology: usize,
@@ -147,10 +150,10 @@ fn enough_agents(
     })
 }
 
-/// The range of sizes, from the smallest swarm in which every role has an agent.
+/// Returns the range of agent counts to search. It starts at the smallest count that gives every role an agent.
 pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
     let min = f64::from(scenario.agent_count_min());
-    // Of a backlog alone no more is done at the same time than there is.
+    // If a backlog is the only work, there is no use for more agents than it has steps.
     let step_count = scenario.workload.blueprint.steps.len().max(1) as f64;
     let has_ends = scenario.lasts_until_done() && scenario.roles.len() == 1;
     let backlog = scenario.workload.backlog.filter(|_| has_ends);
@@ -158,7 +161,7 @@ pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
     Range { min, max: f64::from(question.agent_count_max).min(most).max(min), is_whole: true }
 }
 
-/// Searches for the value at which the first criterion breaks, by the steps of `begin`.
+/// Searches for the value at which the first criterion is violated. `begin` implements the search strategy.
 pub(super) fn search(
     variable: &dyn Variable,
     topology: usize,
@@ -184,10 +187,10 @@ pub(super) fn search(
     let unmeasured = question.limits.iter().filter(|limit| is_unmeasured(limit, &evaluations));
     let unmeasured = unmeasured.cloned().collect();
     let estimate = crossed.as_ref().and_then(Crossed::estimate).map(|estimate| with_bias(estimate, question));
-    let place = estimate.map(|estimate| estimate.mean).or(breaks_at);
+    let target = estimate.map(|estimate| estimate.mean).or(breaks_at);
     let run_count = crossed.as_ref().map_or(0, |crossed| crossed.per_replicate.len());
-    let station = place.and_then(|place| fullest_resource(&nearest(&evaluations, place, run_count)?.runs));
-    let station = station.map(|fullest| fullest.name);
+    let station = target.and_then(|target| fullest_resource(&nearest(&evaluations, target, run_count)?.runs));
+    let station = station.map(|bottleneck| bottleneck.name);
     Ok(FoundCeiling {
         is_need: false,
         too_many: None,
@@ -205,7 +208,8 @@ pub(super) fn search(
     })
 }
 
-/// An interval for busy shares is no narrower than the start-up error that all replicates may share.
+/// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
+/// have in common.
 fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
     let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
     Estimate { half_width: estimate.half_width.map(|half| half.max(ratio * estimate.mean)), ..estimate }
@@ -216,13 +220,13 @@ fn criterion(crossed: &Crossed, question: &CeilingQuestion) -> Criterion {
     limit.map_or(Criterion::Stability, |limit| Criterion::Limit(limit.clone()))
 }
 
-/// Whether the figures of a limit are lower bounds, since some tasks were not done: that is so for latencies.
+/// Returns `true` if the crossed limit is a latency and some tasks were censored, so that its values are lower bounds.
 fn is_lower_bound(crossed: &Crossed, question: &CeilingQuestion) -> bool {
     let limit = crossed.limit.and_then(|index| question.limits.get(index));
     crossed.is_censored && limit.is_some_and(|limit| limit.limited.is_of_latency())
 }
 
-/// Whether no run has the figure of a limit.
+/// Returns `true` if no run has a value for the limit's metric.
 fn is_unmeasured(limit: &Limit, evaluations: &[Evaluation]) -> bool {
     let metric = match limit.limited {
         Limited::Metric(metric) => metric,
@@ -232,9 +236,9 @@ fn is_unmeasured(limit: &Limit, evaluations: &[Evaluation]) -> bool {
     runs.all(|run| run.summary.figures.value(metric).is_none())
 }
 
-/// The evaluation nearest to a value, of those with at least so many runs.
-fn nearest(evaluations: &[Evaluation], place: f64, run_count: usize) -> Option<&Evaluation> {
-    let distance = |one: &&Evaluation| (one.value - place).abs();
+/// Returns the evaluation nearest to `target` among those with at least `run_count` runs.
+fn nearest(evaluations: &[Evaluation], target: f64, run_count: usize) -> Option<&Evaluation> {
+    let distance = |one: &&Evaluation| (one.value - target).abs();
     evaluations
         .iter()
         .filter(|one| one.runs.len() >= run_count)
@@ -246,18 +250,19 @@ mod tests {
     use ceiling_scenario::document::Sources;
     use ceiling_scenario::{Loaded, NoFiles};
 
-    use super::super::samples::{HUBS, PLAINLY, hubs};
+    use super::super::fixtures::{HUBS, SINGLE_THREADED, hubs};
     use super::*;
     use crate::analysis::Estimate;
 
     fn found(overrides: &[&str]) -> FoundCeiling {
         let scenario = hubs(overrides);
-        find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY).unwrap_or_else(|error| panic!("{error}"))
+        find_ceiling(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED)
+            .unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// M/M/1//N passes 80 % at N = 27.8.
+    /// M/M/1//N exceeds 80 % utilization at N = 27.8.
     #[test]
-    fn a_hub_carries_as_many_as_theory_says() {
+    fn the_ceiling_of_a_hub_matches_theory() {
         let found = found(&["ceiling.precision=2 %"]);
         let Estimate { mean, half_width, .. } = found.estimate.expect("it breaks");
         assert!((mean - 27.8).abs() < 1.0 && half_width.is_some_and(|half| half <= 0.02 * mean), "{mean}");
@@ -268,59 +273,59 @@ mod tests {
         );
     }
 
-    /// At light load the hub's busy share is N S ÷ (Z + S), which is 1 at N = 32.2.
+    /// At light load, the hub's utilization is N S ÷ (Z + S), which reaches 1 at N = 32.2.
     #[test]
-    fn the_capacity_is_where_light_load_leads_to() {
+    fn capacity_is_extrapolated_from_light_load() {
         let scenario = hubs(&["ceiling.precision=2 %", "duration=3600 s"]);
-        let found = find_ceiling_and_law(&scenario, 0, &scenario.ceiling, &PLAINLY);
+        let found = find_ceiling_and_law(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED);
         let capacity = found.unwrap_or_else(|error| panic!("{error}")).capacity();
         assert!(capacity.is_some_and(|capacity| (capacity / 32.2 - 1.0).abs() < 0.05), "{capacity:?}");
     }
 
     #[test]
-    fn what_breaks_first_is_what_ends_it() {
+    fn the_first_violated_limit_sets_the_ceiling() {
         let limits = "ceiling.limits=[\"hub CPU <= 80 %\", \"efficiency >= 98 %\"]";
         let found = found(&[limits, "ceiling.precision=40 %", "duration=3600 s"]);
         assert_eq!(found.broke_first.map(|first| first.to_string()), Some("efficiency >= 98 %".to_owned()));
         assert!(found.estimate.is_some_and(|estimate| estimate.mean < 26.0), "{:?}", found.estimate);
     }
 
-    /// One agent does too little for the end of a warm-up to be found, which is not a backlog that grows.
+    /// One agent completes too few tasks for warm-up detection. That must not be mistaken for a growing backlog.
     #[test]
-    fn a_start_that_is_not_found_breaks_nothing() {
+    fn an_undetected_warm_up_does_not_violate_a_criterion() {
         let sources = Sources::from_text("in a test", HUBS.replace("warm_up = \"60 s\"\n", ""));
         let loaded = Loaded::from_sources(sources, "a test", &mut NoFiles);
-        let mut scenario = loaded.unwrap_or_else(|mistakes| panic!("{mistakes}")).scenario;
+        let mut scenario = loaded.unwrap_or_else(|errors| panic!("{errors}")).scenario;
         scenario.ceiling.precision = 0.05;
-        let found = find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY);
+        let found = find_ceiling(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED);
         let found = found.unwrap_or_else(|error| panic!("{error}"));
         assert!(found.estimate.is_some_and(|one| (one.mean - 27.8).abs() < 2.0), "{:?}", found.estimate);
         // With a limit on a latency, the search leaves the warm-up to pilot runs.
         scenario.ceiling.limits =
             hubs(&["ceiling.limits=['hub CPU <= 80 %', 'mean task latency < 1 h']"]).ceiling.limits;
         let bracket_at_ends = (1.0, 1000.0);
-        let enough = find_enough_agents(&scenario, 0, bracket_at_ends, &scenario.ceiling, &PLAINLY);
+        let enough = find_enough_agents(&scenario, 0, bracket_at_ends, &scenario.ceiling, &SINGLE_THREADED);
         let enough = enough.unwrap_or_else(|error| panic!("{error}"));
         assert_eq!(enough.values_without_start().first(), Some(&1.0));
         assert!(enough.holds_at.is_some_and(|holds_at| (26.0..=30.0).contains(&holds_at)));
     }
 
     #[test]
-    fn a_swarm_that_nothing_breaks_has_no_ceiling() {
+    fn there_is_no_ceiling_if_the_limits_hold_throughout() {
         let found = found(&["ceiling.agents_max=20"]);
         assert_eq!((found.ending, found.estimate), (Ending::HoldsThroughout, None));
         assert_eq!((found.holds_at, found.breaks_at), (Some(20.0), None));
     }
 
     #[test]
-    fn not_even_one_agent_may_be_carried() {
+    fn a_limit_can_be_violated_with_a_single_agent() {
         let found = found(&["ceiling.limits=[\"coordination latency p99 < 10 ms\"]"]);
         assert_eq!((found.ending, found.breaks_at), (Ending::NeverHolds, Some(1.0)));
         assert!(matches!(found.broke_first, Some(Criterion::Limit(_))), "{:?}", found.broke_first);
     }
 
     #[test]
-    fn a_search_ends_with_its_events() {
+    fn a_search_stops_when_its_event_budget_is_spent() {
         let found = found(&["ceiling.events_max=600000", "ceiling.precision=0.1 %"]);
         assert_eq!(found.ending, Ending::BudgetSpent);
         assert!(found.event_count <= 600_000 && found.estimate.is_some(), "{}", found.event_count);

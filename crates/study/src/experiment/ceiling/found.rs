@@ -1,4 +1,4 @@
-//! Found: the result of a search.
+//! The result of a ceiling search.
 
 use std::fmt;
 
@@ -10,95 +10,97 @@ use super::evaluations::Evaluation;
 use crate::analysis::{Estimate, ScalabilityLaw};
 use crate::experiment::FailedWork;
 
-/// Up to this share of the ceiling there is hardly any waiting.
-const LIGHT_SHARE: f64 = 0.6;
+/// Up to this fraction of the ceiling, queueing is negligible.
+const LIGHT_RATIO: f64 = 0.6;
 
-/// Below this share of the ceiling, runs have too little work to tell a busy share.
-const EMPTY_SHARE: f64 = 0.1;
+/// Below this fraction of the ceiling, runs have too little work to measure utilization.
+const EMPTY_RATIO: f64 = 0.1;
 
-/// Up to this distance, relative to the ceiling, the load is that of the ceiling.
-const NEAR_SHARE: f64 = 0.2;
+/// Runs within this relative distance of the ceiling represent the load at the ceiling.
+const NEAR_RATIO: f64 = 0.2;
 
-/// From this share of the agents that are needed on, all work is done.
-const ENOUGH_SHARE: f64 = 0.97;
+/// At or above this fraction of the required agent count, all work gets done.
+const ENOUGH_RATIO: f64 = 0.97;
 
-/// What must hold up to the ceiling.
+/// A condition that must hold up to the ceiling.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Criterion {
-    /// A figure must stay on one side of its level.
+    /// A metric must stay within its limit.
     Limit(Limit),
-    /// The backlog must not grow, and no run exceed its budget.
+    /// The backlog must not grow, and no run may exceed its budget.
     Stability,
 }
 
 /// How a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// The interval is as narrow as was asked.
+    /// The confidence interval reached the requested precision.
     Precise,
-    /// The event budget was spent before, or that of a run does not allow larger swarms; without an estimate, before any
-    /// criterion broke.
+    /// The search ran out of events, or the per-run budget did not allow more agents. If there is no estimate, this
+    /// happened before any criterion was violated.
     BudgetSpent,
     /// All criteria hold up to the end of the range.
     HoldsThroughout,
-    /// Some criterion breaks even at the beginning of the range.
+    /// A criterion is violated even at the start of the range.
     NeverHolds,
-    /// More replicates would not help: the interval is as narrow as whole numbers allow.
+    /// The interval is as narrow as integer values allow, so more replicates would not help.
     WholeNumbers,
     /// The scenario does not allow the next value.
     OutOfRange,
-    /// Some criterion breaks in the range, but no curve through the figures around it crosses the limit.
+    /// A criterion is violated within the range, but no curve fitted to the nearby measurements crosses the limit.
     NoCurve,
 }
 
-/// What a search over the size says of a swarm.
+/// The verdict on an agent count, based on a search over agent counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SizeVerdict {
-    /// It meets all criteria.
+    /// The agent count meets all criteria.
     Holds,
-    /// It is too small for its work.
+    /// There are too few agents for the work.
     TooSmall,
-    /// It is too large.
+    /// The agent count is above the ceiling.
     TooLarge,
-    /// The crossing is so near that chance decides.
+    /// The agent count is within the confidence interval of the crossing.
     WithinError,
-    /// No swarm like it was run.
+    /// The agent count is outside the range that the search covered.
     NotTried,
 }
 
-/// The ceiling of a topology, or why there is none.
+/// The ceiling of a topology, or the reason why none was found.
 #[derive(Clone, Debug)]
 pub struct FoundCeiling {
-    /// Where each replicate passes the criterion that breaks first; empty without an estimate.
+    /// The value at which each replicate crosses the first violated criterion. Empty if there is no estimate.
     pub per_replicate: Vec<f64>,
-    /// Their mean with its 95 % interval.
+    /// The mean crossing with its 95 % confidence interval.
     pub estimate: Option<Estimate>,
-    /// What breaks first.
+    /// The criterion that is violated first.
     pub broke_first: Option<Criterion>,
-    /// The fullest resource there: its name if it is the same in all replicates, else its sort.
+    /// The bottleneck at the ceiling: its name if all replicates agree, and otherwise its type.
     pub station: Option<String>,
-    /// Whether this is the smallest swarm that is enough, not the largest, since more agents bring no more work.
+    /// Whether the result is the smallest sufficient agent count instead of the largest supported one. This is the case
+    /// if the workload does not grow with the agent count.
     pub is_need: bool,
-    /// If so, the largest swarm that meets the criteria.
+    /// If `is_need` is set: the search for the largest agent count that meets the criteria.
     pub too_many: Option<Box<FoundCeiling>>,
     /// How the search ended.
     pub ending: Ending,
     /// The value nearest to the ceiling at which all criteria held.
     pub holds_at: Option<f64>,
-    /// The value nearest to the ceiling at which a criterion broke.
+    /// The value nearest to the ceiling at which a criterion was violated.
     pub breaks_at: Option<f64>,
-    /// Whether the latencies around the crossing are lower bounds, so that it may lie below the estimate.
+    /// Whether the latencies near the crossing are lower bounds, in which case the true ceiling may be below the
+    /// estimate.
     pub is_censored: bool,
-    /// Limits on figures that no run has.
+    /// The limits whose metric no run produced.
     pub unmeasured: Vec<Limit>,
-    /// Events that the runs of the search handled.
+    /// The total number of events that the search simulated.
     pub event_count: u64,
-    /// Everything that was run, by value and size.
+    /// All evaluations, sorted by value and agent count.
     pub evaluations: Vec<Evaluation>,
 }
 
 impl Criterion {
-    /// What tables and records call it.
+    /// Returns the label used in tables and output files.
     pub fn text(&self) -> &str {
         match self {
             Criterion::Limit(limit) => &limit.text,
@@ -114,7 +116,7 @@ impl fmt::Display for Criterion {
 }
 
 impl Ending {
-    /// The word that stands for it in records.
+    /// Returns the name used in CSV and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Ending::Precise => "precise",
@@ -129,17 +131,18 @@ impl Ending {
 }
 
 impl FoundCeiling {
-    /// The largest whole number of agents that is carried, or the smallest that is enough, where the size was searched.
+    /// Rounds the estimate to the largest supported agent count or, if `is_need` is set, to the smallest sufficient
+    /// one.
     pub fn whole(&self) -> Option<u64> {
         let round = if self.is_need { libm::ceil } else { libm::floor };
         self.estimate.map(|estimate| round(estimate.mean).max(0.0) as u64)
     }
 
-    /// Whether a swarm of this size meets the criteria, where the size was searched.
+    /// Returns whether `agent_count` meets the criteria. Only meaningful for a search over agent counts.
     pub fn verdict_on(&self, agent_count: u32) -> SizeVerdict {
         let size = f64::from(agent_count);
         let broken = if self.is_need { SizeVerdict::TooSmall } else { SizeVerdict::TooLarge };
-        // A swarm that is needed holds from the crossing upwards, one that is carried up to it.
+        // The criteria hold above a required agent count, but below a ceiling.
         let is_beyond = |value: f64| if self.is_need { size < value } else { size > value };
         let verdict = match (self.estimate, self.holds_at, self.breaks_at) {
             (Some(Estimate { mean, half_width, .. }), ..) => match is_beyond(mean) {
@@ -157,23 +160,25 @@ impl FoundCeiling {
         }
     }
 
-    /// The value at which the resource that breaks first would be busy all the time, if agents did as much work as in a
-    /// small swarm, where hardly anything waits.
+    /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
+    /// throughput at light load.
     ///
-    /// `None` where that does not hold, so that it would be full before its ceiling, and where the work does not succeed.
+    /// Returns `None` if the extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
     pub fn capacity(&self) -> Option<f64> {
         let mean = self.estimate.filter(|_| self.failed_work().is_none() && self.violation().is_none())?.mean;
         self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need)
     }
 
-    /// The value that a search for a setting reports as enough. If the limits hold throughout, that is the lowest.
+    /// Returns the value that a search over a setting reports as sufficient. If the limits hold throughout, this is the
+    /// lowest value tried.
     pub fn reported_setting(&self) -> Option<f64> {
         let crossing = self.estimate.filter(|_| !self.per_replicate.is_empty()).map(|estimate| estimate.mean);
         let least = self.evaluations.first().filter(|_| self.ending == Ending::HoldsThroughout);
         crossing.or(least.map(|one| one.value)).or(self.holds_at)
     }
 
-    /// What is lost or given up at the ceiling, or else at the last value that holds.
+    /// Returns the work that is lost or abandoned at the ceiling or, without an estimate, at the last value that met
+    /// the criteria.
     pub fn failed_work(&self) -> Option<FailedWork> {
         let value = self.estimate.map(|estimate| estimate.mean).or(self.holds_at)?;
         let distance = |one: &&Evaluation| (one.value - value).abs();
@@ -186,29 +191,31 @@ impl FoundCeiling {
 
     fn capacity_at_light_load(&self, mean: f64) -> Option<f64> {
         if self.is_need {
-            // The same work is shared by more agents.
+            // The total work is fixed, so utilization is inversely proportional to the agent count.
             let (values, loads) =
-                self.totals(|one| one.value >= ENOUGH_SHARE * mean, |value, load, _| value * value * load)?;
+                self.totals(|one| one.value >= ENOUGH_RATIO * mean, |value, load, _| value * value * load)?;
             return Some(loads / values);
         }
-        // A small swarm may have a role of one agent that is overloaded.
+        // With few agents, a role may have a single agent that is overloaded.
         let is_growing = |one: &Evaluation| one.runs.iter().any(|run| run.summary.is_growing);
-        let is_light = |one: &Evaluation| one.value <= LIGHT_SHARE * mean && !is_growing(one);
+        let is_light = |one: &Evaluation| one.value <= LIGHT_RATIO * mean && !is_growing(one);
         let is_near = |one: &Evaluation| {
-            (one.value - mean).abs() <= NEAR_SHARE * mean && one.runs.len() >= self.per_replicate.len()
+            (one.value - mean).abs() <= NEAR_RATIO * mean && one.runs.len() >= self.per_replicate.len()
         };
         if self.evaluations.iter().any(|one| one.value != f64::from(one.agent_count)) {
-            // At light load the busy share is in proportion to a load; nothing is known of values that lessen it.
+            // At light load, utilization is proportional to a value that adds load. Values that reduce load cannot be
+            // extrapolated.
             let is_load = self.breaks_at >= self.holds_at;
             let light =
-                self.totals(|one| is_light(one) && one.value >= EMPTY_SHARE * mean, |_, load, _| load);
+                self.totals(|one| is_light(one) && one.value >= EMPTY_RATIO * mean, |_, load, _| load);
             let (values, loads) =
                 light.or_else(|| self.totals(is_near, |_, load, _| load)).filter(|_| is_load)?;
             return (loads > 0.0).then_some(values / loads);
         }
         let (agents, loads) = self.totals(is_near, |_, load, _| load)?;
         let (_, throughputs) = self.totals(is_near, |_, _, throughput| throughput)?;
-        // Open arrivals bring as much work however long it waits, and most runs are near the ceiling.
+        // In an open system, queueing does not reduce arrivals, so the more numerous runs near the ceiling are used
+        // instead.
         let is_closed = |one: &Evaluation| {
             one.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
         };
@@ -217,12 +224,12 @@ impl FoundCeiling {
         (loads > 0.0 && per_agent > 0.0).then(|| throughputs / loads / per_agent)
     }
 
-    /// The sum of the values that are asked for, and that of a figure made of the value, the busy share of the resource
-    /// that breaks first and the throughput, over all runs there; `None` without any. Single runs are left out.
+    /// Sums the searched value and `term(value, bottleneck utilization, throughput)` over the runs of the selected
+    /// evaluations. Skips evaluations with a single run, and returns `None` if no runs remain.
     fn totals(
         &self,
-        is_asked: impl Fn(&Evaluation) -> bool,
-        figure: impl Fn(f64, f64, f64) -> f64,
+        is_selected: impl Fn(&Evaluation) -> bool,
+        term: impl Fn(f64, f64, f64) -> f64,
     ) -> Option<(f64, f64)> {
         let name = self.station.as_deref()?;
         let figures = |run: &RunResult| {
@@ -230,15 +237,17 @@ impl FoundCeiling {
             let load = figures.resources().iter().find(|load| load.name == name || load.sort() == name)?;
             Some((load.busy_ratio, figures.value(MetricKey::Throughput)?))
         };
-        let asked = self.evaluations.iter().filter(|one| one.runs.len() > 1 && is_asked(one));
-        let runs = asked.flat_map(|one| one.runs.iter().filter_map(|run| Some((one.value, figures(run)?))));
+        let selected = self.evaluations.iter().filter(|one| one.runs.len() > 1 && is_selected(one));
+        let runs =
+            selected.flat_map(|one| one.runs.iter().filter_map(|run| Some((one.value, figures(run)?))));
         let totals = runs.fold((0.0, 0.0), |(values, total), (value, (load, throughput))| {
-            (values + value, total + figure(value, load, throughput))
+            (values + value, total + term(value, load, throughput))
         });
         (totals.0 > 0.0).then_some(totals)
     }
 
-    /// The values at which no end of the warm-up was found although no backlog grows, so that half of each run is cut.
+    /// Returns the values at which warm-up detection failed although the backlog was stable. Those runs discard their
+    /// first half.
     pub fn values_without_start(&self) -> Vec<f64> {
         let is_without =
             |run: &RunResult| run.summary.status == RunStatus::NoSteadyState && !run.summary.is_growing;
@@ -248,21 +257,22 @@ impl FoundCeiling {
         values
     }
 
-    /// The mean throughput at each size that has one, by size. For searches over the size.
+    /// Returns the mean throughput at each measured agent count, in ascending order. Only meaningful for a search over
+    /// agent counts.
     pub fn throughputs(&self) -> Vec<(f64, f64)> {
         self.throughput_estimates().into_iter().map(|(size, estimate)| (size, estimate.mean)).collect()
     }
 
     fn throughput_estimates(&self) -> Vec<(f64, Estimate)> {
-        let of_size = |one: &Evaluation| {
+        let estimate_at = |one: &Evaluation| {
             let figures = one.runs.iter().map(|run| run.summary.figures.value(MetricKey::Throughput));
             let figures: Vec<f64> = figures.collect::<Option<_>>()?;
             Some((one.value, Estimate::of(&figures)?))
         };
-        self.evaluations.iter().filter_map(of_size).collect()
+        self.evaluations.iter().filter_map(estimate_at).collect()
     }
 
-    /// The scalability law of these throughputs. For searches over the size.
+    /// Fits the Universal Scalability Law to the measured throughputs. Only meaningful for a search over agent counts.
     pub fn law(&self) -> Option<ScalabilityLaw> {
         ScalabilityLaw::fit_estimates(&self.throughput_estimates())
     }
@@ -291,16 +301,16 @@ mod tests {
     }
 
     #[test]
-    fn a_swarm_is_held_to_the_interval() {
+    fn an_agent_count_is_compared_with_the_confidence_interval() {
         use SizeVerdict::{Holds, TooLarge, TooSmall, WithinError};
-        let carried = found(false, 200.0);
-        assert_eq!([190, 198, 210].map(|size| carried.verdict_on(size)), [Holds, WithinError, TooLarge]);
-        let needed = FoundCeiling { too_many: Some(Box::new(carried)), ..found(true, 100.0) };
+        let supported = found(false, 200.0);
+        assert_eq!([190, 198, 210].map(|size| supported.verdict_on(size)), [Holds, WithinError, TooLarge]);
+        let needed = FoundCeiling { too_many: Some(Box::new(supported)), ..found(true, 100.0) };
         assert_eq!([90, 150, 210].map(|size| needed.verdict_on(size)), [TooSmall, Holds, TooLarge]);
     }
 
     #[test]
-    fn without_a_crossing_a_swarm_is_held_to_what_was_run() {
+    fn without_a_crossing_an_agent_count_is_compared_with_the_values_tried() {
         use SizeVerdict::{Holds, NotTried, TooLarge};
         let none = FoundCeiling { estimate: None, holds_at: Some(50.0), ..found(false, 0.0) };
         assert_eq!([50, 51].map(|size| none.verdict_on(size)), [Holds, NotTried]);

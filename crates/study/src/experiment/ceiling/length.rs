@@ -1,9 +1,10 @@
-//! Length: how long the runs of a search are.
+//! Chooses the length of the runs in a search.
 //!
-//! A busy share is precise to a hundredth after some ten thousand tasks, which a large swarm does in a small part of the
-//! scenario's duration, and it is right once the swarm has filled, which may take longer than that duration. So if only busy
-//! shares are limited and the load is constant, the search chooses warm-up and window. Latencies need whole runs for their
-//! tails, and agents that learn from others for their past.
+//! Utilization is precise to about 1 % after some ten thousand tasks, which a large swarm completes in a fraction of
+//! the scenario's duration. It is only unbiased once the system has filled up, which may take longer than that
+//! duration. So if all limits are on utilization and the load is constant, the search chooses its own warm-up and
+//! window. Latency limits need full-length runs to observe the tail, and so do agents that learn from each other, whose
+//! behavior depends on history.
 
 use std::borrow::Cow;
 
@@ -16,79 +17,79 @@ use ceiling_scenario::{Horizon, Model, Topology};
 
 use crate::analysis::{StartUp, work_bias};
 
-/// Events that a window aims at, for each coordinator.
+/// The target number of events in a window, per coordinator.
 const EVENT_COUNT: f64 = 200_000.0;
 
-/// The fewest and the most workflows that it aims at, for each coordinator.
+/// The minimum and maximum target number of workflows in a window, per coordinator.
 const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
 const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
 
-/// The start-up error of busy shares that a chosen length may have.
+/// The target for the initialization bias of utilization when a length is chosen.
 pub(super) const BIAS_MAX: f64 = 0.001;
 
-/// A length with a larger start-up error than this is replaced.
+/// A length whose initialization bias exceeds this value is replaced.
 const TOLERATED_BIAS_MAX: f64 = 0.005;
 
-/// A shorter run is taken if it lasts no more than this share of the scenario's duration.
+/// A shortened run is only used if it takes at most this fraction of the scenario's duration.
 const SHORTER_RATIO_MAX: f64 = 0.8;
 
-/// No run is lengthened beyond so many events.
+/// The maximum number of events in a lengthened run.
 const LONGER_EVENT_COUNT_MAX: f64 = 10_000_000.0;
 
-/// Nor does its warm-up or its window grow by more than this factor.
+/// The maximum factor by which a warm-up or a window is lengthened.
 const LONGER_FACTOR_MAX: f64 = 200.0;
 
 /// The factor by which a warm-up grows until it is long enough.
 const WARM_UP_STEP: f64 = 1.25;
 
-/// The shortest warm-up and window, in cycles of a client or latencies.
+/// The minimum warm-up and window, in client cycles or latencies.
 const CYCLE_COUNT_MIN: f64 = 2.0;
 
-/// Before any run, a latency is taken to be so many times the longest step.
+/// Before the first run, the latency is assumed to be this multiple of the longest step.
 const GUESSED_STEP_COUNT: f64 = 4.0;
 
-/// Before any run, a step is taken to be so many events.
+/// Before the first run, each step is assumed to take this many events.
 const GUESSED_EVENTS_PER_STEP: f64 = 8.0;
 
-/// The time in which a provider's allowance for bursts is used up.
+/// The warm-up needed to use up a provider's burst allowance.
 const PROVIDER_WARM_UP_S: f64 = 120.0;
 
-/// Long-tailed pauses of clients count as at most so many mean ones.
+/// The maximum warm-up allowance for long-tailed think times, in mean think times.
 const PAUSE_COUNT_MAX: f64 = 20.0;
 
-/// Repairs after which the share of failed agents is steady.
+/// The number of mean repair times after which the fraction of failed agents is steady.
 const REPAIR_COUNT: f64 = 5.0;
 
-/// A run with more events than this is long: it ends with its window, needs one pilot run, and is worth a glance first.
+/// A run with more events than this counts as long. It skips the drain, uses one pilot run, and is worth probing first.
 pub(super) const LONG_EVENT_COUNT: f64 = 1_000_000.0;
 
 /// A run with more events than this, and enough workflows, is [large](RunSize::Large).
 const LARGE_EVENT_COUNT: f64 = 2_000_000.0;
 
-/// From this busy share on, latencies tell of overload and not of the start-up.
+/// At or above this utilization, latencies reflect overload rather than start-up.
 const SATURATED_RATIO: f64 = 0.93;
 
-/// From this busy share on, the busiest inbox may be near the limit.
+/// At or above this utilization, an inbox may be near the limit.
 const BUSY_INBOX_RATIO: f64 = 0.3;
 
-/// From so many refusals per task on, work counts as [held up](is_held_up).
-const HELD_UP_REFUSAL_COUNT: f64 = 0.1;
+/// Above this number of provider rejections per task, work counts as [throttled](is_throttled).
+const THROTTLED_REJECTION_COUNT: f64 = 0.1;
 
-/// Latencies count as known if no more than one task in so many was left unfinished.
+/// The latencies of a run are trusted if at most one task in this many was censored.
 const CENSORED_ONE_IN: u64 = 50;
 
-/// How much one run says about a busy share.
+/// How precisely a single run measures utilization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RunSize {
-    /// Little: only the mean of several counts.
+    /// Only the mean of several runs is usable.
     Small,
-    /// One is enough to step towards the crossing, and two give the slope there.
+    /// One run is enough to step toward the crossing, and two give the slope there.
     Medium,
-    /// One gives the slope, and a few the crossing.
+    /// One run gives the slope, and a few give the crossing.
     Large,
 }
 
-/// How much there is in a run.
+/// The number of events and workflows in a run.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Volume {
     pub(super) event_count: f64,
@@ -96,7 +97,7 @@ pub(super) struct Volume {
 }
 
 impl Volume {
-    /// That of a whole run by the scenario alone, if nothing waits.
+    /// Estimates the volume of a full-length run from the scenario, assuming no queueing.
     pub(super) fn guessed(scenario: &Model, agent_count: u32) -> Volume {
         let workload = &scenario.workload;
         let step_count = workload.steps.len().max(1) as f64;
@@ -112,7 +113,7 @@ impl Volume {
         Volume { event_count: workflow_count * step_count * GUESSED_EVENTS_PER_STEP, workflow_count }
     }
 
-    /// That of a run which is so many times as long.
+    /// Returns the volume of a run that is `factor` times as long.
     pub(super) fn scaled(self, factor: f64) -> Volume {
         Volume { event_count: factor * self.event_count, workflow_count: factor * self.workflow_count }
     }
@@ -126,82 +127,88 @@ impl Volume {
     }
 }
 
-/// How the runs at one value differ from those of the scenario.
+/// The length of the runs at one value, relative to the scenario's.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Length {
-    /// In place of the scenario's.
+    /// The horizon that overrides the scenario's, if any.
     pub(super) horizon: Option<Horizon>,
-    /// Their duration ÷ the scenario's.
-    pub(super) share: f64,
-    /// The most pilot runs, if a warm-up has to be found.
+    /// The run duration divided by the scenario's duration.
+    pub(super) duration_ratio: f64,
+    /// The maximum number of pilot runs for warm-up detection.
     pilot_count_max: u32,
 }
 
 impl Length {
-    /// Whole runs of this volume.
+    /// Returns the length of full-length runs with the given volume.
     pub(super) fn whole(volume: Volume) -> Length {
         let pilot_count_max = ((LONG_EVENT_COUNT / volume.event_count) as u32).max(1);
-        Length { horizon: None, share: 1.0, pilot_count_max }
+        Length { horizon: None, duration_ratio: 1.0, pilot_count_max }
     }
 
-    /// Runs with this warm-up, window and drain, of a scenario whose own last `whole_s`.
+    /// Returns the length with the given warm-up, window and drain. `whole_s` is the scenario's own duration.
     pub(super) fn of_window(warm_up_s: f64, window_s: f64, drain_s: f64, whole_s: f64) -> Length {
         let [duration, warm_up, drain] =
             [warm_up_s + window_s, warm_up_s, drain_s].map(SimDuration::from_s).map(Some);
-        let share = (warm_up_s + window_s) / whole_s;
-        Length { horizon: Some(Horizon { duration, warm_up, drain }), share, pilot_count_max: u32::MAX }
+        let duration_ratio = (warm_up_s + window_s) / whole_s;
+        Length {
+            horizon: Some(Horizon { duration, warm_up, drain }),
+            duration_ratio,
+            pilot_count_max: u32::MAX,
+        }
     }
 
-    /// The scenario at this length.
+    /// Applies this length to a scenario.
     pub(super) fn applied(self, mut scenario: Cow<'_, Model>) -> Cow<'_, Model> {
         if let Some(horizon) = self.horizon {
             scenario.to_mut().horizon = horizon;
         }
-        // A search names its replicates, so the scenario's number is only that of the pilot runs.
+        // A search selects its replicates explicitly, so `replicate_count` only affects the pilot runs.
         if self.pilot_count_max < scenario.replicate_count {
             scenario.to_mut().replicate_count = self.pilot_count_max;
         }
         scenario
     }
 
-    /// Whether its own run shows that it is too short, so that `better` should be taken.
-    pub(super) fn is_refuted(self, scenario: &Model, run: &RunSummary, better: Length) -> bool {
-        let closes_s = self.share * scenario.horizon.duration.unwrap_or_default().as_s();
+    /// Returns `true` if a `run` of this length shows too much initialization bias, and `better` is substantially
+    /// longer.
+    pub(super) fn is_too_short_for(self, scenario: &Model, run: &RunSummary, better: Length) -> bool {
+        let closes_s = self.duration_ratio * scenario.horizon.duration.unwrap_or_default().as_s();
         let bias = start_up(run).map_or(0.0, |start_up| start_up.bias(scenario, run.warm_up_s, closes_s));
         let warm_up_s = better.horizon.unwrap_or(scenario.horizon).warm_up.unwrap_or_default().as_s();
-        let is_longer = better.share > WARM_UP_STEP * self.share || warm_up_s > WARM_UP_STEP * run.warm_up_s;
+        let is_longer = better.duration_ratio > WARM_UP_STEP * self.duration_ratio
+            || warm_up_s > WARM_UP_STEP * run.warm_up_s;
         bias > TOLERATED_BIAS_MAX && is_longer
     }
 }
 
-/// What is known when the length of runs for busy shares is chosen.
+/// The inputs for choosing the length of runs that measure utilization.
 pub(super) struct LengthChoice<'a> {
     pub(super) scenario: &'a Model,
     pub(super) topology: &'a Topology,
     pub(super) agent_count: u32,
-    /// Of a whole run.
+    /// The volume of a full-length run.
     pub(super) volume: Volume,
-    /// Earlier runs that tell of the [`start_up`].
+    /// Earlier runs from which to estimate the [`start_up`] behavior.
     pub(super) references: Vec<&'a RunSummary>,
 }
 
 impl LengthChoice<'_> {
     pub(super) fn length(&self) -> Length {
         let LengthChoice { scenario, volume, .. } = *self;
-        self.of_own_window().unwrap_or_else(|| {
-            // Following tasks beyond the window changes no busy share.
+        self.custom_length().unwrap_or_else(|| {
+            // Draining tasks after the window does not affect utilization.
             let is_long = volume.event_count >= LONG_EVENT_COUNT && scenario.workload.backlog.is_none();
             let horizon = is_long.then_some(Horizon { drain: Some(SimDuration::ZERO), ..scenario.horizon });
             Length { horizon, ..Length::whole(volume) }
         })
     }
 
-    /// A length that is much shorter than the scenario's, or one that is long enough if that is not.
-    fn of_own_window(&self) -> Option<Length> {
+    /// Returns a custom length if the scenario's own is either much longer than needed or too short.
+    fn custom_length(&self) -> Option<Length> {
         let scenario = self.scenario;
         let whole_s = scenario.horizon.duration.filter(|_| self.has_steady_state())?.as_s();
         let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
-        // Work that waits for what never comes back takes as long as any run.
+        // After a one-off outage, work may wait for the rest of the run, so earlier latencies are no guide.
         let is_endless = |fault: &FaultLaw| {
             fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { .. })
         };
@@ -228,7 +235,7 @@ impl LengthChoice<'_> {
         } else {
             own_s
         };
-        let precise_s = (whole_s * self.precise_share()).min(window_s_max);
+        let precise_s = (whole_s * self.precise_window_ratio()).min(window_s_max);
         let window_s = |warm_up_s: f64| precise_s.max(warm_up_s / 2.0).max(CYCLE_COUNT_MIN * latency_s);
         let fits = |warm_up_s: f64| {
             warm_up_s > 0.0
@@ -240,23 +247,24 @@ impl LengthChoice<'_> {
             warm_up_s *= WARM_UP_STEP;
         }
         let window_s = window_s(warm_up_s);
-        let knows_tail = self.references.iter().any(|run| is_followed(run));
+        let knows_tail = self.references.iter().any(|run| is_mostly_uncensored(run));
         let length = Length::of_window(warm_up_s, window_s, if knows_tail { 0.0 } else { window_s }, whole_s);
         let is_too_short = precise_s > 2.0 * own_s
             || bias(given_s, own_s) > TOLERATED_BIAS_MAX.max(bias(warm_up_s, window_s));
-        (length.share <= SHORTER_RATIO_MAX || is_too_short).then_some(length)
+        (length.duration_ratio <= SHORTER_RATIO_MAX || is_too_short).then_some(length)
     }
 
-    /// Whether busy shares are the same at any time after a warm-up of known length.
+    /// Returns `true` if utilization is stationary after a warm-up of predictable length.
     fn has_steady_state(&self) -> bool {
         let LengthChoice { scenario, topology, .. } = *self;
-        let learns_alone =
+        let learns_independently =
             matches!(topology.learning, LearningPlane::None(_)) && scenario.horizon.warm_up.is_some();
         let has_history = scenario.workload.history.is_some() || topology.coordination.has_history();
-        has_constant_work(scenario) && !has_history && (scenario.knowledge.is_none() || learns_alone)
+        has_constant_work(scenario) && !has_history && (scenario.knowledge.is_none() || learns_independently)
     }
 
-    /// Whether several coordinators may have equal loads, so that chance decides which is busiest, and a longer run shows the same.
+    /// Returns `true` if several coordinators may have equal loads. Noise then inflates the peak utilization, so a
+    /// longer run helps.
     fn has_equal_stations(&self) -> bool {
         let plane = &self.topology.coordination;
         let is_divided_evenly =
@@ -264,21 +272,22 @@ impl LengthChoice<'_> {
         is_divided_evenly && self.scenario.knowledge.is_none()
     }
 
-    /// The window in which busy shares are precise enough ÷ the scenario's duration. The busiest of several stations is too busy
-    /// by chance unless each has done enough.
-    fn precise_share(&self) -> f64 {
+    /// Returns the window needed for precise utilization, as a fraction of the scenario's duration. Each station needs
+    /// enough work, or noise inflates the maximum over the stations.
+    fn precise_window_ratio(&self) -> f64 {
         let is_busy_inbox =
             |load: &ResourceLoad| load.kind == ResourceKind::Inbox && load.busy_ratio >= BUSY_INBOX_RATIO;
         if self.references.iter().flat_map(|run| run.figures.resources()).any(is_busy_inbox) {
             return 1.0;
         }
         let Volume { event_count, workflow_count } = self.volume;
-        let share = (EVENT_COUNT / event_count).min(WORKFLOW_COUNT_MAX / workflow_count);
+        let duration_ratio = (EVENT_COUNT / event_count).min(WORKFLOW_COUNT_MAX / workflow_count);
         let station_count = self.topology.coordination.coordinator_count(self.agent_count).max(1);
-        station_count as f64 * share.max(WORKFLOW_COUNT_MIN / workflow_count)
+        station_count as f64 * duration_ratio.max(WORKFLOW_COUNT_MIN / workflow_count)
     }
 
-    /// The warm-up for what latencies do not show: pauses, repairs, a provider's allowance, and what agents remember.
+    /// Returns the minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst
+    /// allowance and agent memory.
     fn warm_up_s_min(&self, latency_s: f64) -> f64 {
         let scenario = self.scenario;
         let think_s = match &scenario.workload.arrivals {
@@ -291,50 +300,48 @@ impl LengthChoice<'_> {
             FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
             FaultSchedule::Once { .. } => 0.0,
         });
-        let of_provider_s = scenario.provider.as_ref().map(|_| PROVIDER_WARM_UP_S);
-        let of_memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
-        repairs_s
-            .chain(of_provider_s)
-            .chain(of_memory_s)
-            .fold(CYCLE_COUNT_MIN * (latency_s + think_s), f64::max)
+        let provider_s = scenario.provider.as_ref().map(|_| PROVIDER_WARM_UP_S);
+        let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
+        repairs_s.chain(provider_s).chain(memory_s).fold(CYCLE_COUNT_MIN * (latency_s + think_s), f64::max)
     }
 }
 
-/// What a run says about the start-up; `None` if it is overloaded.
+/// Returns the start-up statistics of a run, or `None` if it is overloaded.
 pub(super) fn start_up(run: &RunSummary) -> Option<StartUp> {
     let start_up = StartUp::of(run)?;
     let piles_up = run.is_growing && start_up.wait_s > start_up.latency_s / 2.0;
     (!is_saturated(run) && !piles_up).then_some(start_up)
 }
 
-/// Whether a resource that limits the swarm is busy nearly all the time.
+/// Returns `true` if a resource that can limit the agent count is close to 100 % utilization.
 pub(super) fn is_saturated(run: &RunSummary) -> bool {
     run.figures.resources().iter().any(|load| load.is_limit() && load.busy_ratio >= SATURATED_RATIO)
 }
 
-/// Whether work is kept out although nothing is saturated. Callers that were refused together come back together, and take
-/// far longer to get in than any latency of a short run shows.
-pub(super) fn is_held_up(run: &RunSummary) -> bool {
-    !is_saturated(run) && run.figures.value(MetricKey::ProviderRefusals) > Some(HELD_UP_REFUSAL_COUNT)
+/// Returns `true` if the provider rejects many calls although nothing is saturated. Callers that are rejected together
+/// retry together, so they take far longer to get through than a short run shows.
+pub(super) fn is_throttled(run: &RunSummary) -> bool {
+    !is_saturated(run) && run.figures.value(MetricKey::ProviderRefusals) > Some(THROTTLED_REJECTION_COUNT)
 }
 
-/// Whether a run followed nearly all tasks to their end.
-pub(super) fn is_followed(run: &RunSummary) -> bool {
+/// Returns `true` if nearly all tasks of a run finished.
+pub(super) fn is_mostly_uncensored(run: &RunSummary) -> bool {
     run.counts.censored <= run.counts.completed / CENSORED_ONE_IN
 }
 
-/// Whether work comes, and is done, at the same rate all the time.
+/// Returns `true` if the arrival rate and the processing speed are constant over time.
 pub(super) fn has_constant_work(scenario: &Model) -> bool {
     let WorkloadPlan { arrivals, backlog, phases, .. } = &scenario.workload;
     let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
     backlog.is_none() && phases.is_empty() && !is_uneven && !has_common_shocks(scenario)
 }
 
-/// Whether epochs or faults move all workflows of a run together, so that many workflows do not make it precise.
+/// Returns `true` if epochs or faults affect all workflows of a run together, so that more workflows do not improve
+/// precision.
 pub(super) fn has_common_shocks(scenario: &Model) -> bool {
     let is_even = |fault: &FaultLaw| match &fault.schedule {
         FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
-        // With exponential times, agents fail at the same rate from the start.
+        // With exponential times between failures, the failure rate is constant from the start.
         FaultSchedule::Repeated { between, .. } => {
             matches!(fault.target, FaultTarget::Agents(_)) && between.cv() == 1.0
         }

@@ -1,33 +1,33 @@
-//! Ceiling: searches for the largest size, load or other value at which all criteria hold, and for what breaks first.
+//! Searches for the largest agent count, load or other value at which all criteria hold, and identifies the criterion
+//! that is violated first.
 //!
 //! ```text
-//! where theory or the load says ──▶ two values around it ──▶ three around the estimate ──▶ more replicates until
-//! it is narrow enough
+//! first guess ──▶ bracket the crossing ──▶ fit three values around it ──▶ add replicates until precise
 //! ```
 //!
-//! Theory is only used for the first guess: the result depends on the runs alone.
+//! Queueing theory only provides the first guess. The result is based entirely on simulation.
 
-mod beside;
 mod bracket;
 mod check;
 mod crossover;
 mod evaluations;
 mod find;
+#[cfg(test)]
+mod fixtures;
 mod found;
-mod glance;
+mod from_known;
 mod length;
 mod objective;
+mod probe;
 mod refine;
-#[cfg(test)]
-mod samples;
 mod search;
 mod stability;
 mod variable;
 mod varied;
 
-pub use beside::{FoundBeside, find_ceiling_beside};
 pub use crossover::{FoundCrossover, find_crossover};
 pub use evaluations::Evaluation;
 pub use find::{find_ceiling, find_ceiling_and_law, find_enough_agents};
 pub use found::{Criterion, Ending, FoundCeiling, SizeVerdict};
+pub use from_known::{FoundBeside, find_ceiling_beside};
 pub use varied::{VariedScenario, find_load, find_need};

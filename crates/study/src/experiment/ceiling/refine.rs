@@ -1,4 +1,4 @@
-//! Refine: the crossing of each replicate, from three values around an estimate.
+//! The second phase of a search: estimates each replicate's crossing from three values around the current estimate.
 
 use super::bracket::{Ends, estimate};
 use super::evaluations::Halt;
@@ -9,7 +9,7 @@ use crate::analysis::LocalCurves;
 /// Distance of the outer values from the estimate, relative to it.
 const SPREAD_RATIO: f64 = 0.06;
 
-/// How often the three values may be moved to a new estimate.
+/// The maximum number of times that the three values are recentered on a new estimate.
 const MOVE_COUNT_MAX: usize = 8;
 
 /// After this many moves the distance between the values grows, since the curve is too flat.
@@ -24,17 +24,18 @@ pub(super) type Design = [f64; 3];
 /// Where each replicate passes a limit.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Crossing {
-    /// The number of the limit.
+    /// The index of the limit.
     pub(super) limit: usize,
-    /// Where each replicate passes it.
+    /// The crossing of each replicate.
     pub(super) per_replicate: Vec<f64>,
-    /// The three values at which it was measured.
+    /// The three values at which the curve was measured.
     pub(super) design: Design,
-    /// The value next to it at which most replicates were measured, if only a few were at those three.
+    /// The value near the crossing at which all replicates were measured, if only a few were measured at the three
+    /// design values.
     pub(super) anchor: Option<f64>,
-    /// Whether latencies were lower bounds at any of these.
+    /// Whether the latencies at any of these values were lower bounds.
     pub(super) is_censored: bool,
-    /// Whether it lies between these values or close to them; if not, it is an extrapolation.
+    /// Whether the crossing is within or near the measured values. Otherwise it is an extrapolation.
     pub(super) is_within: bool,
 }
 
@@ -66,8 +67,8 @@ pub(super) fn locate(
             spread_ratio = (2.0 * spread_ratio).min(SPREAD_RATIO_MAX);
         }
         let Some(design) = design(range, around, spread_ratio) else { break };
-        let measurements = read(objective, design, replicate_count)?;
-        if measurements.iter().any(|measurement| measurement.is_given_up) {
+        let measurements = measure_design(objective, design, replicate_count)?;
+        if measurements.iter().any(|measurement| measurement.is_over_budget) {
             around = (around + holds) / 2.0;
             continue;
         }
@@ -84,8 +85,9 @@ pub(super) fn locate(
     Ok(last)
 }
 
-/// The same with fewer runs, for figures that are smooth: a few replicates at the three values give the slope and a
-/// first crossing, the anchor, and all are measured there. `None` if the crossing is not next to the anchor after all.
+/// Locates the crossing of a smooth metric with fewer runs than [`locate`]. A few replicates at three values give the
+/// slope and a first crossing, called the anchor. All replicates are then measured at the anchor. Returns `None` if the
+/// final crossing is too far from it.
 pub(super) fn locate_by_anchor(
     objective: &mut dyn Objective,
     range: Range,
@@ -106,14 +108,14 @@ pub(super) fn locate_by_anchor(
     Ok(crossing.filter(|one| one.is_within))
 }
 
-/// Up to this distance of a crossing from its anchor, relative to it, an error of the slope does not matter.
+/// Within this relative distance between a crossing and its anchor, an error in the slope is negligible.
 const ANCHOR_RATIO_MAX: f64 = 0.03;
 
-/// One of the three values is the anchor if the first crossing is so near to it.
+/// A design value is reused as the anchor if it is within this relative distance of the first crossing.
 const NEAR_RATIO_MAX: f64 = 0.018;
 
-/// One in so many replicates is measured at all three values, and without an anchor at least `FULL_COUNT_MIN`. The others
-/// differ by a shift only, and are measured next to the crossing.
+/// One in `FULL_ONE_IN` replicates is measured at all three values, and at least `FULL_COUNT_MIN` if there is no
+/// anchor. The others differ only by an offset, so they are measured at one value near the crossing.
 const FULL_ONE_IN: u32 = 5;
 const FULL_COUNT_MIN: u32 = 10;
 
@@ -131,8 +133,8 @@ pub(super) fn measure(
 ) -> Result<Option<Crossing>, Halt> {
     let Crossing { design, anchor, .. } = *known;
     let least = if anchor.is_some() { 1 } else { FULL_COUNT_MIN.min(replicate_count) };
-    let measurements = read(objective, design, full_count(replicate_count).max(least))?;
-    if measurements.iter().any(|measurement| measurement.is_given_up) {
+    let measurements = measure_design(objective, design, full_count(replicate_count).max(least))?;
+    if measurements.iter().any(|measurement| measurement.is_over_budget) {
         return Ok(None);
     }
     let value = anchor.unwrap_or_else(|| nearest(design, mean(&known.per_replicate)));
@@ -148,30 +150,31 @@ pub(super) fn measure(
     }))
 }
 
-/// The one of three values that is nearest to a crossing.
+/// Returns the design value nearest to `found`.
 fn nearest(design: Design, found: f64) -> f64 {
     let distance = |value: &f64| (value - found).abs();
     design.into_iter().min_by(|one, other| distance(one).total_cmp(&distance(other))).unwrap_or(design[1])
 }
 
-fn read(
+fn measure_design(
     objective: &mut dyn Objective,
     design: Design,
     replicate_count: u32,
 ) -> Result<Vec<Measurement>, Halt> {
     let mut measurements = Vec::with_capacity(design.len());
     for value in design {
-        // Where the first run is given up, the others would be as well.
-        let is_given_up = objective.evaluate(value, 1)?.is_given_up;
-        measurements.push(objective.evaluate(value, if is_given_up { 1 } else { replicate_count })?);
-        if is_given_up {
+        // If the first run exceeds its budget, the other replicates would too.
+        let is_over_budget = objective.evaluate(value, 1)?.is_over_budget;
+        measurements.push(objective.evaluate(value, if is_over_budget { 1 } else { replicate_count })?);
+        if is_over_budget {
             break;
         }
     }
     Ok(measurements)
 }
 
-/// The limit that is passed first. `further` is a value at which more replicates were measured than at the three.
+/// Returns the crossing of the limit that is violated first. `further` is an optional value at which additional
+/// replicates were measured.
 fn first_crossing(
     measurements: &[Measurement],
     design: Design,
@@ -184,13 +187,14 @@ fn first_crossing(
         .chain(further.map(|(_, further)| further))
         .any(|measurement| measurement.is_censored);
     let crossings = (0..limit_count).filter_map(|limit| {
-        let of_values: Vec<&Vec<f64>> = measurements
+        let scores_by_value: Vec<&Vec<f64>> = measurements
             .iter()
             .map(|measurement| measurement.scores[limit].as_ref())
             .collect::<Option<_>>()?;
-        let of_replicate = |replicate: usize| [0, 1, 2].map(|place: usize| of_values[place][replicate]);
-        let full_count = of_values.iter().map(|scores| scores.len()).min()?;
-        let scores: Vec<[f64; 3]> = (0..full_count).map(of_replicate).collect();
+        let replicate_scores =
+            |replicate: usize| [0, 1, 2].map(|index: usize| scores_by_value[index][replicate]);
+        let full_count = scores_by_value.iter().map(|scores| scores.len()).min()?;
+        let scores: Vec<[f64; 3]> = (0..full_count).map(replicate_scores).collect();
         let mut curves =
             LocalCurves::through(design, &scores).filter(|curves| curves.is_rising() == is_rising)?;
         if let Some((value, further)) = further {
@@ -198,17 +202,17 @@ fn first_crossing(
         }
         let per_replicate = curves.crossings()?;
         let is_within = curves.reaches(mean(&per_replicate));
-        let is_passed = mean(of_values[if is_rising { 0 } else { 2 }]) > 0.0;
+        let is_passed = mean(scores_by_value[if is_rising { 0 } else { 2 }]) > 0.0;
         Some((is_passed, Crossing { limit, per_replicate, design, anchor: None, is_censored, is_within }))
     });
-    // First a limit that is passed before these values; then the first that is passed among them; then the nearest
-    // extrapolation.
+    // Prefer a limit that is already violated before the design values, then the earliest crossing among them, then the
+    // nearest extrapolation.
     let rank = |(is_passed, crossing): &(bool, Crossing)| {
         let found = mean(&crossing.per_replicate);
         let further = if is_rising { found } else { -found };
         let is_first = *is_passed && !crossing.is_within;
-        let place = if crossing.is_within || is_first { further } else { (found - design[1]).abs() };
-        (!is_first, !crossing.is_within, place)
+        let position = if crossing.is_within || is_first { further } else { (found - design[1]).abs() };
+        (!is_first, !crossing.is_within, position)
     };
     let first = crossings.min_by(|one, other| {
         let (one, other) = (rank(one), rank(other));

@@ -1,4 +1,4 @@
-//! Search: from the first measurement to an interval that is narrow enough.
+//! Drives a search from the first measurement until the confidence interval is narrow enough.
 
 use super::super::ExperimentError;
 use super::bracket::{
@@ -14,44 +14,45 @@ use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
 use crate::analysis::{Estimate, relative_change};
 
-/// Replicates that are added at a time. It is fixed, so that results depend on the runs alone.
+/// The number of replicates added at a time. It is fixed, so that results do not depend on the thread count.
 const BLOCK_REPLICATES: u32 = 10;
 
-/// Further sizes that are measured for the scalability law, relative to the crossing.
+/// The extra agent counts measured for the scalability law, as multiples of the crossing.
 const AROUND: [f64; 5] = [0.125, 0.25, 0.5, 2.0, 4.0];
 
-/// Replicates there. If runs are large, only the first size has as many, the others one, and the last none.
+/// The number of replicates at each extra agent count. If runs are large, only the first count gets this many, the last
+/// is skipped, and the others get one.
 const AROUND_REPLICATES: u32 = 2;
 
-/// A search under way.
+/// The state of a search in progress.
 pub(super) struct Search<'g> {
     objective: &'g mut dyn Objective,
     range: Range,
     precision: f64,
-    /// The crossings of the same replicates in another scenario, if only the change from these has to be precise.
+    /// The crossings of the same replicates in another scenario. If set, only the change from them has to be precise.
     pub(super) references: Vec<f64>,
-    /// What was found so far.
+    /// The current result.
     pub(super) crossed: Option<Crossed>,
     /// The value nearest to the crossing at which all criteria hold.
     pub(super) holds_at: Option<f64>,
-    /// The value nearest to the crossing at which a criterion breaks.
+    /// The value nearest to the crossing at which a criterion is violated.
     pub(super) breaks_at: Option<f64>,
 }
 
-/// The criterion that breaks first, and where.
+/// The criterion that is violated first, and its crossing.
 pub(super) struct Crossed {
-    /// The number of the limit; `None`: stability.
+    /// The index of the limit, or `None` for the stability criterion.
     pub(super) limit: Option<usize>,
     /// Where each replicate crosses it; empty if that could not be measured.
     pub(super) per_replicate: Vec<f64>,
-    /// Whether tasks were not done at the end of any run around it.
+    /// Whether any run near the crossing had unfinished tasks.
     pub(super) is_censored: bool,
-    /// The error of the mean that does not show as a difference between replicates.
+    /// The discretization error of the mean, which the variance between replicates does not capture.
     pub(super) resolution: f64,
 }
 
 impl Crossed {
-    /// A criterion that is broken, without a measured crossing.
+    /// Creates the result for a violated criterion whose crossing could not be measured.
     fn without_values(limit: Option<usize>) -> Crossed {
         Crossed { limit, per_replicate: Vec::new(), is_censored: false, resolution: 0.0 }
     }
@@ -63,14 +64,14 @@ impl Crossed {
         Some(Estimate { half_width, ..estimate })
     }
 
-    /// How the search ends with it; `None` while more replicates can make its interval narrow enough.
+    /// Returns the ending if the search can stop, or `None` if more replicates can still narrow the interval.
     fn ending(&self, precision: f64) -> Option<Ending> {
         let Estimate { mean, half_width, .. } = self.estimate()?;
-        let (half_width, asked) = (half_width?, precision * mean.abs());
-        if half_width <= asked {
+        let (half_width, target) = (half_width?, precision * mean.abs());
+        if half_width <= target {
             return Some(Ending::Precise);
         }
-        let is_coarse = self.resolution > asked / 2.0 && half_width <= 2.0 * self.resolution;
+        let is_coarse = self.resolution > target / 2.0 && half_width <= 2.0 * self.resolution;
         is_coarse.then_some(Ending::WholeNumbers)
     }
 }
@@ -101,16 +102,16 @@ impl<'g> Search<'g> {
         }
     }
 
-    /// Finds a bracket by a function, which gets the number of replicates in a block.
+    /// Finds a bracket with the given strategy, which also receives the number of replicates per block.
     pub(super) fn bracket(
         &mut self,
-        broken_at: impl FnOnce(&mut dyn Objective, Range, u32) -> Result<Bracket, Halt>,
+        strategy: impl FnOnce(&mut dyn Objective, Range, u32) -> Result<Bracket, Halt>,
     ) -> Result<Bracket, Halt> {
-        broken_at(self.objective, self.range, BLOCK_REPLICATES)
+        strategy(self.objective, self.range, BLOCK_REPLICATES)
     }
 
-    /// Measures smaller and larger values than the crossing, for the scalability law. If that fails, the result of the
-    /// search stays.
+    /// Measures values below and above the crossing for the scalability law. A failure here does not affect the search
+    /// result.
     pub(super) fn measure_around(&mut self) {
         let Some(estimate) = self.crossed.as_ref().and_then(Crossed::estimate) else { return };
         let is_large = self.objective.run_size(self.range.nearest(estimate.mean)) == RunSize::Large;
@@ -124,7 +125,7 @@ impl<'g> Search<'g> {
         }
     }
 
-    /// Searches from the smallest value upwards.
+    /// Searches upward from the smallest value.
     pub(super) fn bracket_by_doubling(&mut self) -> Result<Ending, Halt> {
         let bracket = bracket_by_doubling(self.objective, self.range)?;
         self.refine(&bracket)
@@ -148,8 +149,8 @@ impl<'g> Search<'g> {
             Bracket::Between { holds, breaks } => self.refine_between(holds, breaks),
             Bracket::Holds { up_to, is_budget_spent } => {
                 self.holds_at = Some(up_to);
-                // One replicate may have been enough to decide, but has no interval.
-                if !is_budget_spent && !self.objective.glanced(up_to).as_ref().is_some_and(is_far) {
+                // A single replicate may have decided the result, but an interval needs more.
+                if !is_budget_spent && !self.objective.probed(up_to).as_ref().is_some_and(is_far) {
                     let is_large = self.objective.run_size(up_to) == RunSize::Large;
                     self.objective.evaluate(up_to, if is_large { 2 } else { BRIEF_REPLICATES })?;
                 }
@@ -181,7 +182,7 @@ impl<'g> Search<'g> {
         Ok(Ending::Precise)
     }
 
-    /// Notes which criterion is broken at a value, if its crossing cannot be measured.
+    /// Records which criterion is violated at a value, for cases in which the crossing cannot be measured.
     fn note_broken(&mut self, value: f64, replicate_count: u32) -> Result<(), Halt> {
         let measurement = self.objective.evaluate(value, replicate_count)?;
         let limit = self.objective.broken(&measurement).limits.first().copied();
@@ -193,13 +194,13 @@ impl<'g> Search<'g> {
         (self.holds_at, self.breaks_at) = (Some(holds), Some(breaks));
         let is_rising = breaks > holds;
         let mut bracket = Ends { holds, breaks };
-        let mut located = if self.objective.is_even() { self.locate_busy_share(bracket)? } else { None };
+        let mut located = if self.objective.is_linear() { self.locate_utilization(bracket)? } else { None };
         if located.is_none() {
             bracket = narrow(self.objective, self.range, holds, breaks)?;
             (self.holds_at, self.breaks_at) = (Some(bracket.holds), Some(bracket.breaks));
             located = locate(self.objective, self.range, bracket, BLOCK_REPLICATES)?;
         }
-        let (is_within, promised) = match &located {
+        let (is_within, candidate_limit) = match &located {
             Some(crossing) => (crossing.is_within, Some(crossing.limit)),
             None => (false, None),
         };
@@ -209,9 +210,9 @@ impl<'g> Search<'g> {
             return self.add_replicates(crossing, bracket);
         }
         let measurement = self.objective.evaluate(bracket.breaks, BLOCK_REPLICATES)?;
-        if promised.is_some() && !is_within && !self.objective.broken(&measurement).is_unstable {
-            // The crossing is only an extrapolation, which is no result.
-            self.crossed = Some(Crossed::without_values(promised));
+        if candidate_limit.is_some() && !is_within && !self.objective.broken(&measurement).is_unstable {
+            // An extrapolated crossing is too unreliable to report.
+            self.crossed = Some(Crossed::without_values(candidate_limit));
             return Ok(Ending::NoCurve);
         }
         if !measurement.is_unstable.contains(&true) {
@@ -220,8 +221,8 @@ impl<'g> Search<'g> {
         self.add_replicates_for_stability(bracket)
     }
 
-    /// Locates the crossing of a busy share, which is so nearly linear that the bracket need not be narrow.
-    fn locate_busy_share(&mut self, bracket: Ends) -> Result<Option<Crossing>, Halt> {
+    /// Locates the crossing of a utilization limit. Utilization is nearly linear, so a wide bracket is sufficient.
+    fn locate_utilization(&mut self, bracket: Ends) -> Result<Option<Crossing>, Halt> {
         let size = self.objective.run_size(bracket.holds.max(bracket.breaks));
         let replicate_count = self.block_replicates(size);
         if size > RunSize::Small
@@ -232,7 +233,7 @@ impl<'g> Search<'g> {
         Ok(locate(self.objective, self.range, bracket, replicate_count)?.filter(|one| one.is_within))
     }
 
-    /// Replicates that are added at a time: fewer of large runs, and where they are compared in pairs.
+    /// Returns the number of replicates to add at a time. Large runs and paired comparisons need fewer.
     fn block_replicates(&self, size: RunSize) -> u32 {
         let is_paired = size > RunSize::Small && !self.references.is_empty();
         if size == RunSize::Large || is_paired { BRIEF_REPLICATES } else { BLOCK_REPLICATES }
@@ -244,7 +245,7 @@ impl<'g> Search<'g> {
         let block = crossing.per_replicate.len() as u32;
         loop {
             self.note(crossing.clone());
-            if let Some(ending) = self.known() {
+            if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
             if self.is_out_of_reach(&crossing) {
@@ -252,7 +253,7 @@ impl<'g> Search<'g> {
             }
             let replicate_count = crossing.per_replicate.len() as u32 + block;
             let mut measured = measure(self.objective, &crossing, is_rising, replicate_count)?;
-            // With more replicates the crossing may lie elsewhere: then the three values move.
+            // More replicates can shift the crossing. In that case, recenter the three values.
             if measured.as_ref().is_none_or(|crossing| !crossing.is_within) {
                 measured = locate(self.objective, self.range, bracket, replicate_count)?;
             }
@@ -264,7 +265,8 @@ impl<'g> Search<'g> {
         }
     }
 
-    /// Whether the precision would take far more runs than the budget has, so that the rest of it need not be spent.
+    /// Returns `true` if the requested precision needs far more runs than the budget allows, so that the search can
+    /// stop early.
     fn is_out_of_reach(&self, crossing: &Crossing) -> bool {
         let Some(Estimate { mean, half_width: Some(half_width), .. }) = Estimate::of(&crossing.per_replicate)
         else {
@@ -288,7 +290,7 @@ impl<'g> Search<'g> {
                 return Ok(Ending::NoCurve);
             };
             self.crossed = Some(Crossed { limit: None, per_replicate, is_censored: false, resolution });
-            if let Some(ending) = self.known() {
+            if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
         }
@@ -311,7 +313,7 @@ impl<'g> Search<'g> {
         self.crossed = Some(Crossed { limit: Some(limit), per_replicate, is_censored, resolution: 0.0 });
     }
 
-    fn known(&self) -> Option<Ending> {
+    fn current_ending(&self) -> Option<Ending> {
         let crossed = self.crossed.as_ref()?;
         let change =
             relative_change(&crossed.per_replicate, &self.references).filter(|_| crossed.resolution == 0.0);

@@ -1,26 +1,27 @@
-//! Stability: where the backlog of each replicate begins to grow, by bisection of each.
+//! Finds the value at which each replicate's backlog starts to grow, by bisecting each replicate separately.
 //!
-//! A replicate only shows between which two values it becomes unstable. The middle is taken as its crossing. Half of
-//! the distance is the resolution, by which the interval over the replicates is widened: their differences do not
-//! include it.
+//! Bisection only gives a bracket, whose midpoint is taken as the crossing. The variance between replicates does not
+//! capture that error, so the confidence interval is widened by half of the bracket's width (the resolution).
 
 use super::bracket::{Ends, is_narrow};
 use super::evaluations::Halt;
 use super::objective::Objective;
 use super::variable::Range;
 
-/// Width of a replicate's last bracket, relative to the precision: the resolution is a quarter of that.
-const WIDTH_SHARE: f64 = 0.5;
+/// The final width of a replicate's bracket, as a fraction of the requested precision. The resolution is then a quarter
+/// of the precision.
+const WIDTH_RATIO: f64 = 0.5;
 
-/// Where the replicates stop being stable.
+/// The values at which the replicates become unstable.
 pub(super) struct StabilityCrossings {
     /// The middle of each replicate's bracket.
     pub(super) per_replicate: Vec<f64>,
-    /// The mean half width of the brackets, by which the mean may be off.
+    /// The mean half-width of the brackets, which bounds the error of the mean.
     pub(super) resolution: f64,
 }
 
-/// Where each replicate stops being stable; `None` where one does not within the range.
+/// Finds the value at which each replicate becomes unstable. Returns `None` if any replicate has no such value within
+/// the range.
 pub(super) fn crossings(
     objective: &mut dyn Objective,
     range: Range,
@@ -32,10 +33,10 @@ pub(super) fn crossings(
     for replicate in 0..replicate_count as usize {
         let mut is_unstable =
             |value: f64| Ok(objective.evaluate(value, replicate_count)?.is_unstable[replicate]);
-        let Some(Ends { mut holds, mut breaks }) = proven(&mut is_unstable, range, around)? else {
+        let Some(Ends { mut holds, mut breaks }) = confirm_bracket(&mut is_unstable, range, around)? else {
             return Ok(None);
         };
-        while !is_narrow(range, holds, breaks, WIDTH_SHARE * precision) {
+        while !is_narrow(range, holds, breaks, WIDTH_RATIO * precision) {
             let middle = range.nearest((holds + breaks) / 2.0);
             // Values have six digits, so there may be none in between.
             if middle == holds || middle == breaks {
@@ -49,9 +50,9 @@ pub(super) fn crossings(
     Ok(Some(StabilityCrossings { per_replicate, resolution: halves / f64::from(replicate_count) }))
 }
 
-/// Widens a bracket, by steps that double, until a replicate is stable at one end and unstable at the other; `None` if
-/// the range ends before.
-fn proven(
+/// Moves a bracket in doubling steps until the replicate is stable at one end and unstable at the other. Returns `None`
+/// if the range ends first.
+fn confirm_bracket(
     is_unstable: &mut impl FnMut(f64) -> Result<bool, Halt>,
     range: Range,
     Ends { mut holds, mut breaks }: Ends,
@@ -85,7 +86,7 @@ mod tests {
     use super::super::objective::{Broken, Measurement};
     use super::*;
 
-    /// Replicates of which each is unstable from a value of its own.
+    /// An objective in which each replicate is unstable at or above its own threshold.
     struct Steps<'a>(&'a [f64]);
 
     impl Objective for Steps<'_> {
@@ -95,11 +96,11 @@ mod tests {
             Ok(Measurement {
                 scores: Vec::new(),
                 is_unstable,
-                is_given_up: false,
+                is_over_budget: false,
                 is_censored: false,
                 load: None,
                 is_saturated: false,
-                is_full_beside_agents: false,
+                has_non_agent_bottleneck: false,
             })
         }
 
@@ -111,19 +112,20 @@ mod tests {
     const SIZES: Range = Range { min: 1.0, max: 1000.0, is_whole: true };
 
     fn found(steps: &[f64]) -> Option<StabilityCrossings> {
-        let found = crossings(&mut Steps(steps), SIZES, (40.0, 44.0), steps.len() as u32, 0.01);
+        let found =
+            crossings(&mut Steps(steps), SIZES, Ends { holds: 40.0, breaks: 44.0 }, steps.len() as u32, 0.01);
         found.unwrap_or_else(|halt| panic!("{halt:?}"))
     }
 
     #[test]
-    fn replicates_that_cross_far_outside_of_the_bracket_are_followed() {
+    fn crossings_far_outside_the_initial_bracket_are_found() {
         let found = found(&[42.0, 90.0, 12.0, 40.0, 45.0]).expect("all of them cross");
         assert_eq!(found.per_replicate, [41.5, 89.5, 11.5, 39.5, 44.5]);
         assert!((found.resolution - 0.5).abs() < 1e-12, "{}", found.resolution);
     }
 
     #[test]
-    fn a_replicate_that_never_changes_leaves_no_interval() {
+    fn a_replicate_without_a_crossing_gives_no_result() {
         assert!(found(&[42.0, 2000.0]).is_none());
         assert!(found(&[42.0, 0.0]).is_none());
     }

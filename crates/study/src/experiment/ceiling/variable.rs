@@ -1,4 +1,4 @@
-//! Variable: what a search varies, which is the size of the swarm or a value of the scenario.
+//! The variable of a search: either the agent count or the value of a scenario key.
 
 use std::borrow::Cow;
 
@@ -9,23 +9,24 @@ use super::length::{Length, Volume};
 
 /// A scenario that depends on one number.
 pub(super) trait Variable {
-    /// The scenario at a value, and the size of its swarm; `None` if the scenario does not allow the value.
+    /// Returns the scenario and its agent count at a value, or `None` if the value is not allowed.
     fn at(&self, value: f64) -> Option<(Cow<'_, Model>, u32)>;
 
-    /// The smallest swarm with which that at `value` is compared: the value at which it is run, and its size.
+    /// Returns the value and the agent count of the smallest swarm, which is the reference for the efficiency at
+    /// `value`.
     fn of_smallest(&self, value: f64) -> Option<(f64, u32)>;
 
-    /// The volume of a run, at most, if the value grows by a factor.
+    /// Returns an upper bound on the volume of a run after the value grows by `factor`.
     fn grown(&self, volume: Volume, factor: f64) -> Volume {
         Volume { event_count: factor * volume.event_count, ..volume }
     }
 
-    /// Whether agents are about as busy at any value.
-    fn keeps_agents_as_busy(&self) -> bool {
+    /// Returns `true` if agent utilization is roughly independent of the value.
+    fn has_constant_agent_utilization(&self) -> bool {
         false
     }
 
-    /// The length that all runs must have, if they are compared with those of another search.
+    /// Returns the required run length, if the runs are compared with those of another search.
     fn length(&self) -> Option<Length> {
         None
     }
@@ -34,16 +35,16 @@ pub(super) trait Variable {
 /// The range of a variable.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Range {
-    /// The least.
+    /// The smallest allowed value.
     pub(super) min: f64,
-    /// The largest.
+    /// The largest allowed value.
     pub(super) max: f64,
     /// Whether only whole numbers are allowed.
     pub(super) is_whole: bool,
 }
 
 impl Range {
-    /// The nearest value of the range.
+    /// Rounds and clamps `value` to the nearest allowed value.
     pub(super) fn nearest(&self, value: f64) -> f64 {
         let value = if self.is_whole { libm::round(value) } else { in_six_digits(value) };
         value.clamp(self.min, self.max)
@@ -55,7 +56,7 @@ fn in_six_digits(value: f64) -> f64 {
     ceiling_numbers::rounded(value, 6)
 }
 
-/// The size of the swarm itself.
+/// The variable for a search over the agent count.
 pub(super) struct Size<'a> {
     pub(super) scenario: &'a Model,
     pub(super) length: Option<Length>,
@@ -80,11 +81,11 @@ impl Variable for Size<'_> {
 
     fn grown(&self, volume: Volume, factor: f64) -> Volume {
         // Heartbeats and polls grow with the agents even where the work does not.
-        let of_same_work = Volume { event_count: factor.max(1.0) * volume.event_count, ..volume };
-        if self.scenario.grows_with_agents() { volume.scaled(factor) } else { of_same_work }
+        let with_same_work = Volume { event_count: factor.max(1.0) * volume.event_count, ..volume };
+        if self.scenario.grows_with_agents() { volume.scaled(factor) } else { with_same_work }
     }
 
-    fn keeps_agents_as_busy(&self) -> bool {
+    fn has_constant_agent_utilization(&self) -> bool {
         let all_grow = self.scenario.roles.iter().all(|role| matches!(role.headcount, Headcount::Share(_)));
         all_grow && self.scenario.grows_with_agents()
     }

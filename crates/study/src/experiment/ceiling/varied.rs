@@ -1,4 +1,4 @@
-//! Varied: searches over a value of the scenario instead of the size: for the largest load, or for what a swarm needs.
+//! Searches over the value of a scenario key, to find the largest supported load or the smallest sufficient setting.
 
 use std::borrow::Cow;
 
@@ -15,21 +15,21 @@ use super::variable::{Range, Variable};
 /// The largest factor by which a value may differ from that of the scenario.
 const FACTOR_MAX: f64 = 65_536.0;
 
-/// A scenario at any value of one of its keys.
+/// A scenario parameterized by the value of one key.
 #[derive(Clone, Copy)]
 pub struct VariedScenario<'a> {
     /// The scenario at a value; `None` if the value is not allowed.
     pub read: &'a dyn Fn(f64) -> Option<Model>,
     /// Whether only whole numbers are allowed.
     pub is_whole: bool,
-    /// Size of the swarm.
+    /// The number of agents.
     pub agent_count: u32,
     /// Index of the topology.
     pub topology: usize,
 }
 
 impl VariedScenario<'_> {
-    /// Searches the scenarios as `question` has them searched.
+    /// Runs a search over the scenario variants, each simplified for `question`, and verifies the result.
     fn search(
         self,
         question: &CeilingQuestion,
@@ -42,8 +42,8 @@ impl VariedScenario<'_> {
         let searched = VariedScenario { read: &read, ..self };
         let found = search(&searched, self.topology, question, range, execution, begin)?;
         let reported = reported(&found).map(|value| range.nearest(value));
-        let written = |value| Some(((self.read)(value)?, self.agent_count));
-        found.checked(reported, self.topology, question, execution, &written)
+        let original = |value| Some(((self.read)(value)?, self.agent_count));
+        found.checked(reported, self.topology, question, execution, &original)
     }
 }
 
@@ -57,11 +57,10 @@ impl Variable for VariedScenario<'_> {
     }
 }
 
-/// Searches for the value up to which, or down to which, all criteria hold, from `start` by doubling and halving in
-/// turn.
+/// Searches for the boundary of the values at which all criteria hold, by alternately doubling and halving `start`.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_load(
     varied: VariedScenario<'_>,
     start: f64,
@@ -78,11 +77,12 @@ pub fn find_load(
     })
 }
 
-/// Searches between two values for the one from which on all criteria hold, upwards or downwards. If only whole numbers
-/// are allowed, it is decided by the mean of a block of replicates: [`FoundCeiling::holds_at`].
+/// Searches between `min` and `max` for the value at which all criteria start to hold, in either direction. For an
+/// integer key, each value is decided by the mean of a block of replicates, and the result is in
+/// [`FoundCeiling::holds_at`].
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_need(
     varied: VariedScenario<'_>,
     (min, max): (f64, f64),

@@ -1,4 +1,4 @@
-//! Sizes: the range of agent counts that a topology supports, among those that were run.
+//! Determines which range of the simulated agent counts a topology supports.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
@@ -6,28 +6,28 @@ use ceiling_scenario::Model;
 use super::{Judgement, Sample, Support, judge};
 use crate::experiment::CellResult;
 
-/// From this utilization on a resource is near saturation, so its utilization no longer grows with the load.
+/// At or above this utilization, a resource is near saturation and its utilization no longer grows with the load.
 const SATURATED: f64 = 0.97;
 
-/// The ceiling is interpolated between sizes that differ by at most this factor,
+/// The ceiling is interpolated between two agent counts that differ by at most this factor.
 const INTERPOLATED_FACTOR_MAX: f64 = 2.0;
 
-/// or else extrapolated from the smaller size by at most this factor.
+/// If interpolation is not possible, the ceiling is extrapolated from the smaller agent count by at most this factor.
 const EXTRAPOLATED_FACTOR_MAX: f64 = 1.1;
 
-/// A cell with its judgement.
+/// A cell and its verdict.
 pub struct SizeJudgement<'a> {
-    /// The runs at this size.
+    /// The runs at this agent count.
     pub cell: &'a CellResult,
-    /// The verdict on them.
+    /// The verdict on those runs.
     pub judgement: Judgement,
 }
 
-/// The judgements of one topology, by ascending size.
+/// The verdicts for one topology, in ascending order of agent count.
 pub struct SupportedSizes<'a> {
-    /// The verdict on each size.
+    /// The verdict on each agent count.
     pub all: Vec<SizeJudgement<'a>>,
-    /// The first and the last index of the first unbroken run of supported sizes.
+    /// The first and last index of the first contiguous range of supported agent counts.
     range: Option<(usize, usize)>,
 }
 
@@ -61,28 +61,28 @@ impl<'a> SupportedSizes<'a> {
         SupportedSizes { all, range }
     }
 
-    /// The smallest supported size.
+    /// Returns the smallest supported agent count.
     pub fn smallest(&self) -> Option<&SizeJudgement<'a>> {
         self.all.get(self.range?.0)
     }
 
-    /// The largest size up to which all from the smallest are supported.
+    /// Returns the largest agent count in the first contiguous supported range.
     pub fn largest(&self) -> Option<&SizeJudgement<'a>> {
         self.all.get(self.range?.1)
     }
 
-    /// The size before the smallest supported one.
+    /// Returns the agent count just below the supported range.
     pub fn below(&self) -> Option<&SizeJudgement<'a>> {
         self.all.get(self.range?.0.checked_sub(1)?)
     }
 
-    /// The size after the largest supported one.
+    /// Returns the agent count just above the supported range.
     pub fn above(&self) -> Option<&SizeJudgement<'a>> {
         self.all.get(self.range?.1 + 1)
     }
 
-    /// The number of agents at which a utilization reaches its limit, if the sizes around it are close enough to say.
-    /// It has two significant digits, since a few replicates give no more.
+    /// Estimates the agent count at which a utilization reaches its limit, if the neighboring counts are close enough.
+    /// The result has two significant digits, because a few replicates give no more.
     pub fn ceiling(&self) -> Option<f64> {
         let exact = self.interpolated()?;
         let step = libm::pow(10.0, libm::floor(libm::log10(exact)) - 1.0).max(1.0);

@@ -1,8 +1,8 @@
-//! Utilization: how busy resources are under the load that they have to sustain.
+//! Scales measured utilizations to the load that resources have to sustain.
 //!
-//! A run measures means over its window. A search simulates the peak of the phases all the time, and lasting faults
-//! from the start ([`Scenario::as_searched`](ceiling_scenario::Scenario::as_searched)). The measured means are scaled
-//! to that same load here, so that both judge the same thing.
+//! A run measures means over its window. A search instead simulates the peak phase throughout, with lasting faults
+//! active from the start ([`Scenario::as_searched`](ceiling_scenario::Scenario::as_searched)). This module scales the
+//! measured means to that load, so that runs and searches reach the same verdict.
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
@@ -15,13 +15,13 @@ use crate::analysis::Estimate;
 use crate::experiment::RunResult;
 use crate::experiment::results::mean_resources;
 
-/// Kinds of messages that timers cause, so that their CPU does not grow with the arrivals.
+/// The timer-driven message kinds, whose CPU time does not grow with the arrival rate.
 const PERIODIC_KINDS: [&str; 6] = ["heartbeat", "summary", "fetch", "empty", "poll", "news"];
 
 /// The relative error up to which a scaled utilization counts as exact.
 const ERROR_MAX: f64 = 0.05;
 
-/// The utilization of the busiest resource that limits the size of the swarm, in one run.
+/// Returns a run's peak utilization over the resources that can limit the agent count.
 pub fn busiest_limit(run: &RunResult) -> Option<f64> {
     let limits = run.summary.figures.resources().iter().filter(|load| load.is_limit());
     limits.map(|load| load.busy_ratio).reduce(f64::max)
@@ -30,7 +30,7 @@ pub fn busiest_limit(run: &RunResult) -> Option<f64> {
 /// Scales the utilizations of a sample to the load that has to be sustained.
 pub(super) struct SteadyLoad<'a> {
     sample: Sample<'a>,
-    /// The load at the peak of the phases ÷ the mean load in the window; 1 without phases.
+    /// The ratio of the peak phase's load to the mean load in the window. It is 1 without phases.
     peak_ratio: f64,
 }
 
@@ -54,7 +54,7 @@ impl<'a> SteadyLoad<'a> {
         self.peak_ratio > 1.0
     }
 
-    /// A utilization metric as the runs measure it.
+    /// Returns a utilization metric as measured, without scaling.
     pub(super) fn measured(&self, metric: MetricKey) -> Option<Estimate> {
         let measured = |run: &RunResult| match metric {
             MetricKey::BusiestResource => busiest_limit(run),
@@ -64,7 +64,7 @@ impl<'a> SteadyLoad<'a> {
         Estimate::of(&values)
     }
 
-    /// The same at the steady load. Above 1, more work arrives than the resource can do.
+    /// Returns a utilization metric scaled to the sustained load. A value above 1 means overload.
     pub(super) fn utilization(&self, metric: MetricKey) -> Option<Estimate> {
         let Estimate { mean, half_width, count } = self.measured(metric)?;
         let resources = self.covered(metric);
@@ -76,7 +76,7 @@ impl<'a> SteadyLoad<'a> {
         Some(Estimate { mean: factor * mean, half_width: half_width.map(|half| factor * half), count })
     }
 
-    /// The busiest of the resources that a utilization metric covers.
+    /// Returns the most utilized resource that a metric covers, after scaling.
     pub(super) fn bottleneck(&self, metric: MetricKey) -> Option<ResourceLoad> {
         let scaled =
             |load: ResourceLoad| ResourceLoad { busy_ratio: load.busy_ratio * self.factor(&load), ..load };
@@ -84,28 +84,28 @@ impl<'a> SteadyLoad<'a> {
         ResourceLoad::fullest(&loads).cloned()
     }
 
-    /// Whether the utilization of a resource grows in proportion to its scaling, so that the scaled value is the true
-    /// one. Otherwise the true value is somewhere between the measured mean and the scaled value.
+    /// Returns `true` if a resource's utilization is proportional to the load, so that the scaled value is exact.
+    /// Otherwise the true value lies between the measured mean and the scaled value.
     pub(super) fn is_linear(&self, load: &ResourceLoad) -> bool {
         let (scenario, workload) = (self.sample.scenario, &self.sample.scenario.workload);
         let has_fault = self.lasting_faults().any(|fault| self.fault_factor(fault, load) > 1.0);
         if !self.has_peak() && !has_fault {
             return true;
         }
-        // Closed clients slow down as a resource fills. A peak may come before a fault.
+        // Closed-loop clients slow down as a resource saturates, and a peak may occur before a fault starts.
         if matches!(workload.arrivals, ArrivalPlan::Closed { .. }) || (self.has_peak() && has_fault) {
             return false;
         }
         let is_cpu =
             matches!(load.kind, ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox);
-        // A short spike adds little to a resource that long steps hold.
+        // A spike that is shorter than a step adds little load to the resources that steps hold.
         let sustained = workload.phases.load_max(SimDuration::from_s(workload.step_s_max()));
         let is_short =
             sustained.zip(scenario.peak_load()).is_some_and(|(low, peak)| low < (1.0 - ERROR_MAX) * peak);
         has_fault || if is_cpu { self.periodic_ratio() <= ERROR_MAX } else { !is_short }
     }
 
-    /// Whether a lasting fault adds load in a way that no scaling covers, such as retries of failing calls.
+    /// Returns `true` if a lasting fault adds load that scaling cannot model, such as retries of failing calls.
     pub(super) fn has_hidden_load(&self) -> bool {
         let scenario = self.sample.scenario;
         let are_agents_pooled = scenario.roles.len() == 1
@@ -144,7 +144,7 @@ impl<'a> SteadyLoad<'a> {
         mean_resources(self.sample.runs).into_iter().filter(is_covered).collect()
     }
 
-    /// The utilization of a resource at the steady load ÷ its measured mean.
+    /// Returns the factor that scales a resource's measured utilization to the sustained load.
     fn factor(&self, load: &ResourceLoad) -> f64 {
         self.peak_ratio * self.lasting_faults().map(|fault| self.fault_factor(fault, load)).product::<f64>()
     }
@@ -177,7 +177,7 @@ impl<'a> SteadyLoad<'a> {
             _ => 0.0,
         };
         match fault.effect {
-            // The measured mean already has the longer service times after the fault.
+            // The measured mean already includes the longer service times after the fault.
             FaultEffect::Slow(speed) => 1.0 / (1.0 - self.ratio_before(fault) * hit_ratio * (1.0 - speed)),
             _ if fault.effect.is_outage() && hit_ratio < 1.0 => 1.0 / (1.0 - hit_ratio),
             _ => 1.0,

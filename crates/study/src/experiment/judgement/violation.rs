@@ -1,7 +1,7 @@
-//! Violation: a demand of the scenario that the work does not meet, whatever the limits say.
+//! Checks the requirements that every scenario has in addition to its limits.
 //!
-//! A scenario demands that its work completes, that queues reach a steady state, that no update is lost, and that
-//! work meets its `deadline` and `start_within`. A limit on the same metric replaces the demand, and so sets a tolerance.
+//! Work must complete, queues must reach a steady state, no update may be lost, and work must meet its `deadline` and
+//! `start_within`. An explicit limit on the same metric replaces the requirement, and so sets a tolerance.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
@@ -16,51 +16,55 @@ use super::{Doubt, Sample};
 use crate::analysis::Estimate;
 use crate::experiment::FailedWork;
 
-/// The fraction of the work that may be late or stand still. Random times always have a tail.
+/// The fraction of the work that may be late or stalled. It is nonzero because random durations always have a tail.
 const TOLERANCE: f64 = 0.01;
 
-/// The same for the stopped work of a single run, which has no interval.
+/// The margin for stalled work that replaces the confidence interval if there is only one run.
 const SINGLE_RUN_TOLERANCE: f64 = 0.05;
 
 /// Failing calls or lost messages count as an outage if they stop this fraction of the work.
 const FAULTY_STOPPED_RATIO_MIN: f64 = 0.5;
 
-/// Work has to complete in a run that lasts this many times as long as a workflow without any wait.
+/// A run must complete some work if it lasts at least this multiple of a workflow's duration without queueing.
 const WORKFLOW_TIMES_MIN: f64 = 10.0;
 
-/// Work counts as hung if it is not done after this many times its usual latency.
+/// Work counts as hung if it is unfinished after this multiple of its typical latency.
 const HUNG_TIMES_MIN: f64 = 20.0;
 
-/// The fraction of the clients that may wait so long. At any instant, long tasks hold more than their share of clients.
+/// The fraction of the clients that may appear hung. It is generous because, at any instant, long tasks are
+/// overrepresented among those in progress.
 const HUNG_CLIENT_TOLERANCE: f64 = 0.1;
 
-/// A demand that is not met.
+/// A violated requirement.
 #[derive(Clone, Debug)]
 #[expect(missing_docs, reason = "the comment of each variant describes its fields")]
 pub enum Violation {
-    /// A component is down or faulty for good, which stops this fraction of the work, if that is known.
+    /// A component is permanently down or faulty. `stopped_ratio` is the fraction of the work that this stops, if
+    /// known.
     Outage { target: FaultTarget, is_down: bool, from: SimDuration, stopped_ratio: Option<f64> },
-    /// A backlog can never finish; this many workflows are left in the mean.
+    /// A backlog can never finish. `left_count` is the mean number of unfinished workflows.
     Stuck { left_count: u64 },
-    /// Work is released, and none completes. A model call may always exceed this timeout, in seconds.
+    /// Work arrives, but none completes. `timeout_s` is set if the call timeout is so short that a call may always
+    /// exceed it.
     NothingCompletes { timeout_s: Option<f64> },
-    /// This fraction of the closed clients, or else of the work, waits for far longer than work usually takes, and is
-    /// not done at the end.
+    /// Work hangs: it takes far longer than usual, and is unfinished when the run ends. `ratio` is the affected
+    /// fraction of the closed-loop clients if `is_of_clients` is set, and of the work otherwise.
     Unfinished { ratio: f64, is_of_clients: bool },
-    /// Work is lost or given up.
+    /// Work is lost or abandoned.
     Failed(FailedWork),
-    /// This fraction of the work misses a time that the scenario sets under `key`.
+    /// A fraction `ratio` of the work exceeds the time `allowed` by the scenario key `key`.
     Late { metric: MetricKey, ratio: f64, key: &'static str, allowed: SimDuration },
     /// This fraction of the writes overwrites an update that the writer had not read.
     LostUpdates(f64),
     /// Queues grow without bound.
     NoSteadyState,
-    /// More work arrives in a phase than the bottleneck can do.
+    /// During a phase, more work arrives than the bottleneck can process.
     Overload(PhaseOverload),
 }
 
 impl Violation {
-    /// The metric that measures it. A limit on that metric sizes a system for it.
+    /// Returns the metric that measures this violation. Users can set a limit on it to size a system for the
+    /// requirement.
     pub fn metric(&self) -> Option<MetricKey> {
         match self {
             Violation::Failed(failed) if failed.lost_ratio > failed.given_up_ratio => Some(MetricKey::Lost),
@@ -71,7 +75,7 @@ impl Violation {
         }
     }
 
-    /// Whether its cause is more load than the bottleneck can take.
+    /// Returns `true` if the cause is more load than the bottleneck can process.
     pub fn is_overload(&self) -> bool {
         matches!(self, Violation::NoSteadyState | Violation::Overload(_))
     }
@@ -92,17 +96,18 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
     let failed = FailedWork::of(sample.runs);
     let growing_count = sample.runs.iter().filter(|run| run.summary.is_growing).count();
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
-    // The runs do not say which of several outages stops the work. A shared component is the likelier cause.
-    let is_of_agents =
+    // The runs do not show which of several outages stops the work, so blame a shared component first as the likelier
+    // cause.
+    let targets_agents =
         |fault: &&FaultLaw| matches!(fault.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
-    let (of_agents, shared): (Vec<&FaultLaw>, Vec<&FaultLaw>) =
-        scenario.faults.iter().partition(is_of_agents);
-    let outage = shared.into_iter().chain(of_agents).find_map(|fault| outage(sample, fault));
+    let (agent_faults, shared): (Vec<&FaultLaw>, Vec<&FaultLaw>) =
+        scenario.faults.iter().partition(targets_agents);
+    let outage = shared.into_iter().chain(agent_faults).find_map(|fault| outage(sample, fault));
     let all = [
         stuck(sample),
         failed.is_none().then(|| nothing_completes(sample)).flatten(),
         outage.or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
-        failed.and_then(|failed| failed.beside(limits)).map(Violation::Failed),
+        failed.and_then(|failed| failed.not_covered_by(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
         (!is_growing).then(|| phase_overload(sample, steady)).flatten(),
         late(MetricKey::LateRatio, "deadline", scenario.workload.blueprint.deadline),
@@ -130,12 +135,12 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     let has_none = sample.runs.iter().all(|run| run.summary.counts.completed == 0);
     let waited_s = if has_none { closes_s } else { closes_s - opens_s };
     let is_waiting = sample.runs.iter().any(|run| run.summary.counts.in_progress > 0);
-    // A timeout below the time of a call explains it without a long run.
+    // If the timeout is shorter than a call, a short run is enough evidence.
     let times_min = if timeout_s.is_some() { 2.0 } else { WORKFLOW_TIMES_MIN };
     (is_waiting && waited_s >= times_min * workflow_s).then_some(Violation::NothingCompletes { timeout_s })
 }
 
-/// The mean pause of closed clients, in seconds.
+/// Returns the mean think time of closed-loop clients, in seconds.
 fn think_s(sample: Sample<'_>) -> f64 {
     match &sample.scenario.workload.arrivals {
         ArrivalPlan::Closed { think, .. } => think.mean(),
@@ -143,14 +148,14 @@ fn think_s(sample: Sample<'_>) -> f64 {
     }
 }
 
-/// Work that hangs while other work completes, such as calls that are never answered. Closed clients hide it: they
-/// bring no more work while they wait, so no queue grows.
+/// Detects work that hangs while other work completes, such as calls that never return. A closed system hides this,
+/// because waiting clients submit no more work and no queue grows.
 fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let scenario = sample.scenario;
-    let has_mishaps = scenario.provider.as_ref().is_some_and(|provider| provider.mishaps.are_possible());
+    let calls_can_fail = scenario.provider.as_ref().is_some_and(|provider| provider.mishaps.are_possible());
     let has_priorities = scenario.workload.kinds.0.iter().any(|kind| kind.priority != 0);
-    // Without a cause, work that takes long is only in the tail of its distribution.
-    if scenario.faults.is_empty() && !has_mishaps && !has_priorities {
+    // Without faults, call failures or priorities, slow work is just the tail of its distribution.
+    if scenario.faults.is_empty() && !calls_can_fail && !has_priorities {
         return None;
     }
     let hung_s =
@@ -159,17 +164,17 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
     let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
     let is_of_clients = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
-    // By Little's law. This finds the clients that hang since before the window, which the run does not follow.
+    // Little's law also detects clients that hung before the window opened, which the run does not track.
     let is_counted =
         is_of_clients && !has_failures && closes_s - opens_s >= hung_s + HUNG_TIMES_MIN * think_s(sample);
     let ratios = sample.runs.iter().map(|run| {
-        let (counts, figure) = (run.summary.counts, |metric| run.summary.figures.value(metric));
+        let (counts, value) = (run.summary.counts, |metric| run.summary.figures.value(metric));
         let all_count = if is_of_clients { client_count } else { counts.released as f64 };
         let censored = if is_drained { counts.censored as f64 / all_count } else { 0.0 };
-        let cycle_s = figure(MetricKey::TaskLatencyMean)
-            .filter(|_| is_counted && figure(MetricKey::Overtaken).is_none());
+        let cycle_s =
+            value(MetricKey::TaskLatencyMean).filter(|_| is_counted && value(MetricKey::Overtaken).is_none());
         let active = cycle_s
-            .zip(figure(MetricKey::Throughput))
+            .zip(value(MetricKey::Throughput))
             .map(|(latency_s, hz)| hz * (latency_s + think_s(sample)));
         censored.max(1.0 - active.unwrap_or(all_count) / all_count)
     });
@@ -179,7 +184,7 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
         .then_some(Violation::Unfinished { ratio, is_of_clients })
 }
 
-/// The fault as a violation, if it lasts to the end of the run and work stops because of it.
+/// Returns a violation if `fault` lasts until the end of the run and stops work.
 fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
     let (opens_s, closes_s) = sample.window_s();
@@ -205,11 +210,12 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     stops_work.then(|| Violation::Outage { target: fault.target.clone(), is_down, from: *at, stopped_ratio })
 }
 
-/// Overload at the peak of the phases. With limits on latency alone, these decide whether a queue that drains is fine.
+/// Detects overload in the peak phase. This only applies if there is a utilization limit. Otherwise, the latency limits
+/// decide whether a temporary queue is acceptable.
 fn phase_overload(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Option<Violation> {
     let scenario = sample.scenario;
-    let is_asked = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
-    if !is_asked || !steady.has_peak() || sample.has_large_backlog() {
+    let has_utilization_limit = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
+    if !has_utilization_limit || !steady.has_peak() || sample.has_large_backlog() {
         return None;
     }
     let bottleneck = steady.bottleneck(MetricKey::BusiestResource)?;

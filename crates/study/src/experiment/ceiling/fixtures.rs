@@ -1,4 +1,4 @@
-//! Samples: a small scenario, and how it is run, for tests of searches.
+//! A small scenario and execution settings for the search tests.
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::Sources;
@@ -6,7 +6,7 @@ use ceiling_scenario::{Loaded, Model, NoFiles};
 
 use super::super::{Execution, Unobserved};
 
-/// A closed hub of one core, and one of two with a long way to it.
+/// A closed system with two topologies: a nearby one-core hub, and a distant two-core hub.
 pub(super) const HUBS: &str = r#"
 agents = [10]
 duration = "360 s"
@@ -25,8 +25,8 @@ coordination.hub = { cores = 2, result = { exponential = { mean = "195 ms" } } }
 transport.latency = "200 ms"
 "#;
 
-/// One thread, no clock.
-pub(super) const PLAINLY: Execution<'static> = Execution {
+/// Single-threaded execution without a clock or a cache.
+pub(super) const SINGLE_THREADED: Execution<'static> = Execution {
     job_count: 1,
     is_reversed: false,
     tie_order: TieOrder::Schedule,
@@ -36,9 +36,9 @@ pub(super) const PLAINLY: Execution<'static> = Execution {
     keeping: None,
 };
 
-/// The hubs, with overrides as `--set` gives them.
+/// Loads `HUBS` with overrides in the syntax of `--set`.
 pub(super) fn hubs(overrides: &[&str]) -> Model {
     let sources = Sources::from_text("in a test", HUBS).with_overrides(overrides.iter().copied());
     let loaded = Loaded::from_sources(sources, "a test", &mut NoFiles);
-    loaded.unwrap_or_else(|mistakes| panic!("{mistakes}")).scenario
+    loaded.unwrap_or_else(|errors| panic!("{errors}")).scenario
 }

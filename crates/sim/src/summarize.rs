@@ -1,4 +1,4 @@
-//! Summarise: runs a request to its end and sums it up.
+//! Runs a request to completion and builds its summary.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
@@ -7,33 +7,33 @@ use ceiling_model::swarm::{Coordination, Learning, RunSettings, Source};
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
-use super::figures::Findings;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
+use super::measurements::Measurements;
 use super::planes::{PlanesVisitor, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 use super::until_done::until_done;
 
-/// Growth of the backlog, in proportion to the tasks released, beyond which an open system is said
-/// to have no steady state, if it is beyond chance as well; and growth of the polls under way, in proportion
-/// to those sent.
+/// The largest backlog growth, as a fraction of arrivals, that still counts as steady state in an open system. Larger
+/// growth must also be statistically significant to count. The same threshold applies to polls in flight, as a fraction
+/// of polls sent.
 const GROWTH_RATIO_MAX: f64 = 0.05;
 
-/// Runs a request to its end.
+/// Runs a request to completion.
 ///
 /// # Errors
-/// If its books do not close or its work cannot be read.
+/// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
     with_fastest_loop(request, Start { request })
 }
 
-/// Runs a request with planes of the caller's own in the place of those of its topology, whose transport, assignment
-/// and flow of context hold for them. `examples/own_plane.rs` has one.
+/// Runs a request with custom planes instead of the topology's own. The topology's transport, assignment and context
+/// flow still apply. See `examples/own_plane.rs`.
 ///
 /// # Errors
-/// If its books do not close or its work cannot be read.
+/// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
     request: &RunRequest<'_>,
     coordination: &C,
@@ -57,7 +57,7 @@ impl PlanesVisitor for Start<'_, '_> {
         let request = self.request;
         if request.scenario.lasts_until_done() {
             let (scenario, stuck) = until_done::<C, L, IS_PLAIN>(request, coordination, learning)?;
-            // Runs of one cell differ in length: they have no common axis of time.
+            // The runs of a cell differ in length, so their timelines could not be combined.
             let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
             let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
             return Ok(RunSummary { counts: stuck.unwrap_or(summary.counts), ..summary });
@@ -70,7 +70,7 @@ impl PlanesVisitor for Start<'_, '_> {
         let has_problems = request.scenario.knowledge.is_some();
         let paths_potential = has_problems.then(|| learning.synthesis_paths(request.agent_count));
         if paths_potential.is_some_and(|count| count > 0) {
-            run.go_on_until(request.spreads_until());
+            run.extend_until(request.spreads_until());
         }
         let end = run.finish()?;
         let (digest, ended_at) = (run.digest(), run.now());
@@ -79,7 +79,7 @@ impl PlanesVisitor for Start<'_, '_> {
         let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
         let timeline = remains.recorder.timeline.take();
         let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, request.agent_count));
-        let mut findings = Findings {
+        let mut measurements = Measurements {
             request,
             ended_at,
             window: settings.window,
@@ -87,29 +87,29 @@ impl PlanesVisitor for Start<'_, '_> {
             paths_potential,
             remains,
         };
-        let (mut figures, status) = judged(end, &mut findings);
+        let (mut figures, status) = metrics_and_status(end, &mut measurements);
         if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
-            let calm = without_faults::<C, L, IS_PLAIN>(request, coordination, learning)?;
-            completions.compare(&calm, &mut figures);
+            let baseline = without_faults::<C, L, IS_PLAIN>(request, coordination, learning)?;
+            completions.compare(&baseline, &mut figures);
         }
         Ok(RunSummary {
             status,
             is_growing: status == RunStatus::NoSteadyState,
             figures,
-            traffic: if status == RunStatus::Unstable { Vec::new() } else { findings.traffic() },
-            hottest_station: findings.hottest().name.clone(),
-            counts: findings.remains.counts,
+            traffic: if status == RunStatus::Unstable { Vec::new() } else { measurements.traffic() },
+            hottest_station: measurements.hottest().name.clone(),
+            counts: measurements.remains.counts,
             warm_up_s: settings.window.opens_at().as_s(),
             digest,
-            spread: findings.remains.recorder.learning.as_ref().map(LearningRecorder::spread),
+            spread: measurements.remains.recorder.learning.as_ref().map(LearningRecorder::spread),
             decisions: decisions.unwrap_or_default(),
             timeline: timeline.unwrap_or_default(),
-            groups: if status == RunStatus::Unstable { Vec::new() } else { findings.groups() },
+            groups: if status == RunStatus::Unstable { Vec::new() } else { measurements.groups() },
         })
     }
 }
 
-/// When workflows are completed in the same run without faults.
+/// Repeats the run without faults, and returns its completion times.
 fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
     coordination: &C,
@@ -124,13 +124,13 @@ fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: 
     let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
     run.finish()?;
     let completions = run.into_recorder().completions;
-    Ok(completions.expect("it was asked for"))
+    Ok(completions.expect("the recorder was set up to count completions"))
 }
 
 fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> StandardRecorder {
     let window = request.window();
-    let are_alike = request.scenario.workload.task.round.is_some();
-    let mut recorder = StandardRecorder::new(window, coordinator_count, are_alike);
+    let has_rounds = request.scenario.workload.task.round.is_some();
+    let mut recorder = StandardRecorder::new(window, coordinator_count, has_rounds);
     recorder.deadline = request.scenario.workload.blueprint.deadline;
     recorder.repetitions = request.scenario.workload.blueprint.repetitions();
     if let Some(knowledge) = &request.scenario.knowledge {
@@ -159,27 +159,29 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     recorder
 }
 
-/// Whether what is under way has grown over the window, in which so many came, by more than a steady state allows.
+/// Returns `true` if the work in progress grew by more than `GROWTH_RATIO_MAX` of the arrivals, and by more than five
+/// standard deviations of a Poisson count.
 fn is_growing(growth: Growth) -> bool {
     growth.increase > GROWTH_RATIO_MAX * growth.started && growth.increase > 5.0 * growth.started.sqrt()
 }
 
-/// What a run's figures say about how it ended. One that exceeded its budget has none.
-fn judged(end: End, findings: &mut Findings<'_, '_>) -> (Figures, RunStatus) {
+/// Computes the metrics and the status of a run. A run that exceeded its budget has no metrics.
+fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Figures, RunStatus) {
     if end == End::OverBudget {
         return (Figures::default(), RunStatus::Unstable);
     }
-    let figures = findings.figures();
-    let is_behind = findings.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
-    let agent_count = findings.request.agent_count;
-    let is_open = findings.request.scenario.workload.arrivals.source(agent_count) == Source::Open;
-    // Polls pile up even where no more than so many clients wait.
-    let status = if (is_open && is_growing(findings.growth())) || is_growing(findings.remains.poll_growth) {
-        RunStatus::NoSteadyState
-    } else if findings.remains.counts.censored > 0 || is_behind {
-        RunStatus::Censored
-    } else {
-        RunStatus::Complete
-    };
+    let figures = measurements.metrics();
+    let is_behind = measurements.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
+    let agent_count = measurements.request.agent_count;
+    let is_open = measurements.request.scenario.workload.arrivals.source(agent_count) == Source::Open;
+    // Polls can pile up even in a closed system, where the number of clients is bounded.
+    let status =
+        if (is_open && is_growing(measurements.growth())) || is_growing(measurements.remains.poll_growth) {
+            RunStatus::NoSteadyState
+        } else if measurements.remains.counts.censored > 0 || is_behind {
+            RunStatus::Censored
+        } else {
+            RunStatus::Complete
+        };
     (figures, status)
 }

@@ -1,4 +1,4 @@
-//! Beside: the ceiling of a varied scenario, searched from the known ceiling of the original.
+//! Finds the ceiling of a modified scenario, starting from the known ceiling of the original.
 
 use std::borrow::Cow;
 
@@ -12,23 +12,23 @@ use super::found::{Criterion, FoundCeiling};
 use super::variable::Size;
 use crate::analysis::{Estimate, relative_change};
 
-/// Whether a variation moves a known ceiling.
+/// The effect of a scenario change on a known ceiling.
 #[derive(Clone, Debug)]
 pub enum FoundBeside {
-    /// It does not: the runs at the ceiling are the same, event by event.
+    /// The ceiling is unchanged: the runs at the ceiling are identical, event by event.
     Unmoved,
-    /// It may: this is the result of a new search.
+    /// The ceiling may have changed. Holds the result of a new search.
     Again(Box<FoundCeiling>),
 }
 
-/// Replicates that are compared event by event before a search.
+/// The number of replicates that are compared with the original runs before a new search starts.
 const COMPARED_REPLICATES: u32 = 2;
 
-/// Searches for the ceiling of a topology, beginning at the known one of another scenario, with runs of the same length
-/// and as many as it takes to know the change.
+/// Searches for the ceiling of a topology, starting from the `known` ceiling of another scenario. It uses runs of the
+/// same length, and adds replicates until the change is measured precisely.
 ///
 /// # Errors
-/// If a run has no result.
+/// Returns an error if a run fails.
 pub fn find_ceiling_beside(
     scenario: &Model,
     topology: usize,
@@ -56,7 +56,7 @@ pub fn find_ceiling_beside(
     Ok(FoundBeside::Again(Box::new(found)))
 }
 
-/// Whether the runs next to the ceiling are the same in a varied scenario.
+/// Returns `true` if the runs nearest to the ceiling are identical in the modified scenario.
 fn is_unmoved(
     scenario: &Model,
     topology: usize,
@@ -75,7 +75,8 @@ fn is_unmoved(
     Ok(true)
 }
 
-/// The mean of all `references`, moved as the first of them have moved to `crossings`. Its interval has both errors.
+/// Scales the mean of all `references` by the relative change from the paired ones to `crossings`. The interval
+/// includes the errors of both the mean and the change.
 fn moved(references: &[f64], crossings: &[f64]) -> Option<Estimate> {
     let (known, change) = (Estimate::of(references)?, relative_change(crossings, references)?);
     let factor = 1.0 + change.mean;
@@ -83,21 +84,21 @@ fn moved(references: &[f64], crossings: &[f64]) -> Option<Estimate> {
     Some(Estimate { mean: factor * known.mean, half_width: Some(half_width), ..change })
 }
 
-/// The size nearest to the ceiling that has enough runs.
+/// Returns the evaluation nearest to the ceiling that has enough runs for the comparison.
 fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
-    let place = known.estimate?.mean;
+    let ceiling = known.estimate?.mean;
     let is_enough = |one: &&Evaluation| {
         one.value == f64::from(one.agent_count) && one.runs.len() >= COMPARED_REPLICATES as usize
     };
-    let distance = |one: &&Evaluation| (one.value - place).abs();
+    let distance = |one: &&Evaluation| (one.value - ceiling).abs();
     let sizes = known.evaluations.iter().filter(is_enough);
     sizes.min_by(|one, other| distance(one).total_cmp(&distance(other)))
 }
 
-/// Whether two runs are the same in every event and in all limited figures.
+/// Returns `true` if two runs have the same events, the same status and the same value for every limited metric.
 fn is_same(run: &RunResult, before: &RunResult, question: &CeilingQuestion) -> bool {
     let (run, before) = (&run.summary, &before.summary);
-    let is_same_figure = |limited: Limited| {
+    let is_same_value = |limited: Limited| {
         let metric = match limited {
             Limited::Metric(metric) => metric,
             Limited::Efficiency => MetricKey::Throughput,
@@ -106,35 +107,36 @@ fn is_same(run: &RunResult, before: &RunResult, question: &CeilingQuestion) -> b
     };
     run.digest == before.digest
         && run.status == before.status
-        && question.limits.iter().all(|limit| is_same_figure(limit.limited))
+        && question.limits.iter().all(|limit| is_same_value(limit.limited))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::samples::{PLAINLY, hubs};
+    use super::super::fixtures::{SINGLE_THREADED, hubs};
     use super::*;
 
-    fn beside(change: &str) -> (FoundCeiling, FoundBeside) {
+    fn search_after_change(change: &str) -> (FoundCeiling, FoundBeside) {
         let known = hubs(&["ceiling.precision=2 %"]);
-        let base =
-            find_ceiling(&known, 0, &known.ceiling, &PLAINLY).unwrap_or_else(|error| panic!("{error}"));
+        let base = find_ceiling(&known, 0, &known.ceiling, &SINGLE_THREADED)
+            .unwrap_or_else(|error| panic!("{error}"));
         let varied = hubs(&["ceiling.precision=2 %", change]);
-        let found = find_ceiling_beside(&varied, 0, &varied.ceiling, &base, &PLAINLY);
+        let found = find_ceiling_beside(&varied, 0, &varied.ceiling, &base, &SINGLE_THREADED);
         (base, found.unwrap_or_else(|error| panic!("{error}")))
     }
 
-    /// M/M/1//N passes 80 % at N = 27.8, and with a tenth more of demand at 25.4.
+    /// M/M/1//N exceeds 80 % utilization at N = 27.8, or at N = 25.4 with 10 % more demand.
     #[test]
-    fn a_ceiling_that_moves_is_followed() {
-        let (base, found) = beside("topology.near.coordination.hub.result={exponential={mean=\"214.5 ms\"}}");
+    fn a_shifted_ceiling_is_found() {
+        let (base, found) =
+            search_after_change("topology.near.coordination.hub.result={exponential={mean=\"214.5 ms\"}}");
         let FoundBeside::Again(found) = found else { panic!("it moves") };
         let [before, after] = [&base, &*found].map(|one| one.estimate.expect("it breaks").mean);
         assert!((after / before - 25.4 / 27.8).abs() < 0.02, "{before} and {after}");
     }
 
     #[test]
-    fn a_ceiling_far_away_is_found_as_well() {
-        let (_, found) = beside("topology.near.coordination.hub.cores=4");
+    fn a_ceiling_far_from_the_original_is_found() {
+        let (_, found) = search_after_change("topology.near.coordination.hub.cores=4");
         let FoundBeside::Again(found) = found else { panic!("it moves") };
         assert!(found.estimate.is_some_and(|one| one.mean > 100.0), "{:?}", found.estimate);
     }
@@ -142,15 +144,15 @@ mod tests {
     #[test]
     fn shortened_runs_are_compared_with_shortened_ones() {
         let scenario = hubs(&["duration=30000 s"]);
-        let known = find_ceiling(&scenario, 0, &scenario.ceiling, &PLAINLY).expect("it runs");
-        assert!(nearest(&known).is_some_and(|one| one.length.share < 0.5));
-        let found = find_ceiling_beside(&scenario, 0, &scenario.ceiling, &known, &PLAINLY);
+        let known = find_ceiling(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED).expect("it runs");
+        assert!(nearest(&known).is_some_and(|one| one.length.duration_ratio < 0.5));
+        let found = find_ceiling_beside(&scenario, 0, &scenario.ceiling, &known, &SINGLE_THREADED);
         assert!(matches!(found, Ok(FoundBeside::Unmoved)));
     }
 
     #[test]
-    fn what_no_event_depends_on_moves_nothing() {
-        let (_, found) = beside("topology.far.transport.latency=1 s");
+    fn a_change_that_affects_no_event_leaves_the_ceiling_unmoved() {
+        let (_, found) = search_after_change("topology.far.transport.latency=1 s");
         assert!(matches!(found, FoundBeside::Unmoved), "{found:?}");
     }
 }

@@ -1,23 +1,23 @@
-//! Counted: what a recorder keeps of calls, of questions for work, of losses, and of visits.
+//! Counters for provider calls, queue fetches, failed workflows and station visits.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::Percentiles;
 
-/// What became of calls at the provider in the window.
+/// Counts of provider calls in the measurement window.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Calls {
     pub(super) admitted_count: u64,
     pub(super) admitted_tokens: u64,
     pub(super) refused_count: u64,
     pub(super) served_count: u64,
-    /// Of those that were served.
+    /// The total queueing time of the served calls.
     pub(super) wait_ns: u128,
     pub(super) failed_count: u64,
-    /// Of those that failed, from the beginning of the try.
+    /// The total duration of the failed attempts.
     pub(super) wasted_ns: u128,
 }
 
-/// What became of questions for work in the window.
+/// Counts of work queue fetches in the measurement window.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Fetches {
     pub(super) job_count: u64,
@@ -27,20 +27,21 @@ pub(super) struct Fetches {
     pub(super) done_again_count: u64,
 }
 
-/// What became of workflows that were released in the window and not completed.
+/// Counts of workflows that arrived in the measurement window and failed to complete.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Losses {
-    /// Those that ended in the window, whenever they were released.
+    /// The workflows that failed during the window, regardless of when they arrived.
     pub(super) ended_count: u64,
     pub(super) given_up_count: u64,
     pub(super) lost_count: u64,
     pub(super) overtaken_count: u64,
-    /// Service in the window that was done again.
+    /// The service time in the window that had to be repeated.
     pub(super) redone_ns: u128,
     pub(super) adapted_count: u64,
 }
 
-/// The visits to one gate that ended in the window, or the units taken of one resource.
+/// The number and total wait of the visits to one gate, or of the acquisitions of one resource, in the measurement
+/// window.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct GateVisits {
     pub(super) count: u64,
@@ -62,7 +63,7 @@ impl GateVisits {
     }
 }
 
-/// The visits of one coordinator that ended in the window.
+/// The visits to one coordinator that ended in the measurement window.
 pub(super) struct Visits {
     pub(super) waits: Percentiles,
     pub(super) waited_count: u64,

@@ -1,4 +1,4 @@
-//! Order of events: what a log promises, seen from outside in runs at random.
+//! Property test of the event log's ordering guarantees, observed through a recorder in randomized runs.
 
 use std::collections::BTreeMap;
 
@@ -11,15 +11,15 @@ use proptest::prelude::*;
 use super::planes::{PlanesVisitor, with_planes};
 use super::request::RunRequest;
 
-/// What was numbered and what was handled, in that order.
+/// Records the order in which sequence numbers are assigned and handled, and which workflows complete.
 #[derive(Default)]
-struct Witness {
+struct OrderLog {
     numbered: BTreeMap<u32, Vec<u64>>,
     handled: BTreeMap<u32, Vec<u64>>,
     completed: Vec<(u32, u32)>,
 }
 
-impl Recorder for Witness {
+impl Recorder for OrderLog {
     fn on_numbered(&mut self, sequencer: StationId, number: u64) {
         self.numbered.entry(sequencer.0).or_default().push(number);
     }
@@ -33,28 +33,28 @@ impl Recorder for Witness {
     }
 }
 
-struct Watched<'r, 'a>(&'r RunRequest<'a>);
+struct ObservedRun<'r, 'a>(&'r RunRequest<'a>);
 
-impl PlanesVisitor for Watched<'_, '_> {
-    type Outcome = Witness;
+impl PlanesVisitor for ObservedRun<'_, '_> {
+    type Outcome = OrderLog;
 
     fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
         coordination: &C,
         learning: &L,
-    ) -> Witness {
+    ) -> OrderLog {
         let run =
-            self.0.begin::<C, L, _, IS_PLAIN>(coordination, learning, Witness::default(), self.0.settings());
+            self.0.begin::<C, L, _, IS_PLAIN>(coordination, learning, OrderLog::default(), self.0.settings());
         let mut run = run.expect("the work can be read");
         run.finish().expect("the work can be read");
         run.into_recorder()
     }
 }
 
-fn witness(text: &str, tie_order: TieOrder) -> Witness {
+fn run_and_observe(text: &str, tie_order: TieOrder) -> OrderLog {
     let loaded =
         Loaded::from_sources(Sources::from_text("in a test", text), "a test", &mut FilesIn::new("."));
-    let scenario = loaded.unwrap_or_else(|mistakes| panic!("{mistakes}\n{text}")).scenario;
+    let scenario = loaded.unwrap_or_else(|errors| panic!("{errors}\n{text}")).scenario;
     let request = RunRequest {
         scenario: &scenario,
         topology: &scenario.topologies[0],
@@ -66,24 +66,24 @@ fn witness(text: &str, tie_order: TieOrder) -> Witness {
         queue_kind: QueueKind::Auto,
         tie_order,
     };
-    with_planes(request.topology, Watched(&request))
+    with_planes(request.topology, ObservedRun(&request))
 }
 
-/// A log under a workflow of so many steps, each after some of those before it, over a wire that overtakes and
-/// loses messages.
-fn scenario(agents: u32, partitions: u32, assignment: &str, befores: &[u64], loss: f64) -> String {
+/// Builds a scenario with an event log over a network that reorders and drops messages. The workflow has one step for
+/// each entry of `predecessors`, which is a bit mask of the earlier steps that it depends on.
+fn scenario(agents: u32, partitions: u32, assignment: &str, predecessors: &[u64], loss: f64) -> String {
     let mut text = format!(
         "agents = [{agents}]\nduration = \"60 s\"\nwarm_up = \"0 s\"\nagent = {{ send = \"2 ms\", handle = \"3 ms\" }}\n\
          workload.task.solve = {{ exponential = {{ mean = \"500 ms\" }} }}\n\
          [[workload.workflow.gate]]\nname = \"people\"\nstaff = 2\nservice = \"200 ms\"\n\
          [[role]]\nname = \"few\"\ncount = 1\n[[role]]\nname = \"many\"\nshare = 1\n"
     );
-    for (place, before) in befores.iter().enumerate() {
-        let after: Vec<String> = (0..place)
+    for (index, before) in predecessors.iter().enumerate() {
+        let after: Vec<String> = (0..index)
             .filter(|other| before >> other & 1 == 1)
             .map(|other| format!("\"s{other}\""))
             .collect();
-        let done_by = match place {
+        let done_by = match index {
             2 => "gate = \"people\"",
             1 => "role = \"many\"",
             0 => "role = \"few\"",
@@ -91,7 +91,7 @@ fn scenario(agents: u32, partitions: u32, assignment: &str, befores: &[u64], los
             _ => "role = \"many\"",
         };
         text += &format!(
-            "[[workload.workflow.step]]\nname = \"s{place}\"\nafter = [{}]\n{done_by}\n",
+            "[[workload.workflow.step]]\nname = \"s{index}\"\nafter = [{}]\n{done_by}\n",
             after.join(", ")
         );
     }
@@ -107,29 +107,29 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 40, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn numbers_have_no_gap_and_every_inbox_goes_on_in_their_order(
+    fn sequence_numbers_have_no_gaps_and_every_inbox_handles_them_in_order(
         agents in 2_u32..30,
         partitions in 1_u32..5,
         is_late: bool,
-        befores in proptest::collection::vec(any::<u64>(), 3..9),
+        predecessors in proptest::collection::vec(any::<u64>(), 3..9),
         loss in prop_oneof![Just(0.0), Just(0.1)],
         shuffle: u64,
     ) {
         let assignment = if is_late { "any_idle" } else { "fixed" };
-        let text = scenario(agents, partitions, assignment, &befores, loss);
-        let mut witness = witness(&text, TieOrder::Shuffled(shuffle));
-        prop_assert!(!witness.numbered.is_empty());
-        for numbers in witness.numbered.values() {
+        let text = scenario(agents, partitions, assignment, &predecessors, loss);
+        let mut run_and_observe = run_and_observe(&text, TieOrder::Shuffled(shuffle));
+        prop_assert!(!run_and_observe.numbered.is_empty());
+        for numbers in run_and_observe.numbered.values() {
             let expected: Vec<u64> = (1..=numbers.len() as u64).collect();
             prop_assert_eq!(numbers, &expected);
         }
-        for numbers in witness.handled.values() {
+        for numbers in run_and_observe.handled.values() {
             prop_assert!(numbers.is_sorted_by(|one, other| one < other), "{numbers:?}");
         }
-        let completed_count = witness.completed.len();
+        let completed_count = run_and_observe.completed.len();
         prop_assert!(completed_count > 0);
-        witness.completed.sort_unstable();
-        witness.completed.dedup();
-        prop_assert_eq!(witness.completed.len(), completed_count, "a workflow was completed twice");
+        run_and_observe.completed.sort_unstable();
+        run_and_observe.completed.dedup();
+        prop_assert_eq!(run_and_observe.completed.len(), completed_count, "a workflow was completed twice");
     }
 }

@@ -1,0 +1,292 @@
+//! Computes the metrics of a finished run from its raw measurements.
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::{Figures, KindTraffic, MetricKey};
+use ceiling_core::stations::Window;
+use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::internal::BusyStation;
+use ceiling_model::internal::Growth;
+use ceiling_model::internal::RunTotals;
+use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind, RateLimit};
+
+use super::latency_record::LatencyRecord;
+use super::recorder::StandardRecorder;
+use super::request::RunRequest;
+
+/// The raw measurements of a finished run.
+pub(super) struct Measurements<'r, 'a> {
+    pub(super) request: &'r RunRequest<'a>,
+    pub(super) window: Window,
+    /// When the run ended.
+    pub(super) ended_at: SimTime,
+    /// The message kind names of the coordination plane and of the learning plane.
+    pub(super) kinds: (&'static [&'static str], &'static [&'static str]),
+    /// The number of agent pairs that the learning plane allows to exchange outcomes. `None` if tasks have no problems.
+    pub(super) paths_potential: Option<u64>,
+    pub(super) remains: RunTotals<StandardRecorder>,
+}
+
+impl Measurements<'_, '_> {
+    /// Computes all metrics that apply to this run.
+    pub(super) fn metrics(&mut self) -> Figures {
+        let mut metrics = Figures::default();
+        self.latencies(&mut metrics);
+        self.coordinators(&mut metrics);
+        self.stations(&mut metrics);
+        self.provider(&mut metrics);
+        self.utilizations(&mut metrics);
+        self.costs(&mut metrics);
+        self.knowledge(&mut metrics);
+        self.losses(&mut metrics);
+        self.records(&mut metrics);
+        self.fetches(&mut metrics);
+        if let Some(backlog) = &mut self.remains.recorder.backlog {
+            backlog.set_metrics(&mut metrics);
+        }
+        let growth = self.growth();
+        metrics.set(MetricKey::BacklogGrowth, growth.increase / growth.started);
+        let rounds = self.remains.recorder.rounds.as_ref();
+        metrics.set(MetricKey::RoundIcc, rounds.and_then(ceiling_core::metrics::Intraclass::correlation));
+        metrics
+    }
+
+    /// Returns the growth in the number of workflows in progress over the window, and the number of arrivals in it.
+    /// Both exclude the initial backlog.
+    pub(super) fn growth(&self) -> Growth {
+        let waiting = self.request.scenario.workload.backlog.map_or(0.0, |backlog| backlog.job_count.into());
+        let [at_open, at_close] = self.remains.backlogs.map(|count| count as f64);
+        let released = self.remains.recorder.released_in_window as f64;
+        Growth { increase: at_close - at_open - waiting, started: released - waiting }
+    }
+
+    /// Computes the latency metrics for each kind of work and each arrival phase.
+    pub(super) fn groups(&mut self) -> Vec<Figures> {
+        let recorder = &mut self.remains.recorder;
+        let has_deadline = recorder.deadline.is_some();
+        let group_metrics = |(index, group): (usize, &mut LatencyRecord)| {
+            let mut metrics = Figures::default();
+            group.set_metrics(self.window, has_deadline, &mut metrics);
+            if let Some(phase) = index.checked_sub(recorder.kind_count) {
+                let time_s = |until| recorder.phases.time_in(phase, until).as_s();
+                let length_s = time_s(self.window.closes_at()) - time_s(self.window.opens_at());
+                metrics.set(MetricKey::Throughput, group.completed_in_window as f64 / length_s);
+            }
+            metrics
+        };
+        recorder.groups.iter_mut().enumerate().map(group_metrics).collect()
+    }
+
+    /// Returns the station with the highest utilization, excluding model slots and gates. The first one wins a tie.
+    pub(super) fn hottest(&self) -> &BusyStation {
+        let stations = self.remains.busiest.iter();
+        let hottest = stations.reduce(|best, one| if one.busy_ratio > best.busy_ratio { one } else { best });
+        hottest.expect("every run has at least one agent, and so at least one inbox")
+    }
+
+    /// Returns the message traffic per task, by message kind.
+    pub(super) fn traffic(&self) -> Vec<KindTraffic> {
+        let coordination_kinds = self.kinds.0.iter().zip(0..);
+        let learning_kinds = self.kinds.1.iter().zip(Kind::LEARNING..);
+        let looks_back = self.request.scenario.workload.blueprint.looks_back();
+        let context_kinds = Kind::OF_CONTEXT.iter().filter(|_| looks_back);
+        let context_kinds = context_kinds.map(|(name, kind)| (name, kind.0));
+        let all = coordination_kinds.chain(context_kinds).chain(learning_kinds);
+        all.map(|(kind, number)| KindTraffic {
+            kind,
+            messages_per_task: self.per_task(self.remains.sent_by_kind[usize::from(number)] as f64),
+            bytes_per_task: self.per_task(self.remains.bytes_by_kind[usize::from(number)] as f64),
+            cpu_s_per_task: self.per_task(self.remains.cpu_ns_by_kind[usize::from(number)] as f64 / 1e9),
+        })
+        .collect()
+    }
+
+    fn latencies(&mut self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let recorder = &mut self.remains.recorder;
+        recorder.whole.set_metrics(self.window, recorder.deadline.is_some(), metrics);
+        let joined = recorder.joined_count as f64;
+        metrics.set(JoinBarrierMean, recorder.barrier_ns as f64 / joined / 1e9);
+        let repeated = (!recorder.repetitions.is_empty()).then_some(recorder.repeated_count as f64);
+        metrics.set(Rework, repeated.map(|repeated| repeated / recorder.step_count as f64));
+    }
+
+    /// Sets the number of coordinators, and the metrics of the one with the highest utilization.
+    fn coordinators(&mut self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let coordinator_count = self.remains.recorder.coordinators.len();
+        metrics.set(Coordinators, coordinator_count as f64);
+        let accounts = &self.remains.stations.coordinators;
+        let utilisation = |index: &usize| accounts[*index].utilisation(self.window);
+        let busiest = (0..coordinator_count).max_by(|a, b| utilisation(a).total_cmp(&utilisation(b)));
+        let Some(busiest) = busiest else { return };
+        metrics.set(HubCpu, utilisation(&busiest));
+        metrics.set(HubLevelMean, accounts[busiest].level_mean(self.window));
+        let visits = &mut self.remains.recorder.coordinators[busiest];
+        let visit_count = visits.waits.count() as f64;
+        metrics.set(HubWaitRatio, visits.waited_count as f64 / visit_count);
+        metrics.set(HubWaitMean, visits.waits.mean_s());
+        metrics.set_distribution(HubWaitP50, &mut visits.waits);
+        metrics.set(HubTimeMean, visits.stay_ns as f64 / visit_count / 1e9);
+    }
+
+    fn stations(&self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let scenario = self.request.scenario;
+        let stations = &self.remains.stations;
+        let busy_s =
+            |busy_ns: &mut dyn Iterator<Item = u64>| busy_ns.map(u128::from).sum::<u128>() as f64 / 1e9;
+        let agent_count = f64::from(self.request.agent_count);
+        let inboxes_s = busy_s(&mut stations.inbox_busy_ns.iter().copied());
+        let model_slots_s = stations.model_slots_busy_ns as f64 / 1e9;
+        let plane_accounts = stations.coordinators.iter().chain(&stations.stores);
+        let coordination_s = inboxes_s + busy_s(&mut plane_accounts.map(|account| account.busy_ns));
+        let mut inboxes_ns = stations.inbox_busy_ns.clone();
+        inboxes_ns.sort_unstable();
+        let busiest_ns = inboxes_ns.last().copied().unwrap_or(0);
+        // The inbox utilization at the given quantile of the agents (nearest rank).
+        let busy_ratio = |quantile: f64| {
+            let rank = (quantile * agent_count).ceil().max(1.0) as usize - 1;
+            Some(inboxes_ns[rank] as f64 / self.window.length().as_ns() as f64)
+        };
+        metrics.set_all([InboxBusyP50, InboxBusyP99, InboxBusyMax], [0.5, 0.99, 1.0].map(busy_ratio));
+        metrics.set(HottestStation, self.hottest().busy_ratio);
+        metrics.set(LoadImbalance, busiest_ns as f64 / 1e9 / (inboxes_s / agent_count));
+        let gates_busy = stations.gates.iter().map(|gate| gate.utilisation(self.window));
+        metrics.set(GateBusy, gates_busy.reduce(f64::max));
+        metrics.set(AgentsBusy, model_slots_s / (agent_count * self.window.length().as_s()));
+        metrics.set(CoordinationCpu, self.per_task(coordination_s));
+        // A model slot uses no CPU while it waits for the provider.
+        let processing_s = stations.provider.map_or(model_slots_s, |account| account.busy_ns as f64 / 1e9);
+        metrics.set(ClusterCpu, self.per_task(coordination_s + scenario.mind_cpu_ratio * processing_s));
+        metrics.set(StateBytesMean, self.remains.state_bytes.mean(self.window));
+        metrics.set(StateBytesMax, self.remains.state_bytes.max() as f64);
+    }
+
+    /// Sets the provider metrics, if the scenario has a model provider.
+    fn provider(&self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let Some(config) = &self.request.scenario.provider else { return };
+        let (calls, window) = (&self.remains.recorder.calls, self.window);
+        let account = self.remains.stations.provider.filter(|_| config.concurrency.is_some());
+        metrics.set(ProviderBusy, account.map(|account| account.utilisation(window)));
+        metrics.set(ProviderTokens, self.provider_tokens_ratio());
+        metrics.set(ProviderRequests, self.provider_requests_ratio());
+        metrics.set(ProviderWaitMean, calls.wait_ns as f64 / calls.served_count as f64 / 1e9);
+        metrics.set(ProviderRefusals, self.per_task(calls.refused_count as f64));
+    }
+
+    /// Returns the tokens admitted as a fraction of the tokens that the rate limit allows in the window, or `None`
+    /// without a token limit.
+    pub(super) fn provider_tokens_ratio(&self) -> Option<f64> {
+        let RateLimit { per_minute, .. } = self.request.scenario.provider.as_ref()?.tokens?;
+        Some(self.remains.recorder.calls.admitted_tokens as f64 / self.allowance_in_window(per_minute))
+    }
+
+    /// Returns the requests admitted as a fraction of the requests that the rate limit allows in the window, or `None`
+    /// without a request limit.
+    pub(super) fn provider_requests_ratio(&self) -> Option<f64> {
+        let RateLimit { per_minute, .. } = self.request.scenario.provider.as_ref()?.requests?;
+        Some(self.remains.recorder.calls.admitted_count as f64 / self.allowance_in_window(per_minute))
+    }
+
+    /// Returns the total that a per-minute rate limit allows over the measurement window.
+    pub(super) fn allowance_in_window(&self, per_minute: u32) -> f64 {
+        f64::from(per_minute) / 60.0 * self.window.length().as_s()
+    }
+
+    /// Sets the metrics for the kinds of failure that the scenario enables.
+    fn losses(&self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let scenario = self.request.scenario;
+        let recorder = &self.remains.recorder;
+        let released = recorder.released_in_window as f64;
+        if let Some(provider) = scenario.provider.as_ref().filter(|provider| provider.mishaps.are_possible())
+        {
+            metrics.set(CallFailures, self.per_task(recorder.calls.failed_count as f64));
+            metrics.set(WastedMind, self.per_task(recorder.calls.wasted_ns as f64 / 1e9));
+            let can_abandon = provider.mishaps.retry.is_some_and(|retry| retry.try_count_max.is_some());
+            metrics.set(GivenUp, can_abandon.then(|| recorder.losses.given_up_count as f64 / released));
+        }
+        if scenario.workload.held.laws.iter().any(|config| config.kills) {
+            metrics.set(GivenUp, recorder.losses.given_up_count as f64 / released);
+        }
+        if !scenario.faults.is_empty() {
+            metrics.set(Lost, recorder.losses.lost_count as f64 / released);
+            metrics.set(Redone, self.per_task(recorder.losses.redone_ns as f64 / 1e9));
+        }
+        let changes = |config: &FaultLaw| matches!(config.effect, FaultEffect::NewForm(_));
+        let has_changes = scenario.faults.iter().any(changes);
+        metrics.set(Adapted, has_changes.then_some(recorder.losses.adapted_count as f64));
+    }
+
+    /// Sets the metrics for shared records and for stale context.
+    fn records(&mut self, metrics: &mut Figures) {
+        let workload = &self.request.scenario.workload;
+        let recorder = &mut self.remains.recorder;
+        if workload.blueprint.changes_hz > 0.0 {
+            recorder.contexts.set_metrics(metrics);
+        }
+        if let Some(records) = recorder.records.take() {
+            records.set_metrics(recorder.whole.completed_in_window, metrics);
+        }
+        let overtakes = workload.records.iter().any(|config| config.cancels_waiting);
+        let released = recorder.released_in_window as f64;
+        metrics
+            .set(MetricKey::Overtaken, overtakes.then(|| recorder.losses.overtaken_count as f64 / released));
+    }
+
+    /// Sets the fetch metrics, if the topology is a work queue.
+    fn fetches(&self, metrics: &mut Figures) {
+        use MetricKey::*;
+        if !matches!(self.request.topology.coordination, CoordinationPlane::WorkQueue(_)) {
+            return;
+        }
+        let fetches = &self.remains.recorder.fetches;
+        metrics.set(EmptyFetches, fetches.empty_count as f64 / self.window.length().as_s());
+        metrics.set(QueueWaitMean, fetches.wait_ns as f64 / fetches.job_count as f64 / 1e9);
+        metrics.set(QueueWaitMax, (fetches.job_count > 0).then(|| fetches.wait_max.as_s()));
+        metrics.set(DoneAgain, self.per_task(fetches.done_again_count as f64));
+        if let Some(mut level) = self.remains.recorder.agents_up.clone() {
+            level.set(self.ended_at, level.level(), self.window);
+            metrics.set(AgentsUp, level.mean(self.window));
+        }
+    }
+
+    fn costs(&self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let recorder = &self.remains.recorder;
+        let task = &self.request.scenario.workload;
+        // A supervisor's token counts are known even if those of the tasks are not.
+        if task.knows_tokens() || recorder.has_supervisor {
+            let (input, output) = (recorder.input_tokens as f64, recorder.output_tokens as f64);
+            metrics.set(InputTokens, self.per_task(input));
+            metrics.set(OutputTokens, self.per_task(output));
+            let price = |prices: &ceiling_model::workload::Prices| {
+                (input * prices.input_per_million + output * prices.output_per_million) / 1e6
+            };
+            metrics.set(Cost, task.prices.as_ref().and_then(|prices| self.per_task(price(prices))));
+        }
+        let total = |by_kind: &[u64]| by_kind.iter().sum::<u64>() as f64;
+        metrics.set(Messages, self.per_task(total(&self.remains.sent_by_kind)));
+        metrics.set(Bytes, self.per_task(total(&self.remains.bytes_by_kind)));
+        let (link_count, error_ratio) = (self.remains.link_count, self.remains.link_error_ratio);
+        metrics.set(Links, link_count as f64);
+        metrics.set(LinksError, error_ratio);
+    }
+
+    /// Sets the learning metrics, if tasks have problems.
+    fn knowledge(&mut self, metrics: &mut Figures) {
+        let model_slots_s = self.remains.stations.model_slots_busy_ns as f64 / 1e9;
+        let completed_count = self.remains.recorder.whole.completed_in_window;
+        metrics.set(MetricKey::PathsPotential, self.paths_potential.map(|count| count as f64));
+        if let Some(learning) = &mut self.remains.recorder.learning {
+            learning.set_metrics(completed_count, model_slots_s, metrics);
+        }
+    }
+
+    /// Divides a total for the window by the number of tasks completed in it.
+    fn per_task(&self, total: f64) -> Option<f64> {
+        let completed = self.remains.recorder.whole.completed_in_window;
+        (completed > 0).then(|| total / completed as f64)
+    }
+}
