@@ -12,7 +12,7 @@ use ceiling_report::session::{
 };
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::{CellResult, Searched, Sensitivity};
-use coordination_ceiling::cli::{ceiling_summary, memory_bytes_max};
+use coordination_ceiling::cli::memory_bytes_max;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
@@ -114,7 +114,7 @@ impl Results {
                 let answers = run_answers(&runs);
                 if answers.is_empty() { runs.table() } else { format!("{answers}\n{}", runs.table()) }
             }
-            Found::Ceilings(rows) => ceiling_summary(&self.ceilings(rows)),
+            Found::Ceilings(rows) => ceiling_table(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 let study = self.cells(cells);
                 match sensitivities {

@@ -48,7 +48,7 @@ def test_a_study_keeps_its_temporary_files_alive() -> None:
 def test_columns_can_be_mapped_to_custom_names() -> None:
     frame = jobs().rename(columns={"started": "went off"})
     assert ceiling.import_traces(frame, columns={"started": "went off"}).report
-    with pytest.raises(ValueError, match="no column `begun`"):
+    with pytest.raises(ValueError, match="unknown column `begun`"):
         ceiling.import_traces(frame, columns={"begun": "went off"})
     with pytest.raises(ValueError, match="there is no format `csvv`"):
         ceiling.import_traces(frame, format="csvv")

@@ -15,7 +15,7 @@ PRINTED = {
         "past three months\n  {'table': 'ledger'}\nwrite a unit test for the login form\n  no match"
     ),
     "notebooks/first_ceiling.py": "orchestrator",
-    "notebooks/own_traces.py": "this work needs",
+    "notebooks/own_traces.py": ": needs ",
     "notebooks/sweep_plot.py": "",
 }
 

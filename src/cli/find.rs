@@ -20,7 +20,6 @@ use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::experiment::{Execution, Keeping, Plan};
 use clap::Args;
 
-pub use self::files::ceiling_summary;
 use self::files::write_results;
 use super::arguments::{Changes, Format, job_count, whole};
 use super::clock::{default_job_count, wall_ns};
@@ -70,7 +69,8 @@ pub(super) struct FindOptions {
     /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     pub(super) format: Format,
-    /// Also print the Universal Scalability Law fitted to each topology's throughput. CSV and JSON always include it.
+    /// Also print details of each search, the predictions of queueing theory, and the Universal Scalability Law fitted
+    /// to each topology's throughput.
     #[arg(long)]
     verbose: bool,
     /// Ignore cached runs, and simulate everything again.

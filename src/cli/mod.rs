@@ -58,7 +58,6 @@ use arguments::{Arguments, CliCommand};
 use clap::FromArgMatches;
 pub use clock::{memory_bytes_max, wall_ns};
 pub use cluster::{Cluster, ClusterWork};
-pub use find::ceiling_summary;
 
 /// Executes the command line and returns its exit code.
 pub fn main() -> ExitCode {
