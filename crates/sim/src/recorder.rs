@@ -50,14 +50,12 @@ pub(super) struct StandardRecorder {
     pub(super) contexts: ContextAges,
     /// The completion times, for measuring availability. Set if the scenario has faults.
     pub(super) completions: Option<Completions>,
-    /// Only used by work queues.
     pub(super) fetches: Fetches,
     /// The number of running agents over time, if it varies.
     pub(super) agents_up: Option<TimeWeightedLevel>,
     /// Set if the run starts with a backlog.
     pub(super) backlog: Option<BacklogRecord>,
     pub(super) rounds: Option<Intraclass>,
-    /// Set if tasks have problems.
     pub(super) learning: Option<LearningRecorder>,
     pub(super) timeline: Option<Timeline>,
     /// All latencies in order of completion. Only set for pilot runs.
