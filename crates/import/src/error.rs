@@ -65,7 +65,11 @@ impl ImportError {
         let (message, help) = match error {
             LineError::Source(error) => (error.to_string(), error.help()),
             LineError::TooLong => (
-format!("a line is longer than {} MiB, or a JSON document is larger than {} MiB", LINE_BYTES_MAX >> 20, DOCUMENT_BYTES_MAX >> 20),
+format!(
+                    "a line is longer than {} MiB, or a JSON document is larger than {} MiB",
+                    LINE_BYTES_MAX >> 20,
+                    DOCUMENT_BYTES_MAX >> 20
+                ),
 "break the JSON into lines with `python3 -m json.tool FILE > lines.json`, or export a larger document \
      as several files".to_owned(),
             ),

@@ -4,6 +4,7 @@ use ceiling_report::internal::aligned;
 use serde_json::{Value, json};
 
 use super::formatting::RateUnit;
+use super::system::WorkKind;
 use super::{Backtest, Comparison, HOLDOUT_WORKFLOWS_MIN, Imported, Parameter};
 
 /// Returns the text report of an import: the backtest's verdict, then the input, the parameters and the assumptions.
@@ -17,9 +18,12 @@ pub fn told(imported: &Imported) -> String {
              `--holdout-file`.\n"
                 .to_owned()
         }
+        None if system.kind == WorkKind::Requests => {
+            "The forecast was not tested. Pass another load test with `--holdout-file`.\n".to_owned()
+        }
         None => format!(
             "The forecast was not tested, because the holdout is missing or too small. Splitting off a holdout \
-             needs at least {HOLDOUT_WORKFLOWS_MIN} timed {}.\n",
+             needs at least {HOLDOUT_WORKFLOWS_MIN} {}.\n",
             system.work_name()
         ),
     };

@@ -174,7 +174,8 @@ impl System {
             "Warning: the scenario is missing a shared resource, so it overestimates ceilings above the recorded \
              load.\n\
              Some work took {longer_pct:.0} % longer under load, and no detected limit explains this.\n\
-             Unless the work itself is heavier at busy times, look for a lock, pool or server, and add it as a `[[resource]]`."
+             Unless the work itself is heavier at busy times, look for a lock, pool or server, and add \
+             it as a `[[resource]]`."
         ))
     }
 

@@ -1,8 +1,8 @@
-//! Job numbers: chooses the decimal mark of each duration column of a job log.
+//! Chooses the decimal mark of each duration column of a job log.
 //!
-//! `114,710` may have a decimal comma or a thousands separator. The evidence, strongest first: unambiguous numbers in the
-//! column, the start and end times of the rows, numbers without any mark, and the other columns. Without evidence the
-//! mark is guessed from the unit, and a note reports the guess.
+//! `114,710` may have a decimal comma or a thousands separator. The evidence, strongest first: unambiguous numbers in
+//! the column, the start and end times of the rows, numbers without any mark, and the other columns. Without evidence
+//! the mark is guessed from the unit, and a note reports the guess.
 
 use std::collections::BTreeMap;
 

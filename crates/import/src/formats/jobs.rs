@@ -61,8 +61,8 @@ const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
 const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
 /// The prefixes of the outcome of a canceled job. Slurm appends the user who canceled it.
 const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
-const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals their queue time; if they did \
-     run, the scenario underestimates worker utilization";
+const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals \
+    their queue time; if they did run, the scenario underestimates worker utilization";
 
 /// Builds a job's link to its run or parent. The IDs include the pipeline, because Airflow names runs by their time,
 /// which is not unique across pipelines.
