@@ -262,6 +262,7 @@ pub struct RetryFile {
     /// The factor by which the delay grows with each retransmission, at least 1. Default: 2 (assumed).
     pub factor: Positive,
     /// The maximum delay, before jitter is added. Default: 1 min (assumed).
+    #[serde(rename(deserialize = "max_delay"), alias = "longest")]
     pub longest: SimDuration,
     /// The maximum random addition to a delay, as a fraction of the delay. Default: 0.5 (assumed).
     pub jitter: Share,

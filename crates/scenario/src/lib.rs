@@ -68,5 +68,6 @@ pub use varied_key::{VariedKey, number_and_unit};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::assumed::DefaultValue;
+    pub use crate::document::spelling::Spelling;
     pub use crate::sweep::size::SweepSize;
 }

@@ -2,6 +2,7 @@
 
 use toml::Value;
 
+use super::document::spelling::Spelling;
 use super::file::ScenarioFile;
 
 /// A numeric scenario key with its current value and unit.
@@ -76,7 +77,11 @@ fn rate(root: &Value) -> Option<String> {
 fn value_at<'v>(value: &'v Value, segments: &[&str]) -> Option<&'v Value> {
     let [segment, rest @ ..] = segments else { return Some(value) };
     match value {
-        Value::Table(table) => value_at(table.get(*segment)?, rest),
+        Value::Table(table) => {
+            // A serialized scenario has the old spellings.
+            let old = || table.get(Spelling::named(segment).next()?.old);
+            value_at(table.get(*segment).or_else(old)?, rest)
+        }
         Value::Array(elements) => {
             let is_named = |element: &&Value| element.get("name").and_then(Value::as_str) == Some(*segment);
             let chosen = segment.parse().ok().and_then(|index: usize| elements.get(index));

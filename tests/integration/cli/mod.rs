@@ -39,6 +39,7 @@ mod results;
 mod resumed;
 mod searched_statements;
 mod self_description;
+mod spellings;
 mod statements;
 mod swept;
 mod trace;

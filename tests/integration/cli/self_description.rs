@@ -167,6 +167,14 @@ fn the_schema_refuses_what_the_program_refuses() {
     }
 }
 
+#[test]
+fn the_schema_accepts_both_spellings_of_a_key() {
+    let schema = schema();
+    for scenario in super::spellings::scenarios() {
+        assert_eq!(Schema(&schema).refusal(&schema, &as_json(&scenario)), None);
+    }
+}
+
 fn schema() -> Value {
     let told = Sandbox::with("").ceiling(&["schema"]);
     let schema: Value = serde_json::from_str(told.data()).expect("it is JSON");

@@ -6,6 +6,7 @@ use std::process::Command;
 use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
 use coordination_ceiling::scenario::Loaded;
 use coordination_ceiling::scenario::document::Sources;
+use ceiling_scenario::internal::Spelling;
 use serde_json::Value;
 
 /// Keys that no valid scenario can have, each with the reason.
@@ -56,9 +57,13 @@ impl Labels<'_> {
         }
         for (key, inner) in entries(value) {
             if let Some(property) = node["properties"].get(key) {
-                let path = format!("{path}.{key}");
-                self.add_used(property, &path, inner);
-                self.found.insert(path);
+                // Both spellings of a key are one field. `cli/spellings.rs` tests that they are equivalent.
+                let spellings = Spelling::named(key).flat_map(|spelling| [spelling.standard, spelling.old]);
+                for key in spellings.chain([key.as_str()]) {
+                    let path = format!("{path}.{key}");
+                    self.add_used(property, &path, inner);
+                    self.found.insert(path);
+                }
             } else if let Some(of_any_key) = node.get("additionalProperties") {
                 self.add_used(of_any_key, path, inner);
             }

@@ -141,7 +141,12 @@ struct VerdictRow {
 impl VerdictRow {
     /// Converts the row to a verdict on `statement`, or returns `None` if it records a different check.
     fn judged(self, statement: &Statement) -> Option<Judged<'_>> {
-        let is_same_check = unescaped(&self.says) == statement.says
+        // In a generated description, version 0.1.0 named the metric by the words of its column.
+        let as_released =
+            |metric: MetricKey| statement.says.replace(&metric.words().0, &metric.column_words().0);
+        let says = unescaped(&self.says);
+        let is_same_check = (says == statement.says
+            || statement.measure.metric().map(as_released).as_deref() == Some(says))
             && unescaped(&self.bounds) == statement.bounds.to_string();
         let verdicts = [
             Verdict::NotRun,

@@ -8,6 +8,7 @@ use super::bare;
 use super::error::Mistake;
 use super::rejection::{Found, Rejection};
 use super::suggest;
+use super::spelling::Spelling;
 use super::tree::{Content, Entry, NodeId, Tree};
 
 impl Rejection {
@@ -30,11 +31,20 @@ impl Rejection {
                 ))
             }
             Self::MissingKey(key) => missing_key(key, id == Tree::ROOT),
-            Self::DuplicateKey(key) => Mistake::new(format!("`{key}` is defined twice")),
+            Self::DuplicateKey(key) => duplicate_key(key),
             Self::Bare { raw, as_text } => unquoted_value(&raw, as_text, tree, id)?,
             Self::Custom(text) => custom(&text),
         };
         Some(error.at(tree.location(id)))
+    }
+}
+
+/// The error for a key that a table has twice, possibly in its two spellings.
+fn duplicate_key(key: &str) -> Mistake {
+    let error = Mistake::new(format!("`{key}` is defined twice"));
+    match Spelling::named(key).next() {
+        Some(Spelling { old, .. }) => error.help(format!("`{old}` is another spelling of it: remove one")),
+        None => error,
     }
 }
 

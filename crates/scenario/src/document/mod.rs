@@ -36,6 +36,7 @@ mod repair;
 mod schema;
 mod setting;
 mod sources;
+pub(crate) mod spelling;
 mod statements;
 pub mod suggest;
 mod syntax;

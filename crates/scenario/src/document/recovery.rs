@@ -7,6 +7,7 @@ use super::messages;
 use super::placeholder;
 use super::rejection::Rejection;
 use super::suggest;
+use super::spelling::Spelling;
 use super::tree::{Entry, NodeId, Tree};
 
 /// The maximum number of errors in one report.
@@ -123,8 +124,10 @@ impl Recovery {
         tree: &Tree,
         table: NodeId,
         entry: &Entry,
-        known: &'static [&'static str],
+        known: &[&'static str],
     ) {
+        let is_standard = |name: &&str| Spelling::ALL.iter().all(|spelling| spelling.old != *name);
+        let known: &[&'static str] = &known.iter().copied().filter(is_standard).collect::<Vec<_>>();
         let is_unused = |name: &&&'static str| tree.entry(table, name).is_none();
         let nearest = suggest::nearest(&entry.key, known.iter().filter(is_unused).copied());
         self.mistyped

@@ -12,6 +12,7 @@ use toml::de::{DeTable, DeValue};
 
 use super::error::Place;
 use super::path::Step;
+use super::spelling::Spelling;
 
 /// A document: the root table and everything below it.
 #[derive(Debug, Clone)]
@@ -216,8 +217,16 @@ impl Tree {
         }
     }
 
+    /// The entry of `table` for `key`, in either spelling if the key has two.
     pub(super) fn entry(&self, table: NodeId, key: &str) -> Option<&Entry> {
-        self.entries(table).iter().find(|entry| entry.key == key)
+        let spelled = |key: &str| self.entries(table).iter().find(|entry| entry.key == key);
+        spelled(key).or_else(|| {
+            // Finding the table's own key takes a search, which most keys do not need.
+            Spelling::named(key).next()?;
+            let own = self.ancestors(table).find_map(|id| self.entry_of(id))?;
+            let spelling = Spelling::of(&own.key, key)?;
+            spelled(spelling.standard).or_else(|| spelled(spelling.old))
+        })
     }
 
     /// The table entry whose value is this node. Array elements have none.

@@ -23,6 +23,7 @@ pub struct FaultFile {
     pub at: Option<SimDuration>,
     /// The distribution of the fault's duration. Set either this or `mttr`. Default: until the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(rename(deserialize = "duration"), alias = "lasts")]
     pub lasts: Option<Distribution<SimDuration>>,
     /// The mean time from a repair to the next failure, exponentially distributed. Agents fail independently. Set
     /// either this or `at`.

@@ -25,6 +25,7 @@ pub struct ProviderFile {
     /// The maximum number of calls that wait in the FIFO queue. Further calls are rejected. Requires `concurrency`.
     /// Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
     pub queue_places: Option<u32>,
     /// The rate limit on input plus output tokens per minute. A call is rejected if too few tokens are available.
     /// Default: unlimited.
@@ -66,12 +67,14 @@ pub struct CallRetryFile {
     /// The maximum number of attempts, including the first. If the last attempt fails, the work is abandoned. Default:
     /// unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(rename(deserialize = "max_attempts"), alias = "tries")]
     pub tries: Option<NonZeroU16>,
     /// The delay before the second attempt. Default: 2 s (assumed).
     pub wait: SimDuration,
     /// The factor by which the delay grows with each attempt, at least 1. Default: 2 (assumed).
     pub factor: Positive,
     /// The maximum delay, before jitter is added. Default: 1 min (assumed).
+    #[serde(rename(deserialize = "max_delay"), alias = "longest")]
     pub longest: SimDuration,
     /// The maximum random addition to a delay, as a fraction of the delay. Default: 0.5 (assumed).
     pub jitter: Share,

@@ -53,6 +53,7 @@ pub struct HubParameters {
     /// CPU time for the hub to send any message. Default: the same as for agent inboxes.
     pub send: Option<SimDuration>,
     /// Maximum number of messages queued at the hub. Further messages are rejected and resent. Default: unlimited.
+    #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
     pub queue_places: Option<u32>,
     /// Size of a submitted task. Default: 512 B (assumed).
     pub submit_bytes: Bytes,
@@ -174,6 +175,7 @@ pub struct SupervisorParameters {
     /// Maximum length of the history, in tokens. A longer history is compacted. Required if `tokens_per_turn` is
     /// greater than 0.
     #[serde(skip_serializing_if = "is_zero")]
+    #[serde(rename(deserialize = "max_tokens"), alias = "longest")]
     pub longest: u32,
     /// Length of the history after compaction, in tokens. Default: 0.
     #[serde(skip_serializing_if = "is_zero")]

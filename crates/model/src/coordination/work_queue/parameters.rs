@@ -75,6 +75,7 @@ pub struct PollParameters {
     /// Backoff factor by which the delay grows after each further empty reply. Default: 1.
     pub factor: Positive,
     /// Maximum delay between polls. Must be at least `interval`. Default: 1 min, or `interval` if that is longer.
+    #[serde(rename(deserialize = "max_delay"), alias = "longest")]
     pub longest: SimDuration,
     /// Shortens each delay by a random fraction of up to this value, which must be less than 1. Default: 0.
     pub jitter: Share,

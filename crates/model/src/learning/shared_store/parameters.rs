@@ -43,6 +43,7 @@ pub struct SharedStoreParameters {
     /// Which outcome a full store evicts: the least recently used (`lru`) or the oldest (`age`). Default: `lru`.
     pub eviction: Eviction,
     /// Maximum number of messages queued at the store. Further messages are rejected. Default: unlimited.
+    #[serde(rename(deserialize = "queue_capacity"), alias = "queue_places")]
     pub queue_places: Option<u32>,
     /// Size of a query, and of an answer without its packets. Default: 64 B (assumed).
     pub request_bytes: Bytes,

@@ -1,0 +1,99 @@
+//! Scenario keys that have a standard spelling in addition to that of version 0.1.0.
+
+use super::Sandbox;
+
+/// A scenario with every such key, each written as `standard|old`.
+const BOTH: &str = r#"agents = 4
+replicates = 2
+duration = "60 s"
+[workload]
+arrivals.poisson.rate = "1 /s"
+task = { solve = "1 s", input = 100, output = 10 }
+history = { max_tokens|longest = 900, compacted = 100 }
+phase = [{ name = "a", duration|lasts = "20 s", load = 1 }, { name = "b", duration|lasts = "40 s", load = 2 }]
+problems = { count = 20 }
+[provider]
+concurrency = 2
+queue_capacity|queue_places = 3
+retry = { max_attempts|tries = 4, max_delay|longest = "7 s" }
+[[fault]]
+of = "provider"
+at = "30 s"
+duration|lasts = "2 s"
+[[topology]]
+name = "hub"
+transport.retry.max_delay|longest = "9 s"
+learning.shared_store.queue_capacity|queue_places = 50
+[topology.coordination.hub]
+result = "1 ms"
+queue_capacity|queue_places = 40
+supervisor = { tokens_per_turn = 10, max_tokens|longest = 800, compacted = 100 }
+[[topology]]
+name = "queue"
+coordination.work_queue.fetch.poll = { interval = "2 min", max_delay|longest = "3 min" }
+"#;
+
+const PAIRS: [(&str, &str); 5] = [
+    ("queue_capacity", "queue_places"),
+    ("max_attempts", "tries"),
+    ("duration", "lasts"),
+    ("max_delay", "longest"),
+    ("max_tokens", "longest"),
+];
+
+/// The scenario with the standard spellings, and with the old ones.
+pub(super) fn scenarios() -> [String; 2] {
+    [true, false].map(|is_standard| {
+        PAIRS.iter().fold(BOTH.to_owned(), |text, (standard, old)| {
+            text.replace(&format!("{standard}|{old}"), if is_standard { standard } else { old })
+        })
+    })
+}
+
+fn show(scenario: &str, options: &[&str]) -> String {
+    let output = Sandbox::with(scenario).ceiling(&[&["show", "scenario.toml"], options].concat());
+    assert_eq!((output.code, output.stderr.as_str()), (Some(0), ""));
+    output.stdout
+}
+
+#[test]
+fn both_spellings_give_the_same_scenario_without_a_warning() {
+    let [standard, old] = scenarios().map(|scenario| show(&scenario, &[]));
+    assert_eq!(standard, old);
+    assert!(standard.contains("\ntries = 4  # same as `max_attempts`\n"), "{standard}");
+    assert_eq!(show(&standard, &[]), standard);
+}
+
+#[test]
+fn set_overrides_a_key_in_either_spelling() {
+    for scenario in scenarios() {
+        for key in ["max_attempts", "tries"] {
+            let shown = show(&scenario, &["--set", &format!("provider.retry.{key}=9")]);
+            assert!(shown.contains("\ntries = 9 "), "{key}: {shown}");
+        }
+        for key in ["duration", "lasts"] {
+            let shown = show(&scenario, &["--set", &format!("workload.phase.a.{key}=\"11 s\"")]);
+            assert!(
+                shown.contains("\nlasts = \"11 s\"") && shown.contains("\nduration = \"1 min\""),
+                "{shown}"
+            );
+        }
+    }
+}
+
+#[test]
+fn errors_suggest_the_standard_spelling_and_reject_both_at_once() {
+    let [standard, _] = scenarios();
+    let error = |to: &str| {
+        let output =
+            Sandbox::with(&standard.replace("max_attempts = 4", to)).ceiling(&["check", "scenario.toml"]);
+        assert_ne!(output.code, Some(0));
+        output.stderr
+    };
+    let unknown = error("zzz = 4");
+    assert!(unknown.contains("max_attempts") && !unknown.contains("tries"), "{unknown}");
+    let twice = error("max_attempts = 4, tries = 5");
+    assert!(twice.contains("`tries` is another spelling"), "{twice}");
+    let misplaced = error("max_tokens = 4");
+    assert!(misplaced.contains("unknown key `max_tokens`"), "{misplaced}");
+}
