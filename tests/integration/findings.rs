@@ -1,8 +1,9 @@
-//! Findings: the tables of results/findings*.md hold what the committed results hold.
+//! Generates the tables of `results/findings*.md`, and checks that they match the committed results.
 //!
-//! A line `<!-- table: SCENARIO; SIZES; METRIC, … -->` stands above each table; `UPDATE_RESULTS=1` writes
-//! the tables anew. Of a swept scenario SIZES are values of its first axis. With `combinations` in place of `table` they are sizes,
-//! and each combination of swept values has a row for each topology.
+//! A marker `<!-- table: SCENARIO; POINTS; METRIC, … -->` precedes each table. The table has a row for each topology, and
+//! a column for each metric at each point. Points are agent counts, or values of the first axis if the scenario has a
+//! sweep. With `combinations` instead of `table`, points are always agent counts, and each combination of swept values
+//! has its own rows. `UPDATE_RESULTS=1` rewrites the tables.
 //!
 //! Most `summary.csv` files are not committed. The tables are built from excerpts of them in `results/cited`.
 
@@ -11,29 +12,59 @@ mod excerpt;
 use std::collections::BTreeMap;
 use std::fs;
 
+use coordination_ceiling::metrics::MetricKey;
+
 use crate::sweep::of_package;
 
 const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];
 
-/// What one table is made of.
-struct Wanted {
-    /// Whether each combination of swept values has rows of its own.
+/// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
+const HEADINGS: [(&str, &str); 20] = [
+    ("coverage_ratio", "interested agents reached"),
+    ("first_network_ratio", "agents in first network"),
+    ("first_similarity_ratio", "use of better definition"),
+    ("first_similarity_wins_s", "time to majority"),
+    ("hub_cpu_ratio", "hub utilization"),
+    ("human_s_mean", "mean time in review"),
+    ("late_ratio", "deadlines missed"),
+    ("mastered_s_mean", "mean time to mastery"),
+    ("propagation_s_p90", "p90 propagation time"),
+    ("state_bytes_mean", "mean memory"),
+    ("synthesis_paths_potential_count", "possible paths"),
+    ("synthesis_paths_realised_count", "paths used"),
+    ("wait_due_to_binding_s_mean", "mean wait due to early binding"),
+    ("knowledge.aggregate", "rule"),
+    ("knowledge.feedback", "feedback"),
+    ("knowledge.misleading.share", "liars"),
+    ("knowledge.networks.interval", "comparison interval"),
+    ("knowledge.networks.network[1].toll", "delay in second network"),
+    ("knowledge.similarity.definition[1].noise", "noise of second definition"),
+    ("knowledge.similarity.explore", "exploration"),
+];
+
+/// The table that a marker describes.
+struct TableSpec {
+    /// Whether each combination of swept values has its own rows.
     has_combinations: bool,
     scenario: String,
-    sizes: Vec<String>,
+    points: Vec<String>,
     metrics: Vec<String>,
 }
 
-/// Mean and half-width of the interval, by topology, size and metric, and the topologies in their order.
+/// The contents of a `summary.csv`, indexed for one table.
 struct Summary {
-    /// What rows are named by.
+    /// The headings of the columns that identify a row, separated by ` | `.
     heading: String,
-    figures: BTreeMap<(String, String, String), (String, String)>,
+    /// Whether the points are agent counts rather than values of a sweep axis.
+    is_by_agents: bool,
+    /// The mean and the half-width of its confidence interval, by row name, point and metric.
+    values: BTreeMap<(String, String, String), (String, String)>,
+    /// The row names in order. With combinations, the swept values precede the topology.
     topologies: Vec<String>,
 }
 
-fn wanted(line: &str) -> Option<Wanted> {
+fn parse_marker(line: &str) -> Option<TableSpec> {
     let (kind, inner) = line.strip_prefix("<!-- ")?.strip_suffix(" -->")?.split_once(": ")?;
     let has_combinations = kind == "combinations";
     if !has_combinations && kind != "table" {
@@ -41,41 +72,70 @@ fn wanted(line: &str) -> Option<Wanted> {
     }
     let mut parts = inner.split("; ");
     let mut list = || parts.next().map(|part| part.split(", ").map(str::to_owned).collect::<Vec<_>>());
-    let (scenario, sizes, metrics) = (list()?.concat(), list()?, list()?);
-    Some(Wanted { has_combinations, scenario, sizes, metrics })
+    let (scenario, points, metrics) = (list()?.concat(), list()?, list()?);
+    Some(TableSpec { has_combinations, scenario, points, metrics })
 }
 
 /// Reads `csv`, which is a `summary.csv` or an excerpt of it.
-fn summary(Wanted { scenario, has_combinations, .. }: &Wanted, csv: &str) -> Summary {
+fn summary(TableSpec { scenario, has_combinations, .. }: &TableSpec, csv: &str) -> Summary {
     let mut reader = csv::Reader::from_reader(csv.as_bytes());
-    let headers = reader.headers().expect("it has a header").clone();
-    let of = |name: &str| {
+    let headers = reader.headers().expect("the summary has a header").clone();
+    let column = |name: &str| {
         headers
             .iter()
             .position(|header| header == name)
-            .unwrap_or_else(|| panic!("the summary of {scenario} has a column {name}"))
+            .unwrap_or_else(|| panic!("the summary of {scenario} has no column {name}"))
     };
-    // A swept scenario is told by the values of its first axis, any other by its sizes.
-    let size = if of("topology") > 0 && !has_combinations { 0 } else { of("agents") };
-    let names = if *has_combinations { 0..of("topology") + 1 } else { of("topology")..of("topology") + 1 };
-    let key = |index: usize| headers[index].rsplit('.').next().unwrap_or_default().to_owned();
-    let heading = names.clone().map(key).collect::<Vec<_>>().join(" | ");
-    let mut found = Summary { heading, figures: BTreeMap::new(), topologies: Vec::new() };
+    // The columns of sweep axes precede `topology`.
+    let is_by_agents = column("topology") == 0 || *has_combinations;
+    let point = if is_by_agents { column("agents") } else { 0 };
+    let first_name = if *has_combinations { 0 } else { column("topology") };
+    let names = first_name..column("topology") + 1;
+    let heading = names.clone().map(|index| label(&headers[index])).collect::<Vec<_>>().join(" | ");
+    let mut found = Summary { heading, is_by_agents, values: BTreeMap::new(), topologies: Vec::new() };
     for record in reader.records() {
-        let record = record.expect("it was written by us");
+        let record = record.expect("the row is valid");
         let field = |index: usize| record[index].to_owned();
         let topology = names.clone().map(field).collect::<Vec<_>>().join(" | ");
         if !found.topologies.contains(&topology) {
             found.topologies.push(topology.clone());
         }
-        let key = (topology, field(size), field(of("metric")));
-        found.figures.insert(key, (field(of("mean")), field(of("half_width"))));
+        let key = (topology, field(point), field(column("metric")));
+        found.values.insert(key, (field(column("mean")), field(column("half_width"))));
     }
     found
 }
 
-/// A number as people read it: three significant digits.
-fn short(number: &str) -> String {
+/// The readable name of a CSV column or a metric.
+fn label(name: &str) -> String {
+    match HEADINGS.iter().find(|(column, _)| *column == name) {
+        Some((_, heading)) => (*heading).to_owned(),
+        None => MetricKey::named(name).map_or_else(|| name.to_owned(), MetricKey::spoken),
+    }
+}
+
+/// A column heading, such as `mean task latency (s), N = 1,000` or `reuse at 80 %`.
+fn column_heading(metric: &str, point: &str, is_by_agents: bool) -> String {
+    let unit = match MetricKey::named(metric).expect("the marker names a metric").unit() {
+        "1" | "currency" => String::new(),
+        unit => format!(" ({unit})"),
+    };
+    let separator = if is_by_agents { ", N = " } else { " at " };
+    format!("{}{unit}{separator}{}", label(metric), group_thousands(point))
+}
+
+/// Adds thousands separators to an integer. Other text is unchanged.
+fn group_thousands(text: &str) -> String {
+    match text.parse::<u64>() {
+        Ok(number) if number >= 1000 => {
+            format!("{},{:03}", group_thousands(&(number / 1000).to_string()), number % 1000)
+        }
+        _ => text.to_owned(),
+    }
+}
+
+/// Rounds a number for display, usually to three significant digits. A missing value is a dash.
+fn rounded(number: &str) -> String {
     let Ok(value) = number.parse::<f64>() else { return "–".to_owned() };
     let digits_before = if value.abs() >= 1.0 { libm::log10(value.abs()).floor() as i32 + 1 } else { 0 };
     match digits_before {
@@ -87,64 +147,63 @@ fn short(number: &str) -> String {
     }
 }
 
-fn table(wanted: &Wanted, csv: &str) -> String {
-    let summary = summary(wanted, csv);
-    let heads = wanted.metrics.iter().flat_map(|metric| {
-        wanted.sizes.iter().map(move |size| match wanted.sizes.len() {
-            1 => metric.clone(),
-            _ => format!("{metric} at {size}"),
-        })
-    });
-    let heads: Vec<String> = heads.collect();
+fn table(spec: &TableSpec, csv: &str) -> String {
+    let summary = summary(spec, csv);
+    let is_by_agents = summary.is_by_agents;
+    let headings = spec
+        .metrics
+        .iter()
+        .flat_map(|metric| spec.points.iter().map(move |point| column_heading(metric, point, is_by_agents)));
+    let headings: Vec<String> = headings.collect();
     let names = " --- |".repeat(summary.heading.split(" | ").count());
     let mut text = format!(
         "| {} | {} |\n|{names}{}\n",
         summary.heading,
-        heads.join(" | "),
-        " ---: |".repeat(heads.len())
+        headings.join(" | "),
+        " ---: |".repeat(headings.len())
     );
     for topology in &summary.topologies {
-        let cells = wanted.metrics.iter().flat_map(|metric| {
-            wanted.sizes.iter().map(|size| {
-                let key = (topology.clone(), size.clone(), metric.clone());
-                let (mean, half_width) = summary.figures.get(&key).cloned().unwrap_or_default();
-                match (short(&mean), short(&half_width)) {
+        let cells = spec.metrics.iter().flat_map(|metric| {
+            spec.points.iter().map(|point| {
+                let key = (topology.clone(), point.clone(), metric.clone());
+                let (mean, half_width) = summary.values.get(&key).cloned().unwrap_or_default();
+                match (rounded(&mean), rounded(&half_width)) {
                     (mean, half_width) if half_width == "–" || half_width == "0" => mean,
                     (mean, half_width) => format!("{mean} ± {half_width}"),
                 }
             })
         });
         let cells: Vec<String> = cells.collect();
-        // Not every metric has a value for every topology.
-        if !wanted.has_combinations || cells.iter().any(|cell| cell != "–") {
+        // A table of combinations omits rows without any value.
+        if !spec.has_combinations || cells.iter().any(|cell| cell != "–") {
             text.push_str(&format!("| {topology} | {} |\n", cells.join(" | ")));
         }
     }
     text
 }
 
-/// The text with every table as the results have it.
-fn written_anew(text: &str) -> String {
+/// Returns `text` with every table regenerated from the results.
+fn with_current_tables(text: &str) -> String {
     let mut written = String::new();
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
         written.push_str(line);
         written.push('\n');
-        if let Some(wanted) = wanted(line) {
+        if let Some(spec) = parse_marker(line) {
             while lines.next_if(|line| line.starts_with('|')).is_some() {}
-            written.push_str(&table(&wanted, &excerpt::read(&wanted.scenario)));
+            written.push_str(&table(&spec, &excerpt::read(&spec.scenario)));
         }
     }
     written
 }
 
 #[test]
-fn their_tables_are_those_of_the_results() {
+fn the_tables_match_the_committed_results() {
     let is_update = std::env::var_os("UPDATE_RESULTS").is_some();
     let pages = FILES.map(|file| fs::read_to_string(of_package(file)).expect("the page exists"));
-    let mut by_scenario: BTreeMap<String, Vec<Wanted>> = BTreeMap::new();
-    for wanted in pages.iter().flat_map(|page| page.lines()).filter_map(wanted) {
-        by_scenario.entry(wanted.scenario.clone()).or_default().push(wanted);
+    let mut by_scenario: BTreeMap<String, Vec<TableSpec>> = BTreeMap::new();
+    for spec in pages.iter().flat_map(|page| page.lines()).filter_map(parse_marker) {
+        by_scenario.entry(spec.scenario.clone()).or_default().push(spec);
     }
     for (scenario, tables) in &by_scenario {
         excerpt::check(scenario, tables, is_update);
@@ -152,12 +211,12 @@ fn their_tables_are_those_of_the_results() {
     for file in FILES {
         let path = of_package(file);
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{file}: {error}"));
-        let expected = written_anew(&text);
+        let expected = with_current_tables(&text);
         assert!(expected.contains("<!-- table: "), "{file} has tables");
         if is_update {
-            fs::write(&path, &expected).expect("it can be written");
+            fs::write(&path, &expected).expect("the page can be written");
         } else {
-            assert!(text == expected, "{file} is not what the results say: run results/reproduce");
+            assert!(text == expected, "{file} does not match the results: run results/reproduce");
         }
     }
 }

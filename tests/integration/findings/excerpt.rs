@@ -1,6 +1,6 @@
-//! Excerpts: the rows of a `summary.csv` that the findings cite, in `results/cited/<scenario>.csv`.
+//! The rows of a `summary.csv` that the findings cite, in `results/cited/<scenario>.csv`.
 //!
-//! The first line of an excerpt has the hash of the whole summary. An excerpt is always checked against the manifest
+//! The first line of such an excerpt has the hash of the whole summary. An excerpt is always checked against the manifest
 //! and `runs.csv`, and also against the summary if that exists.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use csv::StringRecord;
 
-use super::{Wanted, table};
+use super::{TableSpec, table};
 use crate::sweep::of_package;
 
 const HEADING: &str = "# Rows of summary.csv with the BLAKE3 hash ";
@@ -51,26 +51,26 @@ pub(super) fn read(scenario: &str) -> String {
 }
 
 /// Asserts that the excerpt has the current results for `tables`. With `is_update` it is written first.
-pub(super) fn check(scenario: &str, tables: &[Wanted], is_update: bool) {
+pub(super) fn check(scenario: &str, tables: &[TableSpec], is_update: bool) {
     let remedy = format!(
         "run `ceiling reproduce results/{scenario}`, then `UPDATE_RESULTS=1 cargo test --test integration findings`"
     );
     let manifest = result_file(scenario, "manifest.json").expect("the scenario has results");
     let manifest: serde_json::Value = serde_json::from_str(&manifest).expect("a manifest is JSON");
     let hash = manifest["files_blake3"]["summary.csv"].as_str().expect("the summary has a hash");
-    // The heading also lists the cited figures, so a table cannot cite a row that the excerpt lacks.
+    // The heading also lists the cited values, so a table cannot cite a row that the excerpt lacks.
     let heading = format!("{HEADING}{hash}, for {}\n", citations(tables));
     // An ignored summary may be left over from an earlier commit.
     let summary = result_file(scenario, "summary.csv");
     if let Some(summary) = summary.filter(|text| blake3::hash(text.as_bytes()).to_hex().as_str() == hash) {
         let rows = cited_rows(&Csv::parse(&summary), tables);
         if is_update {
-            fs::create_dir_all(of_package("results/cited")).expect("the folder can be made");
+            fs::create_dir_all(of_package("results/cited")).expect("the directory can be created");
             fs::write(path(scenario), format!("{heading}{rows}")).expect("the excerpt can be written");
         }
         let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();
         assert!(excerpt.ends_with(&rows), "the excerpt of {scenario} differs from its summary: {remedy}");
-        tables.iter().for_each(|wanted| assert_eq!(table(wanted, &rows), table(wanted, &summary)));
+        tables.iter().for_each(|spec| assert_eq!(table(spec, &rows), table(spec, &summary)));
     }
     let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();
     assert!(excerpt.starts_with(&heading), "the excerpt of {scenario} is out of date: {remedy}");
@@ -78,32 +78,32 @@ pub(super) fn check(scenario: &str, tables: &[Wanted], is_update: bool) {
     assert_means(scenario, &Csv::parse(&read(scenario)), &Csv::parse(&runs));
 }
 
-fn citations(tables: &[Wanted]) -> String {
-    let one = |wanted: &Wanted| format!("{} at {}", wanted.metrics.join(" "), wanted.sizes.join(" "));
+fn citations(tables: &[TableSpec]) -> String {
+    let one = |spec: &TableSpec| format!("{} at {}", spec.metrics.join(" "), spec.points.join(" "));
     tables.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
 /// The header, the cited rows, and the first row of each topology and combination, which fixes their order.
-fn cited_rows(summary: &Csv, tables: &[Wanted]) -> String {
+fn cited_rows(summary: &Csv, tables: &[TableSpec]) -> String {
     let [topology, agents, metric] = ["topology", "agents", "metric"].map(|name| summary.column(name));
-    let cites = |wanted: &Wanted, row: &StringRecord| {
-        let size = if topology > 0 && !wanted.has_combinations { 0 } else { agents };
-        wanted.metrics.iter().any(|name| *name == row[metric])
-            && wanted.sizes.iter().any(|one| *one == row[size])
+    let cites = |spec: &TableSpec, row: &StringRecord| {
+        let point = if topology > 0 && !spec.has_combinations { 0 } else { agents };
+        spec.metrics.iter().any(|name| *name == row[metric])
+            && spec.points.iter().any(|one| *one == row[point])
     };
     let mut seen = BTreeSet::new();
     let mut writer = csv::Writer::from_writer(Vec::new());
-    writer.write_record(&summary.header).expect("memory can be written");
+    writer.write_record(&summary.header).expect("writing to memory succeeds");
     for row in &summary.rows {
         let is_first = seen.insert(row.iter().take(topology + 1).collect::<Vec<_>>());
-        if is_first || tables.iter().any(|wanted| cites(wanted, row)) {
-            writer.write_record(row).expect("memory can be written");
+        if is_first || tables.iter().any(|spec| cites(spec, row)) {
+            writer.write_record(row).expect("writing to memory succeeds");
         }
     }
-    String::from_utf8(writer.into_inner().expect("memory can be written")).expect("the rows are text")
+    String::from_utf8(writer.into_inner().expect("writing to memory succeeds")).expect("the rows are text")
 }
 
-/// Asserts that each figure is the mean of its runs. Percentiles are skipped, because they pool observations.
+/// Asserts that each cited value is the mean of its runs. Percentiles are skipped, because they pool observations.
 fn assert_means(scenario: &str, excerpt: &Csv, runs: &Csv) {
     let mut by_cell: BTreeMap<Vec<&str>, Vec<&StringRecord>> = BTreeMap::new();
     runs.rows.iter().for_each(|run| by_cell.entry(runs.cell(run)).or_default().push(run));
