@@ -1,11 +1,11 @@
 //! Conversions between a type of version 0.1.0 and its current counterpart.
 //!
-//! A released struct or enum cannot grow. So the workspace uses a current type of the same name, which is not public
-//! API, and a `released` module keeps the old definition.
+//! Adding a field or variant to a released type would break its users. So the workspace uses a current type of the same
+//! name, which is not public API, and a `released` module holds the old definition.
 
-/// Makes the counterpart of a value in the other version of the API.
+/// Converts a value between its released type and its current type.
 pub trait Convert<T> {
-    /// The counterpart.
+    /// Returns the value as the other type.
     fn convert(&self) -> T;
 }
 

@@ -1,4 +1,4 @@
-//! The parts of the simulator that know nothing of agents: virtual time and the event queue, values with units, random
+//! The parts of the simulator that do not depend on agents: virtual time and the event queue, values with units, random
 //! numbers, queueing stations and metrics.
 
 mod convert;

@@ -1,31 +1,31 @@
-//! Adjustment: one thing that an agent learned to do differently, under a name.
+//! Adjustments: named settings that an agent recommends after solving a problem.
 
 use std::cmp::Ordering;
 
-/// What an agent learned to set a thing to.
+/// The value of a setting that an agent recommends after solving a problem.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Adjustment {
-    /// A finite number, such as a temperature or a depth of search.
+    /// A finite number, such as a temperature or a search depth.
     Number(f64),
     /// Text, such as the name of a tool.
     Text(String),
-    /// Whether to do it.
+    /// An on/off setting.
     Flag(bool),
 }
 
-/// An [`Adjustment`] whose text belongs to somebody else.
+/// An [`Adjustment`] with borrowed text.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum AdjustmentRef<'text> {
     /// A finite number.
     Number(f64),
     /// Text.
     Text(&'text str),
-    /// Whether to do it.
+    /// An on/off setting.
     Flag(bool),
 }
 
 impl Adjustment {
-    /// The same, borrowed.
+    /// Borrows the value as an [`AdjustmentRef`].
     pub fn borrowed(&self) -> AdjustmentRef<'_> {
         match self {
             Self::Number(number) => AdjustmentRef::Number(*number),
@@ -35,7 +35,7 @@ impl Adjustment {
     }
 }
 
-/// Numbers are in order. Whatever else there is equals itself and has no place before or behind others.
+/// Numbers are ordered. Any other two values are either equal or incomparable.
 impl PartialOrd for Adjustment {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         match (self, other) {

@@ -1,36 +1,37 @@
-//! Bands: finds which of many signatures differ from one in few bits, without a comparison with each.
+//! Finds the signatures within a small Hamming distance of a query, without a full scan.
 //!
-//! Multi-index hashing (Norouzi, Punjani and Fleet, "Fast search in Hamming space with multi-index hashing", 2012): the
-//! bits of a signature are divided into ten bands, and for each it stands in the bucket of its value. Two signatures
-//! that differ in at most nine bits agree in a whole band, so that ten buckets are searched: about an eighth of
-//! all signatures. Longer bands of which one bit may differ leave fewer, in so many buckets that their way to the
-//! processor takes longer.
+//! This is multi-index hashing (Norouzi, Punjani and Fleet, "Fast search in Hamming space with multi-index hashing",
+//! 2012). The bits of a signature are divided into ten bands, and the signature is stored in one bucket per band,
+//! chosen by the band's value. Two signatures that differ in at most nine bits agree in at least one band, so a query
+//! searches ten buckets: about an eighth of all signatures. Longer bands with one differing bit allowed would give
+//! fewer candidates, but are slower because they load many more buckets from memory.
 
 use super::signature::Signature;
 
-/// Signatures by the value of each of their bands.
+/// Signatures, indexed by the value of each band.
 #[derive(Clone, Debug)]
 pub(super) struct Bands {
-    /// For each band one bucket for each value.
+    /// One bucket for each band and value.
     buckets: Vec<Bucket>,
 }
 
-/// The signatures with one value of a band.
+/// The signatures that have the same value in one band.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Bucket {
     pub(super) signatures: Vec<Signature>,
-    /// For each an upper bound of the merits of its outcomes, so that most need not be looked up.
+    /// For each signature, an upper bound on the merit of its outcomes. It lets a query skip most lookups.
     pub(super) merits: Vec<f64>,
 }
 
 impl Bucket {
-    /// Where a signature is. Whole blocks are compared without a branch, which takes several at once.
-    fn place_of(&self, signature: Signature) -> usize {
+    /// The index of `signature`. Each block is compared without branches, so that the compiler can vectorize the loop.
+    fn index_of(&self, signature: Signature) -> usize {
         const BLOCK: usize = 32;
-        let has_it =
-            |block: &[Signature]| block.iter().fold(false, |has_it, other| has_it | (*other == signature));
+        let contains = |block: &[Signature]| {
+            block.iter().fold(false, |contains, other| contains | (*other == signature))
+        };
         let first = BLOCK
-            * self.signatures.chunks(BLOCK).position(has_it).expect("a signature is in all its buckets");
+            * self.signatures.chunks(BLOCK).position(contains).expect("a signature is in all its buckets");
         first + self.signatures[first..].iter().take_while(|other| **other != signature).count()
     }
 }
@@ -39,17 +40,17 @@ const BAND_COUNT: u32 = 10;
 const BAND_BITS_MAX: u32 = Signature::BITS.div_ceil(BAND_COUNT);
 
 impl Bands {
-    /// Up to how many different bits are found.
+    /// The largest Hamming distance at which every match is found.
     pub(super) const DISTANCE_MAX: u32 = BAND_COUNT - 1;
 
-    /// Those of signatures of which no two are equal, each with its highest merit.
+    /// Builds the index from distinct signatures, each with the highest merit of its outcomes.
     pub(super) fn of(signatures: impl Iterator<Item = (Signature, f64)>) -> Self {
         let mut bands = Bands { buckets: vec![Bucket::default(); (BAND_COUNT as usize) << BAND_BITS_MAX] };
         signatures.for_each(|(signature, merit)| bands.insert(signature, merit));
         bands
     }
 
-    /// Adds a signature that is not there.
+    /// Adds a signature that is not yet in the index.
     pub(super) fn insert(&mut self, signature: Signature, merit: f64) {
         for band in 0..BAND_COUNT {
             let bucket = &mut self.buckets[bucket(band, signature)];
@@ -58,26 +59,26 @@ impl Bands {
         }
     }
 
-    /// A signature that is there has a new best outcome.
+    /// Updates the highest merit of a signature in the index.
     pub(super) fn set_merit(&mut self, signature: Signature, merit: f64) {
         for band in 0..BAND_COUNT {
             let bucket = &mut self.buckets[bucket(band, signature)];
-            let place = bucket.place_of(signature);
-            bucket.merits[place] = merit;
+            let index = bucket.index_of(signature);
+            bucket.merits[index] = merit;
         }
     }
 
-    /// Removes a signature that is there.
+    /// Removes a signature, which must be in the index.
     pub(super) fn remove(&mut self, signature: Signature) {
         for band in 0..BAND_COUNT {
             let bucket = &mut self.buckets[bucket(band, signature)];
-            let place = bucket.place_of(signature);
-            bucket.signatures.swap_remove(place);
-            bucket.merits.swap_remove(place);
+            let index = bucket.index_of(signature);
+            bucket.signatures.swap_remove(index);
+            bucket.merits.swap_remove(index);
         }
     }
 
-    /// For each band the signatures that agree in it with this one.
+    /// For each band, the bucket of signatures that agree with `signature` in that band.
     pub(super) fn agreeing(&self, signature: Signature) -> impl Iterator<Item = (u32, &Bucket)> {
         (0..BAND_COUNT).map(move |band| (band, &self.buckets[bucket(band, signature)]))
     }
@@ -88,7 +89,7 @@ impl Bands {
     }
 }
 
-/// The bits of a band: six or seven.
+/// The value of a band, which has six or seven bits.
 fn value(band: u32, signature: Signature) -> u64 {
     let begin = |band: u32| band * Signature::BITS / BAND_COUNT;
     (signature.bits() >> begin(band)) & ((1 << (begin(band + 1) - begin(band))) - 1)

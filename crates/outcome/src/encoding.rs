@@ -1,16 +1,16 @@
-//! Encoding: a packet as bytes and back, in canonical CBOR (RFC 8949): the same packet, the same bytes.
+//! Encodes and decodes packets as canonical CBOR (RFC 8949), so that equal packets have equal bytes.
 //!
 //! ```text
 //! { 0: agent, 1: context hash, 2: signature, 3: summary, 4: confidence, 5: emitted at (ns),
-//!   6: time to live (ns), if it has one, 7: { name: number, text or flag, … }, if there are any,
-//!   8: [ reuses that worked, reuses that failed ], if there were any }
+//!   6: time to live (ns), optional, 7: { name: number, text or flag, … }, optional,
+//!   8: [ successful reuses, failed reuses ], optional }
 //! ```
 //!
-//! Up to part 7 a packet never changes, and is named by the hash of these bytes.
+//! Fields 0 to 7 never change, and the hash of their encoding identifies the packet.
 //!
-//! Lengths are definite, integers as short as they go, names sorted by their bytes as encoded (RFC 8949,
-//! 4.2.1: shorter ones first), and numbers always in 64 bits, zero without a sign. Whatever is written
-//! otherwise is refused, an unknown key too: a copy must be known by its bytes.
+//! Lengths are definite, integers use their shortest form, and names are sorted by their encoded bytes (RFC 8949,
+//! 4.2.1: shorter names first). Floats always take 64 bits, and zero has no sign. Any other encoding is rejected, as is
+//! an unknown key, because duplicates are detected by their bytes.
 
 use std::convert::Infallible;
 
@@ -24,27 +24,28 @@ use super::packet::{OutcomePacket, PacketError, PacketParts};
 use super::record::Record;
 use super::signature::Signature;
 
-/// Why bytes are no packet.
+/// An error from decoding a packet.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum DecodeError {
-    /// There are more of them than any packet has.
-    #[error("{bytes} bytes, where a packet has at most {bytes_max}")]
+    /// The input exceeds the maximum packet size.
+    #[error("the input has {bytes} bytes, but a packet has at most {bytes_max}")]
     TooLong {
-        /// How many there are.
+        /// The length of the input.
         bytes: usize,
-        /// How many a packet has at most.
+        /// The maximum packet size.
         bytes_max: usize,
     },
-    /// They end early, or something else stands where a part of a packet belongs.
-    #[error("no part of a packet at byte {position}")]
+    /// The input ends early, or a field has an unexpected key or type.
+    #[error("missing or invalid packet field at byte {position}")]
     NoPart {
-        /// Where, counted from zero.
+        /// The zero-based byte offset.
         position: usize,
     },
-    /// The packet that they mean is written in other bytes: trailing ones, another order, longer numbers.
-    #[error("not the canonical encoding of their packet")]
+    /// The input is not the canonical encoding of its packet. For example, it has trailing bytes, unsorted names or
+    /// overlong integers.
+    #[error("the packet is not canonically encoded")]
     NotCanonical,
-    /// They mean parts of which there can be no packet.
+    /// The input is well formed, but its fields fail validation.
     #[error(transparent)]
     Refused(#[from] PacketError),
 }
@@ -58,25 +59,25 @@ const EMITTED_AT: u8 = 5;
 const TIME_TO_LIVE: u8 = 6;
 const ADJUSTMENTS: u8 = 7;
 const RECORD: u8 = 8;
-/// How many parts every packet has.
-const PART_COUNT_MIN: u64 = 6;
-/// More adjustments than this fit no packet: each takes two bytes at least.
+/// Number of required fields.
+const REQUIRED_FIELD_COUNT: u64 = 6;
+/// An upper bound on the adjustments in a packet, since each takes at least two bytes.
 const ADJUSTMENT_COUNT_MAX: usize = OutcomePacket::BYTES_MAX / 2;
 
 impl PacketParts<'_> {
-    /// Writes the encoding of the packet into `buffer`, in place of what was there, and tells its length.
-    /// A buffer with room for [`OutcomePacket::BYTES_MAX`] bytes never grows.
+    /// Replaces the contents of `buffer` with the packet's encoding, and returns its length. Does not grow a buffer
+    /// whose capacity is at least [`OutcomePacket::BYTES_MAX`].
     ///
     /// # Errors
     ///
-    /// Those of [`OutcomePacket::from_parts`]; the buffer is then empty.
+    /// Returns the same errors as [`OutcomePacket::from_parts`], and leaves the buffer empty.
     pub fn encode_into(&self, buffer: &mut Vec<u8>) -> Result<usize, PacketError> {
         buffer.clear();
         self.check()?;
         let order = AdjustmentOrder::of(self.adjustments)?;
         let mut encoder = Encoder::new(Bounded { buffer, bytes: 0 });
         let written = self.write(&order, &mut encoder);
-        written.expect("a buffer takes whatever it is given");
+        written.expect("writing to a buffer cannot fail");
         let Bounded { buffer, bytes } = encoder.into_writer();
         if bytes > OutcomePacket::BYTES_MAX {
             buffer.clear();
@@ -92,7 +93,7 @@ impl PacketParts<'_> {
     ) -> Result<(), Error<W::Error>> {
         let optional_count =
             u64::from(self.time_to_live_ns.is_some()) + u64::from(!self.adjustments.is_empty());
-        encoder.map(PART_COUNT_MIN + optional_count)?;
+        encoder.map(REQUIRED_FIELD_COUNT + optional_count)?;
         encoder.u8(AGENT)?.str(self.agent)?;
         encoder.u8(CONTEXT)?.u64(self.context.bits())?;
         encoder.u8(SIGNATURE)?.u64(self.signature.bits())?;
@@ -113,14 +114,14 @@ impl PacketParts<'_> {
     }
 }
 
-/// The encoding of a packet with what became of its reuses; `None` if that does not fit into it.
+/// Appends reuse counts to a packet's encoding. Returns `None` if the result exceeds the maximum packet size.
 pub(super) fn encoding_with(encoding: &[u8], record: Record) -> Option<Box<[u8]>> {
     let mut buffer = encoding.to_vec();
-    // The first byte says how many parts there are: fewer than 24, so that it holds the number itself.
+    // The first byte is the map header. It holds the field count directly, since that is below 24.
     *buffer.first_mut()? += 1;
     let mut encoder = Encoder::new(Bounded { bytes: buffer.len(), buffer: &mut buffer });
     let written = write_record(record, &mut encoder);
-    written.expect("a buffer takes whatever it is given");
+    written.expect("writing to a buffer cannot fail");
     let bytes = encoder.into_writer().bytes;
     (bytes <= OutcomePacket::BYTES_MAX).then(|| buffer.into())
 }
@@ -144,12 +145,12 @@ fn write_adjustment<W: Write>(
     Ok(())
 }
 
-/// Zero has two spellings that are equal: −0 + 0 = 0, and all other numbers stay.
+/// Normalizes −0 to +0, since they are equal but encode differently. −0 + 0 = +0, and other numbers are unchanged.
 fn unsigned_zero(number: f64) -> f64 {
     number + 0.0
 }
 
-/// A buffer that takes no more than a packet may have, and counts how much it was given.
+/// A writer that counts all bytes, but stores them only up to the maximum packet size.
 struct Bounded<'buffer> {
     buffer: &'buffer mut Vec<u8>,
     bytes: usize,
@@ -167,7 +168,7 @@ impl Write for Bounded<'_> {
     }
 }
 
-/// In which order adjustments are written, kept on the stack.
+/// The order in which adjustments are encoded, stored on the stack.
 struct AdjustmentOrder {
     indices: [u8; ADJUSTMENT_COUNT_MAX],
 }
@@ -175,8 +176,8 @@ struct AdjustmentOrder {
 const _: () = assert!(ADJUSTMENT_COUNT_MAX <= u8::MAX as usize + 1);
 
 impl AdjustmentOrder {
-    /// The order of their names. Where there are too many for any packet, it does not matter: they are
-    /// only measured.
+    /// Sorts the adjustments by name and rejects duplicates. A list too long for any packet stays unsorted, since it is
+    /// encoded only to report its size.
     fn of(adjustments: &[(&str, AdjustmentRef<'_>)]) -> Result<Self, PacketError> {
         let mut indices: [u8; ADJUSTMENT_COUNT_MAX] = std::array::from_fn(|index| index as u8);
         if adjustments.len() <= ADJUSTMENT_COUNT_MAX {
@@ -190,18 +191,18 @@ impl AdjustmentOrder {
         Ok(AdjustmentOrder { indices })
     }
 
-    /// Which adjustment is written at this place.
-    fn at(&self, place: usize) -> usize {
-        self.indices.get(place).map_or(place, |index| usize::from(*index))
+    /// The index of the adjustment that is encoded at `position`.
+    fn at(&self, position: usize) -> usize {
+        self.indices.get(position).map_or(position, |index| usize::from(*index))
     }
 }
 
 impl OutcomePacket {
-    /// The packet with this encoding. Any bytes may be tried; they may come from anyone.
+    /// Decodes a packet. Safe to call on untrusted input.
     ///
     /// # Errors
     ///
-    /// If they are not exactly what [`Self::encoding`] gives of some packet.
+    /// Returns an error unless `bytes` is exactly the [`Self::encoding`] of a valid packet.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         if bytes.len() > Self::BYTES_MAX {
             return Err(DecodeError::TooLong { bytes: bytes.len(), bytes_max: Self::BYTES_MAX });
@@ -214,12 +215,12 @@ impl OutcomePacket {
             reader.record().map_err(|_| DecodeError::NoPart { position: reader.decoder.position() })?;
         let packet =
             Self::from_parts(&PacketParts { adjustments: &adjustments, ..parts })?.with_record(record);
-        // One comparison in place of a rule for each way to write the same thing differently.
+        // Comparing with the re-encoded packet rejects every non-canonical form at once.
         if packet.encoding() == bytes { Ok(packet) } else { Err(DecodeError::NotCanonical) }
     }
 }
 
-/// Reads a packet in the order in which it is written.
+/// Reads the fields of a packet in encoding order.
 struct Reader<'bytes> {
     decoder: Decoder<'bytes>,
 }
@@ -227,28 +228,29 @@ struct Reader<'bytes> {
 type Read<T> = Result<T, minicbor::decode::Error>;
 
 impl<'bytes> Reader<'bytes> {
-    /// All parts; the adjustments go into `adjustments` and are left out of the parts.
+    /// Reads fields 0 to 7. The adjustments are appended to `adjustments`; the result's own list is empty.
     fn parts(
         &mut self,
         adjustments: &mut Vec<(&'bytes str, AdjustmentRef<'bytes>)>,
     ) -> Read<PacketParts<'bytes>> {
         self.decoder.map()?;
         let parts = PacketParts {
-            agent: self.part(AGENT)?.str()?,
-            context: ContextHash::from_bits(self.part(CONTEXT)?.u64()?),
-            signature: Signature::from_bits(self.part(SIGNATURE)?.u64()?),
-            summary: self.part(SUMMARY)?.str()?,
-            confidence: self.part(CONFIDENCE)?.f64()?,
-            emitted_at_ns: self.part(EMITTED_AT)?.u64()?,
-            time_to_live_ns: match self.comes(TIME_TO_LIVE) {
-                true => Some(self.part(TIME_TO_LIVE)?.u64()?),
+            agent: self.field(AGENT)?.str()?,
+            context: ContextHash::from_bits(self.field(CONTEXT)?.u64()?),
+            signature: Signature::from_bits(self.field(SIGNATURE)?.u64()?),
+            summary: self.field(SUMMARY)?.str()?,
+            confidence: self.field(CONFIDENCE)?.f64()?,
+            emitted_at_ns: self.field(EMITTED_AT)?.u64()?,
+            time_to_live_ns: match self.is_next(TIME_TO_LIVE) {
+                true => Some(self.field(TIME_TO_LIVE)?.u64()?),
                 false => None,
             },
             adjustments: &[],
         };
-        if self.comes(ADJUSTMENTS) {
-            let count = self.part(ADJUSTMENTS)?.map()?.unwrap_or(0);
-            // A count that promises more than there is ends with the bytes: no room is made ahead for it.
+        if self.is_next(ADJUSTMENTS) {
+            let count = self.field(ADJUSTMENTS)?.map()?.unwrap_or(0);
+            // The count is untrusted, so nothing is preallocated. If it is too large, reading fails at the end of the
+            // input.
             for _ in 0..count {
                 adjustments.push((self.decoder.str()?, self.adjustment()?));
             }
@@ -256,12 +258,12 @@ impl<'bytes> Reader<'bytes> {
         Ok(parts)
     }
 
-    /// What became of its reuses; an empty record where it does not say.
+    /// Reads the reuse counts, or returns an empty record if the packet has none.
     fn record(&mut self) -> Read<Record> {
-        if !self.comes(RECORD) {
+        if !self.is_next(RECORD) {
             return Ok(Record::default());
         }
-        self.part(RECORD)?.array()?;
+        self.field(RECORD)?.array()?;
         Ok(Record::new(self.decoder.u16()?, self.decoder.u16()?))
     }
 
@@ -273,18 +275,18 @@ impl<'bytes> Reader<'bytes> {
         })
     }
 
-    /// Does the part with this key come next?
-    fn comes(&self, key: u8) -> bool {
-        // An integer below 24 is one byte of CBOR, itself.
+    /// Whether the next field has this key.
+    fn is_next(&self, key: u8) -> bool {
+        // CBOR encodes an integer below 24 as a single byte with that value.
         self.decoder.input().get(self.decoder.position()) == Some(&key)
     }
 
-    /// The decoder, behind the key of this part.
-    fn part(&mut self, key: u8) -> Read<&mut Decoder<'bytes>> {
+    /// Consumes `key`, and returns the decoder positioned at the field's value.
+    fn field(&mut self, key: u8) -> Read<&mut Decoder<'bytes>> {
         if self.decoder.u8()? == key {
             Ok(&mut self.decoder)
         } else {
-            Err(minicbor::decode::Error::message("another part belongs here"))
+            Err(minicbor::decode::Error::message("unexpected field key"))
         }
     }
 }

@@ -1,11 +1,10 @@
-//! OutcomeIndex: the outcomes of many, in a store that is asked often.
+//! An indexed store for large numbers of outcomes and frequent queries.
 //!
-//! It answers exactly as an [`super::OutcomeRouter`] of the same capacity would; unlike that one it can also
-//! keep what is used ([`OutcomeIndex::touch`]). Outcomes with the same signature stand in one group, from the
-//! best, so a consult compares the distinct signatures, which lie side by side in memory, and looks into the
-//! few groups that are similar enough only until no member can be among the best any more. Of thousands of
-//! signatures it compares those alone that share a band of bits. The better the outcomes found so far, the fewer bits
-//! another may differ in, and the fewer bands are searched.
+//! It returns the same results as an [`super::OutcomeRouter`] of the same capacity, and also supports LRU eviction
+//! ([`OutcomeIndex::touch`]). Outcomes with the same signature form a group, sorted by merit. A query scans the
+//! distinct signatures, which are contiguous in memory, and reads each sufficiently similar group only until no further
+//! member can enter the ranking. With thousands of signatures, it compares only those that share a band of bits with
+//! the query. As the ranking improves, the search radius shrinks and fewer bands are searched.
 
 use std::cmp::Ordering;
 
@@ -21,37 +20,36 @@ use super::router::Absorbed;
 use super::signature::Signature;
 use super::slots::Slots;
 
-/// The outcomes of many, in a store that is asked often. The memory of those that left is used again.
+/// An indexed store for large numbers of outcomes and frequent queries. The memory of evicted outcomes is reused.
 #[derive(Clone, Debug)]
 pub struct OutcomeIndex<P = OutcomePacket> {
-    /// In the order in which they came or were last touched.
+    /// The packets, ordered by when they were inserted or last touched.
     packets: LruCache<P>,
-    /// The distinct signatures, in no order.
+    /// The distinct signatures, unordered.
     signatures: Vec<Signature>,
-    /// For each signature its packets, from the best.
+    /// The packets of each signature, highest merit first.
     groups: Vec<Vec<Member>>,
-    /// Where in the two vectors above a signature is.
+    /// Maps a signature to its index in `signatures` and `groups`.
     group_by_signature: Slots,
-    /// The signatures once more, if there are many.
+    /// A band index over the signatures, built only when there are many.
     bands: Option<Bands>,
     /// The highest merit that any packet has had.
     merit_max: f64,
-    /// Groups that fell empty, for the sake of their memory.
+    /// Emptied groups, retained to reuse their allocations.
     spare_groups: Vec<Vec<Member>>,
 }
 
-/// A packet, in the group of its signature.
+/// A packet's entry in the group of its signature.
 #[derive(Clone, Copy, Debug)]
 struct Member {
     merit: f64,
     number: u64,
 }
 
-/// How many signatures are compared before any is looked at.
+/// Number of signatures that are compared in one branch-free batch.
 const BLOCK: usize = 64;
 
-/// From how many signatures on they stand in bands: with fewer, it is as fast to compare them all. The bands are dropped at
-/// half as many.
+/// The band index is built at this many signatures, and dropped below half as many. With fewer, a full scan is as fast.
 const BANDED_MIN: usize = 8192;
 
 impl<P> Default for OutcomeIndex<P> {
@@ -69,13 +67,13 @@ impl<P> Default for OutcomeIndex<P> {
 }
 
 impl<P: Outcome + Clone> OutcomeIndex<P> {
-    /// An index that keeps nothing yet.
+    /// Creates an empty index.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Keeps the outcome, if it is not known already. If `policy.capacity` are kept, the oldest makes room;
-    /// a capacity that was lowered since holds from the next outcome on.
+    /// Stores the outcome unless it is a duplicate. If the index holds `policy.capacity` outcomes, the oldest is
+    /// evicted. A lowered capacity takes effect at the next insertion.
     pub fn absorb(&mut self, packet: P, policy: &Policy) -> Absorbed<P> {
         if policy.capacity == 0 {
             return Absorbed::Refused;
@@ -91,8 +89,8 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         displaced.map_or(Absorbed::Kept, Absorbed::Displaced)
     }
 
-    /// Offers `ranking` all that applies to a problem with this signature and could be among the best. What
-    /// the ranking holds already stays in the contest.
+    /// Offers `ranking` every outcome that applies to `signature` and could enter the top `policy.top_k`. Outcomes
+    /// already in the ranking compete with the new ones.
     pub fn rank(&self, signature: Signature, now_ns: u64, policy: &Policy, ranking: &mut Ranking<P>) {
         let Some(mut distance_max) = policy.distance_max() else { return };
         let could_enter = |merit: f64, distance: u32, ranking: &Ranking<P>| {
@@ -102,7 +100,7 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
                 policy.top_k,
             )
         };
-        // Ranks a group, and returns in how many bits a signature may still differ to be among the best.
+        // Ranks a group, and returns the largest distance at which an outcome could still enter the ranking.
         let rank = |index: usize, near: Signature, distance_max: u32, ranking: &mut Ranking<P>| {
             self.rank_group(&self.groups[index], near.similarity(signature), now_ns, policy, ranking);
             (0..=distance_max)
@@ -119,19 +117,24 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
             return for_each_near(&mut distance_max, signature, &self.signatures, rank);
         };
         for (band, bucket) in bands.agreeing(signature) {
-            // What agrees in none of the bands before differs in as many bits at least.
+            // A signature that agrees in none of the earlier bands differs in at least `band` bits.
             if band > distance_max {
                 break;
             }
-            for_each_near(&mut distance_max, signature, &bucket.signatures, |place, near, distance_max| {
-                // It was found before if they agree in an earlier band, too.
-                if !could_enter(bucket.merits[place], near.distance(signature), ranking)
-                    || Bands::first_shared(near, signature) != Some(band)
-                {
-                    return distance_max;
-                }
-                rank(group_of(near).expect("every signature has a group"), near, distance_max, ranking)
-            });
+            for_each_near(
+                &mut distance_max,
+                signature,
+                &bucket.signatures,
+                |position, near, distance_max| {
+                    // Skip a signature that cannot enter the ranking, or that was already visited in an earlier band.
+                    if !could_enter(bucket.merits[position], near.distance(signature), ranking)
+                        || Bands::first_shared(near, signature) != Some(band)
+                    {
+                        return distance_max;
+                    }
+                    rank(group_of(near).expect("every signature has a group"), near, distance_max, ranking)
+                },
+            );
         }
     }
 
@@ -148,16 +151,17 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         while let Some(member) = rest.first() {
             let score = member.merit * factor;
             if !ranking.admits(score, 0, policy.top_k) {
-                // Not even with the smallest number; and the scores only fall from here.
+                // This score cannot enter even with the best tie-break, and later members score no higher.
                 break;
             }
             if !ranking.admits(score, member.number, policy.top_k) {
-                // Nor those of the same merit, whose numbers are larger. A lower merit with the same score, by
-                // rounding or a factor of zero, may have a smaller number.
+                // Skip the other members with this merit, which have larger numbers and also lose the tie. A member
+                // with a lower merit may still have the same score (by rounding or a factor of zero) and a smaller
+                // number.
                 rest = &rest[rest.partition_point(|other| other.merit >= member.merit)..];
                 continue;
             }
-            let packet = self.packets.get(member.number).expect("a member is kept");
+            let packet = self.packets.get(member.number).expect("every group member is stored");
             if policy.is_alive(packet, now_ns) {
                 ranking.offer(score, packet, policy.top_k);
             }
@@ -165,8 +169,8 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         }
     }
 
-    /// Takes over what somebody else knows of the reuses of the outcome with this number. Returns what of it is new: an
-    /// empty record if nothing is, or if the outcome is not kept.
+    /// Merges reuse counts from another source into the outcome with this number. Returns the increase, which is empty
+    /// if the counts add nothing or the outcome is not stored.
     pub fn update(&mut self, number: u64, record: Record) -> Record {
         let Some(known) = self.packets.get_mut(number) else { return Record::default() };
         let (before, merged) = (known.record(), known.record().merged(record));
@@ -174,7 +178,7 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
             let index = self.group_by_signature.get(known.signature().bits());
             let index = index.expect("every packet has a group") as usize;
             let group = &mut self.groups[index];
-            group.remove(Member::of(known).place_in(group));
+            group.remove(Member::of(known).position_in(group));
             *known = known.clone().recording(merged);
             let member = Member::of(known);
             self.join_group(index, member);
@@ -182,19 +186,20 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         merged.since(before)
     }
 
-    /// The outcome with this number, if it is kept.
+    /// The stored outcome with this number.
     pub fn get(&self, number: u64) -> Option<&P> {
         self.packets.get(number)
     }
 
-    /// The outcome with this number, if it is kept, has been used: of all, it now makes room last.
+    /// Marks the outcome with this number as most recently used, so that it is evicted last. Does nothing if it is not
+    /// stored.
     pub fn touch(&mut self, number: u64) {
         self.packets.touch(number);
     }
 
-    /// Forgets what has grown too old, and so makes room before its turn.
+    /// Removes all expired outcomes.
     pub fn forget_expired(&mut self, now_ns: u64, policy: &Policy) {
-        // Once around: all leave, and those who are alive come back in their order.
+        // Remove every packet once and reinsert the unexpired ones, which preserves their order.
         for _ in 0..self.packets.len() {
             let oldest = self.take_oldest();
             if let Some(packet) = oldest.filter(|packet| policy.is_alive(packet, now_ns)) {
@@ -203,27 +208,27 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         }
     }
 
-    /// All that is kept, from what makes room first.
+    /// All stored outcomes, in eviction order.
     pub fn packets(&self) -> impl ExactSizeIterator<Item = &P> {
         self.packets.iter()
     }
 
-    /// How many are kept.
+    /// The number of stored outcomes.
     pub fn len(&self) -> usize {
         self.packets.len()
     }
 
-    /// Is nothing kept?
+    /// Returns `true` if the index is empty.
     pub fn is_empty(&self) -> bool {
         self.packets.is_empty()
     }
 
-    /// How many distinct signatures the kept ones have.
+    /// The number of distinct signatures among the stored outcomes.
     pub fn signature_count(&self) -> usize {
         self.signatures.len()
     }
 
-    /// Adds a packet that is not known yet.
+    /// Adds a packet that is not yet stored.
     fn put(&mut self, packet: P) {
         let member = Member::of(&packet);
         match self.group_by_signature.get(packet.signature().bits()) {
@@ -234,10 +239,10 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     }
 
     fn join_group(&mut self, index: usize, member: Member) {
-        let place = member.place_in(&self.groups[index]);
-        self.groups[index].insert(place, member);
+        let position = member.position_in(&self.groups[index]);
+        self.groups[index].insert(position, member);
         self.merit_max = self.merit_max.max(member.merit);
-        if let Some(bands) = self.bands.as_mut().filter(|_| place == 0) {
+        if let Some(bands) = self.bands.as_mut().filter(|_| position == 0) {
             bands.set_merit(self.signatures[index], member.merit);
         }
     }
@@ -266,16 +271,16 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         let member = Member::of(&packet);
         let index = self.group_by_signature.get(packet.signature().bits());
         let index = index.expect("every packet has a group") as usize;
-        let place = member.place_in(&self.groups[index]);
-        let removed = self.groups[index].remove(place);
-        assert!(removed.number == member.number, "a packet does not change while it is kept");
+        let position = member.position_in(&self.groups[index]);
+        let removed = self.groups[index].remove(position);
+        assert!(removed.number == member.number, "a packet must not change while it is stored");
         if self.groups[index].is_empty() {
             self.close_group(index);
         }
         Some(packet)
     }
 
-    /// Removes an empty group; the last one takes its place.
+    /// Removes an empty group, and moves the last group to its index.
     fn close_group(&mut self, index: usize) {
         let group = self.groups.swap_remove(index);
         self.spare_groups.push(group);
@@ -297,8 +302,8 @@ impl Member {
         Member { merit: packet.merit(), number: packet.number() }
     }
 
-    /// Where it stands in a group, or belongs: by merit from the highest, then by number.
-    fn place_in(&self, group: &[Member]) -> usize {
+    /// The member's position or insertion point in `group`, which is sorted by descending merit and then by number.
+    fn position_in(&self, group: &[Member]) -> usize {
         let before = |other: &Member| {
             let by_merit = self.merit.total_cmp(&other.merit);
             by_merit.then(other.number.cmp(&self.number)) == Ordering::Less
@@ -307,8 +312,8 @@ impl Member {
     }
 }
 
-/// Hands over the other `signatures` that differ from `signature` in at most `distance_max` bits, each with its place and
-/// that distance. `found` returns the distance that holds from then on.
+/// Calls `found` for each signature at a distance of 1 to `distance_max` bits from `signature`. `found` gets the index,
+/// the signature and the current `distance_max`, and returns the new `distance_max`.
 fn for_each_near(
     distance_max: &mut u32,
     signature: Signature,
@@ -319,28 +324,29 @@ fn for_each_near(
         if *distance_max == 0 {
             return;
         }
-        let mut places = within(*distance_max, signature, candidates);
-        while places != 0 {
-            let place = places.trailing_zeros() as usize;
-            places &= places - 1;
-            if (1..=*distance_max).contains(&candidates[place].distance(signature)) {
-                *distance_max = found(block * BLOCK + place, candidates[place], *distance_max);
+        let mut mask = within(*distance_max, signature, candidates);
+        while mask != 0 {
+            let position = mask.trailing_zeros() as usize;
+            mask &= mask - 1;
+            if (1..=*distance_max).contains(&candidates[position].distance(signature)) {
+                *distance_max = found(block * BLOCK + position, candidates[position], *distance_max);
             }
         }
     }
 }
 
-/// Which signatures of a block differ from `signature` in at most this many bits, a bit for each.
+/// A bit mask of the `signatures` that differ from `signature` in at most `distance_max` bits.
 ///
-/// Without a branch, so that the compiler compares several at once: where the processor counts bits, four times as fast.
+/// The loop is branch-free so that the compiler can vectorize it. It is four times as fast on processors with a
+/// popcount instruction.
 #[multiversion(targets("x86_64+avx2+popcnt"))]
 fn within(distance_max: u32, signature: Signature, signatures: &[Signature]) -> u64 {
     let beyond = u64::from(distance_max) + 1;
-    let mut places = 0;
-    for (place, other) in signatures.iter().enumerate() {
+    let mut mask = 0;
+    for (position, other) in signatures.iter().enumerate() {
         let distance = u64::from((other.bits() ^ signature.bits()).count_ones());
-        // A difference below zero has its highest bit set.
-        places |= (distance.wrapping_sub(beyond) >> 63) << place;
+        // The subtraction wraps around and sets the top bit if `distance` is below `beyond`.
+        mask |= (distance.wrapping_sub(beyond) >> 63) << position;
     }
-    places
+    mask
 }

@@ -1,16 +1,17 @@
 //! Share outcomes between real agents: outcome packets, semantic signatures and the router.
 //!
-//! An agent that has solved a problem publishes a packet of at most 512 bytes: a signature of the problem, the result,
-//! its confidence and its adjustments. Before another agent starts on a problem, it asks the router for outcomes of
-//! similar problems. The router opens no connection, reads no clock and starts no thread.
+//! An agent that has solved a problem publishes a packet of at most 512 bytes: a signature of the problem, a summary of
+//! the result, a confidence, and adjustments (the settings that it recommends). Before another agent starts on a
+//! problem, it asks the router for outcomes of similar problems. The router opens no connection, starts no thread, and
+//! reads only the clock that you pass in.
 //!
 //! The crate `ceiling-outcome` contains only this module, so a program can use the router without compiling the
 //! simulator. `coordination_ceiling::outcome` is the same module.
 //!
-//! # In one process
+//! # Quick start
 //!
-//! [`SharedRouter`] is what you drop in: [`SharedRouter::synthesize`] before a decision,
-//! [`SharedRouter::emit`] after it. Clones share one store, across threads.
+//! Most programs need only [`SharedRouter`]. Call [`SharedRouter::synthesize`] before working on a problem, and
+//! [`SharedRouter::emit`] afterward. Clones share one store, also across threads.
 //!
 //! ```
 //! use std::time::UNIX_EPOCH;
@@ -29,23 +30,24 @@
 //!     &[("table", "gate_records".into()), ("lookback_days", 92.0.into()), ("use_index", true.into())],
 //! )?;
 //!
-//! // … and agent 891, which has nearly the same, does not start from scratch.
+//! // … and agent 891, which has a nearly identical problem, reuses the outcome.
 //! let context = "which suppliers of the Hamburg plant delivered late in the last quarter, and why?";
-//! let known = router.synthesize(context).expect("somebody has met it");
+//! let known = router.synthesize(context).expect("a similar problem was solved");
 //! assert_eq!(known.confidence, 0.9);
 //! assert_eq!(known.adjustments["table"], Adjustment::Text("gate_records".to_owned()));
 //! assert_eq!(known.packets[0].agent(), "agent 47");
 //!
-//! // Other processes get the bytes over whatever there is: a queue, a topic, a socket.
+//! // Send the bytes to other processes over any transport, such as a queue, a topic or a socket.
 //! let elsewhere = SharedRouter::new(|| 0);
 //! assert!(packet.encoding().len() <= 512);
 //! elsewhere.receive(packet.encoding())?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Where some are wrong
+//! # Handling wrong outcomes
 //!
-//! A router can go by the majority, the median or the reputation of authors, and learns from what you say of a reuse:
+//! A router can resolve conflicts by majority, by median or by author reputation. It learns from your feedback on each
+//! reuse:
 //!
 //! ```
 //! use ceiling_outcome::{Adjustment, Aggregation, Policy, SharedRouter};
@@ -55,45 +57,50 @@
 //! router.emit("agent 13", context, "by the order date", 0.99, &[("table", "orders".into())])?;
 //! router.emit("agent 47", context, "by the gate records", 0.8, &[("table", "gate_records".into())])?;
 //!
-//! // The surest one is tried first, and is of no use …
-//! let known = router.synthesize(context).expect("somebody has met it");
-//! let tried = known.source("table").expect("somebody has said it");
+//! // The most confident outcome is tried first, and fails …
+//! let known = router.synthesize(context).expect("a similar problem was solved");
+//! let tried = known.source("table").expect("a packet sets `table`");
 //! assert_eq!(tried.agent(), "agent 13");
-//! let news = router.feedback(tried, false);
-//! assert!(news.encoding().len() <= 512, "it can be sent on like any other packet");
+//! let updated = router.feedback(tried, false);
+//! assert!(updated.encoding().len() <= 512, "forward it like any other packet");
 //!
 //! // … so the next agent tries the other.
-//! let known = router.synthesize(context).expect("somebody has met it");
+//! let known = router.synthesize(context).expect("a similar problem was solved");
 //! assert_eq!(known.adjustments["table"], Adjustment::Text("gate_records".to_owned()));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # What to know before you rely on it
+//! # Limitations
 //!
-//! - **A packet is advice.** Confidence is what its author believes; nothing here checks it. Verify what you
-//!   reuse if that is cheaper than to solve again, and say what came of it ([`SharedRouter::feedback`]): then what does
-//!   not work fades. `receive` trusts whoever the transport lets in, also in what became of a packet's reuses.
-//! - **Who contradicts whom.** Where packets disagree, the most confident one decides; an [`Aggregation`] can also be
-//!   by majority, by median, or by the reputation that authors have earned.
-//! - **Alike in words is not alike in meaning.** [`Signature::of_context`] compares words. Two problems that
-//!   differ in one number look the same to it, two paraphrases may not. Where that matters, give
-//!   [`Signature::of_features`] the features that tell your problems apart, or hash an embedding.
-//! - **Set the threshold for your texts.** Measured on texts of random words, one word changed leaves a
-//!   similarity of 0.76 in five words, 0.83 in ten, 0.88 in twenty and 0.93 in sixty, give or take 0.05;
-//!   two texts that share nothing are at 0.50 ± 0.06. [`Policy::similarity_min`] belongs between what your
-//!   rewordings and your different problems reach: its default, 0.85, is strict.
-//! - **All is bounded**: packets by 512 bytes, routers by [`Policy::capacity`], consults by
-//!   [`Policy::top_k`]. The oldest packet makes room; [`Policy::time_to_live_ns`] ends one sooner.
+//! - **Packets are not verified.** The confidence is the author's own estimate. Verify a reused outcome if that is
+//!   cheaper than solving from scratch, and report the result with [`SharedRouter::feedback`], so that failing outcomes
+//!   drop in rank.
+//! - **Senders are not authenticated.** [`SharedRouter::receive`] trusts every valid packet, including its reuse
+//!   counts. Access control is up to your transport.
+//! - **The top-ranked packet wins a conflict by default.** Choose another [`Aggregation`] to use the majority, the
+//!   median or author reputation.
+//! - **Text signatures compare words, not meaning.** With [`Signature::of_context`], two problems that differ in one
+//!   number look alike, and two paraphrases may not. If that matters, pass the features that distinguish your problems
+//!   to [`Signature::of_features`], or use [`Signature::of_embedding`].
+//! - **The threshold needs tuning for your texts.** In texts of random words, changing one word gives a similarity of
+//!   0.76 for 5 words, 0.83 for 10, 0.88 for 20 and 0.93 for 60 (each ± 0.05). Unrelated texts score 0.50 ± 0.06. Set
+//!   [`Policy::similarity_min`] below the similarity of your rewordings and above that of your distinct problems. The
+//!   default of 0.85 is strict.
+//! - **Sizes are bounded.** A packet has at most 512 bytes, a router stores at most [`Policy::capacity`] packets, and a
+//!   query returns at most [`Policy::top_k`]. A full router evicts its oldest packet. [`Policy::time_to_live_ns`]
+//!   expires packets sooner.
 //!
-//! # The parts
+//! # Main types
 //!
-//! [`OutcomePacket`] is checked when it is made and encoded once, in canonical CBOR; its number is the hash
-//! of its bytes, so copies are known anywhere. A [`Policy`] says what applies and what it is worth:
-//! confidence × max(0, 1 − κ (1 − similarity)). A [`Ranking`] holds the best few, whatever the order in which
-//! they were offered; ties go to the smaller number. [`OutcomeRouter`] is the memory of one agent,
-//! [`OutcomeIndex`] the same for a hundred thousand packets, an [`LruCache`] a cache of identical problems, and a
-//! [`Synthesis`] what the best say together. Routers take anything that is an [`Outcome`], so a program may
-//! keep records smaller than packets.
+//! - [`OutcomePacket`] is validated on creation and encoded once, in canonical CBOR. Its *number* is a hash of its
+//!   bytes, so every process recognizes duplicates.
+//! - [`Policy`] determines which outcomes apply to a problem, and scores them as merit × max(0, 1 − κ (1 −
+//!   similarity)). The *merit* is the author's confidence, updated by reuse feedback.
+//! - [`Ranking`] holds the best outcomes, regardless of insertion order. Ties go to the smaller number.
+//! - [`Synthesis`] combines the best outcomes into one recommendation.
+//! - [`OutcomeRouter`] stores the outcomes of one agent. [`OutcomeIndex`] gives the same results and scales to 100,000
+//!   packets. Both accept any [`Outcome`], so a program can store a type smaller than a packet.
+//! - [`LruCache`] caches the results of identical problems.
 
 mod adjustment;
 mod aggregation;
@@ -134,5 +141,5 @@ pub use synthesis::Synthesis;
 
 /// The former name of [`LruCache`].
 #[doc(hidden)]
-#[deprecated(note = "it is called `LruCache`")]
+#[deprecated(note = "renamed to `LruCache`")]
 pub type Shelf<T> = LruCache<T>;

@@ -1,38 +1,40 @@
-//! LRU cache: values by key, in the order of their last use.
+//! A map that orders its values by last use.
 //!
-//! Entries lie in a vector without gaps and form a linked list in the order of use; a removed entry is replaced by the
-//! last one of the vector. So every operation takes constant time, and a cache that has been full allocates no more.
+//! Entries are stored contiguously in a vector and form a linked list in order of use. A removed entry is replaced by
+//! the last entry of the vector. So every operation takes constant time, and the cache stops allocating once it has
+//! reached its peak size.
 
 use super::slots::Slots;
 
-/// Values by key, in the order in which they were inserted or last used.
+/// A map that orders its values by when they were inserted or last used. It has no size limit; call
+/// [`LruCache::remove_oldest`] to evict.
 #[derive(Clone, Debug)]
 pub struct LruCache<T> {
     entries: Vec<Entry<T>>,
-    /// The place of each key in `entries`.
-    places: Slots,
-    /// The place of the least recently used entry.
+    /// The index of each key in `entries`.
+    indices: Slots,
+    /// The index of the least recently used entry.
     oldest: u32,
-    /// The place of the most recently used entry.
+    /// The index of the most recently used entry.
     newest: u32,
 }
 
 #[derive(Clone, Debug)]
 struct Entry<T> {
     key: u64,
-    /// The place of the next older one.
+    /// The index of the next older entry.
     older: u32,
-    /// The place of the next newer one.
+    /// The index of the next newer entry.
     newer: u32,
     value: T,
 }
 
-/// No place.
-const NOWHERE: u32 = u32::MAX;
+/// Marks either end of the linked list.
+const NO_INDEX: u32 = u32::MAX;
 
 impl<T> Default for LruCache<T> {
     fn default() -> Self {
-        LruCache { entries: Vec::new(), places: Slots::default(), oldest: NOWHERE, newest: NOWHERE }
+        LruCache { entries: Vec::new(), indices: Slots::default(), oldest: NO_INDEX, newest: NO_INDEX }
     }
 }
 
@@ -42,90 +44,90 @@ impl<T> LruCache<T> {
         Self::default()
     }
 
-    /// The value of a key. It does not count as used: see [`LruCache::touch`].
+    /// Returns the value of `key` without marking it as used. See [`LruCache::touch`].
     pub fn get(&self, key: u64) -> Option<&T> {
-        self.places.get(key).map(|place| &self.entries[place as usize].value)
+        self.indices.get(key).map(|index| &self.entries[index as usize].value)
     }
 
-    /// The value of a key, to be changed. It does not count as used.
+    /// Returns the value of `key` mutably, without marking it as used.
     pub fn get_mut(&mut self, key: u64) -> Option<&mut T> {
-        self.places.get(key).map(|place| &mut self.entries[place as usize].value)
+        self.indices.get(key).map(|index| &mut self.entries[index as usize].value)
     }
 
-    /// Inserts a value as the most recently used. Returns the one that it replaces.
+    /// Inserts a value as the most recently used. Returns the previous value of `key`.
     pub fn put(&mut self, key: u64, value: T) -> Option<T> {
         let replaced = self.remove(key);
-        let place = u32::try_from(self.entries.len()).expect("fewer than 2³² values");
-        self.entries.push(Entry { key, older: NOWHERE, newer: NOWHERE, value });
-        self.places.set(key, place);
-        self.link_newest(place);
+        let index = u32::try_from(self.entries.len()).expect("fewer than 2³² values");
+        self.entries.push(Entry { key, older: NO_INDEX, newer: NO_INDEX, value });
+        self.indices.set(key, index);
+        self.link_newest(index);
         replaced
     }
 
-    /// Makes the value of a key, if there is one, the most recently used.
+    /// Marks `key` as the most recently used, if it is present.
     pub fn touch(&mut self, key: u64) {
-        if let Some(place) = self.places.get(key) {
-            self.unlink(place);
-            self.link_newest(place);
+        if let Some(index) = self.indices.get(key) {
+            self.unlink(index);
+            self.link_newest(index);
         }
     }
 
     /// Removes the value of a key.
     pub fn remove(&mut self, key: u64) -> Option<T> {
-        let place = self.places.get(key)?;
-        Some(self.take(place))
+        let index = self.indices.get(key)?;
+        Some(self.take(index))
     }
 
     /// Removes the least recently used value.
     pub fn remove_oldest(&mut self) -> Option<T> {
-        (self.oldest != NOWHERE).then(|| self.take(self.oldest))
+        (self.oldest != NO_INDEX).then(|| self.take(self.oldest))
     }
 
     /// All values, the least recently used first.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &T> {
-        let mut place = self.oldest;
+        let mut index = self.oldest;
         (0..self.entries.len()).map(move |_| {
-            let entry = &self.entries[place as usize];
-            place = entry.newer;
+            let entry = &self.entries[index as usize];
+            index = entry.newer;
             &entry.value
         })
     }
 
-    /// How many there are.
+    /// The number of entries.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Is there none?
+    /// Returns `true` if the cache is empty.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// Removes the entry at `place`; the last one moves there.
-    fn take(&mut self, place: u32) -> T {
-        self.unlink(place);
-        let Entry { key, value, .. } = self.entries.swap_remove(place as usize);
-        self.places.remove(key);
-        if let Some(moved) = self.entries.get(place as usize) {
+    /// Removes the entry at `index`, and moves the last entry there.
+    fn take(&mut self, index: u32) -> T {
+        self.unlink(index);
+        let Entry { key, value, .. } = self.entries.swap_remove(index as usize);
+        self.indices.remove(key);
+        if let Some(moved) = self.entries.get(index as usize) {
             let (key, older, newer) = (moved.key, moved.older, moved.newer);
-            self.places.set(key, place);
-            self.join(older, place);
-            self.join(place, newer);
+            self.indices.set(key, index);
+            self.join(older, index);
+            self.join(index, newer);
         }
         value
     }
 
-    fn unlink(&mut self, place: u32) {
-        let Entry { older, newer, .. } = self.entries[place as usize];
+    fn unlink(&mut self, index: u32) {
+        let Entry { older, newer, .. } = self.entries[index as usize];
         self.join(older, newer);
     }
 
-    fn link_newest(&mut self, place: u32) {
-        self.join(self.newest, place);
-        self.join(place, NOWHERE);
+    fn link_newest(&mut self, index: u32) {
+        self.join(self.newest, index);
+        self.join(index, NO_INDEX);
     }
 
-    /// Makes two places neighbours in the order of use. `NOWHERE` stands before the oldest and behind the newest.
+    /// Links two entries as neighbors in the order of use. Pass `NO_INDEX` for either end of the list.
     fn join(&mut self, older: u32, newer: u32) {
         match self.entries.get_mut(older as usize) {
             Some(entry) => entry.newer = newer,
@@ -163,13 +165,13 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_is_a_list_in_the_order_of_use(steps in prop::collection::vec(any_step(), 0..200)) {
+        fn the_cache_behaves_like_a_list_in_order_of_use(steps in prop::collection::vec(any_step(), 0..200)) {
             let mut cache = LruCache::new();
             let mut model: Vec<(u64, usize)> = Vec::new();
             for (age, step) in steps.into_iter().enumerate() {
                 let taken = |model: &mut Vec<(u64, usize)>, key: u64| {
-                    let place = model.iter().position(|(known, _)| *known == key);
-                    place.map(|place| model.remove(place))
+                    let index = model.iter().position(|(known, _)| *known == key);
+                    index.map(|index| model.remove(index))
                 };
                 match step {
                     Step::Put(key) => {

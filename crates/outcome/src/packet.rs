@@ -1,7 +1,6 @@
-//! OutcomePacket: what one agent tells the others about one decision, in at most 512 bytes.
+//! The outcome packet: an agent's report on one solved problem, in at most 512 bytes.
 //!
-//! It is checked where it is made, so one that breaks the rules does not exist; it is encoded there too, once,
-//! and never changes. Copies share one allocation.
+//! A packet is validated and encoded once, on creation, and is immutable. Clones share one allocation.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -11,21 +10,21 @@ use super::context_hash::ContextHash;
 use super::encoding::encoding_with;
 use super::policy::Outcome;
 use super::record::Record;
-use super::signature::{Signature, first_word};
+use super::signature::{Signature, sha256_prefix};
 
-/// What one agent tells the others about one decision. Cheap to clone.
+/// An agent's report on one solved problem. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct OutcomePacket {
     content: Arc<Content>,
-    /// What became of its reuses, if anything is known.
-    experience: Option<Arc<Experience>>,
+    /// The reuse counts, if any reuse has been reported.
+    reuses: Option<Arc<Reuses>>,
 }
 
-/// What became of a packet's reuses.
+/// The reuse counts of a packet.
 #[derive(Debug)]
-struct Experience {
+struct Reuses {
     record: Record,
-    /// The packet's encoding with that, once it is asked for; without, where it would be too long.
+    /// The packet's encoding including the counts, computed on first use. The counts are omitted if they do not fit.
     encoding: OnceLock<Box<[u8]>>,
 }
 
@@ -43,82 +42,82 @@ struct Content {
     encoding: Box<[u8]>,
 }
 
-/// The parts of a packet, borrowed: what [`OutcomePacket::from_parts`] makes a packet of, and what a caller
-/// that may not allocate encodes by itself ([`Self::encode_into`]).
+/// The borrowed fields of a packet. Pass them to [`OutcomePacket::from_parts`], or encode them without allocating by
+/// calling [`Self::encode_into`].
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PacketParts<'parts> {
-    /// Who emits it; not empty.
+    /// The name of the emitting agent. Must not be empty.
     pub agent: &'parts str,
-    /// Which context it was, exactly.
+    /// The exact hash of the problem's context.
     pub context: ContextHash,
-    /// What the problem was about.
+    /// The similarity signature of the problem.
     pub signature: Signature,
-    /// What was decided, and how it came out.
+    /// A description of the solution and its result.
     pub summary: &'parts str,
-    /// How sure the agent is, from 0 to 1.
+    /// The agent's confidence in the outcome, from 0 to 1.
     pub confidence: f64,
-    /// When, in nanoseconds of the clock that its readers share.
+    /// The emission time in nanoseconds, on a clock that all readers share.
     pub emitted_at_ns: u64,
-    /// For how long it may be used, in nanoseconds; without it, for as long as its readers' policies say.
+    /// The packet's lifetime in nanoseconds. With `None`, only the reader's policy limits it.
     pub time_to_live_ns: Option<u64>,
-    /// What was learned to do differently: each name once, in any order.
+    /// The recommended settings, in any order. Names must be unique.
     pub adjustments: &'parts [(&'parts str, AdjustmentRef<'parts>)],
 }
 
-/// Why there can be no packet of these parts.
+/// An error from validating the fields of a packet.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum PacketError {
-    /// Its encoding would not fit.
-    #[error("the packet takes {bytes} bytes, and {bytes_max} is the most it may")]
+    /// The encoding exceeds the maximum packet size.
+    #[error("the packet needs {bytes} bytes, but the maximum is {bytes_max}")]
     TooLong {
-        /// How many bytes it would take.
+        /// The size of the encoding.
         bytes: usize,
-        /// How many it may take.
+        /// The maximum packet size.
         bytes_max: usize,
     },
-    /// Nobody is named as its author.
-    #[error("a packet needs the name of its agent")]
+    /// The agent name is empty.
+    #[error("the agent name is empty")]
     NoAgent,
     /// The confidence is not a number.
     #[error("the confidence is not a number")]
     ConfidenceNotANumber,
     /// The confidence is below 0 or above 1.
-    #[error("the confidence is {confidence}, and must be from 0 to 1")]
+    #[error("the confidence must be from 0 to 1, but is {confidence}")]
     ConfidenceOutOfRange {
-        /// What it is.
+        /// The given confidence.
         confidence: f64,
     },
     /// An adjustment is infinite or not a number.
     #[error("the adjustment `{name}` is not a finite number")]
     AdjustmentNotFinite {
-        /// What it is called.
+        /// The name of the adjustment.
         name: String,
     },
     /// Two adjustments have the same name.
-    #[error("the adjustment `{name}` is named twice")]
+    #[error("duplicate adjustment `{name}`")]
     AdjustmentTwice {
-        /// What they are called.
+        /// The duplicate name.
         name: String,
     },
 }
 
 impl OutcomePacket {
-    /// How many bytes its encoding takes at most.
+    /// The maximum size of an encoded packet, in bytes.
     pub const BYTES_MAX: usize = 512;
 
-    /// The packet of these parts.
+    /// Validates `parts` and creates a packet.
     ///
     /// # Errors
     ///
-    /// If it would take more than [`Self::BYTES_MAX`] bytes, names no agent or one adjustment twice, has a
-    /// confidence that is no number from 0 to 1, or an adjustment that is not finite.
+    /// Returns an error if the encoding exceeds [`Self::BYTES_MAX`] bytes, the agent name is empty, the confidence is
+    /// not from 0 to 1, or an adjustment has a duplicate name or a non-finite value.
     pub fn from_parts(parts: &PacketParts<'_>) -> Result<Self, PacketError> {
         let mut encoding = Vec::with_capacity(Self::BYTES_MAX);
         parts.encode_into(&mut encoding)?;
         let adjustments = parts.adjustments.iter();
         let owned = |(name, value): &(&str, AdjustmentRef<'_>)| ((*name).to_owned(), (*value).into());
         let content = Content {
-            number: first_word(&encoding),
+            number: sha256_prefix(&encoding),
             agent: parts.agent.to_owned(),
             context: parts.context,
             signature: parts.signature,
@@ -129,51 +128,47 @@ impl OutcomePacket {
             adjustments: adjustments.map(owned).collect(),
             encoding: encoding.into(),
         };
-        Ok(OutcomePacket { content: Arc::new(content), experience: None })
+        Ok(OutcomePacket { content: Arc::new(content), reuses: None })
     }
 
-    /// The same packet, with what became of its reuses. Its number stays.
+    /// Returns a copy of the packet with these reuse counts. The copy has the same number.
     #[must_use]
     pub fn with_record(&self, record: Record) -> Self {
-        let experience = || Arc::new(Experience { record, encoding: OnceLock::new() });
-        OutcomePacket {
-            content: Arc::clone(&self.content),
-            experience: (!record.is_empty()).then(experience),
-        }
+        let reuses = || Arc::new(Reuses { record, encoding: OnceLock::new() });
+        OutcomePacket { content: Arc::clone(&self.content), reuses: (!record.is_empty()).then(reuses) }
     }
 
-    /// The bytes that travel: CBOR, at most [`Self::BYTES_MAX`]. [`Self::decode`] reads them. What became of its reuses
-    /// is in them where there is room.
+    /// The bytes to transmit: at most [`Self::BYTES_MAX`] bytes of CBOR, which [`Self::decode`] reads. They include the
+    /// reuse counts if those fit.
     pub fn encoding(&self) -> &[u8] {
         let own = &self.content.encoding;
-        let Some(Experience { record, encoding }) = self.experience.as_deref() else { return own };
+        let Some(Reuses { record, encoding }) = self.reuses.as_deref() else { return own };
         encoding.get_or_init(|| encoding_with(own, *record).unwrap_or_else(|| own.clone()))
     }
 
-    /// Who emitted it.
+    /// The name of the emitting agent.
     pub fn agent(&self) -> &str {
         &self.content.agent
     }
 
-    /// Which context it was, exactly.
+    /// The exact hash of the problem's context.
     pub fn context(&self) -> ContextHash {
         self.content.context
     }
 
-    /// What was decided, and how it came out.
+    /// A description of the solution and its result.
     pub fn summary(&self) -> &str {
         &self.content.summary
     }
 
-    /// What was learned to do differently.
+    /// The recommended settings, by name.
     pub fn adjustments(&self) -> &BTreeMap<String, Adjustment> {
         &self.content.adjustments
     }
 }
 
 impl Outcome for OutcomePacket {
-    /// The first 8 bytes of the SHA-256 of its encoding without what became of its reuses: a copy has the same number
-    /// wherever it turns up.
+    /// The first 8 bytes of the SHA-256 of the encoding without the reuse counts, so all copies have the same number.
     fn number(&self) -> u64 {
         self.content.number
     }
@@ -195,7 +190,7 @@ impl Outcome for OutcomePacket {
     }
 
     fn record(&self) -> Record {
-        self.experience.as_ref().map_or_else(Record::default, |experience| experience.record)
+        self.reuses.as_ref().map_or_else(Record::default, |reuses| reuses.record)
     }
 
     fn recording(self, record: Record) -> Self {
@@ -210,7 +205,7 @@ impl PartialEq for OutcomePacket {
 }
 
 impl PacketParts<'_> {
-    /// Everything but the length, which shows when they are encoded.
+    /// Validates the fields. The size and duplicate adjustments are checked during encoding.
     pub(super) fn check(&self) -> Result<(), PacketError> {
         if self.agent.is_empty() {
             return Err(PacketError::NoAgent);

@@ -1,28 +1,27 @@
-//! Policy: which outcomes apply to a problem, and which of them are the best.
+//! The `Outcome` trait, and the policy that filters and scores outcomes.
 
 use super::record::Record;
 use super::signature::Signature;
 
-/// Anything that says how a problem was decided: a whole [`super::OutcomePacket`], or the small record
-/// that a simulation keeps of one.
+/// The result of solving a problem: a full [`super::OutcomePacket`], or a smaller stand-in such as a simulation uses.
 pub trait Outcome {
-    /// Names the outcome: two with the same number are copies of one.
+    /// The outcome's ID. Outcomes with the same number are copies of each other.
     fn number(&self) -> u64;
 
-    /// What the problem was about. It does not change as long as the outcome is kept.
+    /// The similarity signature of the problem. It must not change while the outcome is stored.
     fn signature(&self) -> Signature;
 
-    /// How sure its author was, from 0 to 1. It does not change as long as the outcome is kept.
+    /// The author's confidence, from 0 to 1. It must not change while the outcome is stored.
     fn confidence(&self) -> f64;
 
-    /// What became of its reuses, as far as this copy knows. While an outcome is kept it changes only by
-    /// [`super::OutcomeRouter::update`] and [`super::OutcomeIndex::update`].
+    /// The reuse counts known to this copy. While the outcome is stored, only [`super::OutcomeRouter::update`] and
+    /// [`super::OutcomeIndex::update`] may change them.
     #[inline]
     fn record(&self) -> Record {
         Record::default()
     }
 
-    /// The same outcome with another record. What keeps none stays as it is.
+    /// Returns the outcome with these reuse counts. The default implementation ignores them.
     #[must_use]
     fn recording(self, _record: Record) -> Self
     where
@@ -31,40 +30,39 @@ pub trait Outcome {
         self
     }
 
-    /// What it is worth, from 0 to 1: its author's confidence, and the more that is known of its reuses, the more what
-    /// became of them.
+    /// The estimated probability that a reuse succeeds. It starts at the author's confidence, and approaches the
+    /// observed success rate as reuses are reported.
     #[inline]
     fn merit(&self) -> f64 {
         self.record().mean(self.confidence())
     }
 
-    /// When it was emitted, in nanoseconds of whatever clock its users share.
+    /// The emission time in nanoseconds, on a clock that all readers share.
     fn emitted_at_ns(&self) -> u64;
 
-    /// For how long its author wants it used, in nanoseconds; without it, for as long as the policy says.
+    /// The lifetime that the author set, in nanoseconds. With `None`, only the policy limits it.
     fn time_to_live_ns(&self) -> Option<u64> {
         None
     }
 }
 
-/// Which outcomes apply to a problem, how they are ranked, and how many are kept.
+/// Determines which outcomes apply to a problem, how they are ranked, and how many are stored.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Policy {
-    /// The least similarity, from 0 to 1, at which an outcome applies to a problem.
+    /// The minimum similarity, from 0 to 1, at which an outcome applies to a problem.
     pub similarity_min: f64,
-    /// How many outcomes a consult takes at most.
+    /// The maximum number of outcomes that a query returns.
     pub top_k: usize,
-    /// κ: how fast an outcome loses worth as its problem differs; at least 0. The score is
-    /// merit × max(0, 1 − κ (1 − similarity)).
+    /// κ, the penalty for dissimilarity; at least 0. The score is merit × max(0, 1 − κ (1 − similarity)).
     pub similarity_weight: f64,
-    /// The age in nanoseconds at which an outcome no longer applies; without it, none grows too old.
+    /// The age in nanoseconds at which an outcome expires. With `None`, the policy sets no age limit.
     pub time_to_live_ns: Option<u64>,
-    /// How many outcomes a router keeps; of more, the first in is the first out.
+    /// The maximum number of outcomes that a router stores. The oldest is evicted first.
     pub capacity: usize,
 }
 
 impl Default for Policy {
-    /// At most 9 of 64 bits may differ, the best five count, 256 are kept, and none grows too old.
+    /// Allows 9 of 64 bits to differ, returns the best 5 outcomes, stores 256, and sets no age limit.
     fn default() -> Self {
         Policy {
             similarity_min: 0.85,
@@ -77,14 +75,14 @@ impl Default for Policy {
 }
 
 impl Policy {
-    /// What share of its confidence an outcome is worth at this similarity: max(0, 1 − κ (1 − similarity)).
+    /// The factor that scales an outcome's merit at this similarity: max(0, 1 − κ (1 − similarity)).
     #[inline]
     pub fn similarity_factor(&self, similarity: f64) -> f64 {
         (1.0 - self.similarity_weight * (1.0 - similarity)).max(0.0)
     }
 
-    /// What `outcome` is worth to a problem with this signature at `now_ns`: from 0 to its merit, or
-    /// nothing if the problem is too different or the outcome too old.
+    /// The score of `outcome` for a problem with this signature at `now_ns`, from 0 to the outcome's merit. Returns
+    /// `None` if the problem is too different or the outcome has expired.
     #[inline]
     pub fn score(&self, outcome: &impl Outcome, signature: Signature, now_ns: u64) -> Option<f64> {
         let similarity = outcome.signature().similarity(signature);
@@ -92,8 +90,8 @@ impl Policy {
         applies.then(|| outcome.merit() * self.similarity_factor(similarity))
     }
 
-    /// Is the outcome younger than both its own time to live and the policy's? One that was emitted after
-    /// `now_ns`, by a clock that is ahead, counts as new.
+    /// Returns `true` if the outcome is younger than both its own time to live and the policy's. An outcome with an
+    /// emission time after `now_ns`, due to clock skew, has age zero.
     #[inline]
     pub fn is_alive(&self, outcome: &impl Outcome, now_ns: u64) -> bool {
         let age_ns = now_ns.saturating_sub(outcome.emitted_at_ns());
@@ -101,7 +99,7 @@ impl Policy {
         is_younger(self.time_to_live_ns) && is_younger(outcome.time_to_live_ns())
     }
 
-    /// In how many bits a signature may differ and still be similar enough; nothing if it may not at all.
+    /// The largest Hamming distance that satisfies `similarity_min`, or `None` if even identical signatures do not.
     pub fn distance_max(&self) -> Option<u32> {
         let is_similar = |distance: &u32| Signature::similarity_at(*distance) >= self.similarity_min;
         (0..=Signature::BITS).rev().find(is_similar)

@@ -1,13 +1,12 @@
-//! Ranking: the best few outcomes for one problem, best first.
+//! The top-k outcomes for one problem, best first.
 //!
-//! Which outcomes it holds does not depend on the order in which they were offered, so routers, buckets and
-//! peers may be asked in any order. It is cleared and used again: once warm, it allocates nothing.
+//! The result does not depend on the order in which outcomes are offered, so routers, buckets and peers may be queried
+//! in any order. A ranking that is cleared and reused stops allocating.
 
 use super::policy::{Outcome, Policy};
 use super::signature::Signature;
 
-/// The best few outcomes for one problem: by score, from the highest; of equal ones, the smaller number
-/// first. No number is there twice.
+/// The top-k outcomes for one problem, sorted by descending score and then by ascending number. It holds no duplicates.
 #[derive(Clone, Debug)]
 pub struct Ranking<P> {
     entries: Vec<Ranked<P>>,
@@ -31,18 +30,18 @@ impl<P: Outcome + Clone> Ranking<P> {
         Self::default()
     }
 
-    /// An empty ranking with room for the best `k`.
+    /// An empty ranking with capacity for `k` outcomes.
     pub fn with_room(k: usize) -> Self {
         Ranking { entries: Vec::with_capacity(k) }
     }
 
-    /// Forgets all of them and keeps the room.
+    /// Removes all outcomes and retains the capacity.
     pub fn clear(&mut self) {
         self.entries.clear();
     }
 
-    /// Takes the outcome in if it is among the best `k` so far, at the cost of the last one if there are
-    /// more; tells whether it did. Of two copies the one with the higher score stays.
+    /// Inserts the outcome if it is among the best `k` so far, dropping the worst one if necessary. Returns `true` if
+    /// it was inserted. If the ranking already holds a copy, the one with the higher score stays.
     pub fn offer(&mut self, score: f64, outcome: &P, k: usize) -> bool {
         let number = outcome.number();
         if let Some(index) = self.entries.iter().position(|entry| entry.outcome.number() == number) {
@@ -71,45 +70,45 @@ impl<P: Outcome + Clone> Ranking<P> {
         }
     }
 
-    /// Drops what does not satisfy `is_kept`.
+    /// Retains only the outcomes for which `is_kept` returns `true`.
     pub fn retain(&mut self, is_kept: impl Fn(&P) -> bool) {
         self.entries.retain(|entry| is_kept(&entry.outcome));
     }
 
-    /// Offers all that `other` holds.
+    /// Offers every outcome in `other`.
     pub fn merge(&mut self, other: &Ranking<P>, k: usize) {
         for entry in &other.entries {
             self.offer(entry.score, &entry.outcome, k);
         }
     }
 
-    /// Would an outcome with this score and number, not known here yet, be among the best `k` so far?
+    /// Returns `true` if a new outcome with this score and number would be among the best `k` so far.
     #[inline]
     pub fn admits(&self, score: f64, number: u64, k: usize) -> bool {
         k > 0 && self.entries.get(k - 1).is_none_or(|last| !last.comes_before(score, number))
     }
 
-    /// The best one, which decides.
+    /// The top-ranked outcome.
     pub fn first(&self) -> Option<&P> {
         self.entries.first().map(|entry| &entry.outcome)
     }
 
-    /// All of them with their scores, best first.
+    /// The outcomes with their scores, best first.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (f64, &P)> {
         self.entries.iter().map(|entry| (entry.score, &entry.outcome))
     }
 
-    /// How many there are.
+    /// The number of outcomes.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Is there none?
+    /// Returns `true` if the ranking is empty.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// The mean of their confidences, unweighted; nothing if there is none.
+    /// The unweighted mean confidence of the outcomes, or `None` if the ranking is empty.
     pub fn confidence_mean(&self) -> Option<f64> {
         let sum: f64 = self.entries.iter().map(|entry| entry.outcome.confidence()).sum();
         (!self.is_empty()).then(|| sum / self.len() as f64)
@@ -117,7 +116,7 @@ impl<P: Outcome + Clone> Ranking<P> {
 }
 
 impl<P: Outcome> Ranked<P> {
-    /// Does it stand before an outcome with this score and number?
+    /// Whether this entry ranks above an outcome with this score and number.
     fn comes_before(&self, score: f64, number: u64) -> bool {
         self.score > score || (self.score == score && self.outcome.number() < number)
     }

@@ -1,6 +1,6 @@
-//! Record: how often something worked and how often it failed, and what that says of the next time.
+//! Counts of successful and failed reuses, and the success probability estimated from them.
 
-/// How often an outcome, or whoever told it, has worked and failed.
+/// The numbers of successful and failed reuses of one outcome, or of all outcomes of one author.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Record {
     worked: u16,
@@ -8,54 +8,54 @@ pub struct Record {
 }
 
 impl Record {
-    /// How many observations an expectation counts as that was there before them.
+    /// The weight of the prior in [`Record::mean`], as a number of observations.
     pub const PRIOR_WEIGHT: f64 = 2.0;
 
-    /// The record of something that has worked and failed so often.
+    /// A record with `worked` successes and `failed` failures.
     pub const fn new(worked: u16, failed: u16) -> Self {
         Record { worked, failed }
     }
 
-    /// How often it worked.
+    /// The number of successes.
     pub fn worked(self) -> u16 {
         self.worked
     }
 
-    /// How often it failed.
+    /// The number of failures.
     pub fn failed(self) -> u16 {
         self.failed
     }
 
-    /// How often it was tried.
+    /// The total number of trials.
     pub fn count(self) -> u32 {
         u32::from(self.worked) + u32::from(self.failed)
     }
 
-    /// Was it never tried?
+    /// Returns `true` if there are no trials.
     #[inline]
     pub fn is_empty(self) -> bool {
         self.worked == 0 && self.failed == 0
     }
 
-    /// It was tried once more.
+    /// Adds one success or failure.
     pub fn note(&mut self, has_worked: bool) {
         self.add(Record::new(u16::from(has_worked), u16::from(!has_worked)));
     }
 
-    /// Adds trials that it does not have yet. It counts up to 65,535 of each kind.
+    /// Adds the counts of `other`, which must come from different trials. Each count saturates at 65,535.
     pub fn add(&mut self, other: Record) {
         self.worked = self.worked.saturating_add(other.worked);
         self.failed = self.failed.saturating_add(other.failed);
     }
 
-    /// What two of them know of the same thing, each of which may have heard from the other: trials that only one has of
-    /// either kind are counted once.
+    /// Merges two records that may include the same trials, by taking the maximum of each count. No trial is counted
+    /// twice, but independent trials may be undercounted.
     #[must_use]
     pub fn merged(self, other: Record) -> Record {
         Record { worked: self.worked.max(other.worked), failed: self.failed.max(other.failed) }
     }
 
-    /// What it has beyond an earlier state of itself.
+    /// The increase of each count since `earlier`, or zero if it has not increased.
     pub fn since(self, earlier: Record) -> Record {
         Record {
             worked: self.worked.saturating_sub(earlier.worked),
@@ -63,8 +63,8 @@ impl Record {
         }
     }
 
-    /// The probability that it works the next time, if `prior` was expected before it was ever tried: the mean of
-    /// a Beta distribution with 2 × prior + worked and 2 × (1 − prior) + failed.
+    /// The probability that the next trial succeeds, given the probability `prior` before any trials. This is the mean
+    /// of a beta distribution with parameters 2 × prior + worked and 2 × (1 − prior) + failed.
     #[inline]
     pub fn mean(self, prior: f64) -> f64 {
         if self.is_empty() {
@@ -81,21 +81,21 @@ mod tests {
 
     #[test]
     fn the_mean_is_that_of_the_beta_posterior() {
-        // Beta(1, 1) before 7 that worked and 2 that failed: Beta(8, 3).
+        // The prior Beta(1, 1) with 7 successes and 2 failures gives Beta(8, 3).
         assert_eq!(Record::new(7, 2).mean(0.5), 8.0 / 11.0);
-        // Beta(1.8, 0.2) before three that failed.
+        // The prior Beta(1.8, 0.2) with 3 failures.
         assert_eq!(Record::new(0, 3).mean(0.9), 1.8 / 5.0);
         assert_eq!(Record::default().mean(0.9), 0.9);
     }
 
     #[test]
-    fn what_was_heard_twice_counts_once() {
+    fn merging_takes_the_maximum_of_each_count() {
         let merged = Record::new(3, 0).merged(Record::new(0, 4)).merged(Record::new(5, 0));
         assert_eq!((merged.worked(), merged.failed()), (5, 4));
     }
 
     #[test]
-    fn what_was_seen_since_is_what_was_added() {
+    fn since_returns_the_added_counts() {
         let earlier = Record::new(3, 4);
         let mut later = earlier;
         later.add(Record::new(2, 5));

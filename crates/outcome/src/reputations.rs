@@ -1,24 +1,25 @@
-//! Reputations: what became of what each author has told.
+//! The reuse counts of each author's outcomes.
 
 use super::record::Record;
 
-/// What became of what each author has told. An author is a number: that of an agent, or the hash of a name.
+/// The reuse counts of each author's outcomes. An author is identified by an `A`, such as an agent number or the hash
+/// of a name.
 #[derive(Clone, Debug)]
 pub struct Reputations<A = u64> {
-    /// By author.
+    /// Sorted by author.
     records: Vec<(A, Record)>,
     capacity: usize,
 }
 
 impl<A: Copy + Ord> Reputations<A> {
-    /// Reputations of at most `capacity` authors: of more, the one of whom least is known is forgotten.
+    /// Creates a table for at most `capacity` authors. A full table evicts the author with the fewest trials.
     pub fn new(capacity: usize) -> Self {
         Reputations { records: Vec::new(), capacity }
     }
 
-    /// The record of an author; an empty one where nothing is known.
+    /// The record of `author`, which is empty for an unknown author.
     pub fn of(&self, author: A) -> Record {
-        self.place_of(author).map_or_else(|_| Record::default(), |place| self.records[place].1)
+        self.index_of(author).map_or_else(|_| Record::default(), |index| self.records[index].1)
     }
 
     /// Adds to the record of an author.
@@ -26,19 +27,19 @@ impl<A: Copy + Ord> Reputations<A> {
         if seen.is_empty() || self.capacity == 0 {
             return;
         }
-        if let Ok(place) = self.place_of(author) {
-            return self.records[place].1.add(seen);
+        if let Ok(index) = self.index_of(author) {
+            return self.records[index].1.add(seen);
         }
         if self.records.len() >= self.capacity {
-            let counts = self.records.iter().enumerate().map(|(place, (_, record))| (record.count(), place));
-            let least_known = counts.min().map_or(0, |(_, place)| place);
+            let counts = self.records.iter().enumerate().map(|(index, (_, record))| (record.count(), index));
+            let least_known = counts.min().map_or(0, |(_, index)| index);
             self.records.remove(least_known);
         }
-        let place = self.place_of(author).unwrap_or_else(|place| place);
-        self.records.insert(place, (author, seen));
+        let index = self.index_of(author).unwrap_or_else(|index| index);
+        self.records.insert(index, (author, seen));
     }
 
-    fn place_of(&self, author: A) -> Result<usize, usize> {
+    fn index_of(&self, author: A) -> Result<usize, usize> {
         self.records.binary_search_by_key(&author, |(known, _)| *known)
     }
 }
@@ -48,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_author_of_whom_least_is_known_makes_room() {
+    fn the_author_with_the_fewest_trials_is_evicted() {
         let mut reputations = Reputations::new(2);
         reputations.add(1, Record::new(3, 0));
         reputations.add(2, Record::new(0, 1));

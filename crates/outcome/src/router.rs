@@ -1,8 +1,8 @@
-//! OutcomeRouter: the outcomes that one agent keeps, in the order in which they came.
+//! A first-in, first-out store for the outcomes of one agent.
 //!
-//! It is a queue and nothing else, since a simulation holds a million of them: the policy is passed in.
-//! A consult looks at all that is kept; for stores of more than a few hundred outcomes there is
-//! [`super::OutcomeIndex`], which answers the same.
+//! A simulation holds a million routers, so a router is only a queue, and its methods take the policy as an argument. A
+//! query scans all stored outcomes. For more than a few hundred, use [`super::OutcomeIndex`], which gives the same
+//! results.
 
 use std::collections::VecDeque;
 
@@ -12,23 +12,23 @@ use super::ranking::Ranking;
 use super::record::Record;
 use super::signature::Signature;
 
-/// The outcomes that one agent keeps, in the order in which they came.
+/// A first-in, first-out store for the outcomes of one agent.
 #[derive(Clone, Debug)]
 pub struct OutcomeRouter<P = OutcomePacket> {
     packets: VecDeque<P>,
 }
 
-/// What became of an outcome that came in.
+/// The result of inserting an outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Absorbed<P> {
-    /// It is kept.
+    /// The outcome was stored.
     Kept,
-    /// It is kept, and the oldest one, which is here, made room for it. (Where a lowered capacity pushes
-    /// out several, this is the last of them.)
+    /// The outcome was stored, and the oldest outcome was evicted and is returned here. If a lowered capacity evicts
+    /// several, this is the last of them.
     Displaced(P),
-    /// It was known already, by its number, and nothing has changed.
+    /// An outcome with the same number was already stored, so this one was not inserted.
     Copy,
-    /// Nothing can be kept: the capacity is zero.
+    /// The outcome was rejected, because the capacity is zero.
     Refused,
 }
 
@@ -39,27 +39,27 @@ impl<P> Default for OutcomeRouter<P> {
 }
 
 impl<P: Outcome + Clone> OutcomeRouter<P> {
-    /// A router that keeps nothing yet and takes no memory.
+    /// Creates an empty router, without allocating.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Keeps the outcome, if it is not known already. If `policy.capacity` are kept, the oldest makes room;
-    /// a capacity that was lowered since holds from the next outcome on.
+    /// Stores the outcome unless it is a duplicate. If the router holds `policy.capacity` outcomes, the oldest is
+    /// evicted. A lowered capacity takes effect at the next insertion.
     pub fn absorb(&mut self, packet: P, policy: &Policy) -> Absorbed<P> {
         let number = packet.number();
         if policy.capacity == 0 {
             return Absorbed::Refused;
         }
-        // Copies follow each other closely: the last ones are looked at first.
+        // Duplicates tend to arrive close together, so search from the newest.
         if self.packets.iter().rev().any(|known| known.number() == number) {
             return Absorbed::Copy;
         }
         self.absorb_new(packet, policy)
     }
 
-    /// Takes over what somebody else knows of the reuses of the outcome with this number. Returns what of it is new: an
-    /// empty record if nothing is, or if the outcome is not kept.
+    /// Merges reuse counts from another source into the outcome with this number. Returns the increase, which is empty
+    /// if the counts add nothing or the outcome is not stored.
     pub fn update(&mut self, number: u64, record: Record) -> Record {
         if record.is_empty() {
             return record;
@@ -74,7 +74,7 @@ impl<P: Outcome + Clone> OutcomeRouter<P> {
         })
     }
 
-    /// Keeps an outcome that is known not to be here already.
+    /// Stores an outcome without checking for duplicates. The caller must ensure that it is new.
     pub fn absorb_new(&mut self, packet: P, policy: &Policy) -> Absorbed<P> {
         if policy.capacity == 0 {
             return Absorbed::Refused;
@@ -83,47 +83,47 @@ impl<P: Outcome + Clone> OutcomeRouter<P> {
         while self.packets.len() >= policy.capacity {
             displaced = self.packets.pop_front();
         }
-        self.make_room(policy.capacity);
+        self.reserve_one(policy.capacity);
         self.packets.push_back(packet);
         displaced.map_or(Absorbed::Kept, Absorbed::Displaced)
     }
 
-    /// Offers `ranking` all that applies to a problem with this signature. What the ranking holds already
-    /// stays in the contest, so several routers can be ranked into one.
+    /// Offers `ranking` every outcome that applies to `signature`. Outcomes already in the ranking compete with the new
+    /// ones, so one ranking can cover several routers.
     pub fn rank(&self, signature: Signature, now_ns: u64, policy: &Policy, ranking: &mut Ranking<P>) {
         for packet in &self.packets {
             ranking.consider(packet, signature, now_ns, policy);
         }
     }
 
-    /// Forgets what has grown too old, and so makes room before its turn.
+    /// Removes all expired outcomes.
     pub fn forget_expired(&mut self, now_ns: u64, policy: &Policy) {
         self.packets.retain(|packet| policy.is_alive(packet, now_ns));
     }
 
-    /// All that is kept, from the oldest.
+    /// All stored outcomes, oldest first.
     pub fn packets(&self) -> impl ExactSizeIterator<Item = &P> {
         self.packets.iter()
     }
 
-    /// The `place`-th of all that is kept, from the oldest.
-    pub fn get(&self, place: usize) -> Option<&P> {
-        self.packets.get(place)
+    /// The stored outcome at `index`, where 0 is the oldest.
+    pub fn get(&self, index: usize) -> Option<&P> {
+        self.packets.get(index)
     }
 
-    /// How many are kept.
+    /// The number of stored outcomes.
     pub fn len(&self) -> usize {
         self.packets.len()
     }
 
-    /// Is nothing kept?
+    /// Returns `true` if the router is empty.
     pub fn is_empty(&self) -> bool {
         self.packets.is_empty()
     }
 
-    /// Room for one more, in steps of a quarter and never beyond `capacity`: doubling would waste half of
-    /// the memory of a million routers.
-    fn make_room(&mut self, capacity: usize) {
+    /// Reserves memory for one more outcome, growing by a quarter and never beyond `capacity`. Doubling would waste up
+    /// to half of the memory of a million routers.
+    fn reserve_one(&mut self, capacity: usize) {
         let count = self.packets.len();
         if count == self.packets.capacity() {
             let step = (count / 4).max(GROWTH_MIN).min(capacity - count);
@@ -132,7 +132,7 @@ impl<P: Outcome + Clone> OutcomeRouter<P> {
     }
 }
 
-/// The least step in which a router grows. Smaller ones would leave holes behind in the heap.
+/// The minimum growth step. Smaller steps would fragment the heap.
 const GROWTH_MIN: usize = 8;
 
 #[cfg(test)]
@@ -161,14 +161,14 @@ mod tests {
     }
 
     #[test]
-    fn a_full_router_has_not_one_slot_too_many() {
+    fn a_full_router_has_no_excess_capacity() {
         for capacity in [1, 2, 3, 4, 5, 7, 8, 9, 100, 256] {
             let policy = Policy { capacity, ..Policy::default() };
             let mut router = OutcomeRouter::new();
             for number in 0..1_000 {
                 router.absorb(Number(number), &policy);
-                let room = router.packets.capacity();
-                assert!(room <= capacity.min(router.len() + router.len() / 4 + GROWTH_MIN));
+                let allocated = router.packets.capacity();
+                assert!(allocated <= capacity.min(router.len() + router.len() / 4 + GROWTH_MIN));
             }
             assert_eq!(router.packets.capacity(), capacity);
         }

@@ -1,7 +1,7 @@
-//! SharedRouter: one store of outcomes for the agents of a process, to drop into an existing program.
+//! A thread-safe outcome store for all agents of a process.
 //!
-//! The locks are held for as long as a packet takes to be filed or ranked, never while one is made, encoded,
-//! decoded or merged. It reads no clock of its own: time is what its maker says it is.
+//! Locks are held only briefly, and never while a packet is created, encoded or decoded. The router gets the time from
+//! a clock that the caller supplies.
 
 use std::fmt;
 use std::sync::{Arc, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -17,10 +17,10 @@ use super::ranking::Ranking;
 use super::record::Record;
 use super::reputations::Reputations;
 use super::router::Absorbed;
-use super::signature::{Signature, first_word};
+use super::signature::{Signature, sha256_prefix};
 use super::synthesis::Synthesis;
 
-/// One store of outcomes for the agents of a process. Clones share it, across threads.
+/// A thread-safe outcome store for all agents of a process. Clones share the same store.
 #[derive(Clone)]
 pub struct SharedRouter {
     shared: Arc<Shared>,
@@ -29,37 +29,36 @@ pub struct SharedRouter {
 struct Shared {
     policy: Policy,
     aggregation: Aggregation,
-    /// By the hash of the author's name.
+    /// Keyed by the hash of the author's name.
     reputations: RwLock<Reputations>,
     clock: Box<dyn Fn() -> u64 + Send + Sync>,
     index: RwLock<OutcomeIndex>,
 }
 
-const UNPOISONED: &str = "nobody panics while holding the lock";
+const UNPOISONED: &str = "no thread panics while holding the lock";
 
-/// The number under which an author's reputation is kept.
+/// The key of an author's reputation.
 fn author(agent: &str) -> u64 {
-    first_word(agent.as_bytes())
+    sha256_prefix(agent.as_bytes())
 }
 
 impl SharedRouter {
-    /// A router with the default [`Policy`].
+    /// Creates a router with the default [`Policy`].
     ///
-    /// `clock` tells the time in nanoseconds. Where packets travel between processes it should be the same
-    /// for all of them, such as the time since 1970; a packet from a clock that is ahead counts as new
-    /// until that clock's time has come.
+    /// `clock` returns the time in nanoseconds. Processes that exchange packets should use the same clock, such as Unix
+    /// time. A packet with a timestamp in the future has age zero until that time.
     pub fn new(clock: impl Fn() -> u64 + Send + Sync + 'static) -> Self {
         Self::with_policy(Policy::default(), clock)
     }
 
-    /// A router with this policy; see [`Self::new`] for `clock`. It never keeps more than `policy.capacity`
-    /// packets of at most [`OutcomePacket::BYTES_MAX`] bytes.
+    /// Creates a router with this policy; see [`Self::new`] for `clock`. It stores at most `policy.capacity` packets of
+    /// at most [`OutcomePacket::BYTES_MAX`] bytes each.
     pub fn with_policy(policy: Policy, clock: impl Fn() -> u64 + Send + Sync + 'static) -> Self {
         Self::with_aggregation(Aggregation::Confidence, policy, clock)
     }
 
-    /// A router in which `aggregation` says whom to believe where packets contradict each other. It knows the
-    /// reputations of at most `policy.capacity` authors.
+    /// Creates a router that resolves conflicts between packets with `aggregation`. It tracks the reputations of at
+    /// most `policy.capacity` authors.
     pub fn with_aggregation(
         aggregation: Aggregation,
         policy: Policy,
@@ -71,12 +70,12 @@ impl SharedRouter {
         SharedRouter { shared: Arc::new(Shared { policy, aggregation, reputations, clock, index }) }
     }
 
-    /// After a decision: makes a packet of it, keeps it, and returns it to be sent on
-    /// ([`OutcomePacket::encoding`]) over whatever transport there is.
+    /// Creates and stores a packet for a solved problem. Returns the packet, so that you can send its
+    /// [`OutcomePacket::encoding`] to other processes.
     ///
     /// # Errors
     ///
-    /// Those of [`OutcomePacket::from_parts`]: nothing is then kept.
+    /// Returns the same errors as [`OutcomePacket::from_parts`], and stores nothing.
     pub fn emit(
         &self,
         agent: &str,
@@ -99,14 +98,15 @@ impl SharedRouter {
         Ok(packet)
     }
 
-    /// Before a decision: what the best packets for this context say together; nothing if none applies.
+    /// Combines the best packets for `context`, or returns `None` if no packet applies. Call this before working on a
+    /// problem.
     pub fn synthesize(&self, context: &str) -> Option<Synthesis> {
         self.synthesize_for(Signature::of_context(context))
     }
 
-    /// What the best packets for a problem with this signature say together. For signatures of your own
-    /// making, such as of embeddings; packets with such are made by [`OutcomePacket::from_parts`] and kept
-    /// by [`Self::absorb`].
+    /// Combines the best packets for `signature`, or returns `None` if no packet applies. Use this with custom
+    /// signatures, such as those of embeddings. Create the matching packets with [`OutcomePacket::from_parts`], and
+    /// store them with [`Self::absorb`].
     pub fn synthesize_for(&self, signature: Signature) -> Option<Synthesis> {
         let policy = &self.shared.policy;
         let now_ns = (self.shared.clock)();
@@ -116,9 +116,9 @@ impl SharedRouter {
         Synthesis::by(self.shared.aggregation, &ranking, |agent| reputations.of(author(agent)))
     }
 
-    /// After a decision that reused a packet: did it work? The packet is worth the more, or the less, from now on, and so is
-    /// its author where that matters. Returns the packet with what is known of its reuses, to be sent on to others, who
-    /// [`Self::receive`] it as any other.
+    /// Reports whether a reuse of `packet` succeeded. This updates the packet's merit and, with
+    /// [`Aggregation::Reputation`], its author's reputation. Returns the packet with its updated reuse counts, which
+    /// other routers can [`Self::receive`] like any packet.
     pub fn feedback(&self, packet: &OutcomePacket, has_worked: bool) -> OutcomePacket {
         let mut index = self.write();
         let mut record = index.get(packet.number()).unwrap_or(packet).record();
@@ -130,27 +130,29 @@ impl SharedRouter {
         packet.with_record(record)
     }
 
-    /// Keeps a packet that came from elsewhere, as its bytes. What became of it tells whether it is worth
-    /// sending on: a [`Absorbed::Copy`] has been here before. What it says of the packet's reuses is taken over all the
-    /// same; a program that passes news of them on sends them to everybody itself.
+    /// Decodes and stores a packet from another process.
     ///
-    /// What it says is taken on trust; who may send is up to the transport.
+    /// The result shows whether the packet is worth forwarding: [`Absorbed::Copy`] means that it was already stored.
+    /// The reuse counts of a duplicate are still merged, but the result does not indicate this, so a program that
+    /// shares feedback must send it to every router itself.
+    ///
+    /// The packet's content is trusted. Access control is up to the transport.
     ///
     /// # Errors
     ///
-    /// If the bytes are not the encoding of a packet.
+    /// Returns an error if `bytes` is not a valid packet encoding.
     pub fn receive(&self, bytes: &[u8]) -> Result<Absorbed<OutcomePacket>, DecodeError> {
         Ok(self.absorb(OutcomePacket::decode(bytes)?))
     }
 
-    /// Keeps a packet. Of a copy it takes over what that one knows of the packet's reuses.
+    /// Stores a packet. For a duplicate, only merges its reuse counts.
     pub fn absorb(&self, packet: OutcomePacket) -> Absorbed<OutcomePacket> {
         let (author, record) = (author(packet.agent()), packet.record());
         let mut index = self.write();
-        let news = index.update(packet.number(), record);
+        let increase = index.update(packet.number(), record);
         let absorbed = index.absorb(packet, &self.shared.policy);
         drop(index);
-        self.credit(author, if absorbed == Absorbed::Copy { news } else { record });
+        self.credit(author, if absorbed == Absorbed::Copy { increase } else { record });
         absorbed
     }
 
@@ -161,29 +163,28 @@ impl SharedRouter {
         }
     }
 
-    /// Forgets what has grown too old. It is never used either way, so this only frees memory, and need
-    /// not be called.
+    /// Removes all expired packets. This is optional and only frees space, since queries ignore expired packets.
     pub fn forget_expired(&self) {
         let now_ns = (self.shared.clock)();
         self.write().forget_expired(now_ns, &self.shared.policy);
     }
 
-    /// All packets that are kept, from the oldest.
+    /// All stored packets, oldest first.
     pub fn packets(&self) -> Vec<OutcomePacket> {
         self.read().packets().cloned().collect()
     }
 
-    /// How many packets are kept.
+    /// The number of stored packets.
     pub fn len(&self) -> usize {
         self.read().len()
     }
 
-    /// Is none kept?
+    /// Returns `true` if the router is empty.
     pub fn is_empty(&self) -> bool {
         self.read().is_empty()
     }
 
-    /// Which packets apply, how they are ranked and how many are kept.
+    /// The router's policy.
     pub fn policy(&self) -> &Policy {
         &self.shared.policy
     }
@@ -214,7 +215,7 @@ mod tests {
     const CONTEXT: &str =
         "find every invoice of the last quarter that was paid twice and say which customer to repay";
 
-    /// A router whose clock is the number returned beside it.
+    /// Returns a router and the counter that serves as its clock.
     fn router(policy: Policy) -> (SharedRouter, Arc<AtomicU64>) {
         let now_ns = Arc::new(AtomicU64::new(0));
         let clock = Arc::clone(&now_ns);
@@ -222,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn what_one_agent_learned_another_knows_in_other_words() {
+    fn an_outcome_is_found_for_a_reformatted_context() {
         let (router, _) = router(Policy::default());
         let adjustments = [("depth", 3.0.into()), ("tool", "ledger".into())];
         router.emit("agent 47", CONTEXT, "joined on amount and day", 0.9, &adjustments).unwrap();
@@ -235,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_packet_arrives_once_however_often_it_is_received() {
+    fn a_packet_received_twice_is_stored_once() {
         let (sender, _) = router(Policy::default());
         let (receiver, _) = router(Policy::default());
         let packet = sender.emit("agent 47", CONTEXT, "done", 0.9, &[]).unwrap();
@@ -245,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_packet_applies_until_the_clock_says_it_is_too_old() {
+    fn a_packet_applies_until_it_expires() {
         let (router, now_ns) = router(Policy { time_to_live_ns: Some(100), ..Policy::default() });
         router.emit("agent 47", CONTEXT, "done", 0.9, &[]).unwrap();
         now_ns.store(99, Ordering::Relaxed);
@@ -257,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn it_keeps_no_more_than_its_capacity_whatever_threads_emit() {
+    fn concurrent_emits_respect_the_capacity() {
         let (router, _) = router(Policy { capacity: 10, ..Policy::default() });
         std::thread::scope(|scope| {
             for agent in 0..4 {
@@ -276,56 +277,57 @@ mod tests {
     }
 
     #[test]
-    fn a_packet_without_merit_fades_and_the_news_of_it_travels() {
-        let (here, _) = router(Policy::default());
-        let (there, _) = router(Policy::default());
-        let praised = here.emit("agent 47", CONTEXT, "wrong", 0.99, &[("table", "orders".into())]).unwrap();
-        let modest = here.emit("agent 891", CONTEXT, "right", 0.7, &[("table", "gates".into())]).unwrap();
-        for packet in [&praised, &modest] {
-            there.receive(packet.encoding()).unwrap();
+    fn negative_feedback_demotes_a_packet_also_in_other_routers() {
+        let (local, _) = router(Policy::default());
+        let (remote, _) = router(Policy::default());
+        let overconfident =
+            local.emit("agent 47", CONTEXT, "wrong", 0.99, &[("table", "orders".into())]).unwrap();
+        let modest = local.emit("agent 891", CONTEXT, "right", 0.7, &[("table", "gates".into())]).unwrap();
+        for packet in [&overconfident, &modest] {
+            remote.receive(packet.encoding()).unwrap();
         }
-        assert_eq!(here.synthesize(CONTEXT).unwrap().packets[0], praised);
-        here.feedback(&praised, false);
-        let told = here.feedback(&praised, false);
-        assert_eq!(here.synthesize(CONTEXT).unwrap().packets[0], modest);
-        assert_eq!((told.number(), told.record()), (praised.number(), Record::new(0, 2)));
-        assert_eq!(there.receive(told.encoding()), Ok(Absorbed::Copy));
+        assert_eq!(local.synthesize(CONTEXT).unwrap().packets[0], overconfident);
+        local.feedback(&overconfident, false);
+        let updated = local.feedback(&overconfident, false);
+        assert_eq!(local.synthesize(CONTEXT).unwrap().packets[0], modest);
+        assert_eq!((updated.number(), updated.record()), (overconfident.number(), Record::new(0, 2)));
+        assert_eq!(remote.receive(updated.encoding()), Ok(Absorbed::Copy));
         assert_eq!(
-            there.synthesize(CONTEXT).unwrap().adjustments["table"],
+            remote.synthesize(CONTEXT).unwrap().adjustments["table"],
             Adjustment::Text("gates".to_owned())
         );
-        // What it has heard already changes nothing.
-        there.receive(praised.encoding()).unwrap();
-        assert_eq!(there.synthesize(CONTEXT).unwrap().packets[0], modest);
+        // Receiving an older copy does not reset the reuse counts.
+        remote.receive(overconfident.encoding()).unwrap();
+        assert_eq!(remote.synthesize(CONTEXT).unwrap().packets[0], modest);
     }
 
     #[test]
-    fn whom_to_believe_is_up_to_the_aggregation() {
-        let decided = |aggregation| {
+    fn the_aggregation_determines_which_value_wins() {
+        let winner = |aggregation| {
             let router = SharedRouter::with_aggregation(aggregation, Policy::default(), || 0);
             let other = CONTEXT.replace("invoice", "letter");
             for _ in 0..6 {
                 let lie = router.emit("liar", "something else altogether", "", 0.99, &[]).unwrap();
                 router.feedback(&lie, false);
             }
-            let told =
+            let reports =
                 [("liar", 0.99, 99.0), ("agent 1", 0.8, 7.0), ("agent 2", 0.7, 8.0), ("agent 3", 0.6, 8.0)];
-            for (agent, confidence, days) in told {
+            for (agent, confidence, days) in reports {
                 router.emit(agent, &other, "", confidence, &[("days", days.into())]).unwrap();
             }
             router.synthesize(&other).unwrap().adjustments["days"].clone()
         };
-        assert_eq!(decided(Aggregation::Confidence), Adjustment::Number(99.0));
-        assert_eq!(decided(Aggregation::Majority), Adjustment::Number(8.0));
-        assert_eq!(decided(Aggregation::Median), Adjustment::Number(8.0));
-        assert_eq!(decided(Aggregation::Reputation), Adjustment::Number(7.0));
+        assert_eq!(winner(Aggregation::Confidence), Adjustment::Number(99.0));
+        assert_eq!(winner(Aggregation::Majority), Adjustment::Number(8.0));
+        assert_eq!(winner(Aggregation::Median), Adjustment::Number(8.0));
+        assert_eq!(winner(Aggregation::Reputation), Adjustment::Number(7.0));
     }
 
     #[test]
-    fn what_makes_no_packet_is_not_kept() {
+    fn an_invalid_packet_is_not_stored() {
         let (router, _) = router(Policy::default());
-        let mistake = router.emit("", CONTEXT, "done", 0.9, &[]);
-        assert_eq!(mistake, Err(PacketError::NoAgent));
+        let result = router.emit("", CONTEXT, "done", 0.9, &[]);
+        assert_eq!(result, Err(PacketError::NoAgent));
         assert!(router.is_empty());
     }
 }

@@ -1,9 +1,9 @@
-//! Signature: what a problem is about, in 64 bits, so that alike problems differ in few of them.
+//! 64-bit signatures of problems, in which similar problems differ in few bits.
 //!
-//! A SimHash (Charikar, "Similarity estimation techniques from rounding algorithms", 2002): every feature
-//! of a context votes on every bit, and the share of bits in which two signatures agree tells the angle
-//! between the two sets of features: similarity = 1 − angle ÷ π. Two contexts that share all but a tenth
-//! of their features agree in about 86 % of the bits, two that share nothing in about half.
+//! A signature is a SimHash (Charikar, "Similarity estimation techniques from rounding algorithms", 2002). Every
+//! feature of a context votes on every bit. The fraction of bits in which two signatures agree estimates the angle
+//! between their feature sets: similarity = 1 − angle ÷ π. Two contexts that share 90 % of their features agree in
+//! about 86 % of the bits, and two unrelated contexts in about half.
 
 use std::fmt;
 
@@ -11,69 +11,69 @@ use sha2::{Digest, Sha256};
 
 use crate::hash::keyed_hash;
 
-/// What a problem is about: a 64-bit SimHash.
+/// A 64-bit SimHash of a problem. Similar problems have signatures that differ in few bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Signature(u64);
 
-/// The key under which numbers become words that vote.
+/// The hash key for numeric features.
 const NUMBER_KEY: u64 = 0x6f75_7463_6f6d_6573;
-/// The key under which the random directions are drawn on which embeddings are projected.
+/// The hash key for the random directions onto which embeddings are projected.
 const DIRECTION_KEY: u64 = 0x6469_7265_6374_696f;
-/// The key under which words are mixed into the one that decides a tied vote.
+/// The hash key for the value that breaks tied votes.
 const TIE_KEY: u64 = 0x7469_6562_7265_616b;
 
 impl Signature {
-    /// How many bits a signature has.
+    /// The number of bits in a signature.
     pub const BITS: u32 = 64;
 
-    /// The signature with these bits: what [`Self::bits`] gave, or what a hash of your own makes.
+    /// Creates a signature from the result of [`Self::bits`], or from your own similarity hash.
     pub const fn from_bits(bits: u64) -> Self {
         Signature(bits)
     }
 
-    /// Its bits.
+    /// The signature as an integer.
     pub const fn bits(self) -> u64 {
         self.0
     }
 
-    /// In how many bits the two differ: 0 to 64 (Hamming).
+    /// The Hamming distance: the number of differing bits, from 0 to 64.
     #[inline]
     pub fn distance(self, other: Self) -> u32 {
         (self.0 ^ other.0).count_ones()
     }
 
-    /// In what share of their bits the two agree: 0 to 1. Exact: all its values are 64ths.
+    /// The fraction of bits that agree, from 0 to 1. It is an exact multiple of 1/64.
     #[inline]
     pub fn similarity(self, other: Self) -> f64 {
         Self::similarity_at(self.distance(other))
     }
 
-    /// The similarity of two signatures that differ in this many bits.
+    /// The similarity of two signatures that differ in `distance` bits.
     #[inline]
     pub(super) fn similarity_at(distance: u32) -> f64 {
         1.0 - f64::from(distance) / f64::from(Self::BITS)
     }
 
-    /// The `index`-th group of `bits` bits, counted from the lowest: what a bucket of locality-sensitive
-    /// hashing is named by. Where `bits` does not divide 64, the last group is shorter.
+    /// The `index`-th group of `bits` bits, counted from the lowest. Locality-sensitive hashing uses it as a bucket
+    /// key. If `bits` does not divide 64, the last group is shorter.
     ///
     /// # Panics
     ///
-    /// If a band has no bits or more than 64, or begins behind the last bit.
+    /// Panics if `bits` is not from 1 to 64, or if the band starts after the last bit.
     #[inline]
     pub fn band(self, index: u32, bits: u32) -> u64 {
-        assert!((1..=Self::BITS).contains(&bits), "a band has 1 to 64 bits");
+        assert!((1..=Self::BITS).contains(&bits), "a band must have 1 to 64 bits");
         let below = u64::from(index) * u64::from(bits);
-        assert!(below < u64::from(Self::BITS), "a band begins within the signature");
+        assert!(below < u64::from(Self::BITS), "a band must start within the signature");
         (self.0 >> below) & (u64::MAX >> (Self::BITS - bits))
     }
 
-    /// The signature of features that are well mixed 64-bit words already, one vote each; a word that
-    /// comes twice votes twice, and their order does not matter. Without words it is zero.
+    /// The signature of features that are already well-mixed 64-bit hashes. Each occurrence of a hash has one vote, and
+    /// the order does not matter. Without features, the signature is zero.
     ///
-    /// A bit is one if more words have it than have it not. An even count can tie: then the bit is that of
-    /// a word mixed from all of them. A tie that always fell to zero, or to one of the words, would make
-    /// contexts of few features look alike that share none, or but that one.
+    /// A bit is set if it is set in the majority of the hashes. A tie is broken by a hash of all features. Always
+    /// breaking ties toward zero, or toward one feature, would make short contexts look similar even if they share no
+    /// feature, or only that one.
     pub fn of_words(words: impl IntoIterator<Item = u64>) -> Self {
         let mut votes = Votes::default();
         for word in words {
@@ -82,24 +82,23 @@ impl Signature {
         votes.outcome()
     }
 
-    /// The signature of features that are numbers, such as the ids of the blocks of a prompt: each is
-    /// mixed first.
+    /// The signature of numeric features, such as the IDs of the blocks of a prompt. Each number is hashed first.
     pub fn of_numbers(numbers: impl IntoIterator<Item = u64>) -> Self {
         Self::of_words(numbers.into_iter().map(|number| keyed_hash(NUMBER_KEY, number)))
     }
 
     /// The signature of features that are bytes or text: each votes with the first 8 bytes of its SHA-256.
     pub fn of_features<F: AsRef<[u8]>>(features: impl IntoIterator<Item = F>) -> Self {
-        Self::of_words(features.into_iter().map(|feature| first_word(feature.as_ref())))
+        Self::of_words(features.into_iter().map(|feature| sha256_prefix(feature.as_ref())))
     }
 
-    /// The signature of an embedding, as language models make them: the signs of its projections on 64 random directions.
-    /// So meanings are compared, and not words. Embeddings at an angle α agree in 1 − α ÷ π of the bits, give or take
-    /// 0.06: at a cosine of 0.6 that is 0.70, and 0.5 where nothing is alike.
+    /// The signature of an embedding vector: the signs of its projections onto 64 random directions. This compares
+    /// meaning instead of words. Embeddings at an angle α have a similarity of 1 − α ÷ π, ± 0.06. That is 0.70 at a
+    /// cosine of 0.6, and 0.5 for orthogonal embeddings.
     pub fn of_embedding(embedding: impl IntoIterator<Item = f64>) -> Self {
         let mut projections = [0.0; Self::BITS as usize];
-        for (place, value) in (0..).zip(embedding) {
-            let signs = keyed_hash(DIRECTION_KEY, place);
+        for (dimension, value) in (0..).zip(embedding) {
+            let signs = keyed_hash(DIRECTION_KEY, dimension);
             for (bit, projection) in projections.iter_mut().enumerate() {
                 *projection += if signs >> bit & 1 == 1 { value } else { -value };
             }
@@ -108,12 +107,12 @@ impl Signature {
         Signature(bits.fold(0, |bits, (bit, _)| bits | 1 << bit))
     }
 
-    /// The signature of a context in words: its features are its words in lower case and the pairs of
-    /// neighbouring words, so that both the vocabulary and the order count. Whatever is neither letter
-    /// nor digit parts words; a script that does not part them needs features of its own.
+    /// The signature of a text. Its features are the lowercase words and the pairs of adjacent words, so both
+    /// vocabulary and order count. Any non-alphanumeric character separates words. For a script without word
+    /// separators, use [`Self::of_features`].
     ///
-    /// One word changed of fifteen leaves a similarity of 0.86, give or take 0.05; in shorter texts it costs
-    /// more, and the threshold of a [`super::Policy`] has to be lower for them.
+    /// Changing one word in fifteen gives a similarity of 0.86 ± 0.05. Shorter texts lose more similarity, and need a
+    /// lower [`super::Policy::similarity_min`].
     pub fn of_context(context: &str) -> Self {
         let words = words(context);
         let pairs = words.windows(2).map(|pair| pair.join(" "));
@@ -129,22 +128,22 @@ impl fmt::Display for Signature {
 }
 
 fn words(context: &str) -> Vec<String> {
-    let words = context.split(|letter: char| !letter.is_alphanumeric());
+    let words = context.split(|character: char| !character.is_alphanumeric());
     words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
-/// The first 8 bytes of the SHA-256 of `bytes`, as one number, the first byte the highest.
-pub(super) fn first_word(bytes: &[u8]) -> u64 {
+/// The first 8 bytes of the SHA-256 of `bytes`, as a big-endian integer.
+pub(super) fn sha256_prefix(bytes: &[u8]) -> u64 {
     Sha256::digest(bytes).iter().take(8).fold(0, |word, byte| (word << 8) | u64::from(*byte))
 }
 
-/// The votes on the 64 bits, counted side by side: the first word holds the lowest digit of each of the 64
-/// counts, the next one the digit above it. Three times as fast as 64 counters.
+/// Bit-sliced vote counters for the 64 bits: `digits[i]` holds binary digit `i` of all 64 counts. This is three times
+/// as fast as 64 separate counters.
 #[derive(Default)]
 struct Votes {
     digits: [u64; u32::BITS as usize],
     count: u32,
-    /// The sum of all words, each mixed: it decides ties.
+    /// The sum of the hashes of all features, which breaks ties.
     tie: u64,
 }
 
@@ -163,14 +162,14 @@ impl Votes {
 
     fn outcome(&self) -> Signature {
         let half = self.count / 2;
-        // Which bits have more votes than half, and which have as many, by the digits from the highest.
+        // Compare each count with `half`, starting at the highest digit.
         let (mut more, mut equal) = (0, u64::MAX);
-        for (place, digit) in self.digits.iter().enumerate().rev() {
-            let half_digit = if half >> place & 1 == 1 { u64::MAX } else { 0 };
+        for (position, digit) in self.digits.iter().enumerate().rev() {
+            let half_digit = if half >> position & 1 == 1 { u64::MAX } else { 0 };
             more |= equal & digit & !half_digit;
             equal &= !(digit ^ half_digit);
         }
-        // Half of an odd count was rounded down: more is a majority, and as many is none.
+        // For an odd count, `half` was rounded down, so a count equal to it is a minority and not a tie.
         let tied = if self.count.is_multiple_of(2) { equal } else { 0 };
         Signature(more | (tied & self.tie))
     }

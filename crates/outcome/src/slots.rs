@@ -1,51 +1,50 @@
-//! Slots: a map from 64-bit words to places in a vector, without an allocation per entry.
+//! A deterministic hash map from 64-bit keys to vector indices, with linear probing.
 //!
-//! The standard hash map is banned for its order, and an ordered map allocates as it goes; here a word is
-//! looked for from a place that follows from the word alone. Nothing reads the map in order.
+//! The standard hash map is banned in this project because its order is random, and an ordered map allocates on
+//! insertion. This map is never iterated.
 
 use crate::hash::keyed_hash;
 
-/// A map from words to numbers below 2³² − 1.
+/// A map from 64-bit keys to indices below 2³² − 1.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Slots {
-    /// A power of two of slots, or none; at most half are taken.
+    /// The length is zero or a power of two. At most half of the slots are occupied.
     slots: Vec<Slot>,
     count: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Slot {
-    word: u64,
-    /// `EMPTY` where nothing is.
-    place: u32,
+    key: u64,
+    /// `EMPTY` in a free slot.
+    value: u32,
 }
 
 const EMPTY: u32 = u32::MAX;
 const SLOT_COUNT_MIN: usize = 16;
-/// Words come from others, and could be chosen to crowd one slot; a mix at least makes that some work.
-const KEY: u64 = 0x736c_6f74_7321_2121;
+/// Keys come from untrusted packets and could be chosen to collide. Hashing them makes that harder, but not impossible.
+const HASH_SEED: u64 = 0x736c_6f74_7321_2121;
 
 impl Slots {
-    /// The place of `word`.
-    pub(super) fn get(&self, word: u64) -> Option<u32> {
-        let place = self.slots.get(self.slot_of(word)?)?.place;
-        (place != EMPTY).then_some(place)
+    pub(super) fn get(&self, key: u64) -> Option<u32> {
+        let value = self.slots.get(self.slot_of(key)?)?.value;
+        (value != EMPTY).then_some(value)
     }
 
-    /// Notes the place of `word`, in place of the one it had.
-    pub(super) fn set(&mut self, word: u64, place: u32) {
-        assert!(place != EMPTY, "the largest place stands for none");
+    /// Inserts or replaces the value of `key`.
+    pub(super) fn set(&mut self, key: u64, value: u32) {
+        assert!(value != EMPTY, "u32::MAX is reserved for empty slots");
         if (self.count + 1) * 2 > self.slots.len() {
             self.grow();
         }
-        let index = self.slot_of(word).expect("there are slots");
-        self.count += usize::from(self.slots[index].place == EMPTY);
-        self.slots[index] = Slot { word, place };
+        let index = self.slot_of(key).expect("there are slots");
+        self.count += usize::from(self.slots[index].value == EMPTY);
+        self.slots[index] = Slot { key, value };
     }
 
-    /// Forgets `word`, and closes the gap, so that none is met on the way to another word.
-    pub(super) fn remove(&mut self, word: u64) {
-        let Some(mut gap) = self.slot_of(word).filter(|index| self.slots[*index].place != EMPTY) else {
+    /// Removes `key`, and shifts later entries back so that no probe sequence has a gap.
+    pub(super) fn remove(&mut self, key: u64) {
+        let Some(mut gap) = self.slot_of(key).filter(|index| self.slots[*index].value != EMPTY) else {
             return;
         };
         let mask = self.slots.len() - 1;
@@ -53,41 +52,41 @@ impl Slots {
         loop {
             index = (index + 1) & mask;
             let slot = self.slots[index];
-            if slot.place == EMPTY {
+            if slot.value == EMPTY {
                 break;
             }
-            // A word may move back to the gap if the gap lies between its home and where it is.
-            let home = self.home(slot.word);
+            // An entry may move back if the gap lies between its home slot and its current slot.
+            let home = self.home(slot.key);
             if index.wrapping_sub(home) & mask >= index.wrapping_sub(gap) & mask {
                 self.slots[gap] = slot;
                 gap = index;
             }
         }
-        self.slots[gap].place = EMPTY;
+        self.slots[gap].value = EMPTY;
         self.count -= 1;
     }
 
-    /// The slot that holds `word`, or the empty one where it belongs; none if there are no slots yet.
-    fn slot_of(&self, word: u64) -> Option<usize> {
+    /// The slot that holds `key`, or the empty slot where it belongs. `None` if no slots are allocated.
+    fn slot_of(&self, key: u64) -> Option<usize> {
         let mask = self.slots.len().checked_sub(1)?;
-        let mut index = self.home(word);
-        while self.slots[index].place != EMPTY && self.slots[index].word != word {
+        let mut index = self.home(key);
+        while self.slots[index].value != EMPTY && self.slots[index].key != key {
             index = (index + 1) & mask;
         }
         Some(index)
     }
 
-    /// Where the search for `word` begins.
-    fn home(&self, word: u64) -> usize {
-        keyed_hash(KEY, word) as usize & (self.slots.len() - 1)
+    /// The slot at which the search for `key` begins.
+    fn home(&self, key: u64) -> usize {
+        keyed_hash(HASH_SEED, key) as usize & (self.slots.len() - 1)
     }
 
     fn grow(&mut self) {
         let count = (self.slots.len() * 2).max(SLOT_COUNT_MIN);
-        let emptied = vec![Slot { word: 0, place: EMPTY }; count];
+        let emptied = vec![Slot { key: 0, value: EMPTY }; count];
         for slot in std::mem::replace(&mut self.slots, emptied) {
-            if slot.place != EMPTY {
-                let index = self.slot_of(slot.word).expect("there are slots");
+            if slot.value != EMPTY {
+                let index = self.slot_of(slot.key).expect("there are slots");
                 self.slots[index] = slot;
             }
         }
@@ -104,19 +103,19 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_is_a_map(steps in prop::collection::vec((0_u64..40, prop::option::of(0_u32..9)), 0..300)) {
+        fn the_map_behaves_like_an_ordered_map(steps in prop::collection::vec((0_u64..40, prop::option::of(0_u32..9)), 0..300)) {
             let mut slots = Slots::default();
             let mut reference = BTreeMap::new();
-            for (word, place) in steps {
-                if let Some(place) = place {
-                    slots.set(word, place);
-                    reference.insert(word, place);
+            for (key, value) in steps {
+                if let Some(value) = value {
+                    slots.set(key, value);
+                    reference.insert(key, value);
                 } else {
-                    slots.remove(word);
-                    reference.remove(&word);
+                    slots.remove(key);
+                    reference.remove(&key);
                 }
-                for word in 0..40 {
-                    prop_assert_eq!(slots.get(word), reference.get(&word).copied());
+                for key in 0..40 {
+                    prop_assert_eq!(slots.get(key), reference.get(&key).copied());
                 }
             }
         }

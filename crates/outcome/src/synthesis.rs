@@ -1,10 +1,9 @@
-//! Synthesis: what the best outcomes for a problem say together.
+//! Combines the best outcomes for a problem into one recommendation.
 //!
-//! Where two of them name the same adjustment, **the better one decides**: they are merged from the best to the
-//! worst, and the first to name a key sets it. The sample code of "The Coordination Ceiling in Agentic AI"
-//! (dev.to, 2026-04-13) updates one dictionary in that order, so there the last one wins: of five peers, the
-//! least confident. That can hardly have been meant; a ranking is of use only if it breaks such ties its own
-//! way.
+//! If two outcomes set the same adjustment, **the better-ranked one wins** by default. This differs from the sample
+//! code of "The Coordination Ceiling in Agentic AI" (dev.to, 2026-04-13), which updates one dictionary from best to
+//! worst, so that the least confident of its five peers wins. That is presumably unintended, since it defeats the
+//! purpose of the ranking.
 
 use std::collections::BTreeMap;
 
@@ -18,61 +17,60 @@ use super::record::Record;
 use super::router::OutcomeRouter;
 use super::signature::Signature;
 
-/// What the best outcomes for a problem say together.
+/// The combined recommendation of the best outcomes for a problem.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Synthesis {
-    /// The mean of their confidences, from 0 to 1, unweighted: `peer_confidence` of that code.
+    /// The unweighted mean confidence of the packets, from 0 to 1. The sample code of "The Coordination Ceiling in
+    /// Agentic AI" calls it `peer_confidence`.
     pub confidence: f64,
-    /// What they learned to do differently. Of those who name the same thing, the best decides, or as the
-    /// [`Aggregation`] says.
+    /// The merged adjustments. The [`Aggregation`] resolves conflicts; by default, the best-ranked packet wins.
     pub adjustments: BTreeMap<String, Adjustment>,
-    /// The packets themselves, best first; at least one.
+    /// The packets, best first. Never empty.
     pub packets: Vec<OutcomePacket>,
 }
 
 impl Synthesis {
-    /// What the outcomes in `ranking` say together; nothing if there is none.
+    /// Combines the outcomes in `ranking` with [`Aggregation::Confidence`]. Returns `None` if the ranking is empty.
     pub fn of(ranking: &Ranking<OutcomePacket>) -> Option<Self> {
         Self::by(Aggregation::Confidence, ranking, |_| Record::default())
     }
 
-    /// The best packet that says what this adjustment was set to: the one to give feedback on.
+    /// The best-ranked packet that has the chosen value of `adjustment`. Give feedback on this packet.
     pub fn source(&self, adjustment: &str) -> Option<&OutcomePacket> {
         let value = self.adjustments.get(adjustment)?;
         self.packets.iter().find(|packet| packet.adjustments().get(adjustment) == Some(value))
     }
 
-    /// The same, where `aggregation` says which of several values for one thing is taken over, and `reputation` what
-    /// became of an author's outcomes.
+    /// Combines the outcomes in `ranking`, and resolves conflicts with `aggregation`. `reputation` returns the reuse
+    /// counts of an author. Returns `None` if the ranking is empty.
     pub fn by(
         aggregation: Aggregation,
         ranking: &Ranking<OutcomePacket>,
         reputation: impl Fn(&str) -> Record,
     ) -> Option<Self> {
         let confidence = ranking.confidence_mean()?;
-        let worth = ranking.iter().map(|(score, packet)| reputation(packet.agent()).mean(score));
-        let worth: Vec<f64> = worth.collect();
+        let weight = ranking.iter().map(|(score, packet)| reputation(packet.agent()).mean(score));
+        let weight: Vec<f64> = weight.collect();
         let packets: Vec<OutcomePacket> = ranking.iter().map(|(_, packet)| packet.clone()).collect();
         let mut reports: BTreeMap<&String, (Vec<&Adjustment>, Vec<f64>)> = BTreeMap::new();
-        for (packet, worth) in packets.iter().zip(worth) {
+        for (packet, weight) in packets.iter().zip(weight) {
             for (name, value) in packet.adjustments() {
-                let (values, worths) = reports.entry(name).or_default();
+                let (values, weights) = reports.entry(name).or_default();
                 values.push(value);
-                worths.push(worth);
+                weights.push(weight);
             }
         }
-        let decided = reports.into_iter().filter_map(|(name, (values, worths))| {
-            let place = aggregation.elect(&values, |place| worths[place])?;
-            Some((name.clone(), values[place].clone()))
+        let winners = reports.into_iter().filter_map(|(name, (values, weights))| {
+            let index = aggregation.elect(&values, |index| weights[index])?;
+            Some((name.clone(), values[index].clone()))
         });
-        let adjustments = decided.collect();
+        let adjustments = winners.collect();
         Some(Synthesis { confidence, adjustments, packets })
     }
 }
 
 impl OutcomeRouter<OutcomePacket> {
-    /// What the best `policy.top_k` of the packets that apply to a problem with this signature say
-    /// together; nothing if none applies.
+    /// Combines the best `policy.top_k` packets that apply to `signature`. Returns `None` if no packet applies.
     pub fn synthesize(&self, signature: Signature, now_ns: u64, policy: &Policy) -> Option<Synthesis> {
         let mut ranking = Ranking::new();
         self.rank(signature, now_ns, policy, &mut ranking);
@@ -81,7 +79,7 @@ impl OutcomeRouter<OutcomePacket> {
 }
 
 impl OutcomeIndex<OutcomePacket> {
-    /// What [`OutcomeRouter::synthesize`] would say of the same packets.
+    /// Combines the best `policy.top_k` packets that apply to `signature`, like [`OutcomeRouter::synthesize`].
     pub fn synthesize(&self, signature: Signature, now_ns: u64, policy: &Policy) -> Option<Synthesis> {
         let mut ranking = Ranking::new();
         self.rank(signature, now_ns, policy, &mut ranking);

@@ -1,8 +1,8 @@
-//! The hash of the sources that decide simulation results. The run cache uses it to tell whether this program would
+//! Hashes the sources that determine simulation results. The run cache uses the hash to check that this program would
 //! compute the same results as the program that stored a run.
 //!
-//! The build script of each simulator crate hashes its own sources, without comments, and the hashes of the crates
-//! below it. Paths are relative to the crate and use forward slashes, so the hash is the same on every machine.
+//! The build script of each simulator crate hashes its own sources, without comments, and the hashes of its
+//! dependencies. Paths are relative to the crate and use forward slashes, so the hash is the same on every machine.
 
 use std::env;
 use std::fs;
@@ -26,14 +26,15 @@ impl SourceHash {
         hash
     }
 
-    /// Adds a file, or all files below a folder except those below the paths in `skipped`.
+    /// Adds a file, or all Rust files under a directory except those under the paths in `skipped`.
     pub fn with_sources(mut self, path: &str, skipped: &[&str]) -> SourceHash {
         println!("cargo::rerun-if-changed={path}");
         self.add_sources(path, skipped);
         self
     }
 
-    /// Adds the locked versions of the named packages. A crate that was published has no workspace lock file.
+    /// Adds the locked versions of the named packages. Does nothing without a workspace lock file, as in a published
+    /// crate.
     pub fn with_locked_versions(mut self, packages: &[&str]) -> SourceHash {
         let path = "../../Cargo.lock";
         let Ok(lock) = fs::read_to_string(path) else { return self };

@@ -1,12 +1,12 @@
-//! Bucket queue: a ladder queue with one rung, for many pending events.
+//! A ladder queue with one rung, for large numbers of pending events.
 //!
-//! A key is appended, unsorted, to the bucket of its time, and a bucket is sorted when it is next. That takes two
-//! sequential passes, where a heap larger than the cache takes random accesses. The next events are in a sorted array
-//! (`sorted`), so they are known in advance and their memory can be prefetched.
+//! A key is appended, unsorted, to the bucket for its time, and a bucket is sorted when it reaches the front. That
+//! takes two sequential passes, whereas a heap larger than the cache needs random accesses. The next events are in a
+//! sorted array (`sorted`), so they are known in advance and their memory can be prefetched.
 //!
-//! Keys outside of the buckets are inserted into `sorted` if they are due within the next few pops, and otherwise kept
-//! in heaps: `late` for buckets that have been taken already, `far` for times beyond the window. The order is always
-//! that of the keys, and the worst case is as fast as a heap.
+//! A key that falls outside the buckets is inserted into `sorted` if it is due within the next few pops. Otherwise it
+//! goes into a heap: `late` if its bucket has already been taken, `far` if its time is beyond the window. Entries are
+//! always popped in key order, and the worst case is as fast as a heap.
 
 use super::entry::Entry;
 use super::entry_heap::EntryHeap;
@@ -15,21 +15,21 @@ use super::rung::{Place, Rung};
 use super::split::Splitter;
 use super::width::{Shape, Watch};
 
-/// Smallest number of keys in `sorted`: it is refilled below that, so that this many events are known in advance.
+/// `sorted` is refilled when it has fewer keys than this, so that this many events are known in advance.
 pub const FORESIGHT: usize = 24;
 /// A key that is due within this many pops is inserted into `sorted`, which is cheaper than a heap.
 const NEAR: usize = 16;
-/// The fewest keys in `late` that are merged into `sorted`.
+/// Minimum number of keys in `late` for a merge into `sorted`.
 const MERGED_MIN: usize = 32;
-/// A merge moves all of `sorted`, so it waits until that is at most this many moves for each merged key.
+/// A merge moves all of `sorted`, so it is postponed until it costs at most this many moves per merged key.
 const MOVES_PER_KEY_MAX: usize = 4;
-/// Entries that `sorted` and `buffer` have memory for from the start.
+/// Initial capacity of `sorted` and `buffer`.
 const USUAL_SORTED_LEN: usize = 512;
 const BUILT_FOR_MIN: usize = 1_024;
 
-/// A priority queue, the least key first: of keys alone, or of entries with a payload each.
+/// A min-priority queue of bare keys, or of keys with payloads.
 ///
-/// Invariant: if there is any key, the least is the first of `sorted` or of `late`.
+/// Invariant: unless the queue is empty, the smallest key is the first of `sorted` or of `late`.
 #[derive(Debug)]
 pub struct BucketQueue<T: Entry = Key> {
     /// The next entries, sorted. Those before `sorted_head` have been popped.
@@ -40,7 +40,7 @@ pub struct BucketQueue<T: Entry = Key> {
     /// Number of inserted keys by which `sorted_head` has moved back.
     stepped_back_count: usize,
     late: EntryHeap<T>,
-    /// The entries that a merge or a rebuild moves; empty otherwise.
+    /// Scratch space for merges and rebuilds; empty otherwise.
     buffer: Vec<T>,
     rung: Rung<T>,
     far: EntryHeap<T>,
@@ -71,7 +71,7 @@ impl<T: Entry> Default for BucketQueue<T> {
 }
 
 impl<T: Entry> BucketQueue<T> {
-    /// Reserves memory for `pending_count` keys in all.
+    /// Reserves memory for a total of `pending_count` keys.
     pub fn reserve(&mut self, pending_count: usize) {
         self.rung.reserve(pending_count);
         self.late.reserve(pending_count / 4);
@@ -90,7 +90,7 @@ impl<T: Entry> BucketQueue<T> {
         self.len == 0
     }
 
-    /// The least key, or [`Key::LAST`] if there is none.
+    /// The smallest key, or [`Key::LAST`] if the queue is empty.
     #[inline]
     pub fn first(&self) -> Key {
         self.sorted_first().min(self.late.first())
@@ -115,14 +115,14 @@ impl<T: Entry> BucketQueue<T> {
         match self.rung.place_of(entry.key()) {
             Place::Within if self.len > 1 => self.rung.push(entry),
             Place::Beyond if self.len > 1 => self.push_far(entry.key(), *entry.payload()),
-            _ => match self.make_room_in_sorted(entry.key()) {
-                Some(place) => self.sorted[place] = entry,
+            _ => match self.open_gap_in_sorted(entry.key()) {
+                Some(index) => self.sorted[index] = entry,
                 None => self.push_late(entry.key(), *entry.payload()),
             },
         }
     }
 
-    /// Removes and returns the entry with the least key.
+    /// Removes and returns the entry with the smallest key.
     #[inline(always)]
     pub fn pop(&mut self) -> Option<T> {
         if self.len == 0 {
@@ -166,22 +166,22 @@ impl<T: Entry> BucketQueue<T> {
         !self.rung.is_empty() || !self.far.is_empty()
     }
 
-    /// Makes room in `sorted` for a key that is due within the next few pops, by moving the keys before it one position
-    /// back, over entries that have been popped. Returns `None` if the key is due later.
+    /// Opens a gap in `sorted` for a key that is due within the next few pops, and returns its index. The smaller keys
+    /// move back one position, over an entry that has been popped. Returns `None` if the key is due later.
     #[inline(never)]
-    fn make_room_in_sorted(&mut self, key: Key) -> Option<usize> {
-        let mut place = self.sorted_head.checked_sub(1)?;
+    fn open_gap_in_sorted(&mut self, key: Key) -> Option<usize> {
+        let mut index = self.sorted_head.checked_sub(1)?;
         let is_near = self.sorted.get(self.sorted_head + NEAR).is_none_or(|entry| key < entry.key());
         if !is_near || self.len == 1 {
             return None;
         }
-        self.sorted_head = place;
+        self.sorted_head = index;
         self.stepped_back_count += 1;
-        while let Some(next) = self.sorted.get(place + 1).filter(|next| next.key() < key) {
-            self.sorted[place] = *next;
-            place += 1;
+        while let Some(next) = self.sorted.get(index + 1).filter(|next| next.key() < key) {
+            self.sorted[index] = *next;
+            index += 1;
         }
-        Some(place)
+        Some(index)
     }
 
     /// Adds a key for a bucket that has been taken already. The first key of an empty queue is added here too, and the
@@ -201,7 +201,7 @@ impl<T: Entry> BucketQueue<T> {
         let popped = self.late.pop();
         if self.late.len() >= MERGED_MIN.max((self.sorted.len() - self.sorted_head) / MOVES_PER_KEY_MAX) {
             self.merge_late();
-            // As long as merges keep `sorted` filled, no refill would notice that the buckets are too wide.
+            // While merges keep `sorted` filled, no refill runs, so check here whether the buckets are too wide.
             let is_crowded = self.sorted.len() > (self.len / 2).max(4 * USUAL_SORTED_LEN);
             if is_crowded && self.watch.is_shape_doubtful(self.len, self.sorted.len(), self.far.len()) {
                 self.rebuild();
@@ -254,7 +254,7 @@ impl<T: Entry> BucketQueue<T> {
     fn take_bucket(&mut self) {
         let far_number = (!self.far.is_empty()).then(|| self.rung.number_of(self.far.first()));
         let number = self.rung.first_number().into_iter().chain(far_number).min();
-        self.rung.begin_at(number.expect("a key is pending in the rung or beyond it"));
+        self.rung.begin_at(number.expect("the rung or the far heap has a key"));
         while !self.far.is_empty() && self.rung.place_of(self.far.first()) == Place::Within {
             self.far.pop().into_iter().for_each(|entry| self.rung.push(entry));
         }
@@ -274,7 +274,7 @@ impl<T: Entry> BucketQueue<T> {
         self.late.drain_into(&mut entries);
         self.rung.drain_into(&mut entries);
         self.far.drain_into(&mut entries);
-        assert!(entries.len() == self.len, "a rebuilt queue has the keys that it had");
+        assert!(entries.len() == self.len, "a rebuild must not change the number of keys");
 
         let shape_before = Shape { shift: self.rung.shift(), bucket_count: self.rung.bucket_count() };
         let shape = Shape::fitting(&mut entries, shape_before.shift);
@@ -284,7 +284,7 @@ impl<T: Entry> BucketQueue<T> {
         self.reserve(2 * entries.len());
         self.built_for = entries.len();
         self.spread(&entries);
-        // It would keep memory for all keys for good.
+        // Shrink the buffer, which would otherwise hold memory for all keys until the end of the run.
         entries.clear();
         entries.shrink_to(USUAL_SORTED_LEN);
         self.buffer = entries;

@@ -1,7 +1,8 @@
-//! Calendar: the pending events of a run (the future event list), and its clock.
+//! The pending events of a run (the future event list), and the simulation clock.
 //!
-//! Events are popped by time, and simultaneous ones in the order in which they were scheduled. The clock advances only
-//! when an event is popped. Once the calendar has reached its largest size, scheduling and popping allocate nothing.
+//! Events are popped in time order, and simultaneous events in the order in which they were scheduled. The clock
+//! advances only when an event is popped. Once the calendar has reached its peak size, scheduling and popping do not
+//! allocate.
 
 use std::collections::VecDeque;
 
@@ -11,9 +12,9 @@ use super::key::{Key, SCHEDULED_COUNT_MAX, TieOrder};
 use super::queue::{Queue, QueueKind};
 use super::time::SimTime;
 
-/// Number of pops before an event at which the caller gets the first hint, to prefetch its data,
+/// The caller gets the first prefetch hint for an event this many pops in advance.
 const HINT_DISTANCE: usize = 20;
-/// and the second hint, when the data prefetched at the first one has arrived.
+/// The caller gets the second hint this many pops in advance, when the data prefetched at the first hint has arrived.
 const LAST_HINT_DISTANCE: usize = 12;
 const _: () = assert!(LAST_HINT_DISTANCE < HINT_DISTANCE && HINT_DISTANCE < FORESIGHT);
 
@@ -88,13 +89,13 @@ impl<E: Copy> Calendar<E> {
     /// Schedules `event` for `at`.
     ///
     /// # Panics
-    /// If `at` is in the past, perhaps if 2²⁴ − 1 events are pending already, and if 2⁴⁰ have been scheduled
-    /// since the start: a caller that may reach these limits has to count its events.
+    /// Panics if `at` is in the past, or if 2⁴⁰ events have been scheduled since the start. May panic if 2²⁴ − 1 events
+    /// are already pending. A caller that can reach these limits must count its events.
     // Always inlined, so that an event is written from registers. A copy through memory would have to wait for all
     // earlier writes (store forwarding), 30 ns at a million pending events.
     #[inline(always)]
     pub fn schedule(&mut self, at: SimTime, event: E) {
-        assert!(at >= self.now, "an event is scheduled for a time that has passed");
+        assert!(at >= self.now, "cannot schedule an event in the past");
         let key = self.next_key(at);
         if at == self.now && self.tie_order == TieOrder::Schedule {
             self.immediate.push_back(event);
@@ -109,16 +110,17 @@ impl<E: Copy> Calendar<E> {
         self.pop_hinted(|_| ())
     }
 
-    /// Like [`Calendar::pop`]; also calls `hint` with an event due a few pops later, if one is known, so that the
-    /// caller can prefetch the memory that it will use ([`prefetch_read`](super::prefetch_read)). Another event may
-    /// still be scheduled before it, and some events get no hint, so only speed may depend on hints.
+    /// Like [`Calendar::pop`], but also calls `hint` with an event due a few pops later, if one is known, so that the
+    /// caller can prefetch the event's memory ([`prefetch_read`](super::prefetch_read)). Another event may still be
+    /// scheduled before the hinted one, and some events get no hint, so results must not depend on hints.
     #[inline]
     pub fn pop_hinted(&mut self, hint: impl FnOnce(&E)) -> Option<(SimTime, E)> {
         self.pop_hinted_twice(hint, |_| ())
     }
 
-    /// Like [`Calendar::pop_hinted`]; also calls `last_hint` with an event that is due sooner. The memory prefetched at
-    /// its first hint has arrived by then and can be followed to more.
+    /// Like [`Calendar::pop_hinted`], but also calls `last_hint` with an event that is due sooner. The memory
+    /// prefetched at that event's first hint has arrived by then, so the caller can follow its references and prefetch
+    /// further data.
     #[inline(always)]
     pub fn pop_hinted_twice(
         &mut self,
@@ -135,24 +137,25 @@ impl<E: Copy> Calendar<E> {
         if let Some(coming) = self.queue.foreseen(LAST_HINT_DISTANCE) {
             last_hint(coming.payload());
         }
-        assert!(next.key().at() >= self.now, "an event is popped after its time");
+        assert!(next.key().at() >= self.now, "the queue returned an event from the past");
         self.now = next.key().at();
         Some((self.now, *next.payload()))
     }
 
-    /// The events that are still pending, in no particular order. It is slow, since it visits all buckets: for the end
-    /// of a run.
+    /// The pending events, in no particular order. This visits all buckets and is slow, so use it only at the end of a
+    /// run.
     pub fn pending(&self) -> impl Iterator<Item = &E> {
         self.queue.payloads().chain(&self.immediate)
     }
 
-    /// When the last pending event before `limit` is due; now if there is none. It visits all pending events.
+    /// The time of the last pending event before `limit`, or the current time if there is none. Visits all pending
+    /// events.
     pub fn last_time_before(&self, limit: SimTime) -> SimTime {
         self.queue.last_before(limit).map_or(self.now, Key::at)
     }
 
-    /// The next event of the current instant, unless the queue has one of the same instant: that was scheduled before
-    /// the instant came.
+    /// Pops from `immediate`, unless the queue has an event for the current instant. Such an event was scheduled
+    /// earlier and goes first.
     #[inline(always)]
     fn pop_immediate(&mut self) -> Option<E> {
         if self.immediate.is_empty() || self.queue.is_due(self.now) {
@@ -181,14 +184,14 @@ mod tests {
     }
 
     #[test]
-    fn events_of_one_instant_come_in_schedule_order() {
+    fn simultaneous_events_are_popped_in_schedule_order() {
         let mut calendar = Calendar::default();
         (0..100).for_each(|event| calendar.schedule(SOON, event));
         assert_eq!(drained(calendar), (0..100).collect::<Vec<u32>>());
     }
 
     #[test]
-    fn an_event_scheduled_for_now_waits_for_those_that_were_pending_before() {
+    fn an_event_scheduled_for_now_follows_earlier_events_of_the_same_instant() {
         let mut calendar = Calendar::default();
         (0..3).for_each(|event| calendar.schedule(SOON, event));
         calendar.schedule(SimTime::from_ns(11), 4);
@@ -210,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn most_events_are_hinted_before_they_come() {
+    fn most_events_are_hinted_before_they_are_popped() {
         let mut calendar = Calendar::with_queue(QueueKind::Buckets, TieOrder::Schedule);
         (0..10_000).for_each(|event| calendar.schedule(SimTime::from_ns(1 + u64::from(event)), event));
         let mut hinted = vec![false; 10_000];
@@ -222,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn the_clock_is_that_of_the_last_popped_event() {
+    fn the_clock_shows_the_time_of_the_last_popped_event() {
         let mut calendar = Calendar::default();
         calendar.schedule(SOON, ());
         assert_eq!((calendar.now(), calendar.peek_time()), (SimTime::ZERO, Some(SOON)));
@@ -231,8 +234,8 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "a time that has passed")]
-    fn the_past_cannot_be_scheduled() {
+    #[should_panic(expected = "in the past")]
+    fn scheduling_in_the_past_panics() {
         let mut calendar = Calendar::default();
         calendar.schedule(SOON, ());
         calendar.pop();
@@ -241,7 +244,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "more than 2^40 events")]
-    fn a_run_that_never_ends_is_stopped() {
+    fn exceeding_the_event_limit_panics() {
         let mut calendar = Calendar { scheduled_count: SCHEDULED_COUNT_MAX, ..Calendar::default() };
         calendar.schedule(SOON, ());
     }

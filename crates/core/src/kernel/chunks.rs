@@ -1,7 +1,7 @@
-//! Chunks: unsorted lists of keys, alone or with their payloads, that share one pool of small chunks.
+//! Unsorted lists of queue entries that share one pool of small chunks.
 //!
-//! Buckets fill and empty all the time; with a `Vec` each, a run would never stop allocating. The chunks of emptied
-//! buckets are reused by others, the most recently used first, since they are still in the cache.
+//! Buckets fill and empty constantly; with a `Vec` each, a run would never stop allocating. The chunks of emptied
+//! buckets are reused, the most recently freed first, since they are still in the cache.
 
 use super::entry::Entry;
 use super::key::Key;
@@ -24,7 +24,7 @@ pub struct ChunkList {
 }
 
 impl ChunkList {
-    /// A list without keys.
+    /// An empty list.
     pub const EMPTY: ChunkList = ChunkList { head: NO_CHUNK, len: 0 };
 
     /// Number of keys in the list.
@@ -44,7 +44,7 @@ impl ChunkList {
 #[derive(Debug)]
 pub struct ChunkPool<T = Key> {
     chunks: Vec<Chunk<T>>,
-    /// The chunk linked from each chunk, in its list or in the free list.
+    /// For each chunk, the next chunk in its list or in the free list.
     next: Vec<u32>,
     free: u32,
 }
@@ -88,7 +88,7 @@ impl<T: Entry> ChunkPool<T> {
             let (before, part) = rest.split_at_mut(rest.len() - chunk_len);
             part.copy_from_slice(&self.chunks[chunk as usize].0[..chunk_len]);
             rest = before;
-            chunk = self.give_back(chunk);
+            chunk = self.free_chunk(chunk);
         }
         *list = ChunkList::EMPTY;
     }
@@ -113,7 +113,7 @@ impl<T: Entry> ChunkPool<T> {
         }
     }
 
-    /// A free or new chunk, linked to `linked`.
+    /// Takes a free chunk or allocates a new one, and links it to `linked`.
     #[inline]
     fn take_chunk(&mut self, linked: u32, payload: T::Payload) -> u32 {
         if self.free == NO_CHUNK {
@@ -131,9 +131,9 @@ impl<T: Entry> ChunkPool<T> {
         (self.chunks.len() - 1) as u32
     }
 
-    /// Frees `chunk` and returns the one linked from it.
+    /// Frees `chunk` and returns the next chunk of its list.
     #[inline]
-    fn give_back(&mut self, chunk: u32) -> u32 {
+    fn free_chunk(&mut self, chunk: u32) -> u32 {
         let linked = std::mem::replace(&mut self.next[chunk as usize], self.free);
         self.free = chunk;
         linked

@@ -1,19 +1,19 @@
-//! Digest: a running hash of the events of a run, in their order.
+//! A running hash of the sequence of events in a run.
 //!
-//! Two runs with the same digest had the same events, for all practical purposes; it is not a cryptographic hash. It
-//! costs about a nanosecond per event. The function never changes between versions: a test compares it with a fixed
+//! For practical purposes, two runs with the same digest had the same events; the hash is not cryptographic. It costs
+//! about a nanosecond per event. The function must not change between versions, and a test compares it with a fixed
 //! value.
 
 const FACTOR_FOLD: u64 = 0x9E37_79B9_7F4A_7C15;
 const FACTOR_TURN: u64 = 0xD6E8_FEB8_6659_FD93;
 const SINGLE: u64 = 0xA076_1D64_78BD_642F;
 
-/// A running hash of 64-bit words. It depends on their order and number.
+/// A running hash of 64-bit values. It depends on their order and number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest {
     /// The halves of a 128-bit product combined by xor. This mixes best, but can lose differences.
     fold: u64,
-    /// Each step is invertible, so a difference between two runs is never lost by equal words that follow.
+    /// Each update is invertible, so a difference between two runs survives any identical input that follows.
     turn: u64,
 }
 
@@ -24,13 +24,13 @@ impl Default for Digest {
 }
 
 impl Digest {
-    /// Adds one word.
+    /// Adds one value.
     #[inline]
     pub fn absorb(&mut self, word: u64) {
         self.absorb_pair(word, SINGLE);
     }
 
-    /// Adds two words at the cost of one. The result differs from adding one after the other.
+    /// Adds two values at the cost of one. The result differs from adding them one at a time.
     #[inline]
     pub fn absorb_pair(&mut self, first: u64, second: u64) {
         self.fold = folded_product(self.fold ^ first, FACTOR_FOLD ^ second).wrapping_add(FACTOR_TURN);
@@ -38,7 +38,7 @@ impl Digest {
         self.turn = (self.turn.rotate_left(29) ^ both).wrapping_mul(FACTOR_TURN);
     }
 
-    /// The hash of all words so far.
+    /// The hash of all values so far.
     #[inline]
     pub fn value(&self) -> u64 {
         let mixed = folded_product(self.fold ^ FACTOR_FOLD, self.turn ^ FACTOR_TURN);
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn its_value_never_changes_between_versions() {
+    fn the_digest_never_changes_between_versions() {
         let mut digest = Digest::default();
         (0..1_000).for_each(|word| digest.absorb(word));
         (0..1_000).for_each(|word| digest.absorb_pair(word, word << 40));
@@ -72,17 +72,17 @@ mod tests {
     }
 
     #[test]
-    fn order_and_number_of_words_matter() {
+    fn the_order_and_number_of_inputs_affect_the_digest() {
         let values =
             [digest_of(&[]), digest_of(&[0]), digest_of(&[0, 0]), digest_of(&[1, 0]), digest_of(&[0, 1])];
         assert!((1..values.len()).all(|end| !values[..end].contains(&values[end])));
     }
 
-    /// Each output bit should flip with probability 1/2 when one input bit flips: over 64·64 pairs of
-    /// input bit and earlier word the count of flipped bits is binomial, and 31 to 33 of 64 bits in
-    /// the mean is eight standard deviations wide.
+    /// Each output bit should flip with probability 1/2 when one input bit flips. Over 64 bits in each of 64 inputs,
+    /// the number of flipped bits is binomial, and a mean of 31 to 33 of 64 bits allows 16 standard deviations on
+    /// either side.
     #[test]
-    fn one_flipped_bit_flips_half_of_the_value() {
+    fn flipping_one_input_bit_flips_half_of_the_digest() {
         let words: Vec<u64> = (0..64).collect();
         let value = digest_of(&words);
         let mut flipped_count = 0;
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flip_is_not_undone_by_another_flip_in_the_next_word() {
+    fn bit_flips_in_consecutive_inputs_do_not_cancel() {
         let value = digest_of(&[7, 7]);
         let pairs = (0..64).flat_map(|a| (0..64).map(move |b| [7 ^ (1 << a), 7 ^ (1 << b)]));
         assert!(pairs.into_iter().all(|words| digest_of(&words) != value));

@@ -1,26 +1,26 @@
-//! Entry: an element of a queue: a key with the payload of its event, or a key alone.
+//! Queue elements: a key with the payload of its event, or a bare key.
 //!
-//! Buckets store a payload beside its key, so that the next events are contiguous in memory. A heap moves each key many
-//! times, so there payloads stay in a slab.
+//! Buckets store a payload next to its key, so that the next events are contiguous in memory. A heap moves each key
+//! many times, so it stores the payloads in a slab.
 
 use super::key::Key;
 use super::slab::Slab;
 
 /// An element of a queue.
 pub trait Entry: Copy {
-    /// The data beside its key.
+    /// The data stored with the key.
     type Payload: Copy;
 
-    /// A key with its payload.
+    /// Creates an entry from a key and its payload.
     fn new(key: Key, payload: Self::Payload) -> Self;
 
-    /// The key that it is sorted by.
+    /// The sort key.
     fn key(&self) -> Key;
 
-    /// The data beside its key.
+    /// The data stored with the key.
     fn payload(&self) -> &Self::Payload;
 
-    /// Stores the payload in a slab, if there is any. Returns the key with its slot.
+    /// Stores the payload, if there is one, in `slab`. Returns the key with the payload's slot.
     fn lay_down(key: Key, payload: Self::Payload, slab: &mut Slab<Self::Payload>) -> Key;
 
     /// Removes the payload from the slab and returns the whole entry.
@@ -63,7 +63,7 @@ impl<E: Copy> Entry for Scheduled<E> {
     }
 }
 
-/// A key without payload. Its slot is for the caller to use.
+/// A key without a payload. The caller may use its slot field freely.
 impl Entry for Key {
     type Payload = ();
 

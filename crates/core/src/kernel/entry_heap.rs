@@ -1,4 +1,4 @@
-//! Entry heap: a heap of keys, with the payloads of their events in a slab.
+//! A heap of keys, with the payloads of their events in a slab.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use super::heap::Heap;
 use super::key::Key;
 use super::slab::Slab;
 
-/// A priority queue of entries, the least key first.
+/// A min-priority queue of entries.
 pub struct EntryHeap<T: Entry> {
     keys: Heap,
     payloads: Slab<T::Payload>,
@@ -26,7 +26,7 @@ impl<T: Entry> fmt::Debug for EntryHeap<T> {
 }
 
 impl<T: Entry> EntryHeap<T> {
-    /// Reserves memory for `pending_count` entries in all.
+    /// Reserves memory for a total of `pending_count` entries.
     pub fn reserve(&mut self, pending_count: usize) {
         self.keys.reserve(pending_count);
         self.payloads.reserve(pending_count);
@@ -44,7 +44,7 @@ impl<T: Entry> EntryHeap<T> {
         self.keys.is_empty()
     }
 
-    /// The least key, or [`Key::LAST`] if there is none.
+    /// The smallest key, or [`Key::LAST`] if the heap is empty.
     #[inline]
     pub fn first(&self) -> Key {
         self.keys.first()
@@ -57,7 +57,7 @@ impl<T: Entry> EntryHeap<T> {
         self.keys.push(key);
     }
 
-    /// Removes and returns the entry with the least key.
+    /// Removes and returns the entry with the smallest key.
     #[inline]
     pub fn pop(&mut self) -> Option<T> {
         let key = self.keys.pop()?;

@@ -1,7 +1,7 @@
-//! Heap: an implicit 4-ary heap of keys, with each four siblings on one cache line.
+//! An implicit 4-ary heap of keys, with each group of four siblings on one cache line.
 //!
 //! It has half the depth of a binary heap, and a level costs one memory access. It is the fastest queue for up to a
-//! hundred pending events. The bucket queue also uses heaps, for keys outside of its buckets.
+//! hundred pending events. The bucket queue also uses heaps, for keys outside its buckets.
 
 use std::hint::select_unpredictable;
 
@@ -16,10 +16,10 @@ struct Family([Key; 4]);
 /// exactly the family `p − 2`, and the parent of family `f` is at `f + 2`.
 const ROOT: usize = 3;
 
-/// A priority queue of keys, the least first.
+/// A min-priority queue of keys.
 #[derive(Debug)]
 pub struct Heap {
-    /// Padded with [`Key::LAST`] to whole families, so that the least of a family is always a key.
+    /// Padded with [`Key::LAST`] to whole families, so that the minimum of a family is always a real key.
     families: Vec<Family>,
     len: usize,
 }
@@ -31,7 +31,7 @@ impl Default for Heap {
 }
 
 impl Heap {
-    /// Reserves memory for `pending_count` keys in all.
+    /// Reserves memory for a total of `pending_count` keys.
     pub fn reserve(&mut self, pending_count: usize) {
         let family_count = (pending_count + ROOT).div_ceil(4);
         self.families.reserve(family_count.saturating_sub(self.families.len()));
@@ -54,7 +54,7 @@ impl Heap {
         self.len == 0
     }
 
-    /// The least key, or [`Key::LAST`] if there is none.
+    /// The smallest key, or [`Key::LAST`] if the heap is empty.
     #[inline]
     pub fn first(&self) -> Key {
         self.families[0].0[ROOT]
@@ -68,10 +68,10 @@ impl Heap {
             self.families.push(Family([Key::LAST; 4]));
         }
         self.len += 1;
-        self.rise(position, key);
+        self.sift_up(position, key);
     }
 
-    /// Removes and returns the least key.
+    /// Removes and returns the smallest key.
     #[inline]
     pub fn pop(&mut self) -> Option<Key> {
         if self.len == 0 {
@@ -85,8 +85,8 @@ impl Heap {
             self.families.pop();
         }
         if self.len > 0 {
-            let hole = self.sink();
-            self.rise(hole, last);
+            let hole = self.sift_hole_down();
+            self.sift_up(hole, last);
         }
         Some(first)
     }
@@ -108,11 +108,11 @@ impl Heap {
     /// Moves the hole at the root down to a leaf, and returns its position. The key that will fill it came from a leaf
     /// and belongs near one, so it is not compared on the way down.
     #[inline]
-    fn sink(&mut self) -> usize {
+    fn sift_hole_down(&mut self) -> usize {
         let mut hole = ROOT;
         while let Some(family) = self.families.get(hole - 2) {
             // The first family holds only the root and has no parent, so it is never visited here.
-            let (index, least) = least_of(family);
+            let (index, least) = min_of(family);
             *self.at_mut(hole) = least;
             hole = (hole - 2) * 4 + index;
         }
@@ -121,7 +121,7 @@ impl Heap {
 
     /// Inserts `key` at `position` and moves it up until its parent is not greater.
     #[inline]
-    fn rise(&mut self, mut position: usize, key: Key) {
+    fn sift_up(&mut self, mut position: usize, key: Key) {
         while position > ROOT {
             let parent_position = position / 4 + 2;
             let parent = *self.at_mut(parent_position);
@@ -140,9 +140,9 @@ impl Heap {
     }
 }
 
-/// The least of four keys and its index. It is branch-free, since branches here cannot be predicted.
+/// The smallest of four keys and its index. The code is branch-free, since these comparisons are unpredictable.
 #[inline]
-fn least_of(Family([a, b, c, d]): &Family) -> (usize, Key) {
+fn min_of(Family([a, b, c, d]): &Family) -> (usize, Key) {
     let left = select_unpredictable(b < a, (1, *b), (0, *a));
     let right = select_unpredictable(d < c, (3, *d), (2, *c));
     select_unpredictable(right.1 < left.1, right, left)
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn it_sorts_any_number_of_keys() {
+    fn the_heap_sorts_any_number_of_keys() {
         for count in 0..200 {
             let mut heap = Heap::default();
             let mut keys = scrambled_keys(count);
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn draining_moves_every_key_and_leaves_a_heap_that_works() {
+    fn draining_returns_every_key_and_leaves_a_usable_heap() {
         let mut heap = Heap::default();
         let mut keys = scrambled_keys(50);
         let mut drained = Vec::new();

@@ -1,8 +1,8 @@
-//! Key: the sort key of a pending event, one integer.
+//! The sort key of a pending event, packed into one integer.
 //!
-//! From high to low: the time (64 bits), the sequence number (40), the slot of the payload (24). No
-//! two pending events share a sequence number, so the order is total: every correct queue pops the
-//! same events in the same order, and a run does not depend on the kind of queue.
+//! From the highest bits to the lowest: the time (64 bits), the sequence number (40), the slot of the payload (24). No
+//! two pending events share a sequence number, so the order is total: every correct queue pops the same events in the
+//! same order, and a run does not depend on the kind of queue.
 
 use super::time::SimTime;
 
@@ -30,7 +30,7 @@ impl Key {
     #[inline]
     pub const fn new(at: SimTime, sequence: u64, slot: u32) -> Self {
         debug_assert!(sequence <= SEQUENCE_MASK, "a sequence number has 40 bits");
-        debug_assert!(slot < SLOT_MASK, "a slot has 24 bits, and the last one is taken");
+        debug_assert!(slot < SLOT_MASK, "a slot has 24 bits, and the last slot is reserved");
         Key(((at.as_ns() as u128) << 64) | ((sequence << SLOT_BITS) | slot as u64) as u128)
     }
 
@@ -46,27 +46,27 @@ impl Key {
         self.0 as u32 & SLOT_MASK
     }
 
-    /// The same key with another slot. Its order among all others does not change.
+    /// Returns this key with a different slot. Its order relative to other keys does not change.
     #[inline]
     pub const fn with_slot(self, slot: u32) -> Self {
-        debug_assert!(slot < SLOT_MASK, "a slot has 24 bits, and the last one is taken");
+        debug_assert!(slot < SLOT_MASK, "a slot has 24 bits, and the last slot is reserved");
         Key(self.0 & !(SLOT_MASK as u128) | slot as u128)
     }
 }
 
-/// The order among events of the same instant.
+/// The order of simultaneous events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum TieOrder {
-    /// As they were scheduled.
+    /// The order in which they were scheduled.
     #[default]
     Schedule,
-    /// In a random order by this seed, reproducible but independent of the order of scheduling. If a conclusion changes
-    /// with it, it depends on an arbitrary order.
+    /// A reproducible random order, determined by this seed. A conclusion that changes with the seed is an artifact of
+    /// event order.
     Shuffled(u64),
 }
 
 impl TieOrder {
-    /// The number by which the event with this sequence number is sorted.
+    /// The sort position, among simultaneous events, of the event with this sequence number.
     #[inline]
     pub const fn place(self, sequence: u64) -> u64 {
         match self {
@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_parts_of_a_key_come_back_out() {
+    fn a_key_returns_its_time_and_slot() {
         let key = Key::new(SimTime::MAX, SEQUENCE_MASK, SLOT_MASK - 1);
         assert_eq!((key.at(), key.slot()), (SimTime::MAX, SLOT_MASK - 1));
     }
@@ -111,15 +111,15 @@ mod tests {
     }
 
     #[test]
-    fn shuffling_never_gives_two_events_one_place() {
+    fn shuffling_never_gives_two_events_the_same_position() {
         let order = TieOrder::Shuffled(7);
         let spread = (0..100_000).chain((0..100_000).map(|index| SEQUENCE_MASK - index));
-        let places: BTreeSet<u64> = spread.map(|sequence| order.place(sequence)).collect();
-        assert_eq!(places.len(), 200_000);
+        let positions: BTreeSet<u64> = spread.map(|sequence| order.place(sequence)).collect();
+        assert_eq!(positions.len(), 200_000);
     }
 
     #[test]
-    fn shuffling_puts_about_half_of_all_neighbours_in_reverse() {
+    fn shuffling_reverses_about_half_of_all_adjacent_pairs() {
         for seed in 0..64 {
             let order = TieOrder::Shuffled(seed);
             let reversed = (0..10_000).filter(|&s| order.place(s) > order.place(s + 1)).count();

@@ -1,4 +1,4 @@
-//! Kernel: simulated time and the calendar of pending events. It is generic: nothing here knows of agents, messages or
+//! Simulated time and the calendar of pending events. This module is generic: it does not depend on agents, messages or
 //! stations.
 
 pub mod buckets;

@@ -1,26 +1,29 @@
-//! NumberTable: a deterministic hash map from 64-bit keys to 32-bit numbers.
+//! A deterministic hash map from 64-bit keys to 32-bit values.
 //!
-//! The standard hash map has a random seed in every run and is banned here, and an ordered map is slower. This one uses
-//! linear probing at a load of at most one half. Keys are never removed, so a search ends at the first empty slot. The
-//! table cannot be iterated, so the order of its slots cannot affect results.
+//! The standard hash map is randomly seeded and therefore banned in this project, and an ordered map is slower. This
+//! table uses linear probing at a load factor of at most one half. Keys are never removed, so a search ends at the
+//! first empty slot. The table cannot be iterated, so the order of its slots cannot affect results.
 //!
-//! Measured on 1,000 to 3 million keys (in sequence, random, packed pairs of a star, a ring, a grid and a complete
-//! graph): a hash with one multiplication needs one probe in most of these patterns and three and a half in some, with
-//! two 1.3 to 1.6 in all of them. A load of three quarters triples the cost of searching for a missing key. Two arrays
-//! for keys and numbers are as fast as one array of pairs, take three quarters of the memory, and grow twice as fast.
+//! Measured on 1,000 to 3 million keys (sequential, random, and packed edges of a star, a ring, a grid and a complete
+//! graph):
+//! - A hash with one multiplication needs 1 probe for most of these patterns and 3.5 for some. With two
+//!   multiplications, it needs 1.3 to 1.6 for all of them.
+//! - A load factor of three quarters triples the cost of searching for a missing key.
+//! - Separate arrays for keys and values are as fast as one array of pairs, take three quarters of the memory, and grow
+//!   twice as fast.
 
 /// Marks an empty slot.
 const EMPTY: u64 = u64::MAX;
 
-/// The fewest slots: an empty table takes 96 bytes.
+/// Minimum number of slots. An empty table takes 96 bytes.
 const SLOT_COUNT_MIN: usize = 8;
 
-/// A map from 64-bit keys to numbers, without removal.
+/// A map from `u64` keys to `u32` values, without removal.
 #[derive(Clone, Debug)]
 pub struct NumberTable {
     /// The keys by slot, or `EMPTY`. The number of slots is a power of two.
     keys: Vec<u64>,
-    /// The numbers by slot.
+    /// The values by slot.
     values: Vec<u32>,
     len: usize,
 }
@@ -43,22 +46,22 @@ impl NumberTable {
         self.len
     }
 
-    /// Whether it has no keys.
+    /// Whether the table is empty.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// The number of `key`.
+    /// The value of `key`.
     ///
     /// # Panics
-    /// If `key` is `u64::MAX`, as in all methods: it marks empty slots.
+    /// Like all methods that take a key, this panics if `key` is `u64::MAX`, which marks empty slots.
     #[inline]
     pub fn get(&self, key: u64) -> Option<u32> {
         let slot = self.slot_of(key);
         (self.keys[slot] == key).then(|| self.values[slot])
     }
 
-    /// Sets the number of `key`.
+    /// Sets the value of `key`.
     #[inline]
     pub fn insert(&mut self, key: u64, value: u32) {
         let slot = self.slot_of(key);
@@ -69,7 +72,7 @@ impl NumberTable {
         }
     }
 
-    /// The number of `key`. If it has none, it is set to `value()`.
+    /// Returns the value of `key`, inserting `value()` first if the key is missing.
     #[inline]
     pub fn get_or_insert_with(&mut self, key: u64, value: impl FnOnce() -> u32) -> u32 {
         let slot = self.slot_of(key);
@@ -84,7 +87,7 @@ impl NumberTable {
     /// The slot of `key`, or the empty slot where it would be inserted.
     #[inline]
     fn slot_of(&self, key: u64) -> usize {
-        assert!(key != EMPTY, "the largest word is no key");
+        assert!(key != EMPTY, "u64::MAX is not a valid key");
         let mask = self.keys.len() - 1;
         // The slot is given by the upper bits of the hash.
         let mut slot = (hash(key) >> (u64::BITS - self.keys.len().ilog2())) as usize;
@@ -96,7 +99,7 @@ impl NumberTable {
 
     /// Inserts a new key into its empty slot.
     fn fill(&mut self, slot: usize, key: u64, value: u32) {
-        assert!(self.keys[slot] == EMPTY, "a slot is filled once");
+        assert!(self.keys[slot] == EMPTY, "the slot must be empty");
         self.keys[slot] = key;
         self.values[slot] = value;
         self.len += 1;
@@ -118,11 +121,11 @@ impl NumberTable {
     }
 }
 
-/// A hash of `key` without collisions. Its upper bits are the best ones.
+/// A bijective hash of `key`. Its upper bits are mixed best.
 ///
-/// A multiplication carries bits upwards only, so the upper half is combined with the lower one by xor, and multiplied
-/// again. One multiplication is not enough for keys that are packed pairs: some of their patterns end up in
-/// neighbouring slots.
+/// A multiplication propagates bits only upward, so the upper half is combined with the lower half by xor, and the
+/// result is multiplied again. One multiplication is not enough for keys that are packed pairs: some of their patterns
+/// cluster in adjacent slots.
 #[inline]
 const fn hash(key: u64) -> u64 {
     // 2⁶⁴ ÷ the golden ratio, and an odd factor without a pattern.
@@ -138,7 +141,7 @@ mod tests {
 
     use super::*;
 
-    /// Small numbers and packed pairs, so that some come again, and any word that is a key.
+    /// Any valid key, with a bias toward small numbers and packed pairs so that some keys repeat.
     fn any_key() -> impl Strategy<Value = u64> {
         let pair = (0..20_u64, 0..20_u64).prop_map(|(one, other)| one << 32 | other);
         prop_oneof![0..50_u64, pair, 0..EMPTY]
@@ -146,11 +149,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_answers_as_an_ordered_map_does(
-            room in 0..100_usize,
+        fn the_table_behaves_like_an_ordered_map(
+            capacity in 0..100_usize,
             steps in prop::collection::vec((any_key(), any::<u32>(), 0..3_u8), 0..600),
         ) {
-            let mut table = NumberTable::with_room(room);
+            let mut table = NumberTable::with_room(capacity);
             let mut reference = BTreeMap::new();
             for (key, value, step) in steps {
                 match step {
@@ -171,32 +174,32 @@ mod tests {
     }
 
     #[test]
-    fn a_table_with_room_does_not_grow_within_it() {
+    fn a_table_does_not_grow_within_its_initial_capacity() {
         for count in 0..100 {
             let mut table = NumberTable::with_room(count);
             let slot_count = table.keys.len();
             (0..count as u64).for_each(|key| table.insert(key, 7));
-            assert_eq!(table.keys.len(), slot_count, "room for {count}");
+            assert_eq!(table.keys.len(), slot_count, "capacity {count}");
         }
     }
 
     #[test]
-    fn a_number_that_is_there_is_not_made_again() {
+    fn get_or_insert_with_does_not_recompute_an_existing_value() {
         let mut table = NumberTable::default();
         table.insert(5, u32::MAX);
-        assert_eq!(table.get_or_insert_with(5, || unreachable!("5 has a number")), u32::MAX);
+        assert_eq!(table.get_or_insert_with(5, || unreachable!("key 5 has a value")), u32::MAX);
     }
 
     #[test]
-    #[should_panic(expected = "the largest word is no key")]
-    fn the_mark_of_the_empty_slots_is_no_key() {
+    #[should_panic(expected = "u64::MAX is not a valid key")]
+    fn the_empty_slot_marker_is_rejected_as_a_key() {
         NumberTable::default().insert(u64::MAX, 0);
     }
 
-    /// Knuth: at a load of one half a search that finds needs 1.5 probes in the mean if the hash is as
-    /// good as chance, and the more slots, the closer to it. 2¹⁶ keys in 2¹⁷ slots.
+    /// At a load factor of one half, a successful search with a random hash needs 1.5 probes on average (Knuth). The
+    /// test uses 2¹⁶ keys in 2¹⁷ slots, enough to be close to that limit.
     #[test]
-    fn no_pattern_of_keys_crowds_the_slots() {
+    fn no_key_pattern_causes_clustering() {
         const COUNT: u64 = 1 << 16;
         let patterns: [fn(u64) -> u64; 8] = [
             |index| index,

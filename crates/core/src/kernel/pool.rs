@@ -1,7 +1,7 @@
-//! Pool: a table whose slots do not move and are used again.
+//! A table with stable, reusable slots.
 //!
-//! The slot that was released last is taken first, while it is still in the cache. A released slot keeps its value, and
-//! with it the memory that this has allocated.
+//! The most recently released slot is reused first, while it is still in the cache. A released slot retains its value,
+//! including any memory that the value has allocated.
 
 use std::ops::{Deref, DerefMut};
 
@@ -24,13 +24,13 @@ impl<T> Pool<T> {
         Pool { slots: Vec::with_capacity(count), free: Vec::with_capacity(count) }
     }
 
-    /// Reserves memory for `count` values in all.
+    /// Reserves memory for a total of `count` values.
     pub(crate) fn reserve(&mut self, count: usize) {
         self.slots.reserve(count.saturating_sub(self.slots.len()));
         self.free.reserve(count.saturating_sub(self.free.len()));
     }
 
-    /// Makes room for one more value by growing a quarter, for pools so large that doubling would waste memory.
+    /// Ensures capacity for one more value, growing by a quarter. For pools so large that doubling would waste memory.
     pub fn reserve_sparingly(&mut self) {
         if self.count() == self.slots.capacity() {
             self.slots.reserve_exact((self.slots.len() / 4).max(16));
@@ -48,7 +48,7 @@ impl<T> Pool<T> {
         self.slots.len() as u32 - 1
     }
 
-    /// Takes a free slot with the value that it had, or else a new one with what `make` returns.
+    /// Takes a free slot, which still holds its old value. If there is none, adds a slot with the value `make()`.
     #[inline]
     pub fn reuse_or(&mut self, make: impl FnOnce() -> T) -> u32 {
         self.free.pop().unwrap_or_else(|| self.insert(make()))

@@ -1,6 +1,6 @@
-//! Prefetch: a hint to the processor to fetch memory that will be read soon.
+//! Hints to the processor to fetch memory that will be read soon.
 //!
-//! This is the only unsafe code of the crate. It affects only speed, and does nothing on other targets than x86-64.
+//! This is the only unsafe code in the crate. It affects only speed, and does nothing on targets other than x86-64.
 
 const LINE_BYTES: usize = 64;
 

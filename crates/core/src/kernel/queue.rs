@@ -1,4 +1,4 @@
-//! Queue: a heap or a bucket queue, depending on the number of pending events.
+//! The event queue: a heap or a bucket queue, depending on the number of pending events.
 
 use super::SimTime;
 use super::buckets::BucketQueue;
@@ -13,7 +13,8 @@ pub const HEAP_LEN_MAX: usize = 96;
 /// The kind of queue. The order of events is the same with each.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum QueueKind {
-    /// The heap until there are more than [`HEAP_LEN_MAX`] pending events, then the bucket queue for good.
+    /// Uses the heap until there are more than [`HEAP_LEN_MAX`] pending events, then switches permanently to the bucket
+    /// queue.
     #[default]
     Auto,
     /// Always the heap.
@@ -22,7 +23,7 @@ pub enum QueueKind {
     Buckets,
 }
 
-/// A priority queue of entries, the least key first.
+/// A min-priority queue of entries.
 #[derive(Debug)]
 pub(super) enum Queue<T: Entry> {
     Heap { heap: EntryHeap<T>, len_max: usize, reserved_count: usize },
@@ -65,7 +66,7 @@ impl<T: Entry> Queue<T> {
         }
     }
 
-    /// Whether an entry is due at `now`, before which there is none.
+    /// Whether an entry is due at `now`. No entry may be due earlier.
     #[inline(always)]
     pub(super) fn is_due(&self, now: SimTime) -> bool {
         self.first().at() == now && self.len() > 0

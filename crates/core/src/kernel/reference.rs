@@ -1,4 +1,4 @@
-//! Reference: compares every queue with a plain `BTreeSet` in lockstep, under adversarial workloads.
+//! Tests that compare every queue with a plain `BTreeSet` in lockstep, under adversarial workloads.
 
 use std::collections::BTreeSet;
 
@@ -92,7 +92,7 @@ fn any_tie_order() -> impl Strategy<Value = TieOrder> {
     prop_oneof![Just(TieOrder::Schedule), any::<u64>().prop_map(TieOrder::Shuffled)]
 }
 
-/// All queues and the reference, with the same operations.
+/// Applies the same operations to all queues and to the reference.
 struct Lockstep {
     calendars: Vec<Calendar<u64>>,
     reference: BTreeSet<(SimTime, u64, u64)>,
@@ -123,7 +123,7 @@ impl Lockstep {
         self.calendars.iter_mut().for_each(|calendar| calendar.schedule(at, event));
     }
 
-    /// Pops from all, and compares the results.
+    /// Pops from every queue and compares the results with the reference.
     fn pop(&mut self) -> bool {
         let expected = self.reference.pop_first().map(|(at, _, event)| (at, event));
         for calendar in &mut self.calendars {
@@ -177,7 +177,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(96))]
 
     #[test]
-    fn every_queue_pops_what_a_sorted_set_pops(
+    fn every_queue_pops_in_the_same_order_as_a_sorted_set(
         seed in any::<u64>(),
         tie_order in any_tie_order(),
         phases in prop::collection::vec((any_phase(), any_delays()), 1..10),

@@ -1,8 +1,8 @@
-//! Rung: a window of equally wide buckets over the near future.
+//! The rung of the ladder queue: a window of equally wide buckets over the near future.
 //!
 //! A bucket's *number* is its keys' time divided by the width (a power of two, so a shift). The window begins at number
-//! `base` and advances as buckets are taken. A bucket's index in memory is its number modulo their count (a ring
-//! buffer). Within a bucket nothing is sorted.
+//! `base` and advances as buckets are taken. A bucket's index in memory is its number modulo the bucket count (a ring
+//! buffer). The keys within a bucket are unsorted.
 
 use super::chunks::{ChunkList, ChunkPool};
 use super::entry::Entry;
@@ -54,8 +54,8 @@ impl<T: Entry> Rung<T> {
 
     /// Gives the empty rung `bucket_count` buckets (a power of two) of `1 << shift` nanoseconds each.
     pub fn reshape(&mut self, shift: u32, bucket_count: usize) {
-        assert!(self.len == 0, "only an empty rung changes shape: its keys would be in wrong buckets");
-        assert!(bucket_count.is_power_of_two(), "a bucket's place is found by masking its number");
+        assert!(self.len == 0, "only an empty rung can be reshaped: its keys would be in the wrong buckets");
+        assert!(bucket_count.is_power_of_two(), "the bucket count must be a power of two");
         self.shift = shift;
         self.lists.resize(bucket_count.max(64), ChunkList::EMPTY);
         self.occupied.resize(self.lists.len() / 64, 0);

@@ -1,6 +1,6 @@
-//! Slab: the payloads of pending events, each in a slot that does not move.
+//! The payloads of pending events, each in a stable slot.
 //!
-//! The queues move only keys of 16 bytes.
+//! Heaps then move only 16-byte keys.
 
 use super::Pool;
 use super::key::PENDING_COUNT_MAX;
@@ -19,7 +19,7 @@ impl<E> Default for Slab<E> {
 }
 
 impl<E: Copy> Slab<E> {
-    /// Reserves memory for `pending_count` payloads in all.
+    /// Reserves memory for a total of `pending_count` payloads.
     pub fn reserve(&mut self, pending_count: usize) {
         self.payloads.reserve(pending_count);
     }
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_freed_slot_is_used_next_and_the_rest_stay() {
+    fn the_last_freed_slot_is_reused_and_other_payloads_stay() {
         let mut slab = Slab::default();
         let slots = ['a', 'b', 'c', 'd'].map(|payload| slab.insert(payload));
         slab.remove(slots[1]);

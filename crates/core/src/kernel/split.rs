@@ -1,18 +1,17 @@
-//! Split: sorts a bucket.
+//! Sorts the entries of a bucket.
 //!
-//! Instead of the entries, 64-bit sort keys are sorted, each made of the time of an entry and its index in the bucket.
-//! That takes half as long. A large bucket is first split into narrower parts by a counting sort: agents with
-//! synchronous timers put nearly all of their events into one bucket, and sorting that by comparisons would cost as
-//! much as a heap.
+//! Sorting 64-bit keys, each made of an entry's time and its index in the bucket, takes half as long as sorting the
+//! entries. A large bucket is first split into narrower partitions by a counting sort: agents with synchronized timers
+//! put nearly all of their events into one bucket, and a comparison sort of that bucket would cost as much as a heap.
 
 use super::entry::Entry;
 use super::key::Key;
 
 /// A bucket with more entries than this is split.
 const SMALL_LEN: usize = 1 << INDEX_BITS;
-/// Mean number of entries in a part of a split bucket.
+/// Mean number of entries in a partition of a split bucket.
 const PART_LEN: usize = 64;
-/// Lower bits of a sort key, which are an index.
+/// Number of low bits of a sort key that hold the entry's index.
 const INDEX_BITS: u32 = 11;
 
 /// Sorts entries. It reuses its working memory, so it allocates only for the largest bucket so far.
@@ -21,7 +20,7 @@ pub struct Splitter<T = Key> {
     /// Buffer for the sorted entries.
     moved: Vec<T>,
     sort_keys: Vec<u64>,
-    /// The position of the next entry of each part; after all are placed, the end of each part.
+    /// For each partition, the position of its next entry. Once all entries are distributed, this is its end.
     ends: Vec<usize>,
 }
 
@@ -63,7 +62,7 @@ impl<T: Entry> Splitter<T> {
         }
     }
 
-    /// Distributes `entries` over parts by time, and sorts each part.
+    /// Partitions `entries` by time, and sorts each partition.
     fn split(&mut self, entries: &mut [T]) {
         let (lower_ns, upper_ns) = span_ns(entries);
         let part_count_max = (entries.len() / PART_LEN) as u64;
@@ -86,9 +85,9 @@ impl<T: Entry> Splitter<T> {
         let mut rest = entries;
         let mut start = 0;
         for &end in &self.ends[..part_count_max as usize] {
-            let (part, behind) = rest.split_at_mut(end - start);
+            let (part, after) = rest.split_at_mut(end - start);
             part.sort_unstable_by_key(T::key);
-            (rest, start) = (behind, end);
+            (rest, start) = (after, end);
         }
     }
 }
@@ -120,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crowd_is_sorted_whatever_its_spread() {
+    fn buckets_of_any_size_and_time_span_are_sorted() {
         for count in [0, 1, 2, 2_047, 2_048, 2_049, 4_095, 4_096, 4_097, 50_000] {
             for spread_ns in [1, 2, 3, 63, 64, 65, 1_000, 1 << 40, u64::MAX] {
                 let scramble = |index: u64| index.wrapping_mul(0x9E37_79B9_7F4A_7C15) % spread_ns;

@@ -1,8 +1,8 @@
-//! Time: when (`SimTime`) and how long (`SimDuration`), in whole nanoseconds.
+//! Instants (`SimTime`) and durations (`SimDuration`) in whole nanoseconds.
 //!
-//! Integers, so that sums are exact, comparisons are total, and no machine rounds differently. 64 bits reach 584 years;
-//! a scenario's clock ends at [`SimTime::MAX`], half of that, so that adding any single duration to any instant of a
-//! run cannot wrap around.
+//! Integers make sums exact, comparisons total, and results identical on every machine. 64 bits cover 584 years. A
+//! scenario's clock ends at [`SimTime::MAX`], half of that, so adding any single duration to any instant of a run
+//! cannot overflow.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
@@ -49,7 +49,7 @@ impl SimTime {
         self.0 as f64 / NS_PER_S as f64
     }
 
-    /// How long after `earlier` this is; zero if it is not after it.
+    /// The time elapsed since `earlier`, or zero if `earlier` is later.
     #[inline]
     pub const fn since(self, earlier: SimTime) -> SimDuration {
         SimDuration(self.0.saturating_sub(earlier.0))
@@ -63,9 +63,9 @@ impl SimTime {
 }
 
 impl SimDuration {
-    /// No time at all.
+    /// A duration of zero.
     pub const ZERO: SimDuration = SimDuration(0);
-    /// The longest duration that a scenario may name: 2⁶³ − 1 ns, about 292 years.
+    /// The longest duration allowed in a scenario: 2⁶³ − 1 ns, about 292 years.
     pub const MAX: SimDuration = SimDuration(i64::MAX as u64);
 
     /// `ns` nanoseconds.
@@ -107,25 +107,25 @@ impl SimDuration {
         self.0 as f64 / NS_PER_S as f64
     }
 
-    /// Whether this is no time at all.
+    /// Whether the duration is zero.
     #[inline]
     pub const fn is_zero(self) -> bool {
         self.0 == 0
     }
 
-    /// This length `factor` times, `None` beyond [`SimDuration::MAX`].
+    /// Multiplies the duration by `factor`. Returns `None` if the result exceeds [`SimDuration::MAX`].
     #[inline]
     pub fn checked_mul(self, factor: u64) -> Option<SimDuration> {
         self.0.checked_mul(factor).filter(|ns| *ns <= Self::MAX.0).map(SimDuration)
     }
 
-    /// This length minus `other`; zero if `other` is longer.
+    /// Subtracts `other`, or returns zero if `other` is longer.
     #[inline]
     pub const fn saturating_sub(self, other: SimDuration) -> SimDuration {
         SimDuration(self.0.saturating_sub(other.0))
     }
 
-    /// This length times a non-negative factor, rounded to the nearest nanosecond.
+    /// Multiplies the duration by a non-negative factor, rounding to the nearest nanosecond.
     #[inline]
     pub fn scaled(self, factor: f64) -> SimDuration {
         SimDuration(((self.0 as f64 * factor + 0.5) as u64).min(Self::MAX.0))
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sample_beyond_the_clock_is_clamped_not_wrapped() {
+    fn out_of_range_seconds_are_clamped() {
         assert_eq!(SimDuration::from_s(1e30), SimDuration::MAX);
         assert_eq!(SimDuration::from_s(-1.0), SimDuration::ZERO);
         assert_eq!(SimDuration::from_s(f64::NAN), SimDuration::ZERO);
@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "ends before it begins")]
-    fn a_negative_interval_is_a_bug() {
+    fn a_negative_interval_panics() {
         let _ = SimTime::from_ns(1) - SimTime::from_ns(2);
     }
 }

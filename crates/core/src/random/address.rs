@@ -1,11 +1,11 @@
-//! Address: identifies random draws. The same address always gives the same draws.
+//! Addresses of random draws. The same address always gives the same draws.
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
 
 use super::chacha;
 
-/// What a draw is for. The numbers are part of the result of every run: never reuse or renumber one.
+/// The purpose of a draw. Results depend on the discriminants, so never reuse or renumber one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u32)]
 pub enum Purpose {
@@ -16,54 +16,54 @@ pub enum Purpose {
     Task = 1,
     /// The time between arrivals. Entity: the arrival process; index: arrival number.
     Arrival = 2,
-    /// The factor that the work of one round shares. Entity: workflow; index: round.
+    /// The random factor common to all work of one round. Entity: workflow; index: round.
     Round = 3,
-    /// The factor that the environment of one stretch of time has. Entity: where; index: epoch.
+    /// The random factor common to all work of one time interval (epoch). Entity 0; index: epoch.
     Epoch = 4,
     /// The key of a sender's jitter and loss. Entity: sender; index 0 (see [`super::mixed`]).
     Wire = 5,
-    /// The phase of a periodic timer: heartbeats, polls, gossip. Entity: who; index: which timer.
+    /// The phase of a periodic timer: heartbeats, polls, gossip. Entity: the timer's owner; index: timer number.
     Heartbeat = 6,
-    /// The random part of a back-off. Entity: who retries; index: attempt.
+    /// The random part of a backoff. Entity: the party that retries; index: attempt.
     Retry = 7,
-    /// What an entry of the catalogue of problems holds. Entity: entry; index: which of its problems,
-    /// and the phase of its turnover at the largest index.
+    /// The problem in a catalog entry. Entity: entry; index: the version of the entry. The largest index gives the
+    /// phase of the entry's turnover.
     Catalogue = 8,
-    /// The centre of a family of problems. Entity: family; index as for the catalogue.
+    /// The center of a family of problems. Entity: family; index: as for [`Purpose::Catalogue`].
     Family = 9,
-    /// What a client is interested in. Entity: client; index: which of its fields.
+    /// A client's fields of interest. Entity: client; index: field number.
     Interest = 10,
-    /// An agent's place on a ring. Entity: agent; index: how often it has joined.
+    /// An agent's position on a hash ring. Entity: agent; index: the number of times it has joined.
     Ring = 11,
-    /// Which agent leaves a ring, and when. Entity 0; index: which departure.
+    /// Which agent leaves a ring, and when. Entity 0; index: departure number.
     Churn = 12,
-    /// A recorded stamp's place in its quantum. Entity 0; index 0 (see [`super::mixed`]).
+    /// The offset of a recorded timestamp within its quantum. Entity 0; index: repetition of the trace (see
+    /// [`super::mixed`]).
     Quantum = 13,
-    /// What it takes to insert an outcome into a store. Entity: who found it out; index: which of its
-    /// outcomes.
+    /// The cost of inserting an outcome into a store. Entity: the outcome's author; index: the author's outcome number.
     Insert = 14,
-    /// Whom an agent tells its news. Entity: agent; index: which round.
+    /// The peers that an agent gossips to. Entity: agent; index: round.
     Gossip = 15,
-    /// How long a fault, or the time until it, lasts, and what it takes to be changed for a new form. Entity: law and
-    /// what it hits; index: which of these times.
+    /// The duration of a fault or the time until it starts. Entity: the fault's configuration and target; index: the
+    /// number of starts and ends so far. Also the time that a receiver takes to adapt to a new message schema.
     Fault = 16,
     /// Which agents mislead others. Entity 0; index 0 (see [`super::mixed`]).
     Misleading = 17,
-    /// Which network agents begin in, and when they move. Entity 0; index 0 (see [`super::mixed`]).
+    /// The networks that agents start in, and when they move. Entity 0; index 0 (see [`super::mixed`]).
     Network = 18,
-    /// A shard's points on the circle of hashes, a sequence. Entity: shard; index 0.
+    /// The sequence of a shard's points on the consistent-hashing ring. Entity: shard; index 0.
     ShardPoint = 32,
-    /// An agent's place on that circle. Entity: agent; index 0.
+    /// An agent's position on the consistent-hashing ring of the shards. Entity: agent; index 0.
     ShardKey = 33,
-    /// Which runs are drawn for an interval. Entity 0; index 0.
+    /// The runs that are resampled for a confidence interval. Entity 0; index 0.
     Resampling = 48,
-    /// A scenario at random, a sequence. Entity: its number; index 0.
+    /// The sequence of draws that generates a random scenario. Entity: scenario number; index 0.
     Scenario = 49,
-    /// Whatever a program's own planes and distributions draw. Entity and index are theirs to say.
+    /// Draws of user-defined planes and distributions, which choose their own entity and index.
     Own = 64,
 }
 
-/// Words of 32 bits in a block.
+/// Number of 32-bit words in a ChaCha block.
 const WORDS_PER_BLOCK: u128 = 16;
 
 /// The address of eight random draws.
@@ -71,11 +71,11 @@ const WORDS_PER_BLOCK: u128 = 16;
 pub struct Address {
     /// The run's seed.
     pub seed: u64,
-    /// What the draws are for.
+    /// The purpose of the draws.
     pub purpose: Purpose,
-    /// The entity that they belong to; the purpose says what is counted.
+    /// The entity that the draws belong to. Each [`Purpose`] documents its meaning.
     pub entity: u64,
-    /// The index among the draws of the entity; the purpose says what is counted.
+    /// The index among the entity's draws. Each [`Purpose`] documents its meaning.
     pub index: u64,
 }
 
@@ -99,8 +99,8 @@ impl Address {
         Block(draws)
     }
 
-    /// A generator for `rand`'s traits, for a sequence of draws. It begins with the eight draws of [`Address::block`]
-    /// and goes on with those of the next index: so each sequence needs an entity of its own.
+    /// A generator for a sequence of draws, which implements `rand`'s traits. It yields the eight draws of
+    /// [`Address::block`] and continues with those of the following indices, so each sequence needs its own entity.
     pub fn generator(self) -> ChaCha8Rng {
         let mut key = [0; 32];
         for (bytes, word) in key.chunks_exact_mut(4).zip(self.key(0)) {
@@ -111,7 +111,7 @@ impl Address {
         generator
     }
 
-    /// Eight words of key: seed, purpose, extension, entity, and two that stay zero.
+    /// The ChaCha key: seed, purpose, extension, entity, and 64 zero bits.
     fn key(self, extension: u32) -> [u32; 8] {
         let low = |word: u64| word as u32;
         let high = |word: u64| (word >> 32) as u32;
@@ -129,10 +129,10 @@ impl Address {
 }
 
 impl Block {
-    /// The draw with this number, 0 to 7.
+    /// The draw with this number, from 0 to 7.
     ///
     /// # Panics
-    /// If there is none: the numbers are constants in the code, so that is a bug.
+    /// If `number` is above 7.
     #[inline]
     pub fn draw(&self, number: usize) -> u64 {
         self.0[number]
@@ -144,13 +144,13 @@ impl Block {
     }
 
     /// The former name of [`Block::draw`].
-    #[deprecated(note = "it is called `draw`")]
+    #[deprecated(note = "renamed to `draw`")]
     pub fn lane(&self, number: usize) -> u64 {
         self.draw(number)
     }
 
     /// The former name of [`Block::draws`].
-    #[deprecated(note = "it is called `draws`")]
+    #[deprecated(note = "renamed to `draws`")]
     pub const fn lanes(&self) -> [u64; 8] {
         self.0
     }
@@ -166,20 +166,20 @@ mod tests {
         Address { seed: 0x0123_4567_89ab_cdef, purpose: Purpose::Task, entity: 42, index: 7 };
 
     #[test]
-    fn a_block_is_what_the_generator_crate_yields_at_that_key_and_counter() {
+    fn a_block_matches_rand_chacha_at_the_same_key_and_counter() {
         let mut seed = [0; 32];
         seed[0..8].copy_from_slice(&ADDRESS.seed.to_le_bytes());
         seed[8..12].copy_from_slice(&(ADDRESS.purpose as u32).to_le_bytes());
         seed[12..16].copy_from_slice(&3_u32.to_le_bytes());
         seed[16..24].copy_from_slice(&ADDRESS.entity.to_le_bytes());
-        let mut peer = ChaCha8Rng::from_seed(seed);
-        peer.set_word_pos(u128::from(ADDRESS.index) * 16);
-        let expected: Vec<u64> = (0..8).map(|_| peer.next_u64()).collect();
+        let mut reference = ChaCha8Rng::from_seed(seed);
+        reference.set_word_pos(u128::from(ADDRESS.index) * 16);
+        let expected: Vec<u64> = (0..8).map(|_| reference.next_u64()).collect();
         assert_eq!(ADDRESS.extended(3).draws().to_vec(), expected);
     }
 
     #[test]
-    fn a_generator_yields_the_draws_of_its_address_and_of_the_next() {
+    fn a_generator_yields_the_blocks_of_consecutive_indices() {
         let mut generator = ADDRESS.generator();
         for index in 7..20 {
             let drawn: Vec<u64> = (0..8).map(|_| generator.next_u64()).collect();
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn every_part_of_an_address_matters() {
+    fn every_field_of_an_address_affects_the_draws() {
         let mut draws = vec![
             ADDRESS.block().draw(0),
             Address { seed: 1, ..ADDRESS }.block().draw(0),

@@ -1,7 +1,7 @@
-//! ChaCha8, one block: 256 bits of key, 64 of counter and 64 of stream in, 64 bytes out.
+//! The ChaCha8 block function: maps a 256-bit key, a 64-bit counter and a 64-bit stream number to 64 bytes.
 //!
-//! A generator crate keeps a buffer of four blocks and refills all of it to seek; an addressed draw
-//! needs one block. Eight rounds are past every known attack and far past every statistical test.
+//! `rand_chacha` buffers four blocks and refills all of them on a seek, but an addressed draw needs only one. Eight
+//! rounds resist every known attack and pass statistical tests with a wide margin.
 
 const ROUNDS: usize = 8;
 
@@ -34,7 +34,7 @@ pub(super) fn block(key: [u32; 8], counter: u64, stream: u64) -> [u32; 16] {
     ])
 }
 
-/// Columns, then diagonals, then the start is added (Bernstein 2008, "ChaCha, a variant of Salsa20").
+/// Alternates column and diagonal rounds, then adds the initial state (Bernstein 2008, "ChaCha, a variant of Salsa20").
 #[inline(always)]
 fn rounds<const COUNT: usize>(start: [u32; 16]) -> [u32; 16] {
     let mut words = start;
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn every_block_is_that_of_the_generator_crate() {
+    fn every_block_matches_rand_chacha() {
         let mut key = [0_u32; 8];
         for step in 0..200_u64 {
             for (at, word) in key.iter_mut().enumerate() {
@@ -113,10 +113,10 @@ mod tests {
             for (at, word) in key.iter().enumerate() {
                 seed[4 * at..4 * at + 4].copy_from_slice(&word.to_le_bytes());
             }
-            let mut peer = ChaCha8Rng::from_seed(seed);
-            peer.set_stream(stream);
-            peer.set_word_pos(u128::from(counter) * 16);
-            let expected: Vec<u32> = (0..16).map(|_| peer.next_u32()).collect();
+            let mut reference = ChaCha8Rng::from_seed(seed);
+            reference.set_stream(stream);
+            reference.set_word_pos(u128::from(counter) * 16);
+            let expected: Vec<u32> = (0..16).map(|_| reference.next_u32()).collect();
             assert_eq!(block(key, counter, stream).to_vec(), expected, "step {step}");
         }
     }

@@ -1,16 +1,16 @@
-//! Choice: from random draws to one of several numbers, or to some of many.
+//! Uniform random choice of one integer, or of a subset of integers.
 
 use super::mixed;
 
-/// A number below `count`, all equally likely: the upper half of the product of `draw` and `count`.
+/// A uniform integer in `0..count`: the upper half of the product of `draw` and `count`.
 #[inline]
 pub fn below(draw: u64, count: u64) -> u64 {
     ((u128::from(draw) * u128::from(count)) >> 64) as u64
 }
 
-/// `chosen_count` different numbers below `count`, all sets equally likely, from draws under `key` (Floyd's
-/// choice without replacement: Bentley, Programming Pearls, Communications of the ACM 30, 1987). All of them
-/// if there are no more.
+/// Fills `chosen` with a uniform random subset of `0..count` of size `chosen_count`, using draws under `key`. Chooses
+/// all numbers if `chosen_count` is at least `count`. This is Floyd's sampling without replacement (Bentley,
+/// Programming Pearls, Communications of the ACM 30, 1987).
 pub fn choose(key: u64, count: u32, chosen_count: u32, chosen: &mut Vec<u32>) {
     chosen.clear();
     for last in count - chosen_count.min(count)..count {
@@ -25,12 +25,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_ends_of_the_words_give_the_ends_of_the_numbers() {
+    fn extreme_draws_map_to_the_ends_of_the_range() {
         assert_eq!([below(0, 7), below(u64::MAX, 7), below(u64::MAX / 2, 2)], [0, 6, 0]);
     }
 
     #[test]
-    fn every_number_is_chosen_as_often_as_any_other() {
+    fn all_numbers_are_chosen_equally_often() {
         let mut counts = [0_u32; 10];
         let mut chosen = Vec::new();
         for key in 0..20_000 {
@@ -43,7 +43,7 @@ mod tests {
     }
 
     #[test]
-    fn of_no_more_than_are_wanted_all_are_chosen() {
+    fn all_numbers_are_chosen_if_more_are_requested_than_exist() {
         let mut chosen = Vec::new();
         choose(1, 3, 8, &mut chosen);
         chosen.sort_unstable();

@@ -1,12 +1,13 @@
-//! Flips: 64 bits, each one with the same probability.
+//! Random 64-bit masks in which each bit is set with a given probability.
 
 use super::mix::mixed;
 
-/// Binary digits of the probability.
+/// Binary digits of precision of the probability.
 const DIGITS: u32 = 32;
 
-/// 64 bits that are each one with `probability`, which is at most one half and has 32 binary digits. From the last
-/// digit to the first, a fair bit is combined by *or* if the digit is one and by *and* if it is zero.
+/// Returns 64 independent bits, each set with `probability`, which must be at most one half and is truncated to 32
+/// binary digits. From the last digit to the first, a fair random bit is combined by *or* if the digit is 1 and by
+/// *and* if it is 0.
 pub fn flips(key: u64, probability: f64) -> u64 {
     let digits = (probability * f64::from(1_u32 << (DIGITS - 1)) * 2.0) as u64;
     let mut mask = 0;
@@ -22,7 +23,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bits_flip_with_the_probability_of_the_spread() {
+    fn bits_are_set_with_the_given_probability() {
         for probability in [0.02, 0.05, 0.1, 0.5] {
             let count: u32 = (0..20_000).map(|key| flips(mixed(5, key), probability).count_ones()).sum();
             let mean = f64::from(count) / 1_280_000.0;

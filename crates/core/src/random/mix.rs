@@ -1,11 +1,11 @@
-//! Mix: many cheap draws under one key, such as those for each message on the wire.
+//! Cheap counter-based draws under one key, such as one draw per network message.
 //!
-//! The key comes from one ChaCha block per sender; the counter is the sender's message number.
+//! In that example, the key comes from one ChaCha block per sender, and the counter is the sender's message number.
 
-/// Stafford's mix 13, the finaliser of SplitMix64 (Steele, Lea, Flood 2014): each bit of the input
-/// moves each bit of the output with probability one half.
+/// Stafford's mix 13, the finalizer of SplitMix64 (Steele, Lea, Flood 2014). Each input bit flips each output bit with
+/// probability one half.
 #[inline]
-fn finalised(word: u64) -> u64 {
+fn finalize(word: u64) -> u64 {
     let word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     word ^ (word >> 31)
@@ -13,12 +13,13 @@ fn finalised(word: u64) -> u64 {
 
 /// 64 random bits at `counter` under `key`.
 ///
-/// The counter is finalised before it is combined with the key. In plain SplitMix64 all keys are positions in one
-/// sequence, so that the draws of two of a million senders would likely overlap; here those of two keys never do.
+/// The counter is hashed before it is combined with the key. In plain SplitMix64, all keys are positions in one
+/// sequence, so the sequences of two out of a million senders would probably overlap. Here the sequences of two keys
+/// never overlap.
 #[inline]
 pub fn mixed(key: u64, counter: u64) -> u64 {
-    let spread = finalised(counter.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
-    finalised(key ^ spread)
+    let spread = finalize(counter.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
+    finalize(key ^ spread)
 }
 
 #[cfg(test)]
@@ -26,18 +27,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_inner_step_is_that_of_splitmix64() {
+    fn the_finalizer_matches_splitmix64() {
         // Published outputs of SplitMix64 seeded with 1234567.
         let state = |draw: u64| 1_234_567_u64.wrapping_add(draw.wrapping_mul(0x9e37_79b9_7f4a_7c15));
-        assert_eq!(finalised(state(1)), 6_457_827_717_110_365_317);
-        assert_eq!(finalised(state(2)), 3_203_168_211_198_807_973);
+        assert_eq!(finalize(state(1)), 6_457_827_717_110_365_317);
+        assert_eq!(finalize(state(2)), 3_203_168_211_198_807_973);
     }
 
     #[test]
     fn flipping_a_bit_of_key_or_counter_flips_half_of_the_output() {
         let mut flipped = [0_u32; 2];
         for draw in 0..1_000_u64 {
-            let key = finalised(draw ^ 0xabcd);
+            let key = finalize(draw ^ 0xabcd);
             for bit in 0..64 {
                 flipped[0] += (mixed(key, draw) ^ mixed(key ^ (1 << bit), draw)).count_ones();
                 flipped[1] += (mixed(key, draw) ^ mixed(key, draw ^ (1 << bit))).count_ones();

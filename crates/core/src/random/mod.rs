@@ -1,10 +1,10 @@
-//! Random: seeds → addressed draws → distributions, the same bits on every machine.
+//! Addressed random draws and distributions, bit-identical on every machine.
 //!
-//! No generator has a state that draws advance. The value of a draw follows from its [`Address`] alone,
-//! so adding an agent moves no other agent's numbers, and two topologies meet the same work. Every
-//! distribution turns **one** uniform number into **one** value through its quantile function, so that
-//! draws can be correlated (by a copula) and compared pairwise. Elementary functions come from `libm`,
-//! never from the platform. No files, clock or threads.
+//! There is no shared generator state. The value of a draw depends only on its [`Address`], so adding an agent does not
+//! change the draws of other agents, and all topologies get the same work. Every distribution maps **one** uniform
+//! number to **one** value through its quantile function, so that draws can be correlated (by a copula) and compared
+//! pairwise. Elementary functions come from `libm`, never from the platform. This module uses no files, clock or
+//! threads.
 
 mod address;
 mod chacha;

@@ -1,9 +1,9 @@
-//! Samplers: prepares the distributions of a table, and collects their errors.
+//! Builds the samplers for a scenario table, and collects their errors.
 
 use super::{ColumnReader, Distribution, DistributionError, Measure, NoTables, Sampler};
 use crate::kernel::SimDuration;
 
-/// Makes the distributions of one table of a scenario ready to be drawn from.
+/// Builds the samplers for the distributions in one table of a scenario.
 pub struct Samplers<'a> {
     reader: &'a mut dyn ColumnReader,
     /// Path of the table within the scenario.
@@ -12,13 +12,13 @@ pub struct Samplers<'a> {
 }
 
 impl<'a> Samplers<'a> {
-    /// For the distributions of the table at `path`, with their files read by `reader`.
+    /// Creates a builder for the table at `path`. Empirical distributions are read through `reader`.
     pub fn of_table(path: impl Into<String>, reader: &'a mut dyn ColumnReader) -> Self {
         Samplers { reader, path: path.into(), errors: Vec::new() }
     }
 
-    /// Prepares the distribution under `key`. If that fails, the error is collected and a constant of zero is
-    /// returned: a scenario with errors is never run, but the rest of it is still checked.
+    /// Builds the sampler for the distribution under `key`. On failure, records the error and returns the constant
+    /// zero, so that the rest of the scenario can still be checked. A scenario with errors is never run.
     pub fn make<Q: Measure>(&mut self, key: &str, distribution: &Distribution<Q>) -> Sampler {
         distribution.sampler(self.reader).unwrap_or_else(|error| {
             self.errors.push((format!("{}.{key}", self.path), error));

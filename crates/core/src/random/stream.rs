@@ -1,4 +1,4 @@
-//! Stream: the table of all random sub-streams under the key of a task or workflow.
+//! The table of all random sub-streams under the key of a task or workflow.
 //!
 //! A task has one key, and each further draw is [`mixed`] from that key and a counter. Two draws with the same counter
 //! are the same number, which silently correlates two parts of the model. So each purpose owns a range of counters in
@@ -14,7 +14,7 @@ pub struct Stream {
     row_count: u64,
 }
 
-/// The counter of the key for all indices beyond a stream's range. No stream owns it.
+/// The counter that derives a separate key for indices beyond a stream's range. No stream owns it.
 const OVERFLOW: u64 = u64::MAX - 1;
 
 /// Declares each stream as a constant, and lists them all for the test.
@@ -45,9 +45,9 @@ streams! {
     CONFIDENCE_RIGHT = 68, 1, 1;
     /// The confidence in a wrong answer.
     CONFIDENCE_WRONG = 69, 1, 1;
-    /// The CPU of a hub to store the first outcome of a result.
+    /// The CPU time that a hub needs to store the first outcome of a result.
     FILING = 70, 1, 1;
-    /// The CPU of a hub to search its memory.
+    /// The CPU time that a hub needs to search its archive.
     ARCHIVE_LOOK_UP = 71, 1, 1;
     /// Which wrong answer an agent gives.
     WRONG_ANSWER = 72, 1, 1;
@@ -57,19 +57,19 @@ streams! {
     CONFIDENCE_MISLEADING = 74, 1, 1;
     /// Whether an agent tries a random definition of similarity.
     EXPLORES = 75, 1, 1;
-    /// Which definition it then tries.
+    /// The definition of similarity that an exploring agent tries.
     DEFINITION = 76, 1, 1;
     /// The choice among equally good definitions.
     DEFINITION_TIE = 77, 1, 1;
-    /// The CPU of a hub to store the second outcome of a result.
+    /// The CPU time that a hub needs to store the second outcome of a result.
     SECOND_FILING = 78, 1, 1;
     /// The key of the provider's Retry-After times.
     RETRY_AFTER = 80, 1, 1;
     /// The key of the outcomes of a model call's attempts.
     ATTEMPT_END = 81, 1, 1;
-    /// The key of the timeouts of these attempts.
+    /// The key of the timeouts of a model call's attempts.
     TIMEOUT = 82, 1, 1;
-    /// The key of the delays between these attempts.
+    /// The key of the delays between a model call's attempts.
     RETRY_DELAY = 83, 1, 1;
     /// The key of the service times of attempts after a timeout.
     TIME_AFTER_TIMEOUT = 84, 1, 1;
@@ -77,11 +77,11 @@ streams! {
     HOLD_TIME = 90, 1, 1;
     /// The key of the delays before an agent asks for a resource again.
     RESOURCE_RETRY = 91, 1, 1;
-    /// Whether a problem is new, similar or from the catalogue.
+    /// Whether a problem is new, similar or from the catalog.
     PROBLEM_KIND = 96, 1, 1;
     /// The key of a problem that occurs only once.
     UNIQUE_PROBLEM = 97, 1, 1;
-    /// The CPU to search a bucket of outcome routing, by band.
+    /// The CPU time to search a bucket in outcome routing, by band.
     BUCKET_LOOK_UP = 128, 64, 1;
     /// Which replica of a bucket is asked, by band.
     BUCKET_REPLICA = 192, 64, 1;
@@ -95,13 +95,13 @@ streams! {
     FAN_OUT = 1 << 19, 1 << 16, 1;
     /// The phase of the polls for a step, by step.
     POLL_PHASE = 3 << 18, 1 << 16, 1;
-    /// The record that a workflow updates, by kind of record.
+    /// The shared record that a workflow updates, by kind of record.
     RECORD = 1 << 20, 1 << 16, 1;
     /// The duration of a step that is repeated after a conflict, by attempt.
     TIME_AFTER_CONFLICT = 1 << 24, 1 << 24, 1;
     /// The duration of a job for another agent that claims it, by claim.
     TIME_OF_CLAIM = 1 << 25, 1 << 25, 1;
-    /// The changes of a workflow's context, by interval since its release.
+    /// The changes of a workflow's context, by interval since its arrival.
     CONTEXT_CHANGE = 1 << 40, 1 << 32, 1;
 }
 
@@ -112,8 +112,8 @@ impl Stream {
         mixed(key, self.first)
     }
 
-    /// The draw at `index`, whose upper 32 bits are the row. An index beyond the range is drawn under another key, so
-    /// it cannot reach the next stream.
+    /// The draw at `index`, whose upper 32 bits are the row. An index beyond the range is drawn under a different key,
+    /// so it cannot collide with the next stream.
     #[inline(always)]
     pub fn draw_at(self, key: u64, index: impl Into<u64>) -> u64 {
         let index = index.into();
@@ -125,8 +125,8 @@ impl Stream {
     }
 }
 
-/// The first entities of the periodic timers of a hierarchy's hubs. Those of agents are the numbers of their stations,
-/// which are all below the first of these.
+/// The first entity numbers for the periodic timers of a hierarchy's hubs. Agents' timers use their station numbers,
+/// which are all smaller.
 pub mod timer_entity {
     /// A leaf's requests for permission.
     pub const REQUEST: u32 = 1 << 24;

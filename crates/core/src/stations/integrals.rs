@@ -1,27 +1,26 @@
-//! Integrals: the level and the busy time of a station over the window, with a check.
+//! Time integrals of a station's level (the number of jobs present) and of its busy cores over the measurement window.
 //!
-//! The level over time (∫N dt) is computed in two independent ways: at each change of the level, and as the sum of all
-//! jobs' stays. By Little's law, as an identity of integers, both are equal; a run in which they differ is an error.
+//! The level integral (∫N dt) is computed in two independent ways: at each change of the level, and as the sum of all
+//! jobs' sojourn times. By Little's law the two integers are exactly equal, and a run fails if they differ.
 
 use super::Window;
 use crate::kernel::SimTime;
 
-/// The integrals of one station, in whole nanoseconds. Packed to words of 8 bytes, so that a station fills one cache
-/// line.
+/// The integrals of one station, in whole nanoseconds. Aligned to 8 bytes, so that a station fits into one cache line.
 #[derive(Clone, Copy, Debug, Default)]
 #[repr(Rust, packed(8))]
 pub(super) struct Integrals {
     level_area_ns: u128,
-    /// Modulo 2⁶⁴, which is enough to compare it.
+    /// The sum of sojourn times modulo 2⁶⁴, which is enough for the comparison.
     stay_area_ns: u64,
     busy_ns: u64,
     added_until: SimTime,
 }
 
-/// What a station did during the window.
+/// A station's totals for the measurement window.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct StationAccount {
-    /// Servers.
+    /// The number of servers.
     pub cores: u32,
     /// Core-nanoseconds of service within the window.
     pub busy_ns: u64,
@@ -29,21 +28,22 @@ pub struct StationAccount {
     pub level_area_ns: u128,
 }
 
-/// A station whose integrals contradict each other: a bug of the program, never of the scenario.
+/// A failed conservation check at a station. This is always a bug in the simulator, never an error in the scenario.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StationError {
-    /// Little's law is broken: ∫N dt is not the sum of the stays.
+    /// Little's law is violated: ∫N dt differs from the sum of the sojourn times.
     #[error(
-        "Little's law does not hold: level integral {level_area_ns} ns, sum of stays {stay_area_ns} ns (mod 2^64)"
+        "Little's law does not hold: level integral {level_area_ns} ns, sum of sojourn times \
+             {stay_area_ns} ns (mod 2^64)"
     )]
     LittlesLawBroken {
         /// ∫N dt over the window, in ns.
         level_area_ns: u128,
-        /// Σ of each admitted job's stay within the window, in ns, modulo 2⁶⁴.
+        /// The sum of all admitted jobs' sojourn times within the window, in ns, modulo 2⁶⁴.
         stay_area_ns: u64,
     },
-    /// More core time was used than there was.
-    #[error("busy for {busy_ns} core-ns where {available_ns} were there")]
+    /// The busy time exceeds the available core time.
+    #[error("busy time of {busy_ns} core-ns exceeds the available {available_ns} core-ns")]
     BusierThanPossible {
         /// Core-ns of service within the window.
         busy_ns: u64,
@@ -53,7 +53,7 @@ pub enum StationError {
 }
 
 impl Integrals {
-    /// Adds the time up to `now` at `level`. Returns how many nanoseconds of it are measured.
+    /// Integrates `level` up to `now`. Returns the number of elapsed nanoseconds that fall within the window.
     #[inline]
     pub(super) fn add_level(&mut self, now: SimTime, level: u32, window: Window) -> u64 {
         let measured_ns = window.overlap_ns(self.added_until, now);
@@ -62,7 +62,7 @@ impl Integrals {
         measured_ns
     }
 
-    /// Adds the measured part of a job's stay.
+    /// Adds the part of a job's sojourn time that falls within the window.
     #[inline]
     pub(super) fn add_stay(&mut self, arrived_at: SimTime, now: SimTime, window: Window) {
         self.stay_area_ns = self.stay_area_ns.wrapping_add(window.overlap_ns(arrived_at, now));
@@ -73,7 +73,7 @@ impl Integrals {
         self.busy_ns += core_ns;
     }
 
-    /// The account of a station with `cores` servers, checked.
+    /// Runs the conservation checks, and returns the totals of a station with `cores` servers.
     pub(super) fn close(&self, cores: u32, window: Window) -> Result<StationAccount, StationError> {
         let available_ns = u128::from(cores) * u128::from(window.length().as_ns());
         let (level_area_ns, stay_area_ns) = (self.level_area_ns, self.stay_area_ns);

@@ -1,10 +1,9 @@
-//! Stations: queueing stations, and exact accounts of their use.
+//! Queueing stations, with exact accounting of their use.
 //!
-//! A station knows when jobs arrive, begin and depart, and nothing of what they are. Congestion shows as queueing here
-//! and nowhere else in the program.
+//! A station tracks when jobs arrive, start service and depart. It does not know what the jobs represent.
 
 mod integrals;
-mod sharing;
+mod processor_sharing;
 mod station;
 mod together;
 mod token_bucket;
@@ -12,7 +11,7 @@ mod visit;
 mod window;
 
 pub use integrals::{StationAccount, StationError};
-pub use sharing::ProcessorSharing;
+pub use processor_sharing::ProcessorSharing;
 pub use station::{Admission, Station};
 pub use together::{Pace, Together};
 pub use token_bucket::TokenBucket;

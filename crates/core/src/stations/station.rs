@@ -1,7 +1,7 @@
-//! Station: `cores` servers behind one queue, first come first served.
+//! A first-come, first-served station: `cores` servers with one queue.
 //!
-//! The departure of one job begins the next, so no event is spent on "service begins", and a job's
-//! demand may depend on what the station knows at that moment.
+//! The departure of one job starts the next, so the start of service needs no event of its own, and a job's demand may
+//! depend on the station's state at that moment.
 
 use super::integrals::Integrals;
 use super::{JobId, StationAccount, StationError, VisitTable, Window};
@@ -10,13 +10,13 @@ use crate::kernel::{SimDuration, SimTime};
 /// What happens to a job that arrives at a station.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission {
-    /// A core is free: call [`Station::begin`] with it now.
+    /// A core is free. Call [`Station::begin`] with the job now.
     Begins,
-    /// It waits; a later [`Station::take_turn`] names it.
+    /// The job is queued. A later call of [`Station::take_turn`] returns it.
     Waits,
 }
 
-/// A queueing station, first come first served. Two of them for each agent: a cache line each.
+/// A first-come, first-served queueing station. Each agent has two, and each takes one cache line.
 #[derive(Clone, Debug)]
 #[repr(align(64))]
 pub struct Station {
@@ -37,7 +37,7 @@ impl Station {
     /// # Panics
     /// With zero cores.
     pub fn new(cores: u32) -> Self {
-        assert!(cores > 0, "a station without a server would hold its jobs for ever");
+        assert!(cores > 0, "a station needs at least one core");
         Station {
             integrals: Integrals::default(),
             head: JobId::NONE,
@@ -49,25 +49,25 @@ impl Station {
         }
     }
 
-    /// Jobs present: waiting and in service.
+    /// The number of jobs present, waiting or in service.
     #[inline]
     pub fn level(&self) -> u32 {
         self.level
     }
 
-    /// Jobs that wait for a core.
+    /// The number of jobs that wait for a core.
     #[inline]
     pub fn waiting_count(&self) -> u32 {
         self.waiting_count
     }
 
-    /// Busy cores, those between two jobs included.
+    /// The number of busy cores, including those between [`Station::depart`] and [`Station::take_turn`].
     #[inline]
     pub fn busy_cores(&self) -> u32 {
         self.busy_cores
     }
 
-    /// Adds a job, whose visit must begin now.
+    /// Adds a job. Its visit's arrival time must be `now`.
     #[inline(always)]
     pub fn arrive(
         &mut self,
@@ -76,7 +76,7 @@ impl Station {
         jobs: &mut impl VisitTable,
         window: Window,
     ) -> Admission {
-        debug_assert_eq!(jobs.visit(job).arrived_at, now, "a job arrives when its visit says so");
+        debug_assert_eq!(jobs.visit(job).arrived_at, now, "the visit's arrival time must be now");
         self.change_level(now, self.level + 1, window);
         if self.busy_cores < self.cores {
             return Admission::Begins;
@@ -91,7 +91,8 @@ impl Station {
         Admission::Waits
     }
 
-    /// Adds a job like [`Station::arrive`], but behind another that waits, or before all.
+    /// Adds a job like [`Station::arrive`], but queues it after the waiting job `behind`, or at the front if that is
+    /// `None`.
     #[inline]
     pub fn arrive_behind(
         &mut self,
@@ -109,7 +110,7 @@ impl Station {
         Admission::Waits
     }
 
-    /// Has a job that is here already wait behind another, or before all.
+    /// Queues a job that is already at the station after the waiting job `behind`, or at the front if that is `None`.
     pub fn link_behind(&mut self, job: JobId, behind: Option<JobId>, jobs: &mut impl VisitTable) {
         let next = match behind {
             Some(behind) => std::mem::replace(&mut jobs.visit_mut(behind).next, job),
@@ -134,7 +135,7 @@ impl Station {
         demand: SimDuration,
         jobs: &mut impl VisitTable,
     ) -> SimTime {
-        assert!(self.busy_cores < self.cores, "service begins on a core that is free");
+        assert!(self.busy_cores < self.cores, "service needs a free core");
         self.busy_cores += 1;
         jobs.visit_mut(job).begin(now, demand);
         now + demand
@@ -164,7 +165,8 @@ impl Station {
         Some(turn)
     }
 
-    /// Has a waiting job leave the queue. Its link stays there until [`Station::unlink_left`] comes upon it.
+    /// Removes a waiting job from the station. Its list node stays in the queue until [`Station::unlink_left`] reaches
+    /// it.
     ///
     /// # Panics
     /// If the job is in service.
@@ -178,7 +180,7 @@ impl Station {
         self.change_level(now, self.level - 1, window);
     }
 
-    /// Removes and returns the first link of the queue, if its job has left.
+    /// Unlinks and returns the job at the head of the queue, if that job has left the station.
     #[inline]
     pub fn unlink_left(&mut self, jobs: &mut impl VisitTable) -> Option<JobId> {
         let has_left = self.head != JobId::NONE && jobs.visit(self.head).has_left;
@@ -191,7 +193,8 @@ impl Station {
         (self.head != JobId::NONE).then_some(self.head)
     }
 
-    /// Takes all free cores out of use, so that what comes waits. Returns how many: [`Station::take_turn`] frees each.
+    /// Blocks all free cores, so that arriving jobs wait. Returns their number; call [`Station::take_turn`] once to
+    /// unblock each.
     #[inline]
     pub fn block(&mut self) -> u32 {
         let blocked_count = self.cores - self.busy_cores;
@@ -199,7 +202,7 @@ impl Station {
         blocked_count
     }
 
-    /// Stops a job in service, which keeps its core. Returns how much of its demand is left.
+    /// Interrupts a job in service, which keeps its core. Returns its remaining demand.
     #[inline]
     pub fn interrupt(
         &mut self,
@@ -215,7 +218,7 @@ impl Station {
         visit.demand.saturating_sub(now - visit.began_at)
     }
 
-    /// Goes on with a job that was interrupted. Returns when it departs.
+    /// Resumes an interrupted job. Returns its departure time.
     #[inline]
     pub fn go_on(
         &mut self,
@@ -241,8 +244,8 @@ impl Station {
         Some(first)
     }
 
-    /// Adds the stay of a job that is still here at the end of the run. Call it once for every such
-    /// job, then [`Station::close`].
+    /// Accounts for a job that is still present at the end of the run. Call this once for each such job, then call
+    /// [`Station::close`].
     #[inline]
     pub fn cut_off(&mut self, now: SimTime, job: JobId, jobs: &impl VisitTable, window: Window) {
         let visit = jobs.visit(job);
@@ -252,10 +255,10 @@ impl Station {
         }
     }
 
-    /// The account of the window, checked.
+    /// Returns the totals for the window.
     ///
     /// # Errors
-    /// If the integrals contradict each other.
+    /// If a conservation check fails.
     #[inline]
     pub fn close(&mut self, now: SimTime, window: Window) -> Result<StationAccount, StationError> {
         self.change_level(now, self.level, window);
@@ -307,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn who_leaves_the_queue_is_not_served() {
+    fn a_job_that_leaves_the_queue_is_not_served() {
         let mut jobs = Jobs::default();
         let mut station = Station::new(1);
         let [first, second, third] = [0; 3].map(|ns| {
@@ -327,12 +330,12 @@ mod tests {
         assert_eq!(station.take_turn(&mut jobs), Some(third));
         station.begin(end, third, SimDuration::from_ns(5), &mut jobs);
         station.depart(SimTime::from_ns(15), third, &mut jobs, window());
-        let account = station.close(SimTime::from_ns(15), window()).expect("the books close");
+        let account = station.close(SimTime::from_ns(15), window()).expect("the conservation checks pass");
         assert_eq!((account.busy_ns, account.level_area_ns), (15, 10 + 4 + 15));
     }
 
     #[test]
-    fn an_interrupted_job_keeps_its_core_and_is_not_busy_meanwhile() {
+    fn an_interrupted_job_keeps_its_core_but_adds_no_busy_time() {
         let mut jobs = Jobs::default();
         let mut station = Station::new(2);
         let job = jobs.arriving(0);
@@ -352,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stay_that_nobody_books_breaks_littles_law() {
+    fn an_unaccounted_job_violates_littles_law() {
         let mut jobs = Jobs::default();
         let mut station = Station::new(1);
         let job = jobs.arriving(0);

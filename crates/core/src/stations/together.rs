@@ -1,8 +1,9 @@
-//! Together: jobs that are served at the same time and at the same pace.
+//! A set of jobs that are served concurrently at the same rate.
 //!
-//! A *virtual time* says how much service a job has had that is present throughout; a job ends when it has reached the
-//! value at its beginning plus its demand. It is kept in units of 2⁻³² ns and rounded down, so an end is at most one
-//! nanosecond late per change of the pace and never early. (Textbook: Kleinrock, Queueing Systems II, section 4.4.)
+//! *Virtual time* is the service that a job would have received if it had been present from the start. A job ends when
+//! virtual time reaches its value at the job's start plus the job's demand. Virtual time is stored in units of 2⁻³² ns
+//! and rounded down, so a job never ends early, and at most one nanosecond late per rate change (Kleinrock, Queueing
+//! Systems II, section 4.4).
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -13,39 +14,40 @@ use crate::kernel::{SimDuration, SimTime};
 /// Fractional bits of the virtual time.
 const FRACTION_BITS: u32 = 32;
 
-/// Service ÷ time of each job, as a fraction.
+/// The service rate of each job, as the fraction `served / per`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// Service that each job has …
+    /// The numerator: the service that each job receives in `per` units of time.
     pub served: u64,
-    /// … in so much time.
+    /// The denominator: the time in which each job receives `served` units of service.
     pub per: u64,
 }
 
-/// Jobs that are served together.
+/// A set of jobs that are served concurrently at the same rate.
 #[derive(Clone, Debug, Default)]
 pub struct Together {
-    /// (virtual time of its end, order of beginning, the job), the next one on top.
+    /// A min-heap of (virtual finish time, start order, job).
     present: BinaryHeap<Reverse<(u128, u64, JobId)>>,
     virtual_time: u128,
     changed_at: SimTime,
     begun_count: u64,
-    /// Every change begins another incarnation: ends that were announced before are void.
+    /// A version number that increases with every change, which invalidates previously scheduled ends.
     incarnation: u32,
 }
 
 impl Together {
-    /// Jobs present.
+    /// The number of jobs present.
     pub fn len(&self) -> u32 {
         self.present.len() as u32
     }
 
-    /// Whether there are none.
+    /// Whether no job is present.
     pub fn is_empty(&self) -> bool {
         self.present.is_empty()
     }
 
-    /// Serves all present jobs up to `now`, when their number or pace changes; without a pace they have rested.
+    /// Advances the service of all jobs to `now` at the rate `pace`; `None` means no service. Call this before the set
+    /// of jobs or the rate changes.
     pub fn advance(&mut self, now: SimTime, pace: Option<Pace>) {
         if let Some(pace) = pace {
             let elapsed_ns = u128::from((now - self.changed_at).as_ns());
@@ -56,14 +58,15 @@ impl Together {
         self.incarnation = self.incarnation.wrapping_add(1);
     }
 
-    /// Adds a job at the instant up to which all others were served.
+    /// Adds a job that starts at the time of the last [`Together::advance`].
     pub fn begin(&mut self, job: JobId, demand: SimDuration) {
         let ends_at = self.virtual_time + (u128::from(demand.as_ns()) << FRACTION_BITS);
         self.present.push(Reverse((ends_at, self.begun_count, job)));
         self.begun_count += 1;
     }
 
-    /// When the next job ends at this pace if nothing changes before, and the incarnation for which that holds.
+    /// The time at which the next job ends at the rate `pace` if nothing changes first, and the current incarnation
+    /// (state version).
     pub fn next_end(&self, pace: Pace) -> Option<(SimTime, u32)> {
         let Reverse((ends_at, _, _)) = self.present.peek()?;
         let remaining = ends_at.saturating_sub(self.virtual_time);
@@ -73,18 +76,18 @@ impl Together {
         Some((self.changed_at + SimDuration::from_ns(wait_ns), self.incarnation))
     }
 
-    /// Whether what was announced for an incarnation still holds.
+    /// Whether `incarnation` is the current one, so that the end time returned with it is still valid.
     pub fn is_present(&self, incarnation: u32) -> bool {
         incarnation == self.incarnation
     }
 
-    /// Removes the job that ends now.
+    /// Removes and returns the job that ends now.
     ///
     /// # Panics
-    /// If it has not had its service.
+    /// If that job has not received its full demand.
     pub fn end_next(&mut self) -> Option<JobId> {
         let Reverse((ends_at, _, job)) = self.present.pop()?;
-        assert!(ends_at <= self.virtual_time, "a job departs once it has had its service");
+        assert!(ends_at <= self.virtual_time, "a job must not end before its demand is served");
         Some(job)
     }
 

@@ -1,16 +1,16 @@
-//! Token bucket: a limit on how many tokens may be taken per minute. It refills continuously.
+//! A continuously refilled token bucket, which limits the number of tokens taken per minute.
 //!
-//! The arithmetic is exact: a nanosecond refills a whole number of units, so neither the level nor a wait is rounded.
+//! The arithmetic is exact: each nanosecond adds a whole number of units, so rounding errors do not accumulate.
 
 use crate::kernel::{SimDuration, SimTime};
 
-/// Units of a token: as many as a minute has nanoseconds. So each nanosecond refills `per_minute` units.
+/// Units per token, equal to the nanoseconds per minute. So each nanosecond adds `per_minute` units.
 const UNITS: i128 = 60_000_000_000;
 
 /// A bucket of tokens.
 #[derive(Clone, Debug)]
 pub struct TokenBucket {
-    /// Units that are refilled in a nanosecond, which are the tokens refilled in a minute.
+    /// The refill rate in tokens per minute, which equals units per nanosecond.
     per_minute: u32,
     capacity: u32,
     /// Below zero after more than the capacity was taken at once.
@@ -19,20 +19,21 @@ pub struct TokenBucket {
 }
 
 impl TokenBucket {
-    /// A full bucket of `capacity` tokens, which refills at `per_minute` tokens.
+    /// A full bucket of `capacity` tokens, which refills at `per_minute` tokens per minute.
     ///
     /// # Panics
     /// If `per_minute` is zero.
     pub fn full(per_minute: u32, capacity: u32) -> Self {
-        assert!(per_minute > 0, "what is taken from the bucket comes back");
+        assert!(per_minute > 0, "the refill rate must be positive");
         let level_units = i128::from(capacity) * UNITS;
         TokenBucket { per_minute, capacity, level_units, filled_until: SimTime::ZERO }
     }
 
-    /// Takes `tokens`. More than the capacity are taken from a full bucket, and the rest is owed. Returns how many were taken.
+    /// Takes `tokens` and returns the number taken. A request larger than the capacity needs a full bucket, and leaves
+    /// it in debt.
     ///
     /// # Errors
-    /// If there are too few: returns how long it takes until there are enough. Nothing is taken.
+    /// If too few tokens are available, takes none and returns the time until there are enough.
     pub fn take(&mut self, now: SimTime, tokens: u64) -> Result<u32, SimDuration> {
         let wait = self.wait(now, tokens);
         if !wait.is_zero() {
@@ -43,15 +44,17 @@ impl TokenBucket {
         Ok(taken)
     }
 
-    /// How long it takes until there are `tokens`, or the whole capacity if that is less; nothing if they are there.
+    /// The time until `tokens` are available, or until the bucket is full if `tokens` exceeds the capacity. Zero if
+    /// they are available now.
     pub fn wait(&mut self, now: SimTime, tokens: u64) -> SimDuration {
         let elapsed_ns = (now - self.filled_until).as_ns();
         self.filled_until = now;
         let capacity_units = i128::from(self.capacity) * UNITS;
-        let come_back = i128::from(elapsed_ns) * i128::from(self.per_minute);
-        self.level_units = (self.level_units + come_back).min(capacity_units);
-        let asked_units = i128::from(tokens.min(self.capacity.into())) * UNITS;
-        let wait_ns = (asked_units - self.level_units).max(0).unsigned_abs().div_ceil(self.per_minute.into());
+        let refill_units = i128::from(elapsed_ns) * i128::from(self.per_minute);
+        self.level_units = (self.level_units + refill_units).min(capacity_units);
+        let requested_units = i128::from(tokens.min(self.capacity.into())) * UNITS;
+        let wait_ns =
+            (requested_units - self.level_units).max(0).unsigned_abs().div_ceil(self.per_minute.into());
         SimDuration::from_ns(u64::try_from(wait_ns).unwrap_or(u64::MAX))
     }
 }
@@ -65,27 +68,27 @@ mod tests {
     }
 
     #[test]
-    fn tokens_come_back_continuously_and_to_the_nanosecond() {
-        // 70 tokens a minute: one comes back every 857,142,857.14 ns.
+    fn tokens_refill_continuously_with_nanosecond_precision() {
+        // At 70 tokens per minute, one token is added every 857,142,857.14 ns.
         let mut bucket = TokenBucket::full(70, 100);
         assert_eq!(bucket.take(SimTime::ZERO, 100), Ok(100));
         assert_eq!(bucket.take(SimTime::ZERO, 1), Err(SimDuration::from_ns(857_142_858)));
         let just_before = SimTime::from_ns(857_142_857);
         assert_eq!(bucket.take(just_before, 1), Err(SimDuration::from_ns(1)));
         assert_eq!(bucket.take(SimTime::from_ns(857_142_858), 1), Ok(1));
-        // What was there beyond that one token was kept: the seventh comes after six seconds sharp.
+        // The fractional remainder is retained, so the seventh token is available after exactly six seconds.
         assert_eq!(bucket.take(at_s(6), 6), Ok(6));
     }
 
     #[test]
-    fn what_does_not_fit_is_not_kept() {
+    fn the_bucket_does_not_fill_beyond_its_capacity() {
         let mut bucket = TokenBucket::full(60, 10);
         assert_eq!(bucket.take(at_s(1_000), 10), Ok(10));
         assert_eq!(bucket.take(at_s(1_000), 1), Err(SimDuration::from_ns(1_000_000_000)));
     }
 
     #[test]
-    fn who_asks_for_more_than_fits_owes_the_rest() {
+    fn a_request_above_the_capacity_leaves_the_bucket_in_debt() {
         let mut bucket = TokenBucket::full(60, 10);
         assert_eq!(bucket.take(SimTime::ZERO, 25), Ok(25));
         assert_eq!(bucket.take(SimTime::ZERO, 11), Err(SimDuration::from_ns(25_000_000_000)));

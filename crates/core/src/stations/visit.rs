@@ -1,11 +1,11 @@
-//! Visit: a job's stay at one station, and the queue's links through it.
+//! A job's visit to a station, which is also its node in the station's queue.
 //!
 //! All jobs of a run are in one flat table. A station's queue is a linked list through their visits, so that a million
 //! inboxes need no buffers of their own.
 
 use crate::kernel::{SimDuration, SimTime};
 
-/// A job's place in the run's table of jobs.
+/// A job's index in the run's table of jobs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct JobId(u32);
 
@@ -27,21 +27,21 @@ impl JobId {
 /// The times and the demand of a job at a station.
 #[derive(Clone, Copy, Debug)]
 pub struct Visit {
-    /// When the job came to the station.
+    /// When the job arrived at the station.
     pub arrived_at: SimTime,
     /// When its service began; meaningless while it waits.
     pub began_at: SimTime,
-    /// CPU time that it takes on one core. Known when its service begins at the latest.
+    /// The CPU time that the job takes on one core. Final once its service begins.
     pub demand: SimDuration,
-    /// The job behind it in the queue.
+    /// The next job in the queue.
     pub(super) next: JobId,
     is_in_service: bool,
-    /// Whether it has left the queue in which its link still is.
+    /// Whether the job has left the station while still linked into the queue.
     pub(super) has_left: bool,
 }
 
 impl Visit {
-    /// A stay that begins now with a demand that may still change until service begins.
+    /// A visit that begins at `now`. Its demand may change until service begins.
     pub fn arriving(now: SimTime, demand: SimDuration) -> Self {
         Visit {
             arrived_at: now,
@@ -63,12 +63,12 @@ impl Visit {
         self.began_at - self.arrived_at
     }
 
-    /// The job behind it in the queue.
+    /// The next job in the queue.
     pub fn behind(&self) -> Option<JobId> {
         (self.next != JobId::NONE).then_some(self.next)
     }
 
-    /// Whether it has left the queue in which its link still is.
+    /// Whether the job has left the station while still linked into the queue.
     pub fn has_left(&self) -> bool {
         self.has_left
     }
@@ -84,11 +84,11 @@ impl Visit {
     }
 }
 
-/// The run's table of jobs, as far as a station needs to see it.
+/// A station's view of the run's table of jobs.
 pub trait VisitTable {
-    /// The stay of a job that is at a station now.
+    /// The visit of a job that is currently at a station.
     fn visit(&self, job: JobId) -> &Visit;
-    /// The same, to be changed.
+    /// Mutable access to the visit of a job that is currently at a station.
     fn visit_mut(&mut self, job: JobId) -> &mut Visit;
 }
 
@@ -96,7 +96,7 @@ pub trait VisitTable {
 pub(super) mod tests {
     use super::*;
 
-    /// A table of jobs that are nothing but visits.
+    /// A table of jobs that holds only their visits.
     #[derive(Default)]
     pub(in crate::stations) struct Jobs(Vec<Visit>);
 

@@ -1,9 +1,9 @@
-//! Window: the part of a run that is measured.
+//! The measurement window of a run.
 
 use crate::kernel::{SimDuration, SimTime};
 
-/// The half-open interval `[opens_at, closes_at)` of simulated time over which a run is measured:
-/// what lies before is warm-up, what lies after is drain.
+/// The half-open interval `[opens_at, closes_at)` of simulated time over which a run is measured. The warm-up precedes
+/// it, and the drain phase follows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     opens_at: SimTime,
@@ -14,9 +14,9 @@ impl Window {
     /// The window from `opens_at` to `closes_at`.
     ///
     /// # Panics
-    /// If it would be empty: a scenario is refused before it comes to that.
+    /// If the window is empty. Scenario validation rules this out.
     pub fn new(opens_at: SimTime, closes_at: SimTime) -> Self {
-        assert!(opens_at < closes_at, "a window measures nothing if it closes before it opens");
+        assert!(opens_at < closes_at, "a window must open before it closes");
         Window { opens_at, closes_at }
     }
 
@@ -26,28 +26,28 @@ impl Window {
         self.opens_at
     }
 
-    /// The first instant that is measured no more.
+    /// The first instant after the window.
     #[inline]
     pub fn closes_at(self) -> SimTime {
         self.closes_at
     }
 
-    /// How long is measured.
+    /// The length of the window.
     #[inline]
     pub fn length(self) -> SimDuration {
         self.closes_at - self.opens_at
     }
 
-    /// Whether `at` is measured.
+    /// Whether `at` is within the window.
     #[inline]
     pub fn contains(self, at: SimTime) -> bool {
         self.opens_at <= at && at < self.closes_at
     }
 
-    /// How many nanoseconds of `[from, until)` are measured.
+    /// The number of nanoseconds of `[from, until)` that fall within the window.
     #[inline]
     pub fn overlap_ns(self, from: SimTime, until: SimTime) -> u64 {
-        // Nearly every interval of a run lies inside: a branch that is foreseen is cheaper than clamps.
+        // Nearly every interval lies inside the window, and a well-predicted branch is cheaper than clamping.
         if self.opens_at <= from && until <= self.closes_at {
             return until.since(from).as_ns();
         }
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn overlap_counts_only_what_lies_inside() {
+    fn overlap_counts_only_time_inside_the_window() {
         let window = Window::new(at(10), at(20));
         assert_eq!(window.overlap_ns(at(0), at(5)), 0);
         assert_eq!(window.overlap_ns(at(0), at(12)), 2);

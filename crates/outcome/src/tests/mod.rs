@@ -1,16 +1,16 @@
-//! Tests of the outcome library: signatures and their bands, packets and their bytes, routers and ranking.
+//! Tests of signatures, packet encoding, routing and ranking.
 
-mod bytes;
 mod packets;
 mod ranking;
+mod reference_encoder;
 mod routing;
 mod signatures;
 
 use super::{Outcome, Signature};
 
-/// The least that a router needs to know of an outcome.
+/// A minimal implementation of `Outcome`.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Sketch {
+struct TestOutcome {
     number: u64,
     signature: Signature,
     confidence: f64,
@@ -18,13 +18,13 @@ struct Sketch {
     time_to_live_ns: Option<u64>,
 }
 
-impl Sketch {
+impl TestOutcome {
     fn new(number: u64, signature: Signature, confidence: f64) -> Self {
-        Sketch { number, signature, confidence, emitted_at_ns: 0, time_to_live_ns: None }
+        TestOutcome { number, signature, confidence, emitted_at_ns: 0, time_to_live_ns: None }
     }
 }
 
-impl Outcome for Sketch {
+impl Outcome for TestOutcome {
     fn number(&self) -> u64 {
         self.number
     }

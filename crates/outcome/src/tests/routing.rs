@@ -1,36 +1,36 @@
-//! Routing: a router keeps the newest, an index answers as it does, and a synthesis lets the best decide.
+//! Tests of eviction, of the equivalence of index and router, and of synthesis.
 
 use proptest::prelude::*;
 
-use super::Sketch;
+use super::TestOutcome;
 use crate::{
     Absorbed, Adjustment, AdjustmentRef, ContextHash, OutcomeIndex, OutcomePacket, OutcomeRouter,
     PacketParts, Policy, Ranking, Signature,
 };
 
-/// What can happen to a store.
+/// An operation on a store.
 #[derive(Clone, Copy, Debug)]
 enum Step {
-    Absorb(Sketch),
+    Absorb(TestOutcome),
     Rank { signature: Signature, now_ns: u64 },
     ForgetExpired { now_ns: u64 },
 }
 
-/// Signatures of which many are equal and most are near.
+/// Signatures that are often equal and mostly similar.
 fn any_signature() -> impl Strategy<Value = Signature> {
-    let word = prop_oneof![
+    let value = prop_oneof![
         0..8_u64,
         prop::sample::subsequence((0..16).collect::<Vec<u64>>(), 0..12)
-            .prop_map(|bits| bits.into_iter().fold(0, |word, bit| word | (1 << bit)))
+            .prop_map(|bits| bits.into_iter().fold(0, |value, bit| value | (1 << bit)))
     ];
-    word.prop_map(Signature::from_bits)
+    value.prop_map(Signature::from_bits)
 }
 
 fn any_step() -> impl Strategy<Value = Step> {
     let confidence = prop_oneof![(0..4_u32).prop_map(|thirds| f64::from(thirds) / 3.0), 0.0..=1.0];
-    let sketch = (0..60_u64, any_signature(), confidence, 0..50_u64, prop::option::weighted(0.2, 1..30_u64));
-    let absorb = sketch.prop_map(|(number, signature, confidence, emitted_at_ns, time_to_live_ns)| {
-        Step::Absorb(Sketch { number, signature, confidence, emitted_at_ns, time_to_live_ns })
+    let outcome = (0..60_u64, any_signature(), confidence, 0..50_u64, prop::option::weighted(0.2, 1..30_u64));
+    let absorb = outcome.prop_map(|(number, signature, confidence, emitted_at_ns, time_to_live_ns)| {
+        Step::Absorb(TestOutcome { number, signature, confidence, emitted_at_ns, time_to_live_ns })
     });
     prop_oneof![
         6 => absorb,
@@ -53,29 +53,29 @@ fn any_policy() -> impl Strategy<Value = Policy> {
     )
 }
 
-fn entries(ranking: &Ranking<Sketch>) -> Vec<(f64, Sketch)> {
-    ranking.iter().map(|(score, sketch)| (score, *sketch)).collect()
+fn entries(ranking: &Ranking<TestOutcome>) -> Vec<(f64, TestOutcome)> {
+    ranking.iter().map(|(score, outcome)| (score, *outcome)).collect()
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(512))]
 
     #[test]
-    fn an_index_answers_as_a_router_does(
+    fn an_index_gives_the_same_results_as_a_router(
         policy in any_policy(),
         steps in prop::collection::vec(any_step(), 0..120),
     ) {
         let mut router = OutcomeRouter::new();
         let mut index = OutcomeIndex::new();
-        // What was ranked before stays in the contest until it is cleared.
+        // The rankings are cleared only for some queries, so that earlier results also compete.
         let mut rankings = [Ranking::new(), Ranking::new()];
-        for (place, step) in steps.into_iter().enumerate() {
+        for (step_index, step) in steps.into_iter().enumerate() {
             match step {
-                Step::Absorb(sketch) => {
-                    prop_assert_eq!(index.absorb(sketch, &policy), router.absorb(sketch, &policy));
+                Step::Absorb(outcome) => {
+                    prop_assert_eq!(index.absorb(outcome, &policy), router.absorb(outcome, &policy));
                 }
                 Step::Rank { signature, now_ns } => {
-                    if place % 2 == 0 {
+                    if step_index % 2 == 0 {
                         rankings.iter_mut().for_each(Ranking::clear);
                     }
                     router.rank(signature, now_ns, &policy, &mut rankings[0]);
@@ -93,25 +93,25 @@ proptest! {
     }
 }
 
-/// More signatures than are compared at once, and so many that they stand in bands.
+/// Covers more signatures than fit into one block, and enough to build the band index.
 #[test]
-fn a_large_index_answers_as_a_router_does() {
+fn a_large_index_gives_the_same_results_as_a_router() {
     for (member_count, capacity, signature_count_min) in [(2_000, 3_000, 1_000), (40_000, 10_000, 8_200)] {
         let mut policy = Policy { capacity, ..Policy::default() };
         let mut router = OutcomeRouter::new();
         let mut index = OutcomeIndex::new();
-        let word = |counter| crate::hash::keyed_hash(1, counter);
-        // 40 families; a member differs from its centre in about four bits.
+        let draw = |counter| crate::hash::keyed_hash(1, counter);
+        // There are 40 families, and a member differs from its family's center in about four bits.
         let flips =
-            |member: u64| (1..5).map(|part| word(member * 10 + part)).fold(u64::MAX, |all, part| all & part);
-        let signature = |member: u64| Signature::from_bits(word(member % 40) ^ flips(member % member_count));
+            |member: u64| (1..5).map(|part| draw(member * 10 + part)).fold(u64::MAX, |all, part| all & part);
+        let signature = |member: u64| Signature::from_bits(draw(member % 40) ^ flips(member % member_count));
         let mut last = 0;
         let mut absorb =
             |count, policy: &Policy, router: &mut OutcomeRouter<_>, index: &mut OutcomeIndex<_>| {
                 for number in last..last + count {
-                    let sketch =
-                        Sketch::new(number, signature(word(number)), (word(number) % 100) as f64 / 99.0);
-                    assert_eq!(index.absorb(sketch, policy), router.absorb(sketch, policy));
+                    let outcome =
+                        TestOutcome::new(number, signature(draw(number)), (draw(number) % 100) as f64 / 99.0);
+                    assert_eq!(index.absorb(outcome, policy), router.absorb(outcome, policy));
                 }
                 last += count;
             };
@@ -129,7 +129,7 @@ fn a_large_index_answers_as_a_router_does() {
         absorb(capacity as u64 + 2_000, &policy, &mut router, &mut index);
         assert!(index.signature_count() > signature_count_min, "{}", index.signature_count());
         compare(&policy, &router, &index);
-        // Wider than bands reach, and then few again.
+        // Test a radius too large for the band index, then shrink the store until the band index is dropped.
         compare(&Policy { similarity_min: 0.8, ..policy }, &router, &index);
         policy.capacity = 1_000;
         absorb(1, &policy, &mut router, &mut index);
@@ -138,22 +138,22 @@ fn a_large_index_answers_as_a_router_does() {
 }
 
 #[test]
-fn the_first_in_is_the_first_out() {
+fn a_full_router_evicts_the_oldest_outcome() {
     let policy = Policy { capacity: 2, ..Policy::default() };
     let mut router = OutcomeRouter::new();
-    let sketches = [1, 2, 3].map(|number| Sketch::new(number, Signature::default(), 0.5));
-    let absorbed = sketches.map(|sketch| router.absorb(sketch, &policy));
-    assert_eq!(absorbed, [Absorbed::Kept, Absorbed::Kept, Absorbed::Displaced(sketches[0])]);
-    assert_eq!(router.absorb(sketches[1], &policy), Absorbed::Copy);
-    assert!(router.packets().eq(&sketches[1..]));
+    let outcomes = [1, 2, 3].map(|number| TestOutcome::new(number, Signature::default(), 0.5));
+    let absorbed = outcomes.map(|outcome| router.absorb(outcome, &policy));
+    assert_eq!(absorbed, [Absorbed::Kept, Absorbed::Kept, Absorbed::Displaced(outcomes[0])]);
+    assert_eq!(router.absorb(outcomes[1], &policy), Absorbed::Copy);
+    assert!(router.packets().eq(&outcomes[1..]));
 }
 
 #[test]
-fn a_capacity_of_zero_refuses() {
+fn a_capacity_of_zero_rejects_every_outcome() {
     let policy = Policy { capacity: 0, ..Policy::default() };
-    let sketch = Sketch::new(1, Signature::default(), 0.5);
-    assert_eq!(OutcomeRouter::new().absorb(sketch, &policy), Absorbed::Refused);
-    assert_eq!(OutcomeIndex::new().absorb(sketch, &policy), Absorbed::Refused);
+    let outcome = TestOutcome::new(1, Signature::default(), 0.5);
+    assert_eq!(OutcomeRouter::new().absorb(outcome, &policy), Absorbed::Refused);
+    assert_eq!(OutcomeIndex::new().absorb(outcome, &policy), Absorbed::Refused);
 }
 
 fn packet(agent: &str, confidence: f64, adjustments: &[(&str, AdjustmentRef<'_>)]) -> OutcomePacket {
@@ -171,7 +171,7 @@ fn packet(agent: &str, confidence: f64, adjustments: &[(&str, AdjustmentRef<'_>)
 }
 
 #[test]
-fn where_two_name_one_adjustment_the_better_decides() {
+fn the_better_ranked_packet_wins_a_conflicting_adjustment() {
     let policy = Policy { top_k: 2, ..Policy::default() };
     let mut router = OutcomeRouter::new();
     router.absorb(packet("worst", 0.1, &[("only here", true.into())]), &policy);
@@ -194,15 +194,15 @@ fn without_packets_there_is_no_synthesis() {
 }
 
 #[test]
-fn what_is_touched_makes_room_last() {
+fn a_touched_outcome_is_evicted_last() {
     let policy = Policy { capacity: 3, ..Policy::default() };
     let mut index = OutcomeIndex::new();
-    let sketches = [1, 2, 3, 4, 5].map(|number| Sketch::new(number, Signature::default(), 0.5));
-    sketches[..3].iter().for_each(|sketch| assert_eq!(index.absorb(*sketch, &policy), Absorbed::Kept));
+    let outcomes = [1, 2, 3, 4, 5].map(|number| TestOutcome::new(number, Signature::default(), 0.5));
+    outcomes[..3].iter().for_each(|outcome| assert_eq!(index.absorb(*outcome, &policy), Absorbed::Kept));
     index.touch(1);
-    // Nothing is known of it.
+    // Touching an unknown number has no effect.
     index.touch(9);
-    assert_eq!(index.absorb(sketches[3], &policy), Absorbed::Displaced(sketches[1]));
-    assert_eq!(index.absorb(sketches[4], &policy), Absorbed::Displaced(sketches[2]));
-    assert!(index.packets().eq([sketches[0], sketches[3], sketches[4]].iter()));
+    assert_eq!(index.absorb(outcomes[3], &policy), Absorbed::Displaced(outcomes[1]));
+    assert_eq!(index.absorb(outcomes[4], &policy), Absorbed::Displaced(outcomes[2]));
+    assert!(index.packets().eq([outcomes[0], outcomes[3], outcomes[4]].iter()));
 }

@@ -1,4 +1,4 @@
-//! Signatures: alike contexts are near, others are not, and bands meet as often as theory says.
+//! Tests of signatures: the similarity of contexts, and the collision probability of bands.
 
 use proptest::prelude::*;
 
@@ -11,7 +11,7 @@ fn uniform(hash: u64) -> f64 {
 }
 
 #[test]
-fn the_context_hash_is_that_of_the_published_router() {
+fn the_context_hash_matches_the_published_router() {
     // hashlib.sha256(context.encode()).hexdigest()[:16] in Python 3.
     let known = [
         ("", "e3b0c44298fc1c14"),
@@ -28,7 +28,7 @@ const QUESTION: &str =
     "Which suppliers of the Hamburg plant delivered later than agreed in the last quarter, and why?";
 
 #[test]
-fn a_reworded_context_is_nearer_than_another_one() {
+fn a_reworded_context_is_more_similar_than_an_unrelated_one() {
     let reworded = QUESTION.replace("Hamburg", "Bremen");
     let other = "Translate the safety notes of the pump manual into Finnish and keep the numbering as it is.";
     let [question, reworded, other] = [QUESTION, &reworded, other].map(Signature::of_context);
@@ -37,35 +37,36 @@ fn a_reworded_context_is_nearer_than_another_one() {
 }
 
 #[test]
-fn case_and_punctuation_change_nothing() {
+fn case_and_punctuation_do_not_affect_the_signature() {
     let shouted = format!("  {}!!! ", QUESTION.to_uppercase().replace(' ', " - "));
     assert_eq!(Signature::of_context(&shouted), Signature::of_context(QUESTION));
 }
 
 #[test]
-fn the_order_of_words_counts() {
+fn word_order_affects_the_signature() {
     let [one, other] = ["the dog bites the man", "the man bites the dog"].map(Signature::of_context);
     assert_ne!(one, other);
 }
 
 #[test]
-fn without_features_it_is_zero() {
+fn the_signature_of_no_features_is_zero() {
     assert_eq!(Signature::of_context(" ?! "), Signature::default());
 }
 
 #[test]
-fn it_displays_as_16_digits() {
+fn a_signature_displays_as_16_hex_digits() {
     assert_eq!(Signature::from_bits(0xab).to_string(), "00000000000000ab");
 }
 
 #[test]
-fn one_word_is_its_own_signature() {
+fn a_single_hash_is_its_own_signature() {
     assert_eq!(Signature::of_words([0x0123_4567_89ab_cdef]).bits(), 0x0123_4567_89ab_cdef);
 }
 
-/// Bits of sets that share a part agree as often as arc-cosine says; two words tie in half of their bits.
+/// Overlapping sets have a similarity of 1 − arccos(cosine) ÷ π. The case of two features also tests tie-breaking,
+/// since they tie in half of their bits.
 #[test]
-fn similarity_is_that_of_the_angle_between_sets_of_numbers() {
+fn similarity_matches_the_angle_between_feature_sets() {
     for (shared, own) in [(0, 2), (0, 20), (10, 10), (90, 10), (99, 1)] {
         let set = |trial: u64, side: u64| {
             let base = trial * 1_000;
@@ -85,15 +86,15 @@ fn similarity_is_that_of_the_angle_between_sets_of_numbers() {
 }
 
 #[test]
-fn ties_lean_to_neither_side() {
+fn tie_breaking_is_unbiased() {
     let ones = |pair: u64| Signature::of_numbers([2 * pair, 2 * pair + 1]).bits().count_ones();
     let count: u32 = (0..1_000).map(ones).sum();
     // 64,000 fair coins: one standard deviation is 126.
     assert!(count.abs_diff(32_000) < 632, "{count}");
 }
 
-/// A word whose bits are one with probability `ratio` each.
-fn sparse_word(ratio: f64, key: u64) -> u64 {
+/// A mask in which each bit is set with probability `ratio`.
+fn sparse_mask(ratio: f64, key: u64) -> u64 {
     let is_one = |bit: &u64| uniform(keyed_hash(key, *bit)) < ratio;
     (0..64).filter(is_one).fold(0, |word, bit| word | (1 << bit))
 }
@@ -101,14 +102,14 @@ fn sparse_word(ratio: f64, key: u64) -> u64 {
 /// Two members of a family share a bucket with probability 1 − (1 − (1 − q)^r)^b, where q = 2p(1 − p) is the
 /// probability that they differ in a bit.
 #[test]
-fn bands_of_members_of_a_family_meet_as_often_as_theory_says() {
+fn band_collisions_within_a_family_match_the_formula() {
     const PAIR_COUNT: u64 = 20_000;
     for (band_count, bits) in [(4, 16), (8, 8), (16, 4)] {
         for ratio in [0.02, 0.05, 0.1] {
             let meets = |pair: &u64| {
                 let key = keyed_hash(u64::from(bits) << 32 | (ratio * 100.0) as u64, *pair);
                 let [one, other] = [1, 2]
-                    .map(|member| Signature::from_bits(key ^ sparse_word(ratio, keyed_hash(key, member))));
+                    .map(|member| Signature::from_bits(key ^ sparse_mask(ratio, keyed_hash(key, member))));
                 (0..band_count).any(|index| one.band(index, bits) == other.band(index, bits))
             };
             let recall = (0..PAIR_COUNT).filter(meets).count() as f64 / PAIR_COUNT as f64;
@@ -126,14 +127,14 @@ fn bands_of_members_of_a_family_meet_as_often_as_theory_says() {
 }
 
 #[test]
-#[should_panic(expected = "a band begins within the signature")]
-fn there_is_no_ninth_byte() {
+#[should_panic(expected = "a band must start within the signature")]
+fn a_band_beyond_the_last_bit_panics() {
     Signature::default().band(8, 8);
 }
 
 proptest! {
     #[test]
-    fn the_bands_are_the_signature(word: u64, bits in 1_u32..=64) {
+    fn the_bands_concatenate_to_the_signature(word: u64, bits in 1_u32..=64) {
         let signature = Signature::from_bits(word);
         let band_count = 64_u32.div_ceil(bits);
         let placed = |index| signature.band(index, bits) << (index * bits);
@@ -142,7 +143,7 @@ proptest! {
     }
 
     #[test]
-    fn the_majority_of_the_words_decides_on_each_bit(words in prop::collection::vec(any::<u64>(), 0..70)) {
+    fn each_bit_is_the_majority_of_the_feature_hashes(words in prop::collection::vec(any::<u64>(), 0..70)) {
         let signature = Signature::of_words(words.iter().copied());
         for bit in 0..64 {
             let ones = words.iter().filter(|word| *word >> bit & 1 == 1).count();
@@ -167,18 +168,18 @@ proptest! {
     }
 }
 
-/// Of 300 pairs at each angle.
+/// Averages over 300 pairs at each angle.
 #[test]
-fn embeddings_agree_as_their_angle_says() {
-    let axis = |pair: u64, place: u64| uniform(keyed_hash(pair, place)) - 0.5;
+fn similarity_matches_the_angle_between_embeddings() {
+    let axis = |pair: u64, dimension: u64| uniform(keyed_hash(pair, dimension)) - 0.5;
     for angle in [0.0, 0.25, 0.5, 1.0] {
         let similarity = |pair: u64| {
-            let one = (0..384).map(|place| axis(2 * pair, place));
-            // Random vectors of so many numbers stand at nearly a right angle.
+            let one = (0..384).map(|dimension| axis(2 * pair, dimension));
+            // Random vectors with 384 dimensions are nearly orthogonal.
             let (sine, cosine) =
                 (libm::sin(angle * std::f64::consts::PI), libm::cos(angle * std::f64::consts::PI));
-            let other =
-                (0..384).map(|place| cosine * axis(2 * pair, place) + sine * axis(2 * pair + 1, place));
+            let other = (0..384)
+                .map(|dimension| cosine * axis(2 * pair, dimension) + sine * axis(2 * pair + 1, dimension));
             Signature::of_embedding(one).similarity(Signature::of_embedding(other))
         };
         let mean = (0..300).map(similarity).sum::<f64>() / 300.0;

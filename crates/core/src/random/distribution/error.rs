@@ -1,4 +1,4 @@
-//! DistributionError: why parameters do not make a distribution, and what would.
+//! Errors in the parameters or data of a distribution, with hints.
 
 use std::error::Error;
 use std::fmt;
@@ -7,163 +7,172 @@ use super::family::Family;
 use super::zipf::ITEMS_MAX;
 use crate::quantities::{Kind, QuantityError, split_help, with_help};
 
-/// Why parameters do not make a distribution. It displays as one line, the message and the help parted
+/// An error in the parameters or data of a distribution. It displays as one line: the message and the help, separated
 /// by [`crate::quantities::HELP_SEPARATOR`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum DistributionError {
-    /// The lower bound lies above the upper one.
+    /// The lower bound is greater than the upper bound.
     LowerAboveUpper {
-        /// As it would be written.
+        /// The lower bound, as text.
         lower: String,
-        /// As it would be written.
+        /// The upper bound, as text.
         upper: String,
     },
-    /// A coefficient of variation that the family cannot have.
+    /// The coefficient of variation is out of range for the family.
     CvOutOfRange {
         /// The family.
         family: Family,
-        /// What was given.
+        /// The given coefficient of variation.
         cv: f64,
     },
-    /// A shape that is too small or too large to compute with.
+    /// A shape parameter is outside the numerically supported range.
     ShapeOutOfRange {
         /// The key.
         key: &'static str,
-        /// What was given.
+        /// The given value.
         shape: f64,
     },
-    /// Not as many probabilities as means.
+    /// The lists of probabilities and means are empty or differ in length.
     PhaseCounts {
-        /// How many probabilities.
+        /// The number of probabilities.
         probability_count: usize,
-        /// How many means.
+        /// The number of means.
         mean_count: usize,
     },
-    /// Probabilities that do not add up to one.
+    /// The probabilities do not add up to 1.
     ProbabilitySum {
-        /// What they add up to.
+        /// The sum of the probabilities.
         sum: f64,
     },
-    /// More items than a table may have.
+    /// A Zipf distribution has more than [`ITEMS_MAX`] items.
     TooManyItems {
-        /// What was given.
+        /// The given number of items.
         items: u32,
     },
-    /// An empty list of values.
+    /// The list of values is empty.
     NoValues,
-    /// A unit that does not fit the column.
+    /// The column's unit is invalid for the quantity.
     Unit(QuantityError),
-    /// A column of numbers that mean nothing without a unit.
+    /// The column has no unit, but the quantity needs one.
     NoColumnUnit {
-        /// What they are to be.
+        /// The expected kind of quantity.
         kind: Kind,
     },
-    /// A unit where bare numbers are meant.
+    /// The column has a unit, but the quantity is a plain number.
     NeedlessUnit {
-        /// What was given.
+        /// The given unit.
         unit: String,
     },
-    /// Quantiles without their probabilities.
+    /// A table of quantiles has no probability column.
     NoProbabilities,
-    /// Probabilities for values that are observations.
+    /// A table of observations has a probability column.
     NeedlessProbabilities,
-    /// The file or the column cannot be read, in the words of the reader.
+    /// The file or the column cannot be read. Contains the reader's error message.
     Unreadable(String),
-    /// An empty cell.
+    /// A cell is empty.
     EmptyCell {
         /// The file.
         file: String,
         /// The column.
         column: String,
-        /// The row, from 1, without the heading.
+        /// The row number, starting at 1 and not counting the header.
         row: usize,
     },
-    /// A negative number, or one that is not finite.
+    /// A cell is negative or not finite.
     BadCell {
         /// The file.
         file: String,
         /// The column.
         column: String,
-        /// The row, from 1, without the heading.
+        /// The row number, starting at 1 and not counting the header.
         row: usize,
-        /// What stands there.
+        /// The value of the cell.
         number: f64,
     },
-    /// A column without a single number.
+    /// The column contains no numbers.
     NoRows {
         /// The file.
         file: String,
         /// The column.
         column: String,
     },
-    /// Quantiles out of order, or a probability above one.
+    /// The quantiles are out of order, or a probability is above 1.
     FallingQuantiles {
         /// The file.
         file: String,
-        /// The row, from 1, without the heading.
+        /// The row number, starting at 1 and not counting the header.
         row: usize,
     },
 }
 
 impl DistributionError {
-    /// What is wrong, in lower case, without a full stop.
+    /// The error message, in lowercase and without a final period.
     pub fn message(&self) -> String {
         match self {
             Self::LowerAboveUpper { lower, upper } => {
-                format!("`lower` is {lower}, above `upper`, which is {upper}")
+                format!("`lower` ({lower}) is greater than `upper` ({upper})")
             }
-            Self::CvOutOfRange { family, cv } => format!("a cv of {cv} does not fit `{}`", family.name()),
-            Self::ShapeOutOfRange { key, shape } => format!("`{key}` is {shape}, outside of 0.001 to 1e6"),
+            Self::CvOutOfRange { family, cv } => {
+                format!("`cv` of {cv} is out of range for `{}`", family.name())
+            }
+            Self::ShapeOutOfRange { key, shape } => format!("`{key}` of {shape} is out of range"),
             Self::PhaseCounts { probability_count, mean_count } => {
-                format!("{probability_count} probabilities for {mean_count} means")
+                format!("`probabilities` has length {probability_count} and `means` has length {mean_count}")
             }
-            Self::ProbabilitySum { sum } => format!("the probabilities add up to {sum}, not to 1"),
-            Self::TooManyItems { items } => format!("{items} items are more than a table may have"),
-            Self::NoValues => "an empty list of values".to_string(),
+            Self::ProbabilitySum { sum } => format!("the probabilities add up to {sum} instead of 1"),
+            Self::TooManyItems { items } => format!("`items` of {items} is too large"),
+            Self::NoValues => "`values` is empty".to_string(),
             Self::Unit(error) => error.message(),
-            Self::NoColumnUnit { kind } => format!("a column of numbers where {} is needed", kind.noun()),
-            Self::NeedlessUnit { unit } => format!("the unit `{unit}` for bare numbers"),
-            Self::NoProbabilities => "quantiles without their probabilities".to_string(),
-            Self::NeedlessProbabilities => "probabilities beside plain values".to_string(),
-            Self::Unreadable(text) => split_help(text).0.to_string(),
-            Self::EmptyCell { file, column, row } => format!("row {row} of `{column}` in {file} is empty"),
-            Self::BadCell { file, column, row, number } => {
-                format!("row {row} of `{column}` in {file} is {number}")
+            Self::NoColumnUnit { kind } => format!("the column has no unit, but {} needs one", kind.noun()),
+            Self::NeedlessUnit { unit } => format!("unexpected unit `{unit}`: this column takes no unit"),
+            Self::NoProbabilities => "a table of quantiles needs `probability_column`".to_string(),
+            Self::NeedlessProbabilities => {
+                "`probability_column` is only valid for a table of quantiles".to_string()
             }
-            Self::NoRows { file, column } => format!("`{column}` in {file} holds no number"),
+            Self::Unreadable(text) => split_help(text).0.to_string(),
+            Self::EmptyCell { file, column, row } => {
+                format!("row {row} of column `{column}` in {file} is empty")
+            }
+            Self::BadCell { file, column, row, number } => {
+                format!("row {row} of column `{column}` in {file} has the invalid value {number}")
+            }
+            Self::NoRows { file, column } => format!("column `{column}` in {file} contains no numbers"),
             Self::FallingQuantiles { file, row } => {
-                format!("row {row} of {file} breaks the order of quantiles")
+                format!("row {row} of {file} has an out-of-order quantile or a probability above 1")
             }
         }
     }
 
-    /// What to do about it.
+    /// A hint on how to fix the error.
     pub fn help(&self) -> Option<String> {
         let help = match self {
-            Self::LowerAboveUpper { .. } => "swap them",
+            Self::LowerAboveUpper { .. } => "swap the two bounds",
             Self::CvOutOfRange { family: Family::Hyperexponential, .. } => {
-                "a mixture of exponentials has a cv of at least 1; below 1, use `gamma`"
+                "use a `cv` of at least 1, or use `gamma` for a lower one"
             }
-            Self::CvOutOfRange { .. } => "give 0, or a cv from 0.001 to 30",
-            Self::ShapeOutOfRange { .. } => "outside, the distribution is a constant or a coin",
+            Self::CvOutOfRange { .. } => "use a `cv` of 0, or one from 0.001 to 30",
+            Self::ShapeOutOfRange { .. } => "use a value from 0.001 to 1e6",
             Self::PhaseCounts { .. } => "give one mean for each probability, and at least one of each",
-            Self::ProbabilitySum { .. } => "they must add up to 1, to nine digits",
-            Self::TooManyItems { .. } => return Some(format!("at most {ITEMS_MAX} fit")),
+            Self::ProbabilitySum { .. } => "adjust them so that their sum is within 1e-9 of 1",
+            Self::TooManyItems { .. } => return Some(format!("use at most {ITEMS_MAX} items")),
             Self::NoValues => "give at least one value",
             Self::Unit(error) => return Some(error.help()),
             Self::NoColumnUnit { kind } => {
                 let example = kind.likely_units().first().copied().unwrap_or_default();
-                return Some(format!("say what the numbers are, as in unit = \"{example}\""));
+                return Some(format!("add the unit of the column, such as unit = \"{example}\""));
             }
-            Self::NeedlessUnit { .. } => "leave `unit` out",
-            Self::NoProbabilities => "name their column in `probability_column`",
-            Self::NeedlessProbabilities => "write form = \"quantiles\", or leave `probability_column` out",
+            Self::NeedlessUnit { .. } => "remove `unit`",
+            Self::NoProbabilities => {
+                "set `probability_column` to the name of the column with the probabilities"
+            }
+            Self::NeedlessProbabilities => "add form = \"quantiles\", or remove `probability_column`",
             Self::Unreadable(text) => return split_help(text).1.map(str::to_string),
-            Self::EmptyCell { .. } => "write empty = \"skip\" to leave such rows out",
-            Self::BadCell { .. } => "observations must be finite, zero or more",
-            Self::NoRows { .. } => "at least one row is needed",
+            Self::EmptyCell { .. } => "add empty = \"skip\" to skip rows with empty cells",
+            Self::BadCell { .. } => "values must be finite and non-negative",
+            Self::NoRows { .. } => "add at least one row with a number",
             Self::FallingQuantiles { .. } => {
-                "probabilities must rise from row to row and end at 1 or below, values must not fall"
+                "probabilities must increase from row to row and be at most 1, and values must not \
+                     decrease"
             }
         };
         Some(help.to_string())

@@ -1,4 +1,4 @@
-//! Family: the kinds of distribution, their names, and which keys go together.
+//! The families of distributions, with their names and valid combinations of keys.
 
 /// A kind of distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -7,32 +7,32 @@ pub enum Family {
     Constant,
     /// Equally likely between two bounds.
     Uniform,
-    /// Without memory.
+    /// Memoryless, with a coefficient of variation of 1.
     Exponential,
-    /// Its logarithm is normal.
+    /// The logarithm of the value is normally distributed.
     Lognormal,
-    /// Bursts or regularity, by its cv.
+    /// Bursty or regular, depending on the coefficient of variation.
     Gamma,
-    /// Wear or infant mortality.
+    /// Lifetimes with an increasing or decreasing failure rate.
     Weibull,
     /// A power law.
     Pareto,
-    /// One of several exponentials.
+    /// A mixture of exponential distributions.
     Hyperexponential,
     /// Popularity by rank.
     Zipf,
     /// Between zero and a scale.
     Beta,
-    /// What was observed.
+    /// Observed values or quantiles.
     Empirical,
 }
 
-/// Keys that go together.
+/// A valid combination of keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Form {
-    /// All of these.
+    /// Keys that must be present.
     pub required: &'static [&'static str],
-    /// Any of these.
+    /// Keys that may be present.
     pub optional: &'static [&'static str],
 }
 
@@ -41,7 +41,7 @@ const fn form(required: &'static [&'static str]) -> Form {
 }
 
 impl Family {
-    /// All families in the order in which they are listed to people.
+    /// All families, in display order.
     pub const ALL: [Family; 11] = [
         Family::Constant,
         Family::Uniform,
@@ -56,7 +56,7 @@ impl Family {
         Family::Empirical,
     ];
 
-    /// Their names in the same order.
+    /// The names of the families, in the order of [`Family::ALL`].
     pub const NAMES: [&'static str; 11] = [
         "constant",
         "uniform",
@@ -76,12 +76,12 @@ impl Family {
         Self::NAMES[self as usize]
     }
 
-    /// The family of that name.
+    /// Looks up a family by name.
     pub fn of_name(name: &str) -> Option<Family> {
         Self::ALL.into_iter().find(|family| family.name() == name)
     }
 
-    /// Every key that it knows.
+    /// All keys that the family accepts.
     pub const fn keys(self) -> &'static [&'static str] {
         match self {
             Family::Constant => &[],
@@ -97,7 +97,7 @@ impl Family {
         }
     }
 
-    /// The sets of keys that make a distribution.
+    /// The valid combinations of keys.
     pub const fn forms(self) -> &'static [Form] {
         const LOGNORMAL: [Form; 2] = [form(&["mean", "cv"]), form(&["median", "sigma"])];
         const HYPEREXPONENTIAL: [Form; 2] = [form(&["mean", "cv"]), form(&["probabilities", "means"])];
@@ -122,7 +122,7 @@ impl Family {
         }
     }
 
-    /// Whether exactly these keys make a distribution.
+    /// Whether `keys` is a valid combination.
     pub fn accepts(self, keys: &[&str]) -> bool {
         self.forms().iter().any(|form| {
             let known = |key: &&str| form.required.contains(key) || form.optional.contains(key);
@@ -130,17 +130,19 @@ impl Family {
         })
     }
 
-    /// What to write, as a help says it.
+    /// A hint that lists the valid combinations of keys.
     pub fn wanted(self) -> String {
         let sentence = |form: &Form| {
             let required = crate::quantities::listed(form.required, "and");
             match form.optional {
                 [] => required,
-                optional => format!("{required} (and perhaps {})", crate::quantities::listed(optional, "or")),
+                optional => {
+                    format!("{required} (optionally with {})", crate::quantities::listed(optional, "or"))
+                }
             }
         };
         let sentences: Vec<String> = self.forms().iter().map(sentence).collect();
-        format!("give {}", sentences.join(", or else "))
+        format!("set {}", sentences.join(", or set "))
     }
 }
 
@@ -149,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_key_belongs_to_a_form_and_back() {
+    fn the_keys_of_a_family_are_the_union_of_its_forms() {
         for family in Family::ALL {
             let mut formed: Vec<&str> = family
                 .forms()
@@ -166,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_of_two_forms_do_not_mix() {
+    fn keys_of_different_forms_cannot_be_mixed() {
         assert!(Family::Lognormal.accepts(&["cv", "mean"]));
         assert!(!Family::Lognormal.accepts(&["mean", "sigma"]));
         assert!(!Family::Lognormal.accepts(&["mean", "cv", "sigma"]));

@@ -1,13 +1,13 @@
-//! Hyperexponential: one of several exponentials, inverted by Newton's method from below.
+//! The hyperexponential distribution: a mixture of exponentials, inverted by Newton's method from below.
 //!
-//! F is concave and ln(1 − F) is convex, so Newton's steps from the left never overshoot: no bracket
-//! is needed, and the sequence ends where rounding stops it from rising.
+//! F is concave and ln(1 − F) is convex, so Newton steps from the left never overshoot. No bracket is needed, and the
+//! iteration ends when the estimate stops increasing.
 
 use std::sync::Arc;
 
 use libm::{exp, expm1, log, log1p, sqrt};
 
-/// Rising steps end long before this.
+/// Iteration limit. The iteration converges much sooner.
 const STEPS_MAX: usize = 200;
 
 /// One exponential of the mixture.
@@ -18,25 +18,25 @@ pub(super) struct Phase {
     pub(super) log_probability: f64,
 }
 
-/// The mixture: phases whose mean is above zero, and the probability of a plain zero.
+/// The phases with a positive mean, and the probability that the value is exactly zero.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Mixture {
     phases: Arc<[Phase]>,
     zero: f64,
 }
 
-/// The probabilities and means of two phases that bring in half of the mean each: p = (1 ± √((c² − 1)
-/// / (c² + 1))) / 2 with c the cv, which must be at least 1 (Tijms 1994, appendix B).
+/// The probabilities and means of two phases that each contribute half of the mean: p = (1 ± √((c² − 1) / (c² + 1))) /
+/// 2, where c is the cv and must be at least 1 (Tijms 1994, appendix B).
 pub(super) fn balanced(mean: f64, cv: f64) -> [(f64, f64); 2] {
     let square = cv * cv;
     let often = 0.5 * (1.0 + sqrt((square - 1.0) / (square + 1.0)));
-    // Not 1 − often, which loses its digits when bursts are rare: often · rare = 1 / (2 (c² + 1)).
+    // 1 − often would lose precision when bursts are rare, so use often · rare = 1 / (2 (c² + 1)).
     let rare = 0.5 / ((square + 1.0) * often);
     [(often, mean / (2.0 * often)), (rare, mean / (2.0 * rare))]
 }
 
 impl Mixture {
-    /// From pairs of probability and mean. The probabilities are divided by their sum.
+    /// Creates a mixture from (probability, mean) pairs. The probabilities are normalized to add up to 1.
     pub(super) fn of_phases(pairs: &[(f64, f64)]) -> Mixture {
         let sum: f64 = pairs.iter().map(|(probability, _)| probability).sum();
         let phase = |(probability, mean): &(f64, f64)| {
@@ -49,7 +49,7 @@ impl Mixture {
         Mixture { phases: phases.into(), zero: zeros.sum::<f64>() / sum }
     }
 
-    /// Mean and standard deviation over mean.
+    /// The mean and the coefficient of variation.
     pub(super) fn mean_and_cv(&self) -> (f64, f64) {
         let mean: f64 = self.phases.iter().map(|phase| phase.probability / phase.rate).sum();
         let square: f64 =
@@ -90,9 +90,9 @@ impl Mixture {
 
     /// Solves ln(1 − F(x)) = `log_tail`, which is convex.
     fn upper_quantile(&self, log_tail: f64) -> f64 {
-        // Each phase alone is less than all of them, so none of its solutions lies beyond ours.
-        let alone = |phase: &Phase| (phase.log_probability - log_tail) / phase.rate;
-        let mut x = self.phases.iter().map(alone).fold(0.0, f64::max);
+        // The tail of each phase is at most that of the mixture, so the solution for a single phase is a lower bound.
+        let single_phase = |phase: &Phase| (phase.log_probability - log_tail) / phase.rate;
+        let mut x = self.phases.iter().map(single_phase).fold(0.0, f64::max);
         for _ in 0..STEPS_MAX {
             let mut tail = 0.0;
             let mut density = 0.0;
@@ -117,7 +117,7 @@ mod tests {
     use crate::random::{UNIFORM_MAX, UNIFORM_MIN};
 
     #[test]
-    fn balanced_means_have_the_cv_that_was_asked_for() {
+    fn balanced_means_have_the_requested_cv() {
         for cv in [1.0, 1.5, 10.0, 300.0] {
             let (mean, found) = Mixture::of_phases(&balanced(2.5, cv)).mean_and_cv();
             assert!((mean / 2.5 - 1.0).abs() < 1e-14, "{cv}");
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn the_quantile_undoes_the_distribution_function() {
+    fn the_quantile_function_inverts_the_cdf() {
         let many = [(0.7, 0.01), (0.2, 1.0), (0.09, 30.0), (0.01, 5_000.0)];
         for pairs in [&balanced(1.0, 10.0)[..], &balanced(1.0, 100.0), &many] {
             let mixture = Mixture::of_phases(pairs);
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phase_of_no_time_is_a_plain_zero() {
+    fn a_phase_with_mean_zero_is_a_point_mass_at_zero() {
         let mixture = Mixture::of_phases(&[(0.3, 0.0), (0.7, 1.0)]);
         assert_eq!(mixture.quantile(0.3), 0.0);
         assert!((mixture.quantile(0.4) - log(0.7 / 0.6)).abs() < 1e-15);

@@ -1,14 +1,14 @@
-//! Measure: quantities that can be distributed, and what one of them is in base units.
+//! Quantities that can have a distribution, and their conversion to base units.
 
 use crate::kernel::SimDuration;
 use crate::quantities::{Bytes, Number, Quantity};
 
-/// A quantity that is drawn: its base units are what a sampler computes in.
+/// A quantity that can be sampled. Samplers compute in its base unit.
 pub trait Measure: Quantity {
-    /// Seconds of a duration, bytes of a size, a number itself.
+    /// The value in base units: seconds for a duration, bytes for a size, and a number unchanged.
     fn base(self) -> f64;
 
-    /// The length of time that many base units are when taken for seconds, exact for a duration.
+    /// The value as a duration, with its base unit read as seconds. Exact if the value is a duration.
     fn duration(self) -> SimDuration {
         SimDuration::from_s(self.base())
     }

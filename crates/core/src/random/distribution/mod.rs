@@ -1,23 +1,22 @@
-//! Distribution: how long, how large or how many, as a scenario writes it.
+//! Distributions of durations, sizes and numbers, as written in a scenario.
 //!
-//! `think = "1 s"` is always so; `think = { lognormal = { mean = "9.75 s", cv = 1.25 } }` varies. What
-//! is written is a [`Distribution`]; what draws is its [`Sampler`], which exists only if the
-//! parameters make sense. One file per matter: families and their keys, reading, writing, the schema,
-//! the rules, the sampler and its larger laws.
+//! `think = "1 s"` is a constant, and `think = { lognormal = { mean = "9.75 s", cv = 1.25 } }` varies. A
+//! [`Distribution`] holds the parameters. [`Distribution::sampler`] validates them and returns a [`Sampler`], which
+//! draws values. The parameter `cv` is the coefficient of variation: the standard deviation divided by the mean.
 
+mod deserialize;
 mod error;
 mod family;
 mod hyperexponential;
 mod measure;
 mod parameters;
 mod preparation;
-mod reading;
 mod sampler;
 mod schema;
+mod serialize;
 mod table;
 #[cfg(test)]
 mod tests;
-mod writing;
 mod zipf;
 
 pub use error::DistributionError;
@@ -29,80 +28,80 @@ pub use zipf::{ITEMS_MAX, ZipfTable};
 
 use crate::quantities::{Count, Number, Positive, Share};
 
-/// A distribution of a kind of quantity: durations, sizes or bare numbers.
+/// A distribution of durations, sizes or plain numbers.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Distribution<Q> {
-    /// Always the same. Written as the value itself: `"1 s"`.
+    /// A constant, written as the value itself: `"1 s"`.
     Constant(Q),
-    /// Each value between two bounds is as likely: `{ uniform = { lower = "1 s", upper = "3 s" } }`.
+    /// All values between two bounds are equally likely: `{ uniform = { lower = "1 s", upper = "3 s" } }`.
     Uniform {
         /// The smallest value.
         lower: Q,
         /// The largest value, not below `lower`.
         upper: Q,
     },
-    /// Without memory, cv 1: `{ exponential = { mean = "1 s" } }`.
+    /// Memoryless, with a cv of 1: `{ exponential = { mean = "1 s" } }`.
     Exponential {
         /// The mean.
         mean: Q,
     },
-    /// Its logarithm is normal: `{ lognormal = { mean = "9.75 s", cv = 1.25 } }`.
+    /// Lognormal, given by mean and cv: `{ lognormal = { mean = "9.75 s", cv = 1.25 } }`.
     Lognormal {
         /// The mean.
         mean: Q,
-        /// Standard deviation over mean.
+        /// The coefficient of variation.
         cv: Number,
     },
-    /// The same law by other parameters: `{ lognormal = { median = "6.08 s", sigma = 0.97 } }`.
+    /// Lognormal, given by median and sigma: `{ lognormal = { median = "6.08 s", sigma = 0.97 } }`.
     LognormalByMedian {
         /// The median.
         median: Q,
         /// The standard deviation of the logarithm.
         sigma: Number,
     },
-    /// From bursts (cv above 1) to regularity (below): `{ gamma = { mean = "1 s", cv = 13 } }`.
+    /// Bursty for a cv above 1, and regular for a cv below 1: `{ gamma = { mean = "1 s", cv = 13 } }`.
     Gamma {
         /// The mean.
         mean: Q,
-        /// Standard deviation over mean: 0, or from 0.001 to 30. The shape is 1/cv².
+        /// The coefficient of variation: 0, or from 0.001 to 30. The shape is 1/cv².
         cv: Number,
     },
-    /// Wear or infant mortality: `{ weibull = { scale = "1 s", shape = 0.7 } }`.
+    /// Lifetimes with an increasing or decreasing failure rate: `{ weibull = { scale = "1 s", shape = 0.7 } }`.
     Weibull {
-        /// The value that a share 1 − 1/e does not exceed.
+        /// The quantile at 1 − 1/e, about 63 %.
         scale: Q,
-        /// Above 1 ageing, below 1 a heavy tail.
+        /// A shape above 1 models aging, and a shape below 1 gives a heavy tail.
         shape: Positive,
     },
     /// A power law above `scale`: `{ pareto = { scale = "1 s", shape = 2.5 } }`.
     Pareto {
         /// The smallest value.
         scale: Q,
-        /// The exponent of the tail: no mean up to 1, no variance up to 2.
+        /// The tail exponent. The mean is finite only above 1, and the variance only above 2.
         shape: Positive,
     },
-    /// One of two exponentials that bring in equal parts of the mean (*balanced means*):
-    /// `{ hyperexponential = { mean = "1 s", cv = 3 } }`.
+    /// A mixture of two exponentials that contribute equally to the mean (*balanced means*): `{ hyperexponential = {
+    /// mean = "1 s", cv = 3 } }`.
     Hyperexponential {
         /// The mean.
         mean: Q,
-        /// Standard deviation over mean, at least 1.
+        /// The coefficient of variation, at least 1.
         cv: Number,
     },
-    /// One of several exponentials:
+    /// A mixture of exponentials:
     /// `{ hyperexponential = { probabilities = [0.9, 0.1], means = ["1 s", "20 s"] } }`.
     HyperexponentialByPhases {
-        /// How often each is the one; together 1.
+        /// The probability of each phase. They must add up to 1.
         probabilities: Vec<Share>,
-        /// The mean of each.
+        /// The mean of each phase.
         means: Vec<Q>,
     },
-    /// Rank r of `items`, times `unit`, with probability in proportion to r^−exponent:
+    /// `unit` times a rank r from 1 to `items`, whose probability is proportional to r^−exponent:
     /// `{ zipf = { items = 1000, exponent = 1.1, unit = "1 KiB" } }`.
     Zipf {
         /// The largest rank, at most [`ITEMS_MAX`].
         items: Count,
-        /// 0 makes all ranks alike.
+        /// The skew. At 0, all ranks are equally likely.
         exponent: Number,
         /// The value of rank 1.
         unit: Q,
@@ -116,14 +115,14 @@ pub enum Distribution<Q> {
         /// The largest value.
         scale: Q,
     },
-    /// Observed values, each as likely: `{ empirical = { values = ["1 s", "4 s", "2 s"] } }`.
+    /// Observed values, all equally likely: `{ empirical = { values = ["1 s", "4 s", "2 s"] } }`.
     Values(Vec<Q>),
     /// A column of a file: `{ empirical = { file = "calls.csv", column = "api_time", unit = "s" } }`.
     Table(Table),
 }
 
 impl<Q> Distribution<Q> {
-    /// The family that its name in a scenario stands for.
+    /// The family of the distribution.
     pub fn family(&self) -> Family {
         match self {
             Self::Constant(_) => Family::Constant,
@@ -140,7 +139,7 @@ impl<Q> Distribution<Q> {
         }
     }
 
-    /// The file it is read from, where it is.
+    /// The table that the distribution is read from, if any.
     pub fn table(&self) -> Option<&Table> {
         match self {
             Self::Table(table) => Some(table),

@@ -1,4 +1,4 @@
-//! Parameters: every key of every family, to read a distribution from and to write it to.
+//! The keys of all families in one struct, for serializing and deserializing a distribution.
 
 use serde::Serialize;
 
@@ -7,7 +7,7 @@ use super::family::Family;
 use super::table::{EmptyCells, Table, TableForm};
 use crate::quantities::{Count, Number, Positive, Share};
 
-/// The keys of a family's table, those that are absent left out.
+/// The keys of a family's table. Absent keys are `None` and are not serialized.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Parameters<Q> {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -47,7 +47,7 @@ pub(super) struct Parameters<Q> {
     pub(super) file: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) column: Option<String>,
-    /// The `unit` of `empirical`, a word.
+    /// The `unit` of `empirical`, a unit name.
     #[serde(skip_serializing_if = "Option::is_none", rename = "unit")]
     pub(super) column_unit: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,7 @@ pub(super) struct Parameters<Q> {
 }
 
 impl<Q: Clone> Parameters<Q> {
-    /// No keys at all.
+    /// Parameters with every key unset.
     pub(super) fn none() -> Self {
         Parameters {
             lower: None,
@@ -87,8 +87,7 @@ impl<Q: Clone> Parameters<Q> {
         }
     }
 
-    /// The distribution that these keys make; `None` if a key is missing. That no key is too many is
-    /// for the reader to see to.
+    /// Builds the distribution, or returns `None` if a key is missing. The caller must reject extra keys.
     pub(super) fn assembled(self, family: Family) -> Option<Distribution<Q>> {
         Some(match family {
             Family::Constant => return None,
@@ -134,7 +133,7 @@ impl<Q: Clone> Parameters<Q> {
         })
     }
 
-    /// The keys that make `distribution`; none for a constant.
+    /// The parameters of `distribution`. A constant has none.
     pub(super) fn of(distribution: &Distribution<Q>) -> Self {
         let mut keys = Self::none();
         match distribution.clone() {
@@ -167,7 +166,7 @@ impl<Q: Clone> Parameters<Q> {
         keys
     }
 
-    /// Defaults are left out, as a person would.
+    /// Sets the keys of `table`, omitting those with default values.
     fn set_table(&mut self, table: Table) {
         self.file = Some(table.file);
         self.column = Some(table.column);

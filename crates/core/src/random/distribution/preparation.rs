@@ -1,4 +1,4 @@
-//! Preparation: from what is written to what draws, and the rules in between.
+//! Validates a distribution and builds its sampler.
 
 use libm::sqrt;
 
@@ -12,11 +12,11 @@ use super::table::{ColumnReader, Table};
 use super::zipf::{ITEMS_MAX, ZipfTable};
 use crate::quantities::{Kind, Number, Positive, Share};
 
-/// How far from one a sum of probabilities may be.
+/// The maximum difference between a sum of probabilities and 1.
 const SUM_TOLERANCE: f64 = 1e-9;
 
 impl<Q: Measure> Distribution<Q> {
-    /// Whether the parameters make sense together; files are not looked at.
+    /// Checks that the parameters are consistent. Does not read any file.
     pub fn check(&self) -> Result<(), DistributionError> {
         match self {
             Self::Uniform { lower, upper } if lower.base() > upper.base() => {
@@ -41,7 +41,8 @@ impl<Q: Measure> Distribution<Q> {
         }
     }
 
-    /// What draws. Tables are read through `reader`; pass [`super::NoTables`] where there are none.
+    /// Validates the distribution and builds its sampler. Tables are read through `reader`; pass [`super::NoTables`] if
+    /// there are none.
     pub fn sampler(&self, reader: &mut (impl ColumnReader + ?Sized)) -> Result<Sampler, DistributionError> {
         self.check()?;
         Ok(match self {
@@ -61,7 +62,7 @@ impl<Q: Measure> Distribution<Q> {
             Self::HyperexponentialByPhases { probabilities, means } => {
                 let means = means.iter().map(|mean| mean.base());
                 let pairs: Vec<(f64, f64)> =
-                    probabilities.iter().map(|share| share.get()).zip(means).collect();
+                    probabilities.iter().map(|probability| probability.get()).zip(means).collect();
                 Sampler::hyperexponential(Mixture::of_phases(&pairs))
             }
             Self::Zipf { items, exponent, unit } => {
@@ -83,9 +84,9 @@ fn of_table(
     kind: Kind,
     reader: &mut (impl ColumnReader + ?Sized),
 ) -> Result<Sampler, DistributionError> {
-    let known =
-        reader.prepared().and_then(|all| all.0.iter().find(|known| (&known.0, known.1) == (table, kind)));
-    if let Some((.., sampler)) = known {
+    let cached =
+        reader.prepared().and_then(|all| all.0.iter().find(|cached| (&cached.0, cached.1) == (table, kind)));
+    if let Some((.., sampler)) = cached {
         return Ok(sampler.clone());
     }
     let sampler = match table.probabilities()? {
@@ -123,7 +124,7 @@ fn check_phases(probabilities: &[Share], mean_count: usize) -> Result<(), Distri
     if probability_count != mean_count || mean_count == 0 {
         return Err(DistributionError::PhaseCounts { probability_count, mean_count });
     }
-    let sum: f64 = probabilities.iter().map(|share| share.get()).sum();
+    let sum: f64 = probabilities.iter().map(|probability| probability.get()).sum();
     if (sum - 1.0).abs() > SUM_TOLERANCE {
         return Err(DistributionError::ProbabilitySum { sum });
     }

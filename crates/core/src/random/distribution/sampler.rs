@@ -1,7 +1,7 @@
-//! Sampler: one uniform number in, one value out, through the quantile function of each family.
+//! Inverse transform sampling: each family's quantile function maps one uniform number to one value.
 //!
-//! Never two uniforms, never rejection: so a draw can be correlated with another through its uniform,
-//! and the same draw gives the comparable value in every topology. Nothing is allocated by a draw.
+//! No sampler uses rejection or a second uniform number. So draws can be correlated through their uniform numbers, and
+//! the same draw gives comparable values in every topology. Sampling does not allocate.
 
 use std::sync::Arc;
 
@@ -15,17 +15,17 @@ use crate::kernel::SimDuration;
 use crate::random::special::{BetaQuantile, GammaQuantile, normal_quantile};
 use crate::random::{UNIFORM_MAX, UNIFORM_MIN, uniform};
 
-/// A distribution that draws. It exists only for parameters that make sense, and is cheap to clone.
+/// A validated distribution that can be sampled. Cheap to clone.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sampler {
-    law: Law,
+    function: QuantileFunction,
     mean: f64,
     cv: f64,
 }
 
-/// The probability law of each family, with what is computed once, in base units.
+/// The precomputed parameters of each family's quantile function, in base units.
 #[derive(Clone, Debug, PartialEq)]
-enum Law {
+enum QuantileFunction {
     Constant {
         value: f64,
         duration: SimDuration,
@@ -50,19 +50,19 @@ enum Law {
         exponent: f64,
     },
     Gamma {
-        law: GammaQuantile,
+        function: GammaQuantile,
         scale: f64,
     },
     Beta {
-        law: BetaQuantile,
+        function: BetaQuantile,
         scale: f64,
     },
-    /// Beta with its second shape 1.
+    /// A beta distribution whose second shape is 1.
     Power {
         scale: f64,
         exponent: f64,
     },
-    /// Beta with its first shape 1.
+    /// A beta distribution whose first shape is 1.
     MirroredPower {
         scale: f64,
         exponent: f64,
@@ -77,34 +77,35 @@ enum Law {
 }
 
 impl Sampler {
-    /// The value at `u`, in base units: seconds, bytes, or the number itself. `u` outside of
-    /// [`UNIFORM_MIN`], [`UNIFORM_MAX`] is taken for the nearer end, so that a value is always finite
-    /// where the parameters are.
+    /// The quantile at `u`, in base units: seconds, bytes, or a plain number. `u` is clamped between [`UNIFORM_MIN`]
+    /// and [`UNIFORM_MAX`], so that the tails are cut off at finite values.
     pub fn quantile(&self, u: f64) -> f64 {
         let u = u.clamp(UNIFORM_MIN, UNIFORM_MAX);
-        match &self.law {
-            Law::Constant { value, .. } => *value,
-            Law::Uniform { lower, width } => lower + width * u,
-            Law::Exponential { mean } => -mean * log(1.0 - u),
-            Law::Lognormal { median, sigma } => median * exp(sigma * normal_quantile(u)),
-            Law::Weibull { scale, exponent } => scale * exp(log(-log1p(-u)) * exponent),
-            Law::Pareto { scale, exponent } => scale * exp(-log(1.0 - u) * exponent),
-            Law::Gamma { law, scale } => scale * law.at(u),
-            Law::Beta { law, scale } => scale * law.at(u),
-            Law::Power { scale, exponent } => scale * exp(log(u) * exponent),
-            Law::MirroredPower { scale, exponent } => -scale * expm1(log1p(-u) * exponent),
-            Law::Hyperexponential(mixture) => mixture.quantile(u),
-            Law::Zipf { table, unit } => (table.index(u) + 1) as f64 * unit,
-            Law::Values(values) => values[((u * values.len() as f64) as usize).min(values.len() - 1)],
-            Law::Quantiles(rows) => between_rows(rows, u),
+        match &self.function {
+            QuantileFunction::Constant { value, .. } => *value,
+            QuantileFunction::Uniform { lower, width } => lower + width * u,
+            QuantileFunction::Exponential { mean } => -mean * log(1.0 - u),
+            QuantileFunction::Lognormal { median, sigma } => median * exp(sigma * normal_quantile(u)),
+            QuantileFunction::Weibull { scale, exponent } => scale * exp(log(-log1p(-u)) * exponent),
+            QuantileFunction::Pareto { scale, exponent } => scale * exp(-log(1.0 - u) * exponent),
+            QuantileFunction::Gamma { function, scale } => scale * function.at(u),
+            QuantileFunction::Beta { function, scale } => scale * function.at(u),
+            QuantileFunction::Power { scale, exponent } => scale * exp(log(u) * exponent),
+            QuantileFunction::MirroredPower { scale, exponent } => -scale * expm1(log1p(-u) * exponent),
+            QuantileFunction::Hyperexponential(mixture) => mixture.quantile(u),
+            QuantileFunction::Zipf { table, unit } => (table.index(u) + 1) as f64 * unit,
+            QuantileFunction::Values(values) => {
+                values[((u * values.len() as f64) as usize).min(values.len() - 1)]
+            }
+            QuantileFunction::Quantiles(rows) => interpolate_rows(rows, u),
         }
     }
 
     /// The value for a random draw of 64 bits, in base units. A constant does not depend on it.
     #[inline]
     pub fn draw(&self, draw: u64) -> f64 {
-        match &self.law {
-            Law::Constant { value, .. } => *value,
+        match &self.function {
+            QuantileFunction::Constant { value, .. } => *value,
             _ => self.quantile(uniform(draw)),
         }
     }
@@ -124,60 +125,64 @@ impl Sampler {
 
     #[inline(always)]
     fn duration_at_lazily(&self, u: impl FnOnce() -> f64) -> SimDuration {
-        match &self.law {
-            Law::Constant { duration, .. } => *duration,
+        match &self.function {
+            QuantileFunction::Constant { duration, .. } => *duration,
             _ => SimDuration::from_s(self.quantile(u())),
         }
     }
 
-    /// The mean in base units, exact; infinite for a Pareto law of shape 1 or less.
+    /// The exact mean in base units. Infinite for a Pareto distribution with a shape of 1 or less.
     pub const fn mean(&self) -> f64 {
         self.mean
     }
 
-    /// Standard deviation over mean, exact; 0 for a constant, infinite for a Pareto law of shape 2 or
-    /// less.
+    /// The exact coefficient of variation. It is 0 for a constant, and infinite for a Pareto distribution with a shape
+    /// of 2 or less.
     pub const fn cv(&self) -> f64 {
         self.cv
     }
 
     /// Whether every draw is the same.
     pub const fn is_constant(&self) -> bool {
-        matches!(self.law, Law::Constant { .. })
+        matches!(self.function, QuantileFunction::Constant { .. })
     }
 
     /// Whether every draw is zero.
     pub const fn is_zero(&self) -> bool {
-        matches!(self.law, Law::Constant { value: 0.0, .. })
+        matches!(self.function, QuantileFunction::Constant { value: 0.0, .. })
     }
 
     pub(super) fn constant<Q: Measure>(value: Q) -> Sampler {
-        let law = Law::Constant { value: value.base(), duration: value.duration() };
-        Sampler { law, mean: value.base(), cv: 0.0 }
+        let function = QuantileFunction::Constant { value: value.base(), duration: value.duration() };
+        Sampler { function, mean: value.base(), cv: 0.0 }
     }
 
     fn of_base(value: f64) -> Sampler {
-        Sampler { law: Law::Constant { value, duration: SimDuration::from_s(value) }, mean: value, cv: 0.0 }
+        Sampler {
+            function: QuantileFunction::Constant { value, duration: SimDuration::from_s(value) },
+            mean: value,
+            cv: 0.0,
+        }
     }
 
-    /// A law whose every value is in proportion to `size`: nothing at all if that is zero.
-    fn scaled(size: f64, law: Law, mean: f64, cv: f64) -> Sampler {
-        if size == 0.0 { Self::of_base(0.0) } else { Sampler { law, mean, cv } }
+    /// A sampler whose values are proportional to `size`. If `size` is zero, this is the constant zero.
+    fn scaled(size: f64, function: QuantileFunction, mean: f64, cv: f64) -> Sampler {
+        if size == 0.0 { Self::of_base(0.0) } else { Sampler { function, mean, cv } }
     }
 
     pub(super) fn uniform(lower: f64, upper: f64) -> Sampler {
         let mean = lower + (upper - lower) / 2.0;
         let cv = (upper - lower) / sqrt(12.0) / mean;
-        Sampler { law: Law::Uniform { lower, width: upper - lower }, mean, cv }
+        Sampler { function: QuantileFunction::Uniform { lower, width: upper - lower }, mean, cv }
     }
 
     pub(super) fn exponential<Q: Measure>(mean: Q) -> Sampler {
         let mean = mean.base();
-        Self::scaled(mean, Law::Exponential { mean }, mean, 1.0)
+        Self::scaled(mean, QuantileFunction::Exponential { mean }, mean, 1.0)
     }
 
     pub(super) fn lognormal(median: f64, sigma: f64, mean: f64, cv: f64) -> Sampler {
-        Self::scaled(median, Law::Lognormal { median, sigma }, mean, cv)
+        Self::scaled(median, QuantileFunction::Lognormal { median, sigma }, mean, cv)
     }
 
     /// Shape 1/cv², scale mean·cv².
@@ -190,8 +195,9 @@ impl Sampler {
         }
         let mean = mean.base();
         let square = cv * cv;
-        let law = Law::Gamma { law: GammaQuantile::of_shape(1.0 / square), scale: mean * square };
-        Self::scaled(mean, law, mean, cv)
+        let function =
+            QuantileFunction::Gamma { function: GammaQuantile::of_shape(1.0 / square), scale: mean * square };
+        Self::scaled(mean, function, mean, cv)
     }
 
     /// Mean scale·Γ(1 + 1/k), second moment scale²·Γ(1 + 2/k).
@@ -200,7 +206,7 @@ impl Sampler {
         let first = tgamma(1.0 + 1.0 / shape);
         let second = tgamma(1.0 + 2.0 / shape);
         let cv = if second.is_finite() { sqrt(second / (first * first) - 1.0) } else { f64::INFINITY };
-        Self::scaled(scale, Law::Weibull { scale, exponent: 1.0 / shape }, scale * first, cv)
+        Self::scaled(scale, QuantileFunction::Weibull { scale, exponent: 1.0 / shape }, scale * first, cv)
     }
 
     /// Mean scale·α/(α − 1) for α > 1, cv² = 1/(α (α − 2)) for α > 2.
@@ -208,7 +214,7 @@ impl Sampler {
         let scale = scale.base();
         let mean = if shape > 1.0 { scale * shape / (shape - 1.0) } else { f64::INFINITY };
         let cv = if shape > 2.0 { 1.0 / sqrt(shape * (shape - 2.0)) } else { f64::INFINITY };
-        Self::scaled(scale, Law::Pareto { scale, exponent: 1.0 / shape }, mean, cv)
+        Self::scaled(scale, QuantileFunction::Pareto { scale, exponent: 1.0 / shape }, mean, cv)
     }
 
     /// Mean scale·a/(a + b), cv² = b / (a (a + b + 1)).
@@ -216,19 +222,19 @@ impl Sampler {
         let scale = scale.base();
         let mean = scale * alpha / (alpha + beta);
         let cv = sqrt(beta / (alpha * (alpha + beta + 1.0)));
-        let law = if beta == 1.0 {
-            Law::Power { scale, exponent: 1.0 / alpha }
+        let function = if beta == 1.0 {
+            QuantileFunction::Power { scale, exponent: 1.0 / alpha }
         } else if alpha == 1.0 {
-            Law::MirroredPower { scale, exponent: 1.0 / beta }
+            QuantileFunction::MirroredPower { scale, exponent: 1.0 / beta }
         } else {
-            Law::Beta { law: BetaQuantile::of_shapes(alpha, beta), scale }
+            QuantileFunction::Beta { function: BetaQuantile::of_shapes(alpha, beta), scale }
         };
-        Self::scaled(scale, law, mean, cv)
+        Self::scaled(scale, function, mean, cv)
     }
 
     pub(super) fn hyperexponential(mixture: Mixture) -> Sampler {
         let (mean, cv) = mixture.mean_and_cv();
-        Self::scaled(mean, Law::Hyperexponential(mixture), mean, cv)
+        Self::scaled(mean, QuantileFunction::Hyperexponential(mixture), mean, cv)
     }
 
     pub(super) fn zipf<Q: Measure>(table: ZipfTable, unit: Q) -> Sampler {
@@ -237,10 +243,10 @@ impl Sampler {
         }
         let (mean, cv) = table.mean_and_cv();
         let unit = unit.base();
-        Self::scaled(unit, Law::Zipf { table, unit }, mean * unit, cv)
+        Self::scaled(unit, QuantileFunction::Zipf { table, unit }, mean * unit, cv)
     }
 
-    /// `values` are sorted, and there is at least one.
+    /// `values` must be sorted and not empty.
     pub(super) fn values(values: Vec<f64>) -> Sampler {
         if values.first() == values.last() {
             return Self::of_base(values[0]);
@@ -248,40 +254,40 @@ impl Sampler {
         let count = values.len() as f64;
         let mean = values.iter().sum::<f64>() / count;
         let variance = values.iter().map(|value| (value - mean) * (value - mean)).sum::<f64>() / count;
-        Sampler { law: Law::Values(values.into()), mean, cv: sqrt(variance) / mean }
+        Sampler { function: QuantileFunction::Values(values.into()), mean, cv: sqrt(variance) / mean }
     }
 
-    /// `rows` rise, and there is at least one.
+    /// `rows` must be in ascending order and not empty.
     pub(super) fn quantiles(rows: Vec<QuantileRow>) -> Sampler {
         let (first, last) = (rows[0], rows[rows.len() - 1]);
         if first.value == last.value {
             return Self::of_base(first.value);
         }
-        // Flat outside of the rows, straight between two of them: ∫ v du = Δp (v₀ + v₁)/2 and, about
-        // the mean, ∫ v² du = Δp (v₀² + v₀v₁ + v₁²)/3.
+        // The quantile function is constant outside the rows and linear between them: ∫ v du = Δp (v₀ + v₁)/2 and,
+        // about the mean, ∫ v² du = Δp (v₀² + v₀v₁ + v₁²)/3.
         let pairs = || rows.windows(2).map(|pair| (pair[1].probability - pair[0].probability, pair));
         let mean = first.probability * first.value
-            + pairs().map(|(share, pair)| share * (pair[0].value + pair[1].value) / 2.0).sum::<f64>()
+            + pairs().map(|(mass, pair)| mass * (pair[0].value + pair[1].value) / 2.0).sum::<f64>()
             + (1.0 - last.probability) * last.value;
-        let off = |row: &QuantileRow| row.value - mean;
-        let square = |(share, pair): (f64, &[QuantileRow])| {
-            let (lower, upper) = (off(&pair[0]), off(&pair[1]));
-            share * (lower * lower + lower * upper + upper * upper) / 3.0
+        let deviation = |row: &QuantileRow| row.value - mean;
+        let square = |(mass, pair): (f64, &[QuantileRow])| {
+            let (lower, upper) = (deviation(&pair[0]), deviation(&pair[1]));
+            mass * (lower * lower + lower * upper + upper * upper) / 3.0
         };
-        let variance = first.probability * off(&first) * off(&first)
+        let variance = first.probability * deviation(&first) * deviation(&first)
             + pairs().map(square).sum::<f64>()
-            + (1.0 - last.probability) * off(&last) * off(&last);
-        Sampler { law: Law::Quantiles(rows.into()), mean, cv: sqrt(variance) / mean }
+            + (1.0 - last.probability) * deviation(&last) * deviation(&last);
+        Sampler { function: QuantileFunction::Quantiles(rows.into()), mean, cv: sqrt(variance) / mean }
     }
 }
 
-fn between_rows(rows: &[QuantileRow], u: f64) -> f64 {
+fn interpolate_rows(rows: &[QuantileRow], u: f64) -> f64 {
     let above = rows.partition_point(|row| row.probability < u);
     if above == 0 {
         return rows[0].value;
     }
     let lower = rows[above - 1];
     let Some(upper) = rows.get(above) else { return lower.value };
-    let share = (u - lower.probability) / (upper.probability - lower.probability);
-    lower.value + share * (upper.value - lower.value)
+    let fraction = (u - lower.probability) / (upper.probability - lower.probability);
+    lower.value + fraction * (upper.value - lower.value)
 }

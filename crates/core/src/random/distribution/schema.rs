@@ -1,4 +1,4 @@
-//! Schema: what an editor may offer where a distribution stands.
+//! The JSON Schema of a distribution, for completion and validation in editors.
 
 use std::borrow::Cow;
 
@@ -23,7 +23,7 @@ impl<Q: JsonSchema> JsonSchema for Distribution<Q> {
             families.insert(family.name().to_string(), family_schema::<Q>(family, generator));
         }
         json_schema!({
-            "description": "a value that is always the same, or a distribution",
+            "description": "a constant value or a distribution",
             "anyOf": [
                 value,
                 {

@@ -1,84 +1,84 @@
-//! Table: a distribution that lies in a column of a file, and how its cells become rows.
+//! Empirical distributions that are read from a column of a file.
 //!
-//! The file itself is read elsewhere: a [`ColumnReader`] gives the cells.
+//! This module does no I/O: a [`ColumnReader`] supplies the cells.
 
 use super::error::DistributionError;
 use super::sampler::Sampler;
 use crate::quantities::{Kind, unit_scale};
 
-/// Where the observations are and how to take them.
+/// The file and column of an empirical distribution, and how to interpret them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
-    /// The file, as written.
+    /// The path of the file, as written in the scenario.
     pub file: String,
-    /// The heading of the column of values.
+    /// The name of the column of values.
     pub column: String,
-    /// The unit of the numbers, such as `"ms"`; none for bare numbers.
+    /// The unit of the values, such as `"ms"`. `None` for plain numbers.
     pub unit: Option<String>,
     /// Whether a row is an observation or a quantile.
     pub form: TableForm,
-    /// The heading of the column of probabilities, for quantiles.
+    /// The name of the column of probabilities, for quantiles.
     pub probability_column: Option<String>,
-    /// What an empty cell means.
+    /// How empty cells are handled.
     pub empty: EmptyCells,
 }
 
-/// What a row is.
+/// The meaning of a table's rows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum TableForm {
-    /// One observed value; each is as likely as any other.
+    /// Each row is an observed value. All rows are equally likely.
     #[default]
     Values,
-    /// A probability and the value that this share of all observations does not exceed; between two
-    /// rows the value runs in a straight line, and outside of them it stays at the nearest row.
+    /// Each row is a probability and the quantile at that probability. The quantile function is linear between rows,
+    /// and constant before the first row and after the last.
     Quantiles,
 }
 
-/// What an empty cell means.
+/// How empty cells are handled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum EmptyCells {
-    /// A mistake.
+    /// An empty cell is an error.
     #[default]
     Error,
-    /// A row to leave out.
+    /// A row with an empty cell is skipped.
     Skip,
 }
 
 impl TableForm {
-    /// The words of a scenario, in the order of the variants.
+    /// The names used in scenarios, in the order of the variants.
     pub const NAMES: [&'static str; 2] = ["values", "quantiles"];
 
-    /// The word in a scenario.
+    /// The name used in scenarios.
     pub fn name(self) -> &'static str {
         Self::NAMES[self as usize]
     }
 }
 
 impl EmptyCells {
-    /// The words of a scenario, in the order of the variants.
+    /// The names used in scenarios, in the order of the variants.
     pub const NAMES: [&'static str; 2] = ["error", "skip"];
 
-    /// The word in a scenario.
+    /// The name used in scenarios.
     pub fn name(self) -> &'static str {
         Self::NAMES[self as usize]
     }
 }
 
-/// Gives the cells of a column, top to bottom without the heading; an empty cell is `None`. An error is
-/// a lower-case fragment, with or without a help behind the separator.
+/// Supplies the cells of a column, from top to bottom and without the header. An empty cell is `None`. An error is a
+/// lowercase message, optionally followed by [`crate::quantities::HELP_SEPARATOR`] and a hint.
 ///
-/// A closure `|file: &str, column: &str| -> Result<Vec<Option<f64>>, String>` is one.
+/// Closures `|file: &str, column: &str| -> Result<Vec<Option<f64>>, String>` implement this trait.
 pub trait ColumnReader {
-    /// The cells of `column` in `file`, both as the scenario writes them.
+    /// The cells of `column` in `file`. Both names are passed as written in the scenario.
     fn cells(&mut self, file: &str, column: &str) -> Result<Vec<Option<f64>>, String>;
 
-    /// The samplers that were made of its tables, if it keeps them: a sweep then sorts and holds each column once.
+    /// The reader's cache of samplers, if it has one. With a cache, a sweep sorts and stores each column only once.
     fn prepared(&mut self) -> Option<&mut PreparedTables> {
         None
     }
 }
 
-/// Samplers by the table that each was made of, and the kind of its values.
+/// A cache of samplers, keyed by table and kind of quantity.
 #[derive(Debug, Default)]
 pub struct PreparedTables(pub(super) Vec<(Table, Kind, Sampler)>);
 
@@ -88,17 +88,17 @@ impl<F: FnMut(&str, &str) -> Result<Vec<Option<f64>>, String>> ColumnReader for 
     }
 }
 
-/// The reader of a caller that has no files: every table is refused.
+/// A reader for callers without file access. It returns an error for every table.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NoTables;
 
 impl ColumnReader for NoTables {
     fn cells(&mut self, _: &str, _: &str) -> Result<Vec<Option<f64>>, String> {
-        Err("no files can be read here".to_string())
+        Err("distributions cannot be read from files here".to_string())
     }
 }
 
-/// A probability and the value at it.
+/// A probability and its quantile.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct QuantileRow {
     pub(super) probability: f64,
@@ -106,7 +106,7 @@ pub(super) struct QuantileRow {
 }
 
 impl Table {
-    /// What one of the column's unit is in base units.
+    /// The factor that converts the column's unit to base units.
     pub(super) fn scale(&self, kind: Kind) -> Result<f64, DistributionError> {
         let has_units = !kind.units().is_empty();
         match &self.unit {
@@ -117,7 +117,7 @@ impl Table {
         }
     }
 
-    /// The heading of the probabilities, if and only if rows are quantiles.
+    /// The name of the probability column, or `None` if the rows are observations.
     pub(super) fn probabilities(&self) -> Result<Option<&str>, DistributionError> {
         match (self.form, &self.probability_column) {
             (TableForm::Values, None) => Ok(None),
@@ -136,7 +136,7 @@ impl Table {
         let scale = self.scale(kind)?;
         let mut values = Vec::new();
         for (row, cell) in self.cells(&self.column, reader)?.into_iter().enumerate() {
-            if let Some(value) = self.taken(&self.column, row, cell)? {
+            if let Some(value) = self.checked_cell(&self.column, row, cell)? {
                 values.push(value * scale);
             }
         }
@@ -147,7 +147,7 @@ impl Table {
         Ok(values)
     }
 
-    /// The quantiles in base units, both columns rising.
+    /// The quantiles in base units. Both columns must be in ascending order.
     pub(super) fn quantiles(
         &self,
         kind: Kind,
@@ -159,8 +159,8 @@ impl Table {
         let values = self.cells(&self.column, reader)?;
         let mut rows: Vec<QuantileRow> = Vec::new();
         for (row, (probability, value)) in probabilities.into_iter().zip(values).enumerate() {
-            let probability = self.taken(probability_column, row, probability)?;
-            let value = self.taken(&self.column, row, value)?;
+            let probability = self.checked_cell(probability_column, row, probability)?;
+            let value = self.checked_cell(&self.column, row, value)?;
             let (Some(probability), Some(value)) = (probability, value) else { continue };
             let next = QuantileRow { probability, value: value * scale };
             let falls = |last: &QuantileRow| next.probability <= last.probability || next.value < last.value;
@@ -183,18 +183,23 @@ impl Table {
         reader.cells(&self.file, column).map_err(DistributionError::Unreadable)
     }
 
-    /// The number in a cell, `None` for an empty cell that is to be skipped.
-    fn taken(&self, column: &str, row: usize, cell: Option<f64>) -> Result<Option<f64>, DistributionError> {
-        let place = || (self.file.clone(), column.to_string(), row + 1);
+    /// Validates a cell and returns its number, or `None` for an empty cell that is skipped.
+    fn checked_cell(
+        &self,
+        column: &str,
+        row: usize,
+        cell: Option<f64>,
+    ) -> Result<Option<f64>, DistributionError> {
+        let location = || (self.file.clone(), column.to_string(), row + 1);
         match cell {
             None if self.empty == EmptyCells::Skip => Ok(None),
             None => {
-                let (file, column, row) = place();
+                let (file, column, row) = location();
                 Err(DistributionError::EmptyCell { file, column, row })
             }
             Some(number) if number.is_finite() && number >= 0.0 => Ok(Some(number)),
             Some(number) => {
-                let (file, column, row) = place();
+                let (file, column, row) = location();
                 Err(DistributionError::BadCell { file, column, row, number })
             }
         }

@@ -1,22 +1,22 @@
-//! Zipf: popularity by rank, drawn by inversion of a prefix table.
+//! The Zipf distribution of popularity by rank, sampled by searching a table of cumulative probabilities.
 
 use std::sync::Arc;
 
 use libm::pow;
 
-/// The most items that a table may have: 80 MB of sums.
+/// Maximum number of items. A table of this size takes 80 MB.
 pub const ITEMS_MAX: u32 = 10_000_000;
 
-/// The more buckets the guide has, the shorter the search in one; beyond this it outgrows the caches.
+/// Maximum size of the guide table. More buckets shorten the search, but would no longer fit into the caches.
 const BUCKETS_MAX: usize = 1 << 16;
 
-/// P(rank r) in proportion to r^−exponent, for ranks 1 to `items`. Cheap to clone.
+/// A Zipf distribution: P(rank r) is proportional to r^−exponent, for ranks 1 to `items`. Cheap to clone.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ZipfTable {
     /// P(rank ≤ i + 1); the last is 1.
     sums: Arc<[f64]>,
-    /// For each bucket of the unit interval, the first place in `sums` that is not below its start.
-    /// One more than there are buckets; their number is a power of two, so that scaling is exact.
+    /// For each bucket of the unit interval, the index of the first entry of `sums` that is not below the bucket's
+    /// start, followed by a sentinel. The number of buckets is a power of two, so that scaling is exact.
     guide: Arc<[u32]>,
 }
 
@@ -24,8 +24,8 @@ impl ZipfTable {
     /// # Panics
     /// If there are no items or more than [`ITEMS_MAX`], or if `exponent` is negative or not finite.
     pub fn new(items: u32, exponent: f64) -> ZipfTable {
-        assert!((1..=ITEMS_MAX).contains(&items), "a table has at least one item and a limit");
-        assert!(exponent.is_finite() && exponent >= 0.0, "popularity does not rise with rank");
+        assert!((1..=ITEMS_MAX).contains(&items), "the number of items must be from 1 to ITEMS_MAX");
+        assert!(exponent.is_finite() && exponent >= 0.0, "the exponent must be finite and non-negative");
         let mut sums: Vec<f64> = Vec::with_capacity(items as usize);
         let mut sum = 0.0;
         for rank in 1..=items {
@@ -39,12 +39,12 @@ impl ZipfTable {
         ZipfTable { sums: sums.into(), guide: guide.into() }
     }
 
-    /// How many items.
+    /// The number of items.
     pub fn item_count(&self) -> usize {
         self.sums.len()
     }
 
-    /// The index, from 0, of the item at `u` in (0, 1): the first whose sum is not below `u`.
+    /// The zero-based index of the first item whose cumulative probability is at least `u`, for `u` in (0, 1).
     #[inline]
     pub fn index(&self, u: f64) -> usize {
         let buckets = self.guide.len() - 1;
@@ -53,12 +53,12 @@ impl ZipfTable {
         first + self.sums[first..last].partition_point(|sum| *sum < u)
     }
 
-    /// The probability of the item at `index`, from 0.
+    /// The probability of the item at the zero-based `index`.
     pub fn probability(&self, index: usize) -> f64 {
         self.sums[index] - if index == 0 { 0.0 } else { self.sums[index - 1] }
     }
 
-    /// Mean and standard deviation over mean of the rank, which counts from 1.
+    /// The mean and the coefficient of variation of the rank, which starts at 1.
     pub(super) fn mean_and_cv(&self) -> (f64, f64) {
         let mut mean = 0.0;
         let mut square = 0.0;
@@ -93,7 +93,7 @@ mod tests {
     use crate::random::{UNIFORM_MAX, UNIFORM_MIN, mixed, uniform};
 
     #[test]
-    fn the_guide_never_changes_the_answer() {
+    fn the_guide_table_agrees_with_a_plain_binary_search() {
         for (items, exponent) in [(1, 1.0), (2, 0.0), (7, 0.9), (1_000, 1.1), (200_000, 2.0)] {
             let table = ZipfTable::new(items, exponent);
             let draws =
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn probabilities_fall_as_the_power_of_the_rank() {
+    fn probabilities_follow_a_power_of_the_rank() {
         let table = ZipfTable::new(1_000, 1.3);
         for index in [1, 9, 99] {
             let expected = pow(index as f64 + 1.0, -1.3);
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn an_exponent_of_zero_makes_all_items_alike() {
+    fn an_exponent_of_zero_makes_all_items_equally_likely() {
         let (mean, cv) = ZipfTable::new(9, 0.0).mean_and_cv();
         assert!((mean - 5.0).abs() < 1e-13);
         // The variance of a fair nine-sided die is (81 − 1)/12.

@@ -1,4 +1,4 @@
-//! The beta law: regularised incomplete beta functions and their inverse.
+//! The beta distribution: regularized incomplete beta functions and their inverse.
 
 use libm::{exp, log, sqrt};
 
@@ -9,39 +9,39 @@ use super::stirling::{SQRT_TWO_PI, below_peak, gamma_star};
 
 /// I_x(a, b): the probability that a beta variable of shapes `a`, `b` > 0 is at most `x` in [0, 1].
 pub fn beta_lower(a: f64, b: f64, x: f64) -> f64 {
-    BetaLaw::of_shapes(a, b).lower_and_upper(x, 1.0 - x).0
+    Beta::of_shapes(a, b).lower_and_upper(x, 1.0 - x).0
 }
 
 /// 1 − I_x(a, b), accurate where it is small.
 pub fn beta_upper(a: f64, b: f64, x: f64) -> f64 {
-    BetaLaw::of_shapes(a, b).lower_and_upper(x, 1.0 - x).1
+    Beta::of_shapes(a, b).lower_and_upper(x, 1.0 - x).1
 }
 
 /// The x with I_x(a, b) = `u`.
 pub fn beta_quantile(a: f64, b: f64, u: f64) -> f64 {
-    parts(BetaLaw::of_shapes(a, b).log_odds(u, 1.0 - u)).0
+    from_log_odds(Beta::of_shapes(a, b).log_odds(u, 1.0 - u)).0
 }
 
-/// Two shapes with what is computed once for them.
+/// A beta distribution with its precomputed constants.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct BetaLaw {
+pub(super) struct Beta {
     a: f64,
     b: f64,
     /// The density of the log-odds at its peak, the mean.
     peak: f64,
 }
 
-/// Odds beyond e^±this are 0 or 1 in floating point.
+/// Beyond log-odds of ±745, the probability is 0 or 1 in floating point.
 const LOG_ODDS_MAX: f64 = 745.0;
 
-impl BetaLaw {
+impl Beta {
     /// # Panics
     /// Unless both shapes are above zero and finite.
-    pub(super) fn of_shapes(a: f64, b: f64) -> BetaLaw {
-        assert!(a > 0.0 && a.is_finite(), "a shape is above zero");
-        assert!(b > 0.0 && b.is_finite(), "a shape is above zero");
+    pub(super) fn of_shapes(a: f64, b: f64) -> Beta {
+        assert!(a > 0.0 && a.is_finite(), "a shape must be positive and finite");
+        assert!(b > 0.0 && b.is_finite(), "a shape must be positive and finite");
         let stirling = gamma_star(a + b) / (gamma_star(a) * gamma_star(b));
-        BetaLaw { a, b, peak: sqrt(a / (a + b) * b) / SQRT_TWO_PI * stirling }
+        Beta { a, b, peak: sqrt(a / (a + b) * b) / SQRT_TWO_PI * stirling }
     }
 
     /// The density of ln(x / y) with y = 1 − x: x^a · y^b / B(a, b).
@@ -60,7 +60,8 @@ impl BetaLaw {
         self.split(x, y, self.density(x, y))
     }
 
-    /// The tail in which the fraction converges fast, and the other as its complement.
+    /// Both tails. The tail whose continued fraction converges fast is computed directly, and the other as its
+    /// complement.
     fn split(&self, x: f64, y: f64, density: f64) -> (f64, f64) {
         let (a, b) = (self.a, self.b);
         if x * (a + b + 2.0) < a + 1.0 {
@@ -78,33 +79,33 @@ impl BetaLaw {
         self.log_odds_from(u, v, || log(self.a / self.b) + normal_quantile(u) * spread)
     }
 
-    /// The same, tried from a guess.
+    /// Solves for the log-odds at which I_x(a, b) = `u`, starting from `guess`.
     fn log_odds_from(&self, u: f64, v: f64, guess: impl FnOnce() -> f64) -> f64 {
-        assert!((0.0..=1.0).contains(&u), "a probability lies between 0 and 1");
+        assert!((0.0..=1.0).contains(&u), "a probability must be from 0 to 1");
         if u == 0.0 || v == 0.0 {
             return if u == 0.0 { f64::NEG_INFINITY } else { f64::INFINITY };
         }
-        let law = |log_odds: f64| {
-            let (x, y) = parts(log_odds);
+        let evaluate = |log_odds: f64| {
+            let (x, y) = from_log_odds(log_odds);
             let density = self.density(x, y);
             let (lower, upper) = self.split(x, y, density);
             Point { lower, upper, density, slope: self.a * y - self.b * x }
         };
-        invert(law, u, v, -LOG_ODDS_MAX, LOG_ODDS_MAX, guess())
+        invert(evaluate, u, v, -LOG_ODDS_MAX, LOG_ODDS_MAX, guess())
     }
 }
 
-/// x and 1 − x of ln(x / (1 − x)).
-fn parts(log_odds: f64) -> (f64, f64) {
+/// Converts the log-odds ln(x / (1 − x)) to x and 1 − x.
+fn from_log_odds(log_odds: f64) -> (f64, f64) {
     let small = exp(-log_odds.abs());
     let large = 1.0 / (1.0 + small);
     if log_odds < 0.0 { (small * large, large) } else { (large, small * large) }
 }
 
-/// The quantile function of two shapes, ready for many draws.
+/// The quantile function of a beta distribution, prepared for repeated evaluation.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::random) struct BetaQuantile {
-    law: BetaLaw,
+    distribution: Beta,
     interpolation: Interpolation,
 }
 
@@ -112,24 +113,24 @@ impl BetaQuantile {
     /// # Panics
     /// Unless both shapes are above zero and finite.
     pub(in crate::random) fn of_shapes(a: f64, b: f64) -> BetaQuantile {
-        let law = BetaLaw::of_shapes(a, b);
+        let distribution = Beta::of_shapes(a, b);
         let interpolation = Interpolation::cached(Shapes::Beta(a, b), |u, v| {
-            let log_odds = law.log_odds(u, v);
-            let (x, y) = parts(log_odds);
-            (log_odds, law.density(x, y))
+            let log_odds = distribution.log_odds(u, v);
+            let (x, y) = from_log_odds(log_odds);
+            (log_odds, distribution.density(x, y))
         });
-        BetaQuantile { law, interpolation }
+        BetaQuantile { distribution, interpolation }
     }
 
     /// The x with I_x(a, b) = `u`.
     #[inline]
     pub(in crate::random) fn at(&self, u: f64) -> f64 {
-        parts(self.law.log_odds_from(u, 1.0 - u, || self.interpolation.guess(u))).0
+        from_log_odds(self.distribution.log_odds_from(u, 1.0 - u, || self.interpolation.guess(u))).0
     }
 }
 
-/// density / I_x(a, b) as a continued fraction (DiDonato and Morris 1992, equation 9), by Lentz's
-/// method. It takes y = 1 − x as well, since a·y − b·x keeps its digits where x is close to 1.
+/// density / I_x(a, b) as a continued fraction (DiDonato and Morris 1992, equation 9), by Lentz's method. It also takes
+/// y = 1 − x, since a·y − b·x stays precise when x is close to 1.
 fn fraction(a: f64, b: f64, x: f64, y: f64) -> f64 {
     let edge = a * y - b * x + 1.0;
     let denominator = |m: f64| {
@@ -185,14 +186,14 @@ mod tests {
     }
 
     #[test]
-    fn another_implementation_agrees() {
+    fn the_cdf_agrees_with_statrs() {
         for a in SHAPES {
             for b in SHAPES {
                 for x in [1e-5, 0.02, 0.3, 0.5, 0.9, 0.995] {
                     let (lower, upper) = (beta_lower(a, b, x), beta_upper(a, b, x));
-                    let peer = beta_reg(a, b, x);
+                    let reference = beta_reg(a, b, x);
                     if lower > 1e-200 && lower < 0.9 {
-                        assert!(close(lower, peer, 1e-9), "{a} {b} {x}: {lower} {peer}");
+                        assert!(close(lower, reference, 1e-9), "{a} {b} {x}: {lower} {reference}");
                     }
                     assert!((lower + upper - 1.0).abs() < 1e-15, "{a} {b} {x}");
                 }
@@ -201,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn swapping_the_shapes_mirrors_the_law() {
+    fn swapping_the_shapes_mirrors_the_distribution() {
         for (a, b) in [(0.2, 3.0), (9.0, 1.0), (5.0, 5.0), (1e5, 0.5)] {
             for x in [0.25, 0.5, 0.75] {
                 assert!(close(beta_lower(a, b, x), beta_upper(b, a, 1.0 - x), 1e-13), "{a} {b} {x}");
@@ -210,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn values_of_forty_digit_arithmetic_are_met() {
+    fn the_cdf_matches_40_digit_reference_values() {
         for (a, b, x, expected) in [
             (0.05, 0.3, 0.9, 0.925_275_206_835_411_7),
             (5.0, 5.0, 0.2, 0.019_581_44),
@@ -225,19 +226,19 @@ mod tests {
     }
 
     #[test]
-    fn the_inverse_undoes_it_from_end_to_end() {
+    fn the_quantile_function_inverts_the_cdf_in_both_tails() {
         for a in SHAPES {
             for b in SHAPES {
                 for step in 1..40 {
                     let tail = exp(-f64::from(step) / 1.3);
-                    let law = BetaLaw::of_shapes(a, b);
+                    let distribution = Beta::of_shapes(a, b);
                     for (u, v) in [(tail, 1.0 - tail), (1.0 - tail, tail)] {
-                        let log_odds = law.log_odds(u, v);
+                        let log_odds = distribution.log_odds(u, v);
                         if log_odds.abs() > 700.0 {
                             continue;
                         }
-                        let (x, y) = parts(log_odds);
-                        let (lower, upper) = law.lower_and_upper(x, y);
+                        let (x, y) = from_log_odds(log_odds);
+                        let (lower, upper) = distribution.lower_and_upper(x, y);
                         let (found, expected) = if u < v { (lower, u) } else { (upper, v) };
                         assert!(close(found, expected, 3e-12), "{a} {b} {u}: {found} for {expected}");
                     }
@@ -247,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn published_quantiles_of_the_f_law_are_met() {
+    fn quantiles_match_published_values_of_the_f_distribution() {
         // F(d1, d2) at x = d2 X / (d1 (1 − X)) with X beta(d1/2, d2/2) (NIST handbook 1.3.6.7.3).
         for (d1, d2, expected) in [(1.0, 10.0, 4.965), (5.0, 20.0, 2.711), (10.0, 100.0, 1.927)] {
             let x = beta_quantile(d1 / 2.0, d2 / 2.0, 0.95);

@@ -1,4 +1,4 @@
-//! The gamma law with scale 1: regularised incomplete gamma functions and their inverse.
+//! The gamma distribution with scale 1: regularized incomplete gamma functions and their inverse.
 
 use libm::{exp, lgamma, log, log1p, sqrt};
 
@@ -9,23 +9,23 @@ use super::stirling::{below_peak, gamma_peak};
 
 /// P(a, x): the probability that a gamma variable of shape `a` > 0 is at most `x` ≥ 0.
 pub fn gamma_lower(a: f64, x: f64) -> f64 {
-    GammaLaw::of_shape(a).lower_and_upper(x).0
+    Gamma::of_shape(a).lower_and_upper(x).0
 }
 
 /// Q(a, x) = 1 − P(a, x), accurate where it is small.
 pub fn gamma_upper(a: f64, x: f64) -> f64 {
-    GammaLaw::of_shape(a).lower_and_upper(x).1
+    Gamma::of_shape(a).lower_and_upper(x).1
 }
 
 /// The x with P(a, x) = `u`; 0 at 0, ∞ at 1. Shapes from 0.003 to 1e6 are tested.
 pub fn gamma_quantile(a: f64, u: f64) -> f64 {
-    let law = GammaLaw::of_shape(a);
-    exp(law.log_quantile(u, 1.0 - u, || law.guess(u)))
+    let distribution = Gamma::of_shape(a);
+    exp(distribution.log_quantile(u, 1.0 - u, || distribution.guess(u)))
 }
 
-/// A shape with what is computed once for it.
+/// A gamma distribution with its precomputed constants.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct GammaLaw {
+struct Gamma {
     shape: f64,
     /// The density of ln X at its peak.
     peak: f64,
@@ -33,17 +33,17 @@ struct GammaLaw {
     log_gamma_next: f64,
 }
 
-impl GammaLaw {
+impl Gamma {
     /// # Panics
     /// Unless `shape` is above zero and finite.
-    fn of_shape(shape: f64) -> GammaLaw {
-        assert!(shape > 0.0 && shape.is_finite(), "a shape is above zero");
-        GammaLaw { shape, peak: gamma_peak(shape), log_gamma_next: lgamma(shape + 1.0) }
+    fn of_shape(shape: f64) -> Gamma {
+        assert!(shape > 0.0 && shape.is_finite(), "a shape must be positive and finite");
+        Gamma { shape, peak: gamma_peak(shape), log_gamma_next: lgamma(shape + 1.0) }
     }
 
     /// The density of ln X at ln x: x^a · e^(−x) / Γ(a).
     fn density(&self, x: f64) -> f64 {
-        // (x/a)^a · e^(a−x) is e to how far below the peak the exponent lies, without cancellation.
+        // The density relative to its peak is (x/a)^a · e^(a−x). `below_peak` gives its logarithm without cancellation.
         self.peak * exp(below_peak(self.shape, x, self.shape))
     }
 
@@ -103,9 +103,9 @@ impl GammaLaw {
         value
     }
 
-    /// ln x with P(a, x) = `u`, where `v` = 1 − u, tried from a guess.
+    /// Solves for ln x with P(a, x) = `u`, where `v` = 1 − u, starting from `guess`.
     fn log_quantile(&self, u: f64, v: f64, guess: impl FnOnce() -> f64) -> f64 {
-        assert!((0.0..=1.0).contains(&u), "a probability lies between 0 and 1");
+        assert!((0.0..=1.0).contains(&u), "a probability must be from 0 to 1");
         if u == 0.0 || v == 0.0 {
             return if u == 0.0 { f64::NEG_INFINITY } else { f64::INFINITY };
         }
@@ -115,24 +115,24 @@ impl GammaLaw {
             return floor;
         }
         let ceiling = self.ceiling(v);
-        let law = |y: f64| {
+        let evaluate = |y: f64| {
             let x = exp(y);
             let density = self.density(x);
             let (lower, upper) = self.split(x, density);
             Point { lower, upper, density, slope: self.shape - x }
         };
-        invert(law, u, v, floor.min(ceiling) - MARGIN, ceiling + MARGIN, guess())
+        invert(evaluate, u, v, floor.min(ceiling) - MARGIN, ceiling + MARGIN, guess())
     }
 
-    /// ln x that P(a, x) = u cannot exceed: x ≤ a + √(2aL) + L with L = −ln v (a gamma variable is
-    /// sub-gamma: Boucheron, Lugosi, Massart 2013, section 2.4).
+    /// An upper bound on ln x with P(a, x) = 1 − `v`: x ≤ a + √(2aL) + L with L = −ln v (a gamma variable is sub-gamma:
+    /// Boucheron, Lugosi, Massart 2013, section 2.4).
     fn ceiling(&self, v: f64) -> f64 {
         let tail = -log(v);
         log(self.shape + sqrt(2.0 * self.shape * tail) + tail)
     }
 
-    /// ln x near the solution: Wilson–Hilferty's cube of a normal for shapes above one, else two pieces
-    /// that meet (Press et al., Numerical Recipes, section 6.2.1).
+    /// An initial guess for ln x: the Wilson–Hilferty approximation for shapes above 1, and otherwise a piecewise
+    /// approximation (Press et al., Numerical Recipes, section 6.2.1).
     fn guess(&self, u: f64) -> f64 {
         let a = self.shape;
         if a > 1.0 {
@@ -144,16 +144,16 @@ impl GammaLaw {
     }
 }
 
-/// What rounding may take from the bounds of ln x.
+/// Widens the bounds on ln x to allow for rounding errors.
 const MARGIN: f64 = 1e-9;
 
-/// Below x = e^this, x^a / Γ(a+1) is P(a, x) to the last bit.
+/// If ln x is below this, x^a / Γ(a+1) equals P(a, x) to the last bit.
 const TINY_LOGARITHM: f64 = -40.0;
 
-/// The quantile function of one shape, ready for many draws.
+/// The quantile function of a gamma distribution, prepared for repeated evaluation.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::random) struct GammaQuantile {
-    law: GammaLaw,
+    distribution: Gamma,
     interpolation: Interpolation,
 }
 
@@ -161,18 +161,18 @@ impl GammaQuantile {
     /// # Panics
     /// Unless `shape` is above zero and finite.
     pub(in crate::random) fn of_shape(shape: f64) -> GammaQuantile {
-        let law = GammaLaw::of_shape(shape);
+        let distribution = Gamma::of_shape(shape);
         let interpolation = Interpolation::cached(Shapes::Gamma(shape), |u, v| {
-            let y = law.log_quantile(u, v, || law.guess(u));
-            (y, law.density(exp(y)))
+            let y = distribution.log_quantile(u, v, || distribution.guess(u));
+            (y, distribution.density(exp(y)))
         });
-        GammaQuantile { law, interpolation }
+        GammaQuantile { distribution, interpolation }
     }
 
     /// The x with P(a, x) = `u`.
     #[inline]
     pub(in crate::random) fn at(&self, u: f64) -> f64 {
-        exp(self.law.log_quantile(u, 1.0 - u, || self.interpolation.guess(u)))
+        exp(self.distribution.log_quantile(u, 1.0 - u, || self.interpolation.guess(u)))
     }
 }
 
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn whole_shapes_follow_the_closed_form() {
+    fn integer_and_half_shapes_follow_the_closed_form() {
         // Q(3, x) = e^−x (1 + x + x²/2); P(1, x) = 1 − e^−x; Q(½, x) = erfc(√x).
         for x in [1e-6, 0.1, 0.9, 2.0, 3.9, 4.1, 20.0, 300.0] {
             assert!(close(gamma_upper(3.0, x), exp(-x) * (1.0 + x + x * x / 2.0), 2e-14), "{x}");
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn another_implementation_agrees() {
+    fn the_cdf_agrees_with_statrs() {
         for a in SHAPES {
             for factor in [1e-3, 0.2, 0.8, 1.0, 1.3, 3.0] {
                 let x = a * factor;
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn values_of_forty_digit_arithmetic_are_met() {
+    fn the_cdf_matches_40_digit_reference_values() {
         for (a, x, expected) in [
             (0.003, 0.001, 0.981_177_399_364_472_4),
             (0.83, 0.25, 0.301_470_458_052_353_7),
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn the_inverse_undoes_it_from_end_to_end() {
+    fn the_quantile_function_inverts_the_cdf_in_both_tails() {
         for a in SHAPES.into_iter().chain([1e5, 1e6]) {
             for step in 1..60 {
                 let tail = exp(-f64::from(step) / 1.7);
@@ -252,7 +252,7 @@ mod tests {
                     }
                     let (found, expected) =
                         if is_lower { (gamma_lower(a, x), u) } else { (gamma_upper(a, x), 1.0 - u) };
-                    // A large shape makes a probability steep: an ulp of x is √a ulps of it.
+                    // The CDF is steep for a large shape: an ulp of x changes the probability by √a ulps.
                     let tolerance = 1e-12 * (1.0 + sqrt(a) / 30.0);
                     assert!(close(found, expected, tolerance), "shape {a}, u {u}: {found} for {expected}");
                 }
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn published_quantiles_of_chi_square_are_met() {
+    fn quantiles_match_published_chi_square_values() {
         // Chi-square with k degrees of freedom is twice a gamma of shape k/2 (NIST handbook 1.3.6.7.4).
         for (k, u, expected) in
             [(1.0, 0.95, 3.841), (10.0, 0.95, 18.307), (10.0, 0.05, 3.940), (100.0, 0.99, 135.807)]
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ends_are_zero_and_infinity() {
+    fn the_extreme_quantiles_are_zero_and_infinity() {
         assert_eq!(gamma_quantile(2.0, 0.0), 0.0);
         assert_eq!(gamma_quantile(2.0, 1.0), f64::INFINITY);
         assert_eq!(gamma_quantile(0.003, 1e-10), 0.0);

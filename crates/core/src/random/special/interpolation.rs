@@ -1,7 +1,7 @@
-//! Interpolation: a quantile function through a few hundred points, for the first guess of an inversion.
+//! Interpolates a quantile function through a few hundred points, to give numerical inversion its initial guess.
 //!
-//! The result of the inversion does not depend on the guess. With it a draw takes one evaluation of the law instead of
-//! three.
+//! The guess affects the result of the inversion only by rounding. With it, a draw takes one evaluation of the CDF
+//! instead of three.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -32,14 +32,14 @@ struct Knot {
     rise: f64,
 }
 
-/// The law that an interpolation is of.
+/// The cache key of an interpolation: the family and its shape parameters.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Shapes {
     Gamma(f64),
     Beta(f64, f64),
 }
 
-/// How many interpolations a thread keeps.
+/// Number of interpolations that each thread caches.
 const RECENT_COUNT: usize = 16;
 
 thread_local! {
@@ -47,8 +47,8 @@ thread_local! {
 }
 
 impl Interpolation {
-    /// The same as [`Interpolation::of`], unless one of this law was made recently. Sweeps and searches read a scenario again
-    /// and again, and an interpolation takes as long as the rest of that.
+    /// Calls [`Interpolation::of`], unless the cache has an interpolation for `shapes`. Sweeps and searches load a
+    /// scenario many times, and building an interpolation takes as long as the rest of loading.
     pub(super) fn cached(shapes: Shapes, solve: impl Fn(f64, f64) -> (f64, f64)) -> Interpolation {
         RECENT.with_borrow_mut(|recent| {
             if let Some((_, known)) = recent.iter().find(|(known, _)| *known == shapes) {
@@ -61,7 +61,7 @@ impl Interpolation {
         })
     }
 
-    /// Through the y and the density of y that `solve` finds for each u and v = 1 − u.
+    /// Builds the interpolation. `solve` maps u and v = 1 − u to the quantile y and the density at y.
     pub(super) fn of(solve: impl Fn(f64, f64) -> (f64, f64)) -> Interpolation {
         let steps = (2.0 * SCORE_MAX * KNOTS_PER_UNIT) as u32;
         let knot = |step: u32| {
@@ -77,12 +77,12 @@ impl Interpolation {
     /// The approximate y with P(Y ≤ y) = `u`.
     #[inline]
     pub(super) fn guess(&self, u: f64) -> f64 {
-        let place = (normal_quantile(u) + SCORE_MAX) * KNOTS_PER_UNIT;
-        let index = (place as usize).min(self.knots.len() - 2);
+        let position = (normal_quantile(u) + SCORE_MAX) * KNOTS_PER_UNIT;
+        let index = (position as usize).min(self.knots.len() - 2);
         let (left, right) = (self.knots[index], self.knots[index + 1]);
-        let t = place - index as f64;
+        let t = position - index as f64;
         let climb = right.y - left.y;
-        // Hermite's cubic through both ends with both slopes.
+        // Cubic Hermite interpolation between the two knots.
         let bow = (1.0 - t) * (left.rise - climb) + t * (climb - right.rise);
         left.y + t * (climb + (1.0 - t) * bow)
     }
@@ -93,8 +93,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_smooth_quantile_function_is_met_between_the_knots() {
-        // The logistic law: y = ln(u / (1 − u)), density u (1 − u).
+    fn the_interpolation_is_accurate_between_knots() {
+        // The logistic distribution: y = ln(u / (1 − u)), with density u (1 − u).
         let interpolation = Interpolation::of(|u, v| (libm::log(u / v), u * v));
         for step in 1..1_000 {
             let u = f64::from(step) / 1_000.0;
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn the_smallest_and_the_largest_draw_lie_inside() {
+    fn the_knots_cover_the_smallest_and_largest_draw() {
         let interpolation = Interpolation::of(|u, v| (libm::log(u / v), u * v));
         for u in [crate::random::UNIFORM_MIN, crate::random::UNIFORM_MAX] {
             assert!((interpolation.guess(u).abs() - 53.0 * std::f64::consts::LN_2).abs() < 1e-5, "{u}");

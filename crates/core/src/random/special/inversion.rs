@@ -1,12 +1,12 @@
-//! Inversion: from a probability back to the value, for laws that are log-concave on some scale y.
+//! Numerical inversion of the CDF, for distributions that are log-concave in some transformed variable y.
 //!
-//! If the density of y is log-concave, so are its distribution function P and its survival function Q.
-//! So ln P is solved for the lower half and ln Q for the upper half: nearly straight lines, on which
-//! Halley's method takes two or three steps. A bracket that always holds the solution makes it safe.
+//! If the density of y is log-concave, so are its CDF P and its survival function Q. The solver uses ln P for the lower
+//! half and ln Q for the upper half. Both are nearly linear, so Halley's method takes two or three steps. A bracket
+//! around the solution guarantees convergence.
 
 use libm::log;
 
-/// A law at one point y.
+/// A distribution evaluated at one point y.
 pub(super) struct Point {
     /// P(Y ≤ y).
     pub(super) lower: f64,
@@ -21,13 +21,13 @@ pub(super) struct Point {
 /// Far more steps than bisection alone would need.
 const STEPS_MAX: usize = 200;
 
-/// Halley's error is cubic: from this near to the logarithm of the probability, one more step leaves
-/// less than rounding.
+/// Halley's method converges cubically: once the log-probability is this close to its target, one more step leaves only
+/// rounding error.
 const LAST_EXCESS: f64 = 1e-5;
 
-/// The y with P(Y ≤ y) = `u`, where `v` = 1 − u, between `floor` and `ceiling`, tried from `guess`.
+/// Solves P(Y ≤ y) = `u` for y between `floor` and `ceiling`, starting from `guess`. `v` is 1 − u.
 pub(super) fn invert(
-    law: impl Fn(f64) -> Point,
+    evaluate: impl Fn(f64) -> Point,
     u: f64,
     v: f64,
     mut floor: f64,
@@ -38,8 +38,8 @@ pub(super) fn invert(
     let target = if is_lower_half { log(u) } else { log(v) };
     let mut y = if floor < guess && guess < ceiling { guess } else { floor + (ceiling - floor) / 2.0 };
     for _ in 0..STEPS_MAX {
-        let point = law(y);
-        // Rising in y in both cases: how far ln P is too high, or ln Q too low.
+        let point = evaluate(y);
+        // `excess` is the amount by which ln P is too high or ln Q too low. It increases with y in both cases.
         let (excess, steepness, bend) = if is_lower_half {
             let steepness = point.density / point.lower;
             (log(point.lower) - target, steepness, point.slope - steepness)

@@ -1,7 +1,7 @@
-//! Special: the functions behind distributions and confidence intervals, the same bits everywhere.
+//! Special functions for distributions and confidence intervals, bit-identical on every machine.
 //!
-//! Built on `libm` alone; checked against another implementation and against published values.
-//! Relative error is near 1e-12 or better unless a function says otherwise.
+//! They depend only on `libm`, and are tested against `statrs` and published values. The relative error is about 1e-12
+//! or less unless a function documents otherwise.
 
 mod beta;
 mod gamma;

@@ -1,4 +1,4 @@
-//! The standard normal law.
+//! The standard normal distribution.
 
 use libm::{erfc, log, sqrt};
 
@@ -11,26 +11,26 @@ pub fn normal_cdf(z: f64) -> f64 {
 /// AS 241, PPND16).
 ///
 /// # Panics
-/// Outside of [0, 1].
+/// If `u` is outside [0, 1].
 #[inline]
 pub fn normal_quantile(u: f64) -> f64 {
-    assert!((0.0..=1.0).contains(&u), "a probability lies between 0 and 1");
-    let centred = u - 0.5;
-    if centred.abs() <= 0.425 {
-        let r = 0.180_625 - centred * centred;
-        return centred * polynomial(&CENTRE_ABOVE, r) / polynomial(&CENTRE_BELOW, r);
+    assert!((0.0..=1.0).contains(&u), "a probability must be from 0 to 1");
+    let centered = u - 0.5;
+    if centered.abs() <= 0.425 {
+        let r = 0.180_625 - centered * centered;
+        return centered * polynomial(&CENTER_NUMERATOR, r) / polynomial(&CENTER_DENOMINATOR, r);
     }
-    let tail = if centred < 0.0 { u } else { 1.0 - u };
+    let tail = if centered < 0.0 { u } else { 1.0 - u };
     if tail == 0.0 {
-        return f64::INFINITY.copysign(centred);
+        return f64::INFINITY.copysign(centered);
     }
     let r = sqrt(-log(tail));
     let magnitude = if r <= 5.0 {
-        polynomial(&MIDDLE_ABOVE, r - 1.6) / polynomial(&MIDDLE_BELOW, r - 1.6)
+        polynomial(&MIDDLE_NUMERATOR, r - 1.6) / polynomial(&MIDDLE_DENOMINATOR, r - 1.6)
     } else {
-        polynomial(&FAR_ABOVE, r - 5.0) / polynomial(&FAR_BELOW, r - 5.0)
+        polynomial(&FAR_NUMERATOR, r - 5.0) / polynomial(&FAR_DENOMINATOR, r - 5.0)
     };
-    magnitude.copysign(centred)
+    magnitude.copysign(centered)
 }
 
 /// Σ coefficient[i] · xⁱ, by Horner's rule.
@@ -39,7 +39,7 @@ fn polynomial(coefficients: &[f64; 8], x: f64) -> f64 {
     coefficients.iter().rev().fold(0.0, |sum, coefficient| sum * x + coefficient)
 }
 
-const CENTRE_ABOVE: [f64; 8] = [
+const CENTER_NUMERATOR: [f64; 8] = [
     3.387_132_872_796_366_5,
     1.331_416_678_917_843_8e2,
     1.971_590_950_306_551_3e3,
@@ -49,7 +49,7 @@ const CENTRE_ABOVE: [f64; 8] = [
     3.343_057_558_358_813e4,
     2.509_080_928_730_122_7e3,
 ];
-const CENTRE_BELOW: [f64; 8] = [
+const CENTER_DENOMINATOR: [f64; 8] = [
     1.0,
     4.231_333_070_160_091e1,
     6.871_870_074_920_579e2,
@@ -59,7 +59,7 @@ const CENTRE_BELOW: [f64; 8] = [
     2.872_908_573_572_194_3e4,
     5.226_495_278_852_854e3,
 ];
-const MIDDLE_ABOVE: [f64; 8] = [
+const MIDDLE_NUMERATOR: [f64; 8] = [
     1.423_437_110_749_683_5,
     4.630_337_846_156_546,
     5.769_497_221_460_691,
@@ -69,7 +69,7 @@ const MIDDLE_ABOVE: [f64; 8] = [
     2.272_384_498_926_918_4e-2,
     7.745_450_142_783_414e-4,
 ];
-const MIDDLE_BELOW: [f64; 8] = [
+const MIDDLE_DENOMINATOR: [f64; 8] = [
     1.0,
     2.053_191_626_637_759,
     1.676_384_830_183_803_8,
@@ -79,7 +79,7 @@ const MIDDLE_BELOW: [f64; 8] = [
     5.475_938_084_995_345e-4,
     1.050_750_071_644_416_9e-9,
 ];
-const FAR_ABOVE: [f64; 8] = [
+const FAR_NUMERATOR: [f64; 8] = [
     6.657_904_643_501_103,
     5.463_784_911_164_114,
     1.784_826_539_917_291_3,
@@ -89,7 +89,7 @@ const FAR_ABOVE: [f64; 8] = [
     2.711_555_568_743_487_6e-5,
     2.010_334_399_292_288_1e-7,
 ];
-const FAR_BELOW: [f64; 8] = [
+const FAR_DENOMINATOR: [f64; 8] = [
     1.0,
     5.998_322_065_558_88e-1,
     1.369_298_809_227_358e-1,
@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn published_quantiles_are_met() {
+    fn quantiles_match_published_values() {
         // Abramowitz & Stegun table 26.5 and Wichura's own check values.
         for (u, z) in [
             (0.975, 1.959_963_984_540_054),
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cdf_undoes_the_quantile() {
+    fn the_cdf_inverts_the_quantile_function() {
         for step in 1..2_000 {
             let u = f64::from(step) / 2_000.0;
             for u in [u, u * u * u * u * 1e-6] {
@@ -134,11 +134,11 @@ mod tests {
     }
 
     #[test]
-    fn another_implementation_agrees() {
-        let peer = Normal::new(0.0, 1.0).expect("a law");
+    fn the_cdf_agrees_with_statrs() {
+        let reference = Normal::new(0.0, 1.0).expect("valid parameters");
         for step in -60..=60 {
             let z = f64::from(step) / 10.0;
-            assert!((normal_cdf(z) / peer.cdf(z) - 1.0).abs() < 1e-9, "{z}");
+            assert!((normal_cdf(z) / reference.cdf(z) - 1.0).abs() < 1e-9, "{z}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Stirling: Γ and ln(1 + x) − x without the cancellation that large shapes would suffer.
+//! Stirling's correction to Γ, and ln(1 + x) − x, computed without the cancellation that occurs for large shapes.
 
 use libm::{exp, log, log1p, sqrt, tgamma};
 
@@ -46,7 +46,7 @@ pub(super) fn log1p_minus(x: f64) -> f64 {
     r * (2.0 * sum - x)
 }
 
-/// a · (ln(x / x₀) − (x − x₀)/x₀): how far below its peak at x₀ the logarithm of a power lies.
+/// a · (ln(x / x₀) − (x − x₀)/x₀): the logarithm of x^a · e^(−ax/x₀) relative to its peak at x₀ = `peak`.
 pub(super) fn below_peak(a: f64, x: f64, peak: f64) -> f64 {
     let distance = (x - peak) / peak;
     if distance < -0.5 { a * (log(x / peak) - distance) } else { a * log1p_minus(distance) }
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_series_meets_the_product_where_they_join() {
+    fn the_series_agrees_with_the_direct_formula_at_the_switchover() {
         let product = |a: f64| tgamma(a) / (SQRT_TWO_PI * exp((a - 0.5) * log(a) - a));
         for a in [12.0, 15.5, 20.0] {
             assert!((gamma_star(a) / product(a) - 1.0).abs() < 1e-13, "{a}");
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn the_correction_restores_the_logarithm_of_gamma() {
+    fn the_correction_makes_stirlings_formula_exact() {
         for a in [0.003, 0.5, 3.0, 11.9, 12.1, 100.0] {
             let restored = log(gamma_star(a)) + log(SQRT_TWO_PI) + (a - 0.5) * log(a) - a;
             assert!((restored - lgamma(a)).abs() < 1e-12, "{a}");
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn the_difference_keeps_its_digits_near_zero() {
+    fn log1p_minus_is_precise_near_zero() {
         // −x²/2 + x³/3 − x⁴/4 + …
         let x = 1e-5;
         let expected = -x * x / 2.0 + x * x * x / 3.0 - x * x * x * x / 4.0;

@@ -1,10 +1,10 @@
-//! Student's t law, for confidence intervals over replicates.
+//! Student's t distribution, for confidence intervals over replicates.
 
 use libm::{exp, sqrt};
 
-use super::beta::{BetaLaw, beta_lower, beta_upper};
+use super::beta::{Beta, beta_lower, beta_upper};
 
-/// P(T ≤ t) with `freedom` > 0 degrees of freedom (not necessarily whole).
+/// P(T ≤ t) with `freedom` > 0 degrees of freedom (not necessarily an integer).
 pub fn student_cdf(freedom: f64, t: f64) -> f64 {
     let square = t * t;
     // x = ν / (ν + t²), through whichever of x and 1 − x is the smaller.
@@ -20,13 +20,13 @@ pub fn student_cdf(freedom: f64, t: f64) -> f64 {
 /// interval of 95 %, u is 0.975.
 ///
 /// # Panics
-/// Outside of [0, 1], or if `freedom` is not above zero and finite.
+/// If `u` is outside [0, 1], or if `freedom` is not above zero and finite.
 pub fn student_quantile(freedom: f64, u: f64) -> f64 {
-    assert!((0.0..=1.0).contains(&u), "a probability lies between 0 and 1");
+    assert!((0.0..=1.0).contains(&u), "a probability must be from 0 to 1");
     let tail = u.min(1.0 - u);
     // Both tails together are I_x(ν/2, ½) with x = ν / (ν + t²), so t² = ν (1 − x) / x.
-    let law = BetaLaw::of_shapes(freedom / 2.0, 0.5);
-    let log_odds = law.log_odds(2.0 * tail, 1.0 - 2.0 * tail);
+    let beta = Beta::of_shapes(freedom / 2.0, 0.5);
+    let log_odds = beta.log_odds(2.0 * tail, 1.0 - 2.0 * tail);
     let magnitude = sqrt(freedom) * exp(-log_odds / 2.0);
     if u < 0.5 { -magnitude } else { magnitude }
 }
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn published_quantiles_are_met() {
+    fn quantiles_match_published_values() {
         // NIST handbook 1.3.6.7.2.
         for (freedom, expected) in
             [(1.0, 12.706), (2.0, 4.303), (4.0, 2.776), (9.0, 2.262), (29.0, 2.045), (100.0, 1.984)]
@@ -71,11 +71,11 @@ mod tests {
     }
 
     #[test]
-    fn another_implementation_agrees() {
+    fn the_cdf_agrees_with_statrs() {
         for freedom in [1.0, 3.0, 4.5, 19.0, 200.0] {
-            let peer = StudentsT::new(0.0, 1.0, freedom).expect("a law");
+            let reference = StudentsT::new(0.0, 1.0, freedom).expect("valid parameters");
             for t in [-8.0, -2.0, -0.3, 0.01, 1.0, 3.0, 20.0] {
-                assert!((student_cdf(freedom, t) / peer.cdf(t) - 1.0).abs() < 1e-10, "{freedom} {t}");
+                assert!((student_cdf(freedom, t) / reference.cdf(t) - 1.0).abs() < 1e-10, "{freedom} {t}");
                 let back = student_quantile(freedom, student_cdf(freedom, t));
                 if t < 3.5 {
                     assert!((back / t - 1.0).abs() < 1e-10, "{freedom} {t} {back}");

@@ -1,7 +1,7 @@
-//! Golden: a fingerprint of 10,000 draws of every family. If one changes, every result that ever came
-//! of it changes: that is a decision, never an accident.
+//! Fingerprints of 10,000 draws of every family. A changed fingerprint means that all results that use the family
+//! change too, so update one only deliberately.
 
-use super::reading::ALL;
+use super::parsing::ALL;
 use super::{nth_draw, sampler};
 use crate::random::mixed;
 
@@ -25,7 +25,7 @@ const FINGERPRINTS: [u64; 15] = [
 ];
 
 #[test]
-fn no_bit_of_any_draw_has_changed() {
+fn sampled_values_match_their_fingerprints() {
     let found: Vec<u64> = ALL
         .into_iter()
         .map(|value| {
@@ -38,6 +38,6 @@ fn no_bit_of_any_draw_has_changed() {
 }
 
 #[test]
-fn no_bit_of_any_address_has_changed() {
+fn addressed_draws_match_their_fingerprint() {
     assert_eq!((0..10_000).fold(0, |hash, index| mixed(hash, nth_draw(index))), 0xf7b2_bbb1_a166_56c3);
 }

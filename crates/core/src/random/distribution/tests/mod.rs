@@ -1,8 +1,8 @@
-//! Tests of the distributions: how they read, what they draw, and that no bit of it changes.
+//! Tests of distributions: parsing, sampling and reproducibility.
 
 mod golden;
-mod laws;
-mod reading;
+mod parsing;
+mod sampling;
 mod tables;
 
 use super::{Distribution, Measure, NoTables, Sampler};
@@ -10,20 +10,20 @@ use crate::kernel::SimDuration;
 use crate::quantities::Number;
 use crate::random::{Address, Purpose};
 
-/// `value` in a file of one line, with its key.
+/// A TOML file with a single key, whose value is a distribution.
 #[derive(Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Line<Q: Measure> {
     think: Distribution<Q>,
 }
 
-fn written<Q: Measure + serde::Serialize + serde::de::DeserializeOwned>(value: &str) -> Distribution<Q> {
+fn parse<Q: Measure + serde::Serialize + serde::de::DeserializeOwned>(value: &str) -> Distribution<Q> {
     let line: Line<Q> = toml::from_str(&format!("think = {value}")).unwrap_or_else(|error| panic!("{error}"));
     line.think
 }
 
 fn duration(value: &str) -> Distribution<SimDuration> {
-    written(value)
+    parse(value)
 }
 
 fn sampler(value: &str) -> Sampler {
@@ -31,7 +31,7 @@ fn sampler(value: &str) -> Sampler {
 }
 
 fn numbers(value: &str) -> Sampler {
-    written::<Number>(value).sampler(&mut NoTables).unwrap_or_else(|error| panic!("{error}"))
+    parse::<Number>(value).sampler(&mut NoTables).unwrap_or_else(|error| panic!("{error}"))
 }
 
 /// 64 random bits, one for each `index`.

@@ -1,11 +1,11 @@
-//! Observed values and quantiles, inline and out of a file.
+//! Tests of empirical distributions: observed values and quantiles, inline and from a file.
 
 use super::super::{Distribution, DistributionError};
-use super::{duration, nth_draw, sampler, written};
+use super::{duration, nth_draw, parse, sampler};
 use crate::kernel::SimDuration;
 use crate::quantities::Number;
 
-/// A reader of one small file.
+/// A reader with two small mock files.
 fn cells(file: &str, column: &str) -> Result<Vec<Option<f64>>, String> {
     match (file, column) {
         ("x.csv", "ms") => Ok(vec![Some(30.0), Some(10.0), Some(20.0), Some(20.0)]),
@@ -23,12 +23,12 @@ fn table(keys: &str) -> Result<super::Sampler, DistributionError> {
     duration(&format!("{{ empirical = {{ {keys} }} }}")).sampler(&mut cells)
 }
 
-fn refusal(keys: &str) -> String {
-    table(keys).expect_err("must be refused").to_string()
+fn error_text(keys: &str) -> String {
+    table(keys).expect_err("must be rejected").to_string()
 }
 
 #[test]
-fn each_observed_value_is_as_likely_as_any_other() {
+fn observed_values_are_equally_likely() {
     let sampler = sampler("{ empirical = { values = [\"4 s\", \"1 s\", \"2 s\", \"2 s\"] } }");
     for (u, expected) in [(0.1, 1.0), (0.249, 1.0), (0.251, 2.0), (0.749, 2.0), (0.751, 4.0), (0.999, 4.0)] {
         assert_eq!(sampler.quantile(u), expected, "{u}");
@@ -46,13 +46,13 @@ fn a_column_is_scaled_by_its_unit() {
 }
 
 #[test]
-fn a_column_of_bare_numbers_takes_no_unit() {
-    let tokens: Distribution<Number> = written("{ empirical = { file = \"x.csv\", column = \"ms\" } }");
+fn a_column_of_plain_numbers_needs_no_unit() {
+    let tokens: Distribution<Number> = parse("{ empirical = { file = \"x.csv\", column = \"ms\" } }");
     assert_eq!(tokens.sampler(&mut cells).expect("a good table").mean(), 20.0);
 }
 
 #[test]
-fn quantiles_run_straight_between_rows_and_stay_flat_outside() {
+fn quantiles_are_linear_between_rows_and_constant_outside() {
     let keys =
         "file = \"q.csv\", column = \"v\", unit = \"s\", form = \"quantiles\", probability_column = \"p\"";
     let sampler = table(keys).expect("a good table");
@@ -69,36 +69,38 @@ fn quantiles_run_straight_between_rows_and_stay_flat_outside() {
 }
 
 #[test]
-fn an_empty_cell_is_a_mistake_unless_it_is_to_be_skipped() {
+fn an_empty_cell_is_an_error_unless_skipped() {
     let keys = "file = \"x.csv\", column = \"holes\", unit = \"s\"";
     assert_eq!(
-        refusal(keys),
-        "row 2 of `holes` in x.csv is empty\u{1f}write empty = \"skip\" to leave such rows out"
+        error_text(keys),
+        "row 2 of column `holes` in x.csv is empty\u{1f}add empty = \"skip\" to skip rows with empty \
+             cells"
     );
     assert_eq!(table(&format!("{keys}, empty = \"skip\"")).expect("a good table").mean(), 20.0);
 }
 
 #[test]
-fn bad_cells_columns_and_orders_are_refused() {
+fn invalid_cells_columns_and_quantile_orders_are_rejected() {
     assert_eq!(
-        refusal("file = \"x.csv\", column = \"bad\", unit = \"s\""),
-        "row 2 of `bad` in x.csv is -2\u{1f}observations must be finite, zero or more"
+        error_text("file = \"x.csv\", column = \"bad\", unit = \"s\""),
+        "row 2 of column `bad` in x.csv has the invalid value -2\u{1f}values must be finite and \
+             non-negative"
     );
     assert_eq!(
-        refusal("file = \"x.csv\", column = \"nope\", unit = \"s\""),
+        error_text("file = \"x.csv\", column = \"nope\", unit = \"s\""),
         "no column `nope` in x.csv\u{1f}the columns are `ms` and `holes`"
     );
     assert!(
-        refusal("file = \"x.csv\", column = \"empty\", unit = \"s\"")
-            .starts_with("`empty` in x.csv holds no")
+        error_text("file = \"x.csv\", column = \"empty\", unit = \"s\"")
+            .starts_with("column `empty` in x.csv contains no numbers")
     );
     let falling = "file = \"q.csv\", column = \"falling\", unit = \"s\", form = \"quantiles\", probability_column = \"p\"";
-    assert!(refusal(falling).starts_with("row 3 of q.csv breaks the order of quantiles"));
+    assert!(error_text(falling).starts_with("row 3 of q.csv has an out-of-order quantile"));
 }
 
 #[test]
-fn without_files_a_table_is_refused_in_words() {
+fn a_table_is_rejected_without_file_access() {
     let distribution = duration("{ empirical = { file = \"x.csv\", column = \"ms\", unit = \"s\" } }");
-    let error = distribution.sampler(&mut super::NoTables).expect_err("must be refused");
-    assert_eq!(error.to_string(), "no files can be read here");
+    let error = distribution.sampler(&mut super::NoTables).expect_err("must be rejected");
+    assert_eq!(error.to_string(), "distributions cannot be read from files here");
 }

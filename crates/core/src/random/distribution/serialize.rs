@@ -1,4 +1,4 @@
-//! Writing: from a [`Distribution`] back to the form that a scenario has, and to a short text.
+//! Serializes a [`Distribution`] in scenario syntax, and displays it as a short text.
 
 use std::fmt;
 

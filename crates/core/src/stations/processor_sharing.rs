@@ -1,6 +1,6 @@
-//! Processor sharing: `cores` servers that divide themselves equally among all jobs present.
+//! A processor-sharing station: `cores` servers are divided equally among all jobs present.
 //!
-//! The discipline of an event loop that interleaves its work: each of n jobs is served at the rate min(1, cores ÷ n).
+//! This models an event loop that interleaves its work: each of n jobs is served at the rate min(1, cores ÷ n).
 
 use super::integrals::Integrals;
 use super::{JobId, Pace, StationAccount, StationError, Together, VisitTable, Window};
@@ -12,7 +12,7 @@ pub struct ProcessorSharing {
     integrals: Integrals,
     present: Together,
     cores: u32,
-    /// Whether nothing is served for the time being.
+    /// Whether service is suspended.
     is_paused: bool,
 }
 
@@ -22,7 +22,7 @@ impl ProcessorSharing {
     /// # Panics
     /// With zero cores.
     pub fn new(cores: u32) -> Self {
-        assert!(cores > 0, "a station without a server would hold its jobs for ever");
+        assert!(cores > 0, "a station needs at least one core");
         ProcessorSharing {
             integrals: Integrals::default(),
             present: Together::default(),
@@ -31,23 +31,23 @@ impl ProcessorSharing {
         }
     }
 
-    /// Jobs present.
+    /// The number of jobs present.
     pub fn level(&self) -> u32 {
         self.present.len()
     }
 
-    /// Busy cores: one for each job, as long as there are enough.
+    /// The number of busy cores: one per job up to `cores`, or zero while paused.
     pub fn busy_cores(&self) -> u32 {
         if self.is_paused { 0 } else { self.level().min(self.cores) }
     }
 
-    /// Stops serving, or goes on with it. All jobs keep what service they have had.
+    /// Pauses or resumes service. Jobs retain the service that they have received.
     pub fn set_paused(&mut self, now: SimTime, is_paused: bool, window: Window) {
         self.advance(now, window);
         self.is_paused = is_paused;
     }
 
-    /// Jobs beyond one per core.
+    /// The number of jobs in excess of the busy cores.
     pub fn waiting_count(&self) -> u32 {
         self.level() - self.busy_cores()
     }
@@ -66,19 +66,20 @@ impl ProcessorSharing {
         jobs.visit_mut(job).begin(now, demand);
     }
 
-    /// When the next job departs if nothing changes before, and the incarnation for which that holds.
+    /// The time of the next departure if nothing changes first, and the incarnation (state version) to pass to
+    /// [`ProcessorSharing::depart`].
     pub fn next_departure(&self) -> Option<(SimTime, u32)> {
         self.present.next_end(self.pace()?)
     }
 
-    /// How fast each job is served; `None` while nothing is.
+    /// The service rate of each job, or `None` if the station is idle or paused.
     fn pace(&self) -> Option<Pace> {
         let busy_cores = self.busy_cores();
         (busy_cores > 0).then(|| Pace { served: busy_cores.into(), per: self.level().into() })
     }
 
-    /// The job that departs now, if `incarnation` is the present one. Its visit then shows its demand as service, which
-    /// ends now, and the rest of its stay as wait.
+    /// Removes and returns the job that departs now, or returns `None` if `incarnation` is stale. The job's visit
+    /// records its demand as service time that ends now, and the rest of its sojourn time as waiting time.
     pub fn depart(
         &mut self,
         now: SimTime,
@@ -99,22 +100,22 @@ impl ProcessorSharing {
         Some(job)
     }
 
-    /// Adds the stay of a job that is still here at the end of the run. Call it once for every such
-    /// job, then [`ProcessorSharing::close`].
+    /// Accounts for a job that is still present at the end of the run. Call this once for each such job, then call
+    /// [`ProcessorSharing::close`].
     pub fn cut_off(&mut self, now: SimTime, job: JobId, jobs: &impl VisitTable, window: Window) {
         self.integrals.add_stay(jobs.visit(job).arrived_at, now, window);
     }
 
-    /// The account of the window, checked.
+    /// Returns the totals for the window.
     ///
     /// # Errors
-    /// If the integrals contradict each other.
+    /// If a conservation check fails.
     pub fn close(&mut self, now: SimTime, window: Window) -> Result<StationAccount, StationError> {
         self.advance(now, window);
         self.integrals.close(self.cores, window)
     }
 
-    /// Serves all present jobs up to `now`, when their number changes.
+    /// Advances the service of all jobs to `now`. Call this before the service rate changes.
     fn advance(&mut self, now: SimTime, window: Window) {
         self.present.advance(now, self.pace());
         let measured_ns = self.integrals.add_level(now, self.level(), window);
@@ -141,12 +142,12 @@ mod tests {
             assert_eq!(at, SimTime::from_ns(200));
             assert!(station.depart(at, incarnation, &mut jobs, window).is_some());
         }
-        let account = station.close(SimTime::from_ns(300), window).expect("the books close");
+        let account = station.close(SimTime::from_ns(300), window).expect("the conservation checks pass");
         assert_eq!((account.busy_ns, account.level_area_ns), (200, 400));
     }
 
     #[test]
-    fn a_pause_takes_nothing_from_a_job() {
+    fn a_paused_job_retains_its_progress() {
         let window = Window::new(SimTime::ZERO, SimTime::from_ns(1_000));
         let mut jobs = Jobs::default();
         let mut station = ProcessorSharing::new(1);
@@ -155,14 +156,14 @@ mod tests {
         station.set_paused(SimTime::from_ns(40), true, window);
         assert_eq!(station.next_departure(), None);
         station.set_paused(SimTime::from_ns(90), false, window);
-        let (at, incarnation) = station.next_departure().expect("the job goes on");
+        let (at, incarnation) = station.next_departure().expect("the job has resumed");
         assert_eq!(at, SimTime::from_ns(150));
         assert_eq!(station.depart(at, incarnation, &mut jobs, window), Some(job));
         assert_eq!(station.close(at, window).map(|account| account.busy_ns), Ok(100));
     }
 
     #[test]
-    fn an_announcement_is_void_once_the_level_has_changed() {
+    fn a_scheduled_departure_is_stale_after_an_arrival() {
         let window = Window::new(SimTime::ZERO, SimTime::from_ns(1_000));
         let mut jobs = Jobs::default();
         let mut station = ProcessorSharing::new(1);

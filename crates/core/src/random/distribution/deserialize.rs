@@ -1,6 +1,7 @@
-//! Reading: from a scenario to a [`Distribution`], every mistake explained at its own place.
+//! Deserializes a [`Distribution`], and reports each error at the key or value that causes it.
 //!
-//! By hand, because derived readers either lose the place (`untagged`) or speak of variants and fields.
+//! The code is handwritten, because derived deserializers either lose the location (`untagged`) or describe errors in
+//! terms of Rust variants and fields.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -27,9 +28,9 @@ impl<Q: Measure> DistributionVisitor<Q> {
         value.map(Distribution::Constant).map_err(E::custom)
     }
 
-    fn refuse<E: Error>(found: &'static str) -> Result<Distribution<Q>, E> {
+    fn wrong_type<E: Error>(found: &'static str) -> Result<Distribution<Q>, E> {
         Err(E::custom(with_help(
-            format!("{found} where {} or a distribution is needed", Q::KIND.noun()),
+            format!("expected {} or a distribution, found {found}", Q::KIND.noun()),
             example::<Q>("exponential"),
         )))
     }
@@ -44,7 +45,7 @@ fn example<Q: Measure>(family: &str) -> String {
             keys.iter().map(|key| format!("{key} = …")).collect::<Vec<_>>().join(", ")
         }
     };
-    format!("write {value}, or a distribution as in {{ {family} = {{ {keys} }} }}")
+    format!("write {value}, or a distribution such as {{ {family} = {{ {keys} }} }}")
 }
 
 impl<'de, Q: Measure + Deserialize<'de>> Visitor<'de> for DistributionVisitor<Q> {
@@ -76,33 +77,33 @@ impl<'de, Q: Measure + Deserialize<'de>> Visitor<'de> for DistributionVisitor<Q>
     }
 
     fn visit_bool<E: Error>(self, _: bool) -> Result<Self::Value, E> {
-        Self::refuse("true or false")
+        Self::wrong_type("a boolean")
     }
 
     fn visit_unit<E: Error>(self) -> Result<Self::Value, E> {
-        Self::refuse("nothing")
+        Self::wrong_type("no value")
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, _: A) -> Result<Self::Value, A::Error> {
-        Self::refuse("a list")
+        Self::wrong_type("a list")
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
         let Some(family) = map.next_key_seed(FamilySeed)? else {
-            return Self::refuse("an empty table");
+            return Self::wrong_type("an empty table");
         };
         let distribution = match family {
             Family::Constant => Distribution::Constant(map.next_value()?),
             _ => map.next_value_seed(ParametersSeed::<Q> { family, quantity: PhantomData })?,
         };
-        match map.next_key_seed(SecondSeed { first: family })? {
+        match map.next_key_seed(ExtraKeySeed { first: family })? {
             None => Ok(distribution),
             Some(never) => match never {},
         }
     }
 }
 
-/// The name of a family, as a key.
+/// Deserializes a key that names a family.
 struct FamilySeed;
 
 impl<'de> DeserializeSeed<'de> for FamilySeed {
@@ -125,7 +126,7 @@ impl Visitor<'_> for FamilySeed {
     }
 }
 
-/// A key that belongs one level deeper is a likelier mistake than a family of that name.
+/// The error for an unknown family. If the name is a parameter key, the user probably omitted the family around it.
 fn unknown_family(name: &str) -> String {
     let message = format!("unknown distribution `{name}`");
     let owners: Vec<&str> =
@@ -135,21 +136,22 @@ fn unknown_family(name: &str) -> String {
         Some(first) => with_help(
             message,
             format!(
-                "`{name}` belongs inside one, as in {{ {first} = {{ {name} = … }} }}; it is a key of {}",
+                "put `{name}` inside a distribution, such as {{ {first} = {{ {name} = … }} }}; it is \
+                     a parameter of {}",
                 listed(&owners, "and")
             ),
         ),
     }
 }
 
-/// A second family, which there must not be.
-struct SecondSeed {
+/// Rejects any key that follows the family.
+struct ExtraKeySeed {
     first: Family,
 }
 
 enum Never {}
 
-impl<'de> DeserializeSeed<'de> for SecondSeed {
+impl<'de> DeserializeSeed<'de> for ExtraKeySeed {
     type Value = Never;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Never, D::Error> {
@@ -157,25 +159,25 @@ impl<'de> DeserializeSeed<'de> for SecondSeed {
     }
 }
 
-impl Visitor<'_> for SecondSeed {
+impl Visitor<'_> for ExtraKeySeed {
     type Value = Never;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("nothing more")
+        formatter.write_str("no further key")
     }
 
     fn visit_str<E: Error>(self, name: &str) -> Result<Never, E> {
         let first = self.first.name();
         let help = if self.first.keys().contains(&name) {
-            format!("`{name}` belongs inside, as in {{ {first} = {{ {name} = … }} }}")
+            format!("move `{name}` inside the distribution: {{ {first} = {{ {name} = … }} }}")
         } else {
-            "keep one of the two".to_string()
+            "specify only one distribution".to_string()
         };
-        Err(E::custom(with_help(format!("`{name}` beside the distribution `{first}`"), help)))
+        Err(E::custom(with_help(format!("unexpected key `{name}` next to the distribution `{first}`"), help)))
     }
 }
 
-/// The table of a family.
+/// Deserializes the table of a family's parameters.
 struct ParametersSeed<Q> {
     family: Family,
     quantity: PhantomData<Q>,
@@ -190,16 +192,17 @@ impl<'de, Q: Measure + Deserialize<'de>> DeserializeSeed<'de> for ParametersSeed
 }
 
 impl<Q> ParametersSeed<Q> {
-    fn refuse<E: Error>(&self, found: &str) -> E {
-        let message = format!("{found} where the parameters of `{}` are needed", self.family.name());
-        E::custom(with_help(message, format!("{} in a table", self.family.wanted())))
+    fn wrong_type<E: Error>(&self, found: &str) -> E {
+        let message =
+            format!("expected a table with the parameters of `{}`, found {found}", self.family.name());
+        E::custom(with_help(message, self.family.wanted()))
     }
 
     fn wrong_keys<E: Error>(&self, keys: &[&str]) -> E {
         let name = self.family.name();
         let message = match keys {
-            [] => format!("`{name}` without parameters"),
-            keys => format!("`{name}` with {}", listed(keys, "and")),
+            [] => format!("`{name}` has no parameters"),
+            keys => format!("`{name}` cannot be defined by {}", listed(keys, "and")),
         };
         E::custom(with_help(message, self.family.wanted()))
     }
@@ -209,31 +212,31 @@ impl<'de, Q: Measure + Deserialize<'de>> Visitor<'de> for ParametersSeed<Q> {
     type Value = Distribution<Q>;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "the parameters of `{}` in a table", self.family.name())
+        write!(formatter, "a table with the parameters of `{}`", self.family.name())
     }
 
     fn visit_str<E: Error>(self, _: &str) -> Result<Self::Value, E> {
-        Err(self.refuse("text"))
+        Err(self.wrong_type("text"))
     }
 
     fn visit_i64<E: Error>(self, _: i64) -> Result<Self::Value, E> {
-        Err(self.refuse("a number"))
+        Err(self.wrong_type("a number"))
     }
 
     fn visit_u64<E: Error>(self, _: u64) -> Result<Self::Value, E> {
-        Err(self.refuse("a number"))
+        Err(self.wrong_type("a number"))
     }
 
     fn visit_f64<E: Error>(self, _: f64) -> Result<Self::Value, E> {
-        Err(self.refuse("a number"))
+        Err(self.wrong_type("a number"))
     }
 
     fn visit_bool<E: Error>(self, _: bool) -> Result<Self::Value, E> {
-        Err(self.refuse("true or false"))
+        Err(self.wrong_type("a boolean"))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, _: A) -> Result<Self::Value, A::Error> {
-        Err(self.refuse("a list"))
+        Err(self.wrong_type("a list"))
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
@@ -252,7 +255,7 @@ impl<'de, Q: Measure + Deserialize<'de>> Visitor<'de> for ParametersSeed<Q> {
     }
 }
 
-/// Reads the value of `key`, which is one of the family's.
+/// Reads the value of `key`, which must be a key of `family`.
 fn read_value<'de, Q: Measure + Deserialize<'de>, A: MapAccess<'de>>(
     parameters: &mut Parameters<Q>,
     family: Family,
@@ -285,15 +288,15 @@ fn read_value<'de, Q: Measure + Deserialize<'de>, A: MapAccess<'de>>(
             parameters.form = Some(map.next_value_seed(known)?);
         }
         "empty" => {
-            let known = OneOf { what: "treatment", known: &EmptyCells::NAMES };
+            let known = OneOf { what: "empty-cell policy", known: &EmptyCells::NAMES };
             parameters.empty = Some(map.next_value_seed(known)?);
         }
-        _ => unreachable!("`{key}` is listed as a key of a family but has no place"),
+        _ => unreachable!("`{key}` is listed as a key of a family but has no field"),
     }
     Ok(())
 }
 
-/// A list, so that a single value says what is missing.
+/// Deserializes a list. If the input is a single value, the error mentions the missing brackets.
 struct ListSeed<T>(PhantomData<T>);
 
 impl<'de, T: Deserialize<'de>> DeserializeSeed<'de> for ListSeed<T> {

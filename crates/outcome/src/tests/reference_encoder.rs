@@ -1,8 +1,8 @@
-//! Bytes: the encoding of a packet written once more, slowly and from RFC 8949 alone, to compare with.
+//! A simple reference encoder for packets, written independently from RFC 8949.
 
 use crate::{AdjustmentRef, PacketParts};
 
-/// The canonical CBOR of a packet of these parts, however long.
+/// The canonical CBOR of a packet with these fields, without a size limit.
 pub(super) fn encoding(parts: &PacketParts<'_>) -> Vec<u8> {
     let mut fields = vec![
         (0, text(parts.agent)),
@@ -41,7 +41,7 @@ fn adjustments(adjustments: &[(&str, AdjustmentRef<'_>)]) -> Vec<u8> {
     bytes
 }
 
-/// The first bytes of an item: its major type, and a number in as few bytes as it takes.
+/// The head of a CBOR item: its major type, and its argument in the shortest form.
 pub(super) fn head(major: u8, value: u64) -> Vec<u8> {
     let (short, length) = match value {
         0..24 => (value as u8, 0),

@@ -1,10 +1,10 @@
-//! What samplers draw: moments, distribution functions, exactness at the ends.
+//! Tests of the samplers: moments, distribution functions and extreme quantiles.
 
 use libm::{exp, expm1, log, log1p, pow, sqrt};
-use statrs::distribution as peer;
+use statrs::distribution as reference;
 use statrs::distribution::ContinuousCDF;
 
-use super::reading::ALL;
+use super::parsing::ALL;
 use super::{nth_draw, numbers, sampler};
 use crate::kernel::SimDuration;
 use crate::random::special::{beta_lower, gamma_lower, normal_cdf};
@@ -47,8 +47,8 @@ fn the_stated_mean_and_cv_are_those_of_the_quantile_function() {
     for value in ALL.into_iter().skip(1) {
         let sampler = sampler(value);
         let (mean, cv) = integrated(&sampler);
-        // The grid's own error, and a power tail beyond 1 − 2⁻⁵³ (Pareto with shape 2.5: the second
-        // moment's share there is 2^(−53/5)).
+        // The tolerances cover the discretization error and the power-law tail beyond 1 − 2⁻⁵³. For Pareto with shape
+        // 2.5, that tail holds a fraction 2^(−53/5) of the second moment.
         let is_power_tail = value.contains("pareto");
         let is_stepped = value.contains("zipf") || value.contains("values");
         let (mean_tolerance, cv_tolerance) = match (is_power_tail, is_stepped) {
@@ -68,13 +68,13 @@ fn many_draws_have_the_stated_mean_and_cv() {
         let (mean, cv) = sampled(&sampler);
         let deviation = sampler.cv() / sqrt(DRAWS as f64);
         assert!((mean / sampler.mean() - 1.0).abs() < 4.0 * deviation, "{value}: {mean}");
-        // The cv of a heavy tail settles slowly; Pareto's with no fourth moment hardly at all.
+        // The sample cv of a heavy tail converges slowly, and hardly at all for Pareto without a fourth moment.
         let tolerance = if value.contains("pareto") { 0.5 } else { 0.02 * (1.0 + sampler.cv()) };
         assert!((cv / sampler.cv() - 1.0).abs() < tolerance, "{value}: {cv} for {}", sampler.cv());
     }
 }
 
-/// The largest distance between `draws` sorted and the distribution function.
+/// The Kolmogorov–Smirnov distance between a sample and `cdf`.
 fn distance(sampler: &super::Sampler, cdf: impl Fn(f64) -> f64) -> f64 {
     let mut draws: Vec<f64> = (0..DRAWS).map(|index| sampler.draw(nth_draw(index))).collect();
     draws.sort_by(f64::total_cmp);
@@ -114,12 +114,12 @@ fn draws_follow_the_distribution_function() {
 #[test]
 fn quantiles_agree_with_another_implementation() {
     let cases: [(&str, &dyn Fn(f64) -> f64); 6] = [
-        (ALL[2], &|x| peer::Exp::new(1.0).unwrap().cdf(x)),
-        (ALL[4], &|x| peer::LogNormal::new(log(6.08), 0.97).unwrap().cdf(x)),
-        (ALL[5], &|x| peer::Gamma::new(1.0 / 1.21, 1.0 / 1.21).unwrap().cdf(x)),
-        (ALL[7], &|x| peer::Weibull::new(0.7, 1.0).unwrap().cdf(x)),
-        (ALL[8], &|x| peer::Pareto::new(1.0, 2.5).unwrap().cdf(x)),
-        (ALL[13], &|x| peer::Beta::new(5.0, 5.0).unwrap().cdf(x)),
+        (ALL[2], &|x| reference::Exp::new(1.0).unwrap().cdf(x)),
+        (ALL[4], &|x| reference::LogNormal::new(log(6.08), 0.97).unwrap().cdf(x)),
+        (ALL[5], &|x| reference::Gamma::new(1.0 / 1.21, 1.0 / 1.21).unwrap().cdf(x)),
+        (ALL[7], &|x| reference::Weibull::new(0.7, 1.0).unwrap().cdf(x)),
+        (ALL[8], &|x| reference::Pareto::new(1.0, 2.5).unwrap().cdf(x)),
+        (ALL[13], &|x| reference::Beta::new(5.0, 5.0).unwrap().cdf(x)),
     ];
     for (value, cdf) in cases {
         let sampler = sampler(value);
@@ -131,7 +131,7 @@ fn quantiles_agree_with_another_implementation() {
 }
 
 #[test]
-fn quantiles_rise_and_stay_finite_and_positive_from_end_to_end() {
+fn quantiles_are_monotonic_finite_and_non_negative() {
     for value in ALL {
         let sampler = sampler(value);
         let mut last = sampler.quantile(0.0);
@@ -139,7 +139,7 @@ fn quantiles_rise_and_stay_finite_and_positive_from_end_to_end() {
         for step in 0..2_000 {
             let part = (f64::from(step) + 0.5) / 2_000.0;
             let value_here = sampler.quantile(part);
-            // Newton's last digits may waver.
+            // The last digits of Newton's method need not be monotonic.
             assert!(value_here >= last * (1.0 - 1e-12), "{value} at {part}: {value_here} < {last}");
             last = value_here;
         }
@@ -151,7 +151,7 @@ fn quantiles_rise_and_stay_finite_and_positive_from_end_to_end() {
 }
 
 #[test]
-fn extreme_gamma_and_beta_laws_are_inverted() {
+fn gamma_and_beta_quantiles_are_accurate_for_extreme_shapes() {
     for cv in ["0.001", "0.003", "0.1", "5", "13", "18.2", "30"] {
         let sampler = sampler(&format!("{{ gamma = {{ mean = \"2 s\", cv = {cv} }} }}"));
         let shape = 1.0 / (sampler.cv() * sampler.cv());
@@ -176,7 +176,7 @@ fn extreme_gamma_and_beta_laws_are_inverted() {
 }
 
 #[test]
-fn a_constant_is_exact_to_the_nanosecond_and_draws_nothing() {
+fn a_constant_is_exact_to_the_nanosecond() {
     let sampler = sampler("\"9007199254740993 ns\"");
     assert_eq!(sampler.duration(nth_draw(1)), SimDuration::from_ns(9_007_199_254_740_993));
     assert!(sampler.is_constant());
@@ -185,7 +185,7 @@ fn a_constant_is_exact_to_the_nanosecond_and_draws_nothing() {
 }
 
 #[test]
-fn a_law_without_spread_is_a_constant() {
+fn a_distribution_with_zero_variance_is_a_constant() {
     for value in [
         "{ uniform = { lower = \"2 s\", upper = \"2 s\" } }",
         "{ lognormal = { mean = \"2 s\", cv = 0 } }",
@@ -213,9 +213,9 @@ fn a_draw_is_the_quantile_of_its_uniform_in_whole_nanoseconds() {
 }
 
 #[test]
-fn a_power_law_without_moments_says_so() {
-    let endless = sampler("{ pareto = { scale = \"1 s\", shape = 1 } }");
-    assert_eq!((endless.mean(), endless.cv()), (f64::INFINITY, f64::INFINITY));
-    let wild = sampler("{ pareto = { scale = \"1 s\", shape = 2 } }");
-    assert_eq!((wild.mean(), wild.cv()), (2.0, f64::INFINITY));
+fn pareto_reports_infinite_moments() {
+    let infinite_mean = sampler("{ pareto = { scale = \"1 s\", shape = 1 } }");
+    assert_eq!((infinite_mean.mean(), infinite_mean.cv()), (f64::INFINITY, f64::INFINITY));
+    let infinite_variance = sampler("{ pareto = { scale = \"1 s\", shape = 2 } }");
+    assert_eq!((infinite_variance.mean(), infinite_variance.cv()), (2.0, f64::INFINITY));
 }
