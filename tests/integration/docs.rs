@@ -1,4 +1,4 @@
-//! Docs: what docs/ shows is what happens: every command is run as it stands there, every output compared.
+//! Runs the commands in `docs/` exactly as written, and compares their output with the output shown.
 
 use std::fs;
 use std::path::Path;
@@ -9,13 +9,13 @@ use tempfile::TempDir;
 
 use crate::sweep::of_package;
 
-/// A fenced block of a page.
+/// A fenced code block in a Markdown page.
 struct Block {
     language: String,
     text: String,
 }
 
-/// The blocks of a page, in its order.
+/// Returns the code blocks of a page, in order.
 fn blocks(page: &str) -> Vec<Block> {
     let text = fs::read_to_string(of_package(page)).unwrap_or_else(|error| panic!("{page}: {error}"));
     let mut blocks = Vec::new();
@@ -30,86 +30,88 @@ fn blocks(page: &str) -> Vec<Block> {
             (None, None) => (),
         }
     }
-    assert!(open.is_none(), "{page}: a block does not end");
+    assert!(open.is_none(), "{page} has an unclosed code block");
     blocks
 }
 
-/// The blocks of a page in one language; there is at least one.
+/// Returns the contents of a page's code blocks in `language`. Panics if there are none.
 fn blocks_in(page: &str, language: &str) -> Vec<String> {
     let blocks = blocks(page).into_iter().filter(|block| block.language == language);
     let texts: Vec<String> = blocks.map(|block| block.text).collect();
-    assert!(!texts.is_empty(), "{page} has no block in {language}");
+    assert!(!texts.is_empty(), "{page} has no {language} block");
     texts
 }
 
-/// Runs a script as a build server would: it ends with the first command that fails.
-fn run(folder: &Path, script: &str) -> Output {
-    bash(folder, &format!("set -e -o pipefail\n{script}"))
+/// Runs a script as CI would, stopping at the first command that fails.
+fn run(directory: &Path, script: &str) -> Output {
+    bash(directory, &format!("set -e -o pipefail\n{script}"))
 }
 
-fn bash(folder: &Path, script: &str) -> Output {
-    let own = Path::new(env!("CARGO_BIN_EXE_ceiling")).parent().expect("the program lies in a folder");
+fn bash(directory: &Path, script: &str) -> Output {
+    let binary_directory =
+        Path::new(env!("CARGO_BIN_EXE_ceiling")).parent().expect("the binary has a parent directory");
     let path = std::env::var("PATH").unwrap_or_default();
     let mut command = Command::new("bash");
-    command.args(["-c", script]).current_dir(folder);
-    command.env("PATH", format!("{}:{path}", own.display())).env("NO_COLOR", "1");
+    command.args(["-c", script]).current_dir(directory);
+    command.env("PATH", format!("{}:{path}", binary_directory.display())).env("NO_COLOR", "1");
     for variable in ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"] {
         command.env_remove(variable);
     }
     command.output().expect("bash starts")
 }
 
-fn folder() -> TempDir {
-    tempfile::tempdir().expect("a temporary folder")
+fn temp_directory() -> TempDir {
+    tempfile::tempdir().expect("a temporary directory")
 }
 
-fn assert_fine(output: &Output, script: &str) {
-    let told = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{script}\n{told}{}", String::from_utf8_lossy(&output.stdout));
+fn assert_success(output: &Output, script: &str) {
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{script}\n{stderr}{}", String::from_utf8_lossy(&output.stdout));
 }
 
-/// What is typed in a block, each with what is shown below it.
-fn exchanges(block: &str) -> Vec<(String, String)> {
-    let mut exchanges: Vec<(String, String)> = Vec::new();
+/// Splits a `console` block into commands, each paired with the output shown below it.
+fn transcript(block: &str) -> Vec<(String, String)> {
+    let mut transcript: Vec<(String, String)> = Vec::new();
     for line in block.lines() {
-        match (line.strip_prefix("$ "), exchanges.last_mut()) {
-            (Some(typed), _) => exchanges.push((typed.to_owned(), String::new())),
+        match (line.strip_prefix("$ "), transcript.last_mut()) {
+            (Some(command), _) => transcript.push((command.to_owned(), String::new())),
             (None, Some((_, shown))) => *shown += &format!("{line}\n"),
-            (None, None) => panic!("a block begins with what is typed, not with {line}"),
+            (None, None) => panic!("a console block must start with a `$ ` command, not with {line}"),
         }
     }
-    exchanges
+    transcript
 }
 
 #[test]
 #[ignore = "needs bash and GNU sed"]
-fn the_commands_of_a_page_print_what_is_shown_with_tools() {
+fn documented_commands_print_the_output_shown_with_tools() {
     for page in [
+        "docs/tutorial.md",
         "docs/how-to/compare-in-ci.md",
         "docs/how-to/import-your-system.md",
         "docs/how-to/share-a-report.md",
         "docs/how-to/follow-one-task.md",
     ] {
-        let folder = folder();
+        let directory = temp_directory();
         let consoles = blocks(page).into_iter().filter(|block| block.language == "console");
-        for (typed, shown) in consoles.flat_map(|block| exchanges(&block.text)) {
-            // As at a prompt: what fails ends nothing, and shows what it has to say.
-            let output = bash(folder.path(), &format!("exec 2>&1; {typed}"));
-            assert_eq!(String::from_utf8_lossy(&output.stdout), shown, "{typed}");
+        for (command, shown) in consoles.flat_map(|block| transcript(&block.text)) {
+            // As in an interactive shell, a failing command does not end the session, and stderr is part of the output.
+            let output = bash(directory.path(), &format!("exec 2>&1; {command}"));
+            assert_eq!(String::from_utf8_lossy(&output.stdout), shown, "{command}");
         }
         for script in blocks(page).into_iter().filter(|block| block.language == "sh") {
-            assert_fine(&run(folder.path(), &script.text), &script.text);
+            assert_success(&run(directory.path(), &script.text), &script.text);
         }
     }
 }
 
-/// The first YAML block of the page is the workflow, the second is for GitLab.
+/// Parses a YAML block of the CI guide. Index 0 is the GitHub Actions workflow, and index 1 is the GitLab job.
 fn yaml(index: usize) -> YamlOwned {
     let block = blocks_in("docs/how-to/compare-in-ci.md", "yaml").swap_remove(index);
-    YamlOwned::load_from_str(&block).expect("it is YAML").remove(0)
+    YamlOwned::load_from_str(&block).expect("the block is valid YAML").remove(0)
 }
 
-/// What the steps of the workflow run that need nothing of GitHub or of the network, by name.
+/// Returns the name and script of each workflow step that needs neither GitHub nor the network.
 fn steps() -> Vec<(String, String)> {
     let workflow = yaml(0);
     let steps = workflow["jobs"]["compare"]["steps"].as_sequence().expect("a list of steps");
@@ -121,55 +123,56 @@ fn steps() -> Vec<(String, String)> {
 
 #[test]
 #[ignore = "needs bash and GNU sed"]
-fn the_workflow_of_the_page_on_ci_works_as_it_is_with_tools() {
-    let folder = folder();
-    assert_fine(&run(folder.path(), "ceiling init"), "ceiling init");
+fn the_documented_github_workflow_detects_a_regression_with_tools() {
+    let directory = temp_directory();
+    assert_success(&run(directory.path(), "ceiling init"), "ceiling init");
     let steps = steps();
     let names: Vec<&str> = steps.iter().map(|(name, _)| name.as_str()).collect();
     assert_eq!(names, ["Run", "Compare"]);
-    assert_fine(&run(folder.path(), &steps[0].1), "Run");
-    let compared = run(folder.path(), &steps[1].1);
-    assert_eq!(compared.status.code(), Some(97), "a missing baseline is no reason to pass");
-    // The baseline as it is committed, without what the page has git ignore.
+    assert_success(&run(directory.path(), &steps[0].1), "Run");
+    let compared = run(directory.path(), &steps[1].1);
+    assert_eq!(compared.status.code(), Some(97), "a missing baseline must fail the job");
+    // Create the baseline as it would be committed, without the files that the guide adds to `.gitignore`.
     let baseline = "ceiling run scenario.toml --replicates 5 --out baseline/scenario --quiet
         rm -r baseline/*.cells baseline/scenario/*.png baseline/scenario/*.svg baseline/scenario/timing.csv";
-    assert_fine(&run(folder.path(), baseline), baseline);
+    assert_success(&run(directory.path(), baseline), baseline);
     for (name, script) in &steps {
-        assert_fine(&run(folder.path(), script), name);
+        assert_success(&run(directory.path(), script), name);
     }
-    // A request that makes the hub slower.
+    // Simulate a pull request that makes the hub slower.
     let slower = "sed -i 's/150 ms/165 ms/' scenario.toml";
-    assert_fine(&run(folder.path(), slower), slower);
-    assert_fine(&run(folder.path(), &steps[0].1), "Run");
-    let compared = run(folder.path(), &steps[1].1);
+    assert_success(&run(directory.path(), slower), slower);
+    assert_success(&run(directory.path(), &steps[0].1), "Run");
+    let compared = run(directory.path(), &steps[1].1);
     assert_eq!(compared.status.code(), Some(98), "{}", String::from_utf8_lossy(&compared.stderr));
     for file in ["compare.md", "compare.xml"] {
-        assert!(folder.path().join(file).is_file(), "{file} is left whatever the verdict");
+        assert!(directory.path().join(file).is_file(), "{file} must be written even if the comparison fails");
     }
 }
 
 #[test]
 #[ignore = "needs bash"]
-fn the_script_for_gitlab_works_as_it_is_with_tools() {
-    let folder = folder();
+fn the_documented_gitlab_script_succeeds_with_tools() {
+    let directory = temp_directory();
     let script = "ceiling init && ceiling run scenario.toml --replicates 5 --out baseline/scenario";
-    assert_fine(&run(folder.path(), script), script);
+    assert_success(&run(directory.path(), script), script);
     let job = yaml(1);
     let lines = job["ceiling"]["script"].as_sequence().expect("a list of commands");
     let lines: Vec<&str> = lines.iter().filter_map(YamlOwned::as_str).collect();
-    assert_fine(&run(folder.path(), &lines.join("\n")), "script");
+    assert_success(&run(directory.path(), &lines.join("\n")), "script");
 }
 
 #[test]
-fn the_page_on_ci_tells_the_exit_codes() {
+fn the_ci_guide_lists_only_real_exit_codes() {
     let codes =
         Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("exit-codes").output().expect("the program starts");
     let known = String::from_utf8_lossy(&codes.stdout).into_owned();
-    let page = fs::read_to_string(of_package("docs/how-to/compare-in-ci.md")).expect("the page");
-    let told = page.lines().filter_map(|line| line.strip_prefix("| ")?.split_once(' '));
-    let told: Vec<&str> = told.map(|(code, _)| code).filter(|code| code.parse::<u8>().is_ok()).collect();
-    assert!(told.contains(&"98"), "{told:?}");
+    let page = fs::read_to_string(of_package("docs/how-to/compare-in-ci.md")).expect("the page can be read");
+    let documented = page.lines().filter_map(|line| line.strip_prefix("| ")?.split_once(' '));
+    let documented: Vec<&str> =
+        documented.map(|(code, _)| code).filter(|code| code.parse::<u8>().is_ok()).collect();
+    assert!(documented.contains(&"98"), "{documented:?}");
     let is_known =
         |code: &&str| known.lines().any(|line| line.trim_start().starts_with(&format!("{code}  ")));
-    assert!(told.iter().all(is_known), "{told:?}\n{known}");
+    assert!(documented.iter().all(is_known), "{documented:?}\n{known}");
 }

@@ -1,4 +1,4 @@
-//! The wheel carries the licenses of the fonts and scripts that the program embeds.
+//! Checks that the Python wheel includes the licenses of the fonts and scripts that the program embeds.
 
 use std::fs;
 
@@ -13,7 +13,7 @@ fn text(path: &str) -> String {
 
 #[test]
 fn the_wheel_includes_the_license_files() {
-    let project: toml::Table = text("pyproject.toml").parse().expect("it is TOML");
+    let project: toml::Table = text("pyproject.toml").parse().expect("pyproject.toml is valid TOML");
     let patterns = project["project"]["license-files"].as_array().expect("a list of patterns");
     for pattern in ["LICENSE".to_owned(), format!("{FONTS}/*.txt"), format!("{SCRIPTS}/*.txt")] {
         assert!(patterns.iter().any(|listed| listed.as_str() == Some(&pattern)), "{pattern}");
@@ -23,7 +23,8 @@ fn the_wheel_includes_the_license_files() {
 #[test]
 fn every_font_has_a_license() {
     for entry in fs::read_dir(of_package(FONTS)).expect("the fonts exist") {
-        let name = entry.expect("the entry can be read").file_name().into_string().expect("the name is text");
+        let name =
+            entry.expect("the entry can be read").file_name().into_string().expect("the name is UTF-8");
         let license = match name.as_str() {
             _ if name.ends_with(".txt") => continue,
             _ if name.starts_with("Inter-") => "OFL.txt",
@@ -38,7 +39,8 @@ fn every_font_has_a_license() {
 
 #[test]
 fn every_bundled_package_has_a_license() {
-    let lock: serde_json::Value = serde_json::from_str(&text("web/package-lock.json")).expect("it is JSON");
+    let lock: serde_json::Value =
+        serde_json::from_str(&text("web/package-lock.json")).expect("the lock file is valid JSON");
     let packages = lock["packages"].as_object().expect("the lock file lists packages");
     let at_run_time = packages.iter().filter(|(_, package)| package["dev"] != true);
     let names = at_run_time.filter_map(|(path, _)| path.rsplit_once("node_modules/").map(|(_, name)| name));

@@ -1,11 +1,11 @@
-//! Properties: what holds in any scenario, drawn at random.
+//! Property tests: invariants that must hold for randomly generated scenarios.
 //!
-//! The draws are the same in every run of the suite, so that a failure here is one everywhere.
+//! The seed is fixed, so a failure reproduces on every machine.
 
-mod keys;
+mod fuzzer;
 mod learning;
 mod metamorphic;
-mod scenarios;
+mod schema_coverage;
 
 use coordination_ceiling::fuzz::parts::{Hub, duration_or_none, hub};
 use coordination_ceiling::metrics::Metric::{self, *};
@@ -15,7 +15,7 @@ use proptest::test_runner::{Config, RngSeed};
 
 use crate::sweep::Sweep;
 
-fn the_same_cases() -> Config {
+fn fixed_seed_config() -> Config {
     Config { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::with_cases(48) }
 }
 
@@ -26,7 +26,7 @@ struct Drawn {
     agent_count: u32,
     arrivals: Arrivals,
     solve: String,
-    /// CPU of every message at either end.
+    /// The CPU time to send a message, and also to handle one.
     message_us: u32,
     step_cpu_ms: u32,
     extras: &'static str,
@@ -41,7 +41,7 @@ enum Arrivals {
         think: String,
         clients_per_agent: u32,
     },
-    /// Load on the hub's cores, and coefficient of variation of the gaps.
+    /// `load` is the offered load per hub core, and `cv` is the coefficient of variation of the interarrival times.
     Open {
         load: f64,
         cv: f64,
@@ -83,7 +83,7 @@ impl Drawn {
         )
     }
 
-    /// Its only run.
+    /// Runs the scenario's single replicate.
     fn run(&self, overrides: &[&str]) -> RunSummary {
         let sweep = Sweep::of_text(&self.text(), overrides);
         sweep.summaries().next().expect("there is one run").clone()
@@ -129,7 +129,7 @@ prop_compose! {
     }
 }
 
-/// Clients that wait for a hub which spends a constant time on each of their tasks, once.
+/// Generates closed-loop clients and a hub with a constant service demand per task.
 fn plain_closed() -> impl Strategy<Value = Drawn> {
     (drawn(), duration_or_none(500)).prop_map(|(drawn, think)| Drawn {
         arrivals: Arrivals::Closed { think, clients_per_agent: 1 },
@@ -146,10 +146,10 @@ fn plain_closed() -> impl Strategy<Value = Drawn> {
     })
 }
 
-/// What such a hub spends on a task.
+/// The hub's service demand per task in `plain_closed`.
 const DEMAND_S: f64 = (RESULT_MS + INSTRUCTION_MS) as f64 / 1e3;
 
-/// Submits from an open process, and a hub that costs nothing else.
+/// Generates open arrivals and a FIFO hub with no overhead for messages, instructions or heartbeats.
 fn plain_open() -> impl Strategy<Value = Drawn> {
     (drawn(), 0.3..1.2_f64, 0.3..3.0_f64).prop_map(|(drawn, load, cv)| Drawn {
         agent_count: 400,
@@ -171,117 +171,117 @@ fn plain_open() -> impl Strategy<Value = Drawn> {
     })
 }
 
-fn figure(summary: &RunSummary, metric: Metric) -> f64 {
-    summary.figures.get(metric).unwrap_or_else(|| panic!("no {}", metric.name()))
+fn metric_value(summary: &RunSummary, metric: Metric) -> f64 {
+    summary.figures.get(metric).unwrap_or_else(|| panic!("the run has no value for {}", metric.name()))
 }
 
 proptest! {
-    #![proptest_config(the_same_cases())]
+    #![proptest_config(fixed_seed_config())]
 
-    /// That a run has a summary at all means that its books close, parts of latencies and Little's law at
-    /// every station among them.
+    /// A run only produces a summary if its conservation checks pass, so this also covers the sum of the latency
+    /// components and Little's law at every station.
     #[test]
-    fn the_counts_of_every_run_balance(drawn in drawn()) {
+    fn work_and_messages_are_conserved(drawn in drawn()) {
         let counts = drawn.run(&[]).counts;
         prop_assert_eq!(counts.released, counts.completed + counts.lost + counts.in_progress);
         prop_assert_eq!(counts.sent, counts.delivered + counts.dropped + counts.in_flight);
     }
 
     #[test]
-    fn the_mean_parts_add_up_to_the_mean_latency(drawn in drawn()) {
+    fn the_mean_latency_components_add_up_to_the_mean_latency(drawn in drawn()) {
         let summary = drawn.run(&[]);
-        // Of a task that is not done, the latency so far counts, but its parts do not.
+        // An unfinished task contributes its latency so far, but not its components, so only complete runs qualify.
         prop_assume!(summary.status == RunStatus::Complete && summary.figures.get(TaskLatencyMean).is_some());
-        let latency_s = figure(&summary, TaskLatencyMean);
-        let parts_s: f64 = Metric::PARTS.iter().map(|part| figure(&summary, *part)).sum();
-        prop_assert!((parts_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", parts_s, latency_s);
-        let outside_s = figure(&summary, DecideMean) + figure(&summary, WaitForAgentMean);
-        let coordination_s = figure(&summary, CoordinationLatencyMean);
+        let latency_s = metric_value(&summary, TaskLatencyMean);
+        let components_s: f64 = Metric::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
+        prop_assert!((components_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", components_s, latency_s);
+        let outside_s = metric_value(&summary, DecideMean) + metric_value(&summary, WaitForAgentMean);
+        let coordination_s = metric_value(&summary, CoordinationLatencyMean);
         prop_assert!((latency_s - outside_s - coordination_s).abs() <= 1e-9 + 1e-9 * latency_s);
     }
 
     #[test]
-    fn shares_are_shares_and_quantiles_are_in_order(drawn in drawn()) {
+    fn utilizations_are_between_0_and_1_and_quantiles_are_sorted(drawn in drawn()) {
         let summary = drawn.run(&[]);
         prop_assume!(summary.status != RunStatus::Unstable && summary.figures.get(TaskLatencyMean).is_some());
-        for share in [HubCpu, HottestStation, AgentsBusy] {
-            prop_assert!((0.0..=1.0).contains(&figure(&summary, share)), "{}", share.name());
+        for utilization in [HubCpu, HottestStation, AgentsBusy] {
+            prop_assert!((0.0..=1.0).contains(&metric_value(&summary, utilization)), "{}", utilization.name());
         }
         let quantiles = [TaskLatencyP50, TaskLatencyP90, TaskLatencyP99, TaskLatencyMax];
-        let quantiles = quantiles.map(|metric| figure(&summary, metric));
+        let quantiles = quantiles.map(|metric| metric_value(&summary, metric));
         prop_assert!(quantiles.is_sorted(), "{:?}", quantiles);
-        prop_assert!(figure(&summary, TaskLatencyMean) <= quantiles[3]);
-        prop_assert!(figure(&summary, HottestStation) >= figure(&summary, HubCpu));
+        prop_assert!(metric_value(&summary, TaskLatencyMean) <= quantiles[3]);
+        prop_assert!(metric_value(&summary, HottestStation) >= metric_value(&summary, HubCpu));
     }
 
-    /// Busy time is completions times demand, but for what either end of the window cuts off.
+    /// Busy time equals completions × demand, except for jobs that straddle either end of the measurement window.
     #[test]
-    fn the_utilisation_law_holds(drawn in plain_closed()) {
+    fn the_utilization_law_holds(drawn in plain_closed()) {
         let summary = drawn.run(&[]);
         let cores = f64::from(drawn.hub.cores);
-        let busy_s = figure(&summary, HubCpu) * cores * WINDOW_S;
-        let served_s = figure(&summary, Throughput) * WINDOW_S * DEMAND_S;
+        let busy_s = metric_value(&summary, HubCpu) * cores * WINDOW_S;
+        let served_s = metric_value(&summary, Throughput) * WINDOW_S * DEMAND_S;
         let cut_off_s = DEMAND_S * (drawn.client_count() + cores);
         prop_assert!((busy_s - served_s).abs() <= cut_off_s, "{} s busy, {} s served", busy_s, served_s);
     }
 
     #[test]
-    fn throughput_is_below_both_of_its_bounds(drawn in plain_closed()) {
+    fn throughput_is_bounded_by_both_the_hub_and_the_agents(drawn in plain_closed()) {
         let drawn = Drawn { solve: String::from("\"800 ms\""), extras: "", ..drawn };
         let summary = drawn.run(&[]);
-        let (of_hub, of_agents) = (f64::from(drawn.hub.cores) / DEMAND_S, drawn.client_count() / 0.8);
+        let (hub_bound, agent_bound) = (f64::from(drawn.hub.cores) / DEMAND_S, drawn.client_count() / 0.8);
         let cut_off = (drawn.client_count() + f64::from(drawn.hub.cores)) / WINDOW_S;
-        prop_assert!(figure(&summary, Throughput) <= of_hub.min(of_agents) + cut_off);
+        prop_assert!(metric_value(&summary, Throughput) <= hub_bound.min(agent_bound) + cut_off);
     }
 
-    /// Between figures that share no arithmetic: jobs present, jobs per second, time of a job.
+    /// Relates three metrics that are measured independently: jobs at the hub, throughput, and time at the hub.
     #[test]
     fn littles_law_holds_at_the_hub(drawn in plain_closed()) {
         let drawn = Drawn { hub: Hub { dispatch: "with_result", ..drawn.hub }, ..drawn };
         let summary = drawn.run(&[]);
-        let present = figure(&summary, HubLevelMean);
-        let passed = figure(&summary, Throughput) * figure(&summary, HubTimeMean);
-        // A job that stays across an end of the window counts in one of them only.
-        let cut_off = 2.0 * drawn.client_count() * figure(&summary, TaskLatencyMax) / WINDOW_S;
+        let present = metric_value(&summary, HubLevelMean);
+        let passed = metric_value(&summary, Throughput) * metric_value(&summary, HubTimeMean);
+        // A job that straddles an end of the measurement window counts on only one side of the equation.
+        let cut_off = 2.0 * drawn.client_count() * metric_value(&summary, TaskLatencyMax) / WINDOW_S;
         let cut_off = cut_off.min(0.1 * drawn.client_count());
         prop_assert!((present - passed).abs() <= cut_off, "{} present, {} passed", present, passed);
     }
 
-    /// First come first served, with arrivals and demands as they are, no wait grows with one more core
-    /// (Kiefer and Wolfowitz 1955).
+    /// In a FIFO queue with the same arrivals and demands, an additional core never increases any wait (Kiefer and
+    /// Wolfowitz 1955).
     #[test]
     fn one_more_core_never_lengthens_a_wait(drawn in plain_open()) {
         let submit = format!("topology.coordination.hub.submit={}", drawn.hub.result);
         let wait_s = |cores: u32| {
             let cores = format!("topology.coordination.hub.cores={cores}");
             let overrides = [&submit, "topology.coordination.hub.result=0 s", &cores, "drain=1000 s"];
-            figure(&drawn.run(&overrides), HubWaitMean)
+            metric_value(&drawn.run(&overrides), HubWaitMean)
         };
         prop_assert!(wait_s(drawn.hub.cores + 1) <= wait_s(drawn.hub.cores) + 1e-12);
     }
 
-    /// In a closed loop more tasks come through a faster hub, so this is no theorem, but nearly one where
-    /// agents do not march in step.
+    /// In a closed loop, a faster hub also receives more tasks, so the theorem does not apply. It holds approximately
+    /// if the agents are not synchronized.
     #[test]
-    fn one_more_core_hardly_ever_lengthens_the_wait_of_a_loop(drawn in plain_closed()) {
+    fn one_more_core_does_not_noticeably_lengthen_the_wait_in_a_closed_loop(drawn in plain_closed()) {
         let hub = Hub { discipline: "fifo", ..drawn.hub };
         let solve = String::from("{ exponential = { mean = \"1 s\" } }");
         let drawn = Drawn { hub, solve, ..drawn };
         let wait_s = |cores: u32| {
-            figure(&drawn.run(&[&format!("topology.coordination.hub.cores={cores}")]), HubWaitMean)
+            metric_value(&drawn.run(&[&format!("topology.coordination.hub.cores={cores}")]), HubWaitMean)
         };
         prop_assert!(wait_s(drawn.hub.cores + 1) <= 1.05 * wait_s(drawn.hub.cores) + 1e-4);
     }
 
     #[test]
-    fn an_overloaded_hub_never_claims_a_steady_state(drawn in plain_open(), load in 1.5..4.0_f64) {
+    fn an_overloaded_hub_never_reports_a_steady_state(drawn in plain_open(), load in 1.5..4.0_f64) {
         let drawn = Drawn { arrivals: Arrivals::Open { load, cv: 1.0 }, ..drawn };
         let status = drawn.run(&["drain=5 s"]).status;
         prop_assert!(status >= RunStatus::NoSteadyState, "{}", status.name());
     }
 
     #[test]
-    fn a_hub_with_room_to_spare_is_steady(drawn in plain_open(), load in 0.05..0.5_f64) {
+    fn a_lightly_loaded_hub_reaches_a_steady_state(drawn in plain_open(), load in 0.05..0.5_f64) {
         let drawn = Drawn { arrivals: Arrivals::Open { load, cv: 1.0 }, ..drawn };
         let status = drawn.run(&[]).status;
         prop_assert!(status == RunStatus::Complete, "{}", status.name());

@@ -1,7 +1,7 @@
-//! Readers: any file, however damaged, gives a result or an error message, never a panic.
+//! Checks that every file reader returns a result or an error message for corrupt input, and never panics.
 //!
-//! Valid files are changed at random, from a fixed seed. The targets in `fuzz/` do the same guided by coverage.
-//! `READERS_FILE_COUNT=1000000` tries more files than a usual test run does.
+//! Valid files are mutated at random, from a fixed seed. The targets in `fuzz/` do the same with coverage guidance. Set
+//! `READERS_FILE_COUNT=1000000` to try more files than the default.
 
 mod reading;
 mod samples;
@@ -11,8 +11,8 @@ use rand::RngExt;
 
 use crate::sweep::of_package;
 
-/// Bytes with a meaning to one of the readers.
-const PIECES: [&[u8]; 24] = [
+/// Byte sequences that are significant to at least one reader.
+const TOKENS: [&[u8]; 24] = [
     b"",
     b"\0",
     b"\n",
@@ -39,8 +39,9 @@ const PIECES: [&[u8]; 24] = [
     b"\xef\xbb\xbf",
 ];
 
-/// `count` files, each a sample of which up to eight pieces are replaced, also by pieces of other samples.
-fn changed(samples: &[Vec<u8>], count: usize) -> impl Iterator<Item = Vec<u8>> {
+/// Generates `count` files. Each is a sample in which up to eight ranges are replaced by a token, a random byte, or a
+/// range of another sample.
+fn mutated(samples: &[Vec<u8>], count: usize) -> impl Iterator<Item = Vec<u8>> {
     let address = Address { seed: 1, purpose: Purpose::Own, entity: 0, index: 0 };
     let mut random: ChaCha8Rng = address.generator();
     (0..count).map(move |_| {
@@ -51,53 +52,55 @@ fn changed(samples: &[Vec<u8>], count: usize) -> impl Iterator<Item = Vec<u8>> {
             let end = (start + below(12)).min(bytes.len());
             let other = &samples[below(samples.len())];
             let from = below(other.len());
-            let piece = match below(3) {
+            let replacement = match below(3) {
                 0 => &other[from..(from + below(40)).min(other.len())],
                 1 => &[below(256) as u8],
-                _ => PIECES[below(PIECES.len())],
+                _ => TOKENS[below(TOKENS.len())],
             };
-            bytes.splice(start..end, piece.iter().copied());
+            bytes.splice(start..end, replacement.iter().copied());
         }
         bytes
     })
 }
 
-/// Calls a reader with the samples, which it has to accept, and with `count` changed ones.
-fn assert_answers(samples: &[Vec<u8>], count: usize, read: impl Fn(&[u8]) -> bool) {
+/// Asserts that `read` accepts all `samples`, and some but not all of `count` mutated files.
+fn assert_handles_mutations(samples: &[Vec<u8>], count: usize, read: impl Fn(&[u8]) -> bool) {
     let count = std::env::var("READERS_FILE_COUNT")
         .map_or(count, |count| count.parse().expect("READERS_FILE_COUNT is a number"));
-    let unread = samples.iter().position(|sample| !read(sample));
-    assert_eq!(unread, None, "a valid file is refused");
-    let read_count = changed(samples, count).filter(|bytes| read(bytes)).count();
-    assert!((1..count).contains(&read_count), "{read_count} of {count} changed files were read");
+    let rejected = samples.iter().position(|sample| !read(sample));
+    assert_eq!(rejected, None, "a valid file was rejected");
+    let accepted_count = mutated(samples, count).filter(|bytes| read(bytes)).count();
+    assert!((1..count).contains(&accepted_count), "{accepted_count} of {count} mutated files were accepted");
 }
 
 #[test]
-fn any_scenario_has_an_answer() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
+fn a_corrupt_scenario_never_panics() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
     let samples = samples::scenarios(&of_package(""));
-    assert_answers(&samples, 2_000, |bytes| reading::scenario(folder.path(), bytes));
+    assert_handles_mutations(&samples, 2_000, |bytes| reading::scenario(directory.path(), bytes));
 }
 
 #[test]
-fn any_table_has_an_answer() {
-    assert_answers(&samples::tables(), 5_000, reading::table);
+fn a_corrupt_table_never_panics() {
+    assert_handles_mutations(&samples::tables(), 5_000, reading::table);
 }
 
 #[test]
-fn any_results_have_an_answer() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    assert_answers(&samples::results(), 2_000, |bytes| reading::results(folder.path(), bytes));
+fn corrupt_results_never_panic() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    assert_handles_mutations(&samples::results(), 2_000, |bytes| reading::results(directory.path(), bytes));
 }
 
 #[test]
-fn any_run_cache_has_an_answer() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    assert_answers(&samples::run_cache(), 5_000, |bytes| reading::run_cache(folder.path(), bytes));
+fn a_corrupt_run_cache_never_panics() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    assert_handles_mutations(&samples::run_cache(), 5_000, |bytes| {
+        reading::run_cache(directory.path(), bytes)
+    });
 }
 
 #[test]
-fn any_record_has_an_answer() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    assert_answers(&samples::records(), 4_000, |bytes| reading::import(folder.path(), bytes));
+fn a_corrupt_recording_never_panics() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    assert_handles_mutations(&samples::records(), 4_000, |bytes| reading::import(directory.path(), bytes));
 }

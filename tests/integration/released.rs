@@ -1,7 +1,8 @@
-//! Released: what worked with a released version goes on working: command lines, scenarios, columns and programs.
+//! Backward compatibility: command lines, scenarios, columns and programs that worked with a released version must
+//! still work.
 //!
-//! `tests/released` holds small scenarios, command lines with what the released program made of them, and programs
-//! written against the released library. Nothing in there is ever changed to make a test pass; more may be added.
+//! `tests/released` holds small scenarios, command lines with their recorded results, and programs written against the
+//! released library. Add files there as needed, but never change one to make a test pass.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -41,12 +42,12 @@ mod surface;
 const COMMANDS: &str = include_str!("../released/commands.txt");
 
 #[test]
-fn a_program_that_runs_experiments_still_does() {
+fn a_released_program_can_run_experiments() {
     experiment::main().unwrap_or_else(|error| panic!("{error}"));
 }
 
 #[test]
-fn a_program_that_searches_still_does() {
+fn a_released_program_can_search_for_ceilings() {
     search::main().unwrap_or_else(|error| panic!("{error}"));
 }
 
@@ -71,7 +72,7 @@ fn a_plane_written_before_the_release_still_runs() {
 }
 
 #[test]
-fn a_program_that_imports_still_does() {
+fn a_released_program_can_import_recordings() {
     import::main().unwrap_or_else(|error| panic!("{error}"));
 }
 
@@ -81,7 +82,7 @@ fn a_study_still_runs() {
 }
 
 #[test]
-fn a_study_still_judges_statements() {
+fn a_study_still_evaluates_its_checks() {
     study::statements().unwrap_or_else(|error| panic!("{error}"));
 }
 
@@ -95,61 +96,66 @@ fn recorded_studies_are_still_compared() {
     study::comparison().unwrap_or_else(|error| panic!("{error}"));
 }
 
-/// All lines are run one after the other in one folder, since some need what others leave.
+/// The commands run in order in one directory, because some read the output of earlier ones.
 #[test]
-fn command_lines_still_do_what_they_did() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
+fn released_command_lines_keep_their_exit_codes_and_output_fields() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
     let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/scenarios");
-    for entry in fs::read_dir(scenarios).expect("the scenarios are there") {
-        let path = entry.expect("it can be read").path();
-        fs::copy(&path, folder.path().join(path.file_name().expect("a name"))).expect("the folder is ours");
+    for entry in fs::read_dir(scenarios).expect("the directory exists") {
+        let path = entry.expect("the entry can be read").path();
+        fs::copy(&path, directory.path().join(path.file_name().expect("the path has a file name")))
+            .expect("the directory is writable");
     }
     let lines = COMMANDS.lines().filter(|line| !line.starts_with('#') && !line.is_empty());
     let mut output = None;
     for line in lines {
         match line.strip_prefix("    ") {
-            None => output = Some((line, run(line, &folder))),
+            None => output = Some((line, run(line, &directory))),
             Some(recorded) => {
                 let (command, output) = output.as_ref().expect("a command line comes first");
-                check(recorded, output, &folder).unwrap_or_else(|told| panic!("{command}\n{told}"));
+                check(recorded, output, &directory).unwrap_or_else(|message| panic!("{command}\n{message}"));
             }
         }
     }
 }
 
-/// Words are parted by blanks, but for those in quotes.
-fn run(line: &str, folder: &TempDir) -> Output {
+/// Runs a command line. Arguments are separated by whitespace, except inside double quotes.
+fn run(line: &str, directory: &TempDir) -> Output {
     let parts = line.split('"').enumerate();
-    let words = parts.flat_map(|(place, part)| match place % 2 {
+    let arguments = parts.flat_map(|(index, part)| match index % 2 {
         0 => part.split_whitespace().collect(),
         _ => vec![part],
     });
     let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
-    command.args(words.skip(1)).current_dir(folder.path());
+    command.args(arguments.skip(1)).current_dir(directory.path());
     command.env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
     command.output().expect("the program starts")
 }
 
-/// Holds a result against its record: `exit 0`, or `summary.csv: topology,agents`, where `stdout` is a file as well.
-fn check(recorded: &str, output: &Output, folder: &TempDir) -> Result<(), String> {
+/// Checks a command's result against one recorded line, such as `exit 0` or `summary.csv: topology,agents`. The file
+/// name `stdout` stands for the standard output.
+fn check(recorded: &str, output: &Output, directory: &TempDir) -> Result<(), String> {
     if let Some(code) = recorded.strip_prefix("exit ") {
         let found = output.status.code().map(|code| code.to_string());
-        let told = || format!("{recorded}, not {found:?}: {}", String::from_utf8_lossy(&output.stderr));
-        return if found.as_deref() == Some(code) { Ok(()) } else { Err(told()) };
+        let message =
+            || format!("expected {recorded}, found {found:?}: {}", String::from_utf8_lossy(&output.stderr));
+        return if found.as_deref() == Some(code) { Ok(()) } else { Err(message()) };
     }
-    let (name, names) = recorded.split_once(": ").expect("a file and its names");
+    let (name, names) = recorded.split_once(": ").expect("the line has the form `file: names`");
     let bytes = match name {
         "stdout" => output.stdout.clone(),
-        file => fs::read(folder.path().join(file)).map_err(|error| format!("{file}: {error}"))?,
+        file => fs::read(directory.path().join(file)).map_err(|error| format!("{file}: {error}"))?,
     };
     let found = names_in(&String::from_utf8_lossy(&bytes));
-    // Others may have come between them.
+    // The recorded names must keep their order, but new names may appear between them.
     let mut rest = found.iter();
-    let gone = names.split(',').find(|name| !rest.any(|found| found == name));
-    gone.map_or(Ok(()), |gone| Err(format!("{name} has no `{gone}` in its place: {}", found.join(","))))
+    let missing = names.split(',').find(|name| !rest.any(|found| found == name));
+    missing.map_or(Ok(()), |missing| {
+        Err(format!("`{missing}` is missing from {name} or out of order: {}", found.join(",")))
+    })
 }
 
-/// The columns of a table, or every key of a JSON document, sorted.
+/// Returns the columns of a CSV table in order, or all keys of a JSON document, sorted.
 fn names_in(text: &str) -> Vec<String> {
     match serde_json::from_str(text) {
         Ok(document @ (Value::Object(_) | Value::Array(_))) => {

@@ -1,4 +1,4 @@
-//! Tidy: the house rules that no compiler checks.
+//! Checks the project's source conventions that the compiler and Clippy cannot enforce.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,56 +9,57 @@ const LINE_COUNT_MAX: usize = 400;
 
 /// A Rust file of the package.
 struct SourceFile {
-    /// Its path in the package, such as `crates/core/src/kernel/time.rs`.
+    /// The path in the repository, such as `crates/core/src/kernel/time.rs`.
     name: String,
     text: String,
 }
 
 impl SourceFile {
-    /// Its layer: the folder of `src/` that it lies in if ARCHITECTURE.md lists that, and otherwise its crate.
-    fn folder(&self) -> Option<&str> {
+    /// Returns the file's layer, as listed in ARCHITECTURE.md: its directory under `src/` if the crate has several
+    /// layers, and otherwise its crate.
+    fn layer(&self) -> Option<&str> {
         let (package, path) = self.name.split_once("src/")?;
         let package = package.strip_prefix("crates/").map(|name| name.trim_end_matches('/'));
-        let folder = path.split_once('/').map(|(folder, _)| folder);
+        let directory = path.split_once('/').map(|(directory, _)| directory);
         if package.is_none_or(|name| ["core", "model", "study", "report"].contains(&name)) {
-            folder
+            directory
         } else {
             package
         }
     }
 
-    /// Its lines of code, numbered from one: comments are left out.
+    /// Returns the lines that are not comments, with line numbers that start at 1.
     fn code(&self) -> impl Iterator<Item = (usize, &str)> {
         let numbered = self.text.lines().enumerate().map(|(index, line)| (index + 1, line));
         numbered.filter(|(_, line)| !line.trim_start().starts_with("//"))
     }
 
-    /// How long it is without the tests at its end.
+    /// Counts the lines before the file's test module.
     fn line_count_without_tests(&self) -> usize {
         let text = self.text.split("\n#[cfg(test)]\nmod tests {\n").next().unwrap_or_default();
         text.lines().count()
     }
 
-    /// The first word behind every `crate::`, those within braces among them, with the number of its line.
+    /// Returns the line number and first path segment of every `crate::` path, including the members of `crate::{…}`.
     fn uses(&self) -> Vec<(usize, String)> {
         let mut uses = Vec::new();
-        // How deep within the braces of `crate::{…}` the text is; zero outside of them.
+        // The brace depth within `crate::{…}`, or zero outside such a group.
         let mut depth = 0_usize;
         for (number, line) in self.code() {
             let mut rest = line;
             loop {
                 if depth > 0 {
-                    let (words, left) = members(rest, &mut depth);
-                    uses.extend(words.into_iter().map(|name| (number, name)));
+                    let (names, left) = members(rest, &mut depth);
+                    uses.extend(names.into_iter().map(|name| (number, name)));
                     rest = left;
                 }
                 let Some(at) = rest.find("crate::").filter(|_| depth == 0) else { break };
-                let is_whole =
-                    !rest[..at].ends_with(|letter: char| letter.is_alphanumeric() || letter == '_');
+                let is_keyword =
+                    !rest[..at].ends_with(|character: char| character.is_alphanumeric() || character == '_');
                 rest = &rest[at + "crate::".len()..];
                 match rest.strip_prefix('{') {
-                    Some(group) if is_whole => (depth, rest) = (1, group),
-                    None if is_whole => uses.push((number, word(rest))),
+                    Some(group) if is_keyword => (depth, rest) = (1, group),
+                    None if is_keyword => uses.push((number, leading_identifier(rest))),
                     _ => (),
                 }
             }
@@ -67,38 +68,39 @@ impl SourceFile {
     }
 }
 
-/// The first words of the members of a group of imports, as far as `text` has them, and what is left of
-/// it behind the group.
+/// Parses a `crate::{…}` group up to its end or the end of `text`. Returns the first path segment of each member, and
+/// the text after the group.
 fn members<'text>(text: &'text str, depth: &mut usize) -> (Vec<String>, &'text str) {
-    let mut words = Vec::new();
+    let mut names = Vec::new();
     let mut is_expected = *depth == 1;
-    for (at, letter) in text.char_indices() {
-        match letter {
+    for (at, character) in text.char_indices() {
+        match character {
             '{' => *depth += 1,
             '}' => *depth -= 1,
             ',' if *depth == 1 => is_expected = true,
-            _ if is_expected && letter.is_alphabetic() => {
-                words.push(word(&text[at..]));
+            _ if is_expected && character.is_alphabetic() => {
+                names.push(leading_identifier(&text[at..]));
                 is_expected = false;
             }
             _ => (),
         }
         if *depth == 0 {
-            return (words, &text[at + 1..]);
+            return (names, &text[at + 1..]);
         }
     }
-    (words, "")
+    (names, "")
 }
 
-fn word(text: &str) -> String {
-    text.chars().take_while(|letter| letter.is_alphanumeric() || *letter == '_').collect()
+fn leading_identifier(text: &str) -> String {
+    text.chars().take_while(|character| character.is_alphanumeric() || *character == '_').collect()
 }
 
-/// Every Rust file below the given folders of the package, by name.
-fn files(folders: &[&str]) -> Vec<SourceFile> {
+/// Returns every Rust file under the given directories, sorted by path.
+fn files(directories: &[&str]) -> Vec<SourceFile> {
     let root = of_package("");
-    let paths = folders.iter().flat_map(|folder| rust_files(&root.join(folder)));
-    let name = |path: &Path| path.strip_prefix(&root).expect("it lies below").display().to_string();
+    let paths = directories.iter().flat_map(|directory| rust_files(&root.join(directory)));
+    let name =
+        |path: &Path| path.strip_prefix(&root).expect("the path is under the root").display().to_string();
     let mut files: Vec<SourceFile> = paths
         .map(|path| SourceFile {
             name: name(&path).replace('\\', "/"),
@@ -106,12 +108,12 @@ fn files(folders: &[&str]) -> Vec<SourceFile> {
         })
         .collect();
     files.sort_by(|one, other| one.name.cmp(&other.name));
-    assert!(!files.is_empty(), "there is source in {folders:?}");
+    assert!(!files.is_empty(), "no source files in {directories:?}");
     files
 }
 
-fn rust_files(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("the folder is there");
+fn rust_files(directory: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(directory).expect("the directory exists");
     entries
         .map(|entry| entry.expect("an entry can be read").path())
         .flat_map(|path| if path.is_dir() { rust_files(&path) } else { vec![path] })
@@ -119,26 +121,26 @@ fn rust_files(folder: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
-/// The layers in the order of ARCHITECTURE.md's list, which this test reads.
-fn folders() -> Vec<String> {
-    let text = fs::read_to_string(of_package("ARCHITECTURE.md")).expect("the file is there");
+/// Returns the layers in the order in which ARCHITECTURE.md lists them.
+fn layers() -> Vec<String> {
+    let text = fs::read_to_string(of_package("ARCHITECTURE.md")).expect("ARCHITECTURE.md exists");
     let list = text.lines().skip_while(|line| *line != "crates/").skip(1).take_while(|line| *line != "```");
     let names = list.filter(|line| line.starts_with("  ")).filter_map(|line| line.split_whitespace().next());
     names.filter_map(|name| Some(name.strip_suffix('/')?.to_owned())).collect()
 }
 
-/// The files of the libraries and the command, without build scripts and their library.
+/// Returns the source files of the libraries and the command, excluding build scripts and their helper crate.
 fn sources() -> Vec<SourceFile> {
-    let is_source = |file: &SourceFile| file.name.contains("src/") && file.folder() != Some("source_hash");
+    let is_source = |file: &SourceFile| file.name.contains("src/") && file.layer() != Some("source_hash");
     files(&["src", "crates"]).into_iter().filter(is_source).collect()
 }
 
-fn assert_none(breaches: impl IntoIterator<Item = String>) {
-    let breaches: Vec<String> = breaches.into_iter().collect();
-    assert!(breaches.is_empty(), "{}", breaches.join("\n"));
+fn assert_none(violations: impl IntoIterator<Item = String>) {
+    let violations: Vec<String> = violations.into_iter().collect();
+    assert!(violations.is_empty(), "{}", violations.join("\n"));
 }
 
-/// Every line of code in src/ of which something is wrong.
+/// Returns every line of source code for which `is_wrong` is true.
 fn lines_where(is_wrong: impl Fn(&SourceFile, &str) -> bool) -> Vec<String> {
     let mut lines = Vec::new();
     for file in sources() {
@@ -148,37 +150,39 @@ fn lines_where(is_wrong: impl Fn(&SourceFile, &str) -> bool) -> Vec<String> {
     lines
 }
 
-/// Every line in src/ on which one of `words` stands, in files that do not have leave for it.
-fn lines_with(words: &[&str], has_leave: impl Fn(&SourceFile) -> bool) -> Vec<String> {
-    lines_where(|file, line| !has_leave(file) && words.iter().any(|word| line.contains(word)))
+/// Returns every line of source code that contains one of `patterns`, except in files for which `is_exempt` is true.
+fn lines_with(patterns: &[&str], is_exempt: impl Fn(&SourceFile) -> bool) -> Vec<String> {
+    lines_where(|file, line| !is_exempt(file) && patterns.iter().any(|pattern| line.contains(pattern)))
 }
 
 #[test]
-fn the_plan_lists_every_folder() {
-    let folders = folders();
-    assert!(folders.len() > 12, "the plan lists too few folders: {folders:?}");
-    let is_listed =
-        |file: &SourceFile| file.folder().is_none_or(|folder| folders.iter().any(|f| f == folder));
+fn architecture_md_lists_every_layer() {
+    let layers = layers();
+    assert!(layers.len() > 12, "ARCHITECTURE.md lists too few layers: {layers:?}");
+    let is_listed = |file: &SourceFile| file.layer().is_none_or(|layer| layers.iter().any(|f| f == layer));
     assert_none(sources().into_iter().filter(|file| !is_listed(file)).map(|file| file.name));
 }
 
 #[test]
-fn a_folder_uses_only_those_above_it() {
-    let folders = folders();
-    // The compiler orders the crates. This test orders the folders within a crate.
-    let place = |name: &str| folders.iter().position(|folder| folder == name);
-    let mut breaches = Vec::new();
+fn a_layer_imports_only_layers_listed_before_it() {
+    let layers = layers();
+    // The compiler enforces the order of the crates. This test enforces the order of the layers within a crate.
+    let position = |name: &str| layers.iter().position(|layer| layer == name);
+    let mut violations = Vec::new();
     for file in sources() {
-        let is_folder = |name: &&str| file.name.contains(&format!("src/{name}/"));
-        let Some(own) = file.folder().filter(is_folder).and_then(place) else { continue };
-        let below = file.uses().into_iter().filter(|(_, used)| place(used).is_some_and(|used| used > own));
-        breaches.extend(below.map(|(number, used)| format!("{}:{number} uses {used}", file.name)));
+        let is_directory = |name: &&str| file.name.contains(&format!("src/{name}/"));
+        let Some(own_position) = file.layer().filter(is_directory).and_then(position) else { continue };
+        let below = file
+            .uses()
+            .into_iter()
+            .filter(|(_, used)| position(used).is_some_and(|used| used > own_position));
+        violations.extend(below.map(|(number, used)| format!("{}:{number} uses {used}", file.name)));
     }
-    assert_none(breaches);
+    assert_none(violations);
 }
 
 #[test]
-fn uses_are_found_wherever_they_stand() {
+fn crate_paths_are_found_in_groups_and_signatures_but_not_in_comments() {
     let text = "use crate::a;\nuse crate::{b::{B, c}, d,\n    e::E}; use crate::f;\n\
                 fn f(x: &crate::g::G, y: mycrate::h) {}\n// crate::i";
     let uses = SourceFile { name: String::new(), text: text.to_owned() }.uses();
@@ -187,13 +191,13 @@ fn uses_are_found_wherever_they_stand() {
 }
 
 #[test]
-fn a_file_opens_with_what_it_is() {
+fn every_file_starts_with_a_module_comment() {
     let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
     assert_none(files.into_iter().filter(|file| !file.text.starts_with("//! ")).map(|file| file.name));
 }
 
 #[test]
-fn a_file_stays_short() {
+fn no_file_exceeds_the_line_limit() {
     let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
     // The list of the released API is generated, and never edited.
     let written = files.into_iter().filter(|file| file.name != "tests/released/surface.rs");
@@ -203,36 +207,36 @@ fn a_file_stays_short() {
 }
 
 #[test]
-fn nothing_is_left_for_later() {
-    let later = [["TO", "DO"].concat(), ["FIX", "ME"].concat(), ["todo", "!("].concat()];
-    let is_left = |file: &SourceFile| later.iter().any(|word| file.text.contains(word));
+fn no_file_has_a_marker_for_unfinished_work() {
+    let markers = [["TO", "DO"].concat(), ["FIX", "ME"].concat(), ["todo", "!("].concat()];
+    let has_marker = |file: &SourceFile| markers.iter().any(|marker| file.text.contains(marker));
     let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
-    assert_none(files.into_iter().filter(is_left).map(|file| file.name));
+    assert_none(files.into_iter().filter(has_marker).map(|file| file.name));
 }
 
-/// The one place is the prefetch hint of the calendar.
+/// The only exception is the event calendar's prefetch hint.
 #[test]
-fn nothing_is_unsafe_but_the_hint() {
+fn only_the_prefetch_hint_uses_unsafe() {
     assert_none(lines_with(&["unsafe ", "unsafe_code"], |file| {
         file.name == "crates/core/src/kernel/prefetch.rs"
     }));
 }
 
 #[test]
-fn the_clock_on_the_wall_is_read_by_the_command_alone() {
-    let words = ["Instant::now", "SystemTime", "UNIX_EPOCH"];
-    assert_none(lines_with(&words, |file| file.folder() == Some("cli")));
+fn only_the_cli_reads_the_wall_clock() {
+    let patterns = ["Instant::now", "SystemTime", "UNIX_EPOCH"];
+    assert_none(lines_with(&patterns, |file| file.layer() == Some("cli")));
 }
 
 #[test]
-fn files_are_touched_where_they_may_be() {
-    let may = ["tables", "scenario", "charts", "report", "cli"];
-    let words = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];
-    assert_none(lines_with(&words, |file| file.folder().is_some_and(|folder| may.contains(&folder))));
+fn only_the_allowed_layers_access_files() {
+    let allowed = ["tables", "scenario", "charts", "report", "cli"];
+    let patterns = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];
+    assert_none(lines_with(&patterns, |file| file.layer().is_some_and(|layer| allowed.contains(&layer))));
 }
 
-/// What has another order in each run stays out by name.
+/// The iteration order of a hash map differs between runs, which would break determinism.
 #[test]
-fn no_collection_is_in_a_hashed_order() {
+fn no_source_file_uses_a_hash_map_or_hash_set() {
     assert_none(lines_with(&["HashMap", "HashSet"], |_| false));
 }

@@ -1,4 +1,4 @@
-//! Import together with the commands that write its input and read its output.
+//! Tests of `ceiling import` together with the commands that write its input and read its output.
 
 #[expect(dead_code, reason = "the tests of ceiling-import use the rest")]
 #[path = "../../../crates/import/tests/import/generator.rs"]
@@ -6,9 +6,9 @@ mod generator;
 #[expect(dead_code, reason = "the tests of ceiling-import use the rest")]
 #[path = "../../../crates/import/tests/import/helpers.rs"]
 mod helpers;
-mod known_truth;
 #[path = "../../../crates/import/tests/import/office_log.rs"]
 mod office_log;
+mod parameter_recovery;
 mod teams;
 
 use std::process::Command;
@@ -17,7 +17,7 @@ use self::helpers::{Files, found, imported};
 use self::office_log::{log, office};
 
 #[test]
-fn workers_are_found_for_the_peak() {
+fn find_sizes_an_imported_worker_pool_for_the_peak_load() {
     let scenario = imported(log(60.0, 1, office)).scenario;
     let files =
         Files::of(&[("day.toml", scenario.text.as_bytes()), ("times.csv", scenario.table.as_bytes())]);
@@ -26,6 +26,6 @@ fn workers_are_found_for_the_peak() {
         .current_dir(files.folder.path())
         .output()
         .expect("the program starts");
-    // 130 /h × 2 min ÷ 80 % = 5.4 workers; the mean would take 1.5.
+    // The peak needs 130 /h × 2 min ÷ 80 % = 5.4 workers. The mean load would need only 1.5.
     assert!(String::from_utf8_lossy(&output.stdout).contains("needs 5."), "{output:?}");
 }

@@ -1,7 +1,7 @@
-//! Teams: real teams of language models, forecast for three to five agents from what one and two did.
+//! Forecasts real LLM teams of three to five agents from measurements of teams of one and two.
 //!
-//! They work in rounds: all get their turn at the same time, and the round ends with the slowest. What a record of teams
-//! of two tells is how long a turn takes, and how much alike those of a round are.
+//! The teams work in rounds: all agents start their turn together, and the slowest turn ends the round. The logs of
+//! two-agent teams give the distribution of turn durations, and the correlation between turns in the same round.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -17,33 +17,33 @@ use crate::sweep::{Sweep, of_package};
 const EVENTS: &str = "../shared/traces/llm_teams_events.csv.gz";
 const RUNS: &str = "../shared/traces/llm_teams_runs.csv.gz";
 
-/// Who works how: the model, the mode, and the size of the team.
+/// A team configuration: the model, the mode and the number of agents.
 type Team = (String, String, u32);
 
-/// What the runs of a team were, in the mean.
+/// Totals over all runs of a team configuration.
 #[derive(Clone, Debug, Default)]
 struct Runs {
-    /// The events of all runs, as a log.
+    /// The events of all runs, as CSV.
     events: String,
     count: f64,
     wall_s: f64,
     rounds: f64,
 }
 
-fn text_of(path: &str) -> String {
-    let file = std::fs::File::open(of_package(path)).expect("it was found to be there");
+fn decompressed(path: &str) -> String {
+    let file = std::fs::File::open(of_package(path)).expect("the data file exists");
     let mut text = String::new();
-    MultiGzDecoder::new(file).read_to_string(&mut text).expect("it is text");
+    MultiGzDecoder::new(file).read_to_string(&mut text).expect("the data file is gzipped UTF-8");
     text
 }
 
-/// All runs by team.
+/// Groups all runs by team configuration.
 fn teams() -> BTreeMap<Team, Runs> {
     let mut teams: BTreeMap<Team, Runs> = BTreeMap::new();
     let mut team_of: BTreeMap<String, Team> = BTreeMap::new();
-    for row in text_of(RUNS).lines().skip(1) {
+    for row in decompressed(RUNS).lines().skip(1) {
         let fields: Vec<&str> = row.split(',').collect();
-        let number = |place: usize| fields[place].parse::<f64>().expect("a number");
+        let number = |index: usize| fields[index].parse::<f64>().expect("a number");
         let team: Team = (fields[1].to_owned(), fields[2].to_owned(), number(5) as u32);
         let runs = teams.entry(team.clone()).or_default();
         runs.count += 1.0;
@@ -51,13 +51,13 @@ fn teams() -> BTreeMap<Team, Runs> {
         runs.rounds += number(9);
         team_of.insert(fields[0].to_owned(), team);
     }
-    for row in text_of(EVENTS).lines().skip(1) {
+    for row in decompressed(EVENTS).lines().skip(1) {
         let (run, _) = row.split_once(',').expect("a row has fields");
         let Some(runs) = team_of.get(run).and_then(|team| teams.get_mut(team)) else { continue };
         if runs.events.is_empty() {
             runs.events = "run,type,t,round,agent,file,returncode,seconds\n".to_owned();
         }
-        writeln!(runs.events, "{row}").expect("a text grows");
+        writeln!(runs.events, "{row}").expect("writing to a string cannot fail");
     }
     teams
 }
@@ -70,11 +70,11 @@ fn imported(runs: &Runs) -> Imported {
     Files::of(&[("events.csv", runs.events.as_bytes())]).imported(import)
 }
 
-/// Seconds of a round of `size` agents whose turns are those of `known`.
+/// Simulates the mean duration of a round of `size` agents, in seconds, using the turn durations imported in `known`.
 fn round_s(known: &Imported, size: u32) -> f64 {
     let (_, turns) = known.system.times().next().expect("turns were timed");
     let values: Vec<String> = (0..500)
-        .map(|place| format!("\"{:.3} s\"", turns.quantile((f64::from(place) + 0.5) / 500.0)))
+        .map(|index| format!("\"{:.3} s\"", turns.quantile((f64::from(index) + 0.5) / 500.0)))
         .collect();
     let correlation = known.system.correlation.expect("rounds have two turns").mean;
     let mut text = format!(
@@ -84,7 +84,7 @@ fn round_s(known: &Imported, size: u32) -> f64 {
     for step in 0..size {
         let values = values.join(", ");
         write!(text, "[[workload.workflow.step]]\nname = \"{step}\"\nsolve = {{ empirical = {{ values = [{values}] }} }}\n")
-            .expect("a text grows");
+            .expect("writing to a string cannot fail");
     }
     text += "[[topology]]\nname = \"team\"\nassignment = \"any_idle\"\ncoordination.independent = {}\n";
     Sweep::of_text(&text, &[]).mean("team", size, TaskLatencyMean)
@@ -98,34 +98,34 @@ fn table() -> String {
     for ((model, mode, size), runs) in teams.iter().filter(|((_, _, size), _)| *size > 2) {
         let of = |size: u32| &teams[&(model.clone(), mode.clone(), size)];
         let known = imported(of(2));
-        let found = imported(runs);
+        let measured = imported(runs);
         let turn_s = |imported: &Imported| {
             let (_, turns) = imported.system.times().next().expect("turns were timed");
             turns.mean().expect("there are turns").mean
         };
         let size_s = f64::from(*size);
         // A round is as long as its slowest turn.
-        let measured_s = found.system.round_s().expect("rounds were timed");
+        let measured_s = measured.system.round_s().expect("rounds were timed");
         let forecast_s = round_s(&known, *size);
         let rounds = f64::midpoint(of(1).rounds / of(1).count, of(2).rounds / of(2).count);
         writeln!(
             table,
             "{model},{mode},{size},{measured_s:.2},{forecast_s:.2},{:.3},{:.3},{:.1},{:.1},{:.0},{:.0}",
-            measured_s / turn_s(&found),
+            measured_s / turn_s(&measured),
             forecast_s / turn_s(&known),
             size_s * runs.rounds / runs.count,
             size_s * rounds,
             runs.wall_s / runs.count,
             rounds * forecast_s,
         )
-        .expect("a text grows");
+        .expect("writing to a string cannot fail");
     }
     table
 }
 
 #[test]
 #[ignore = "needs public data in ../shared/traces"]
-fn the_forecasts_in_results_are_what_comes_of_small_teams_with_public_data() {
+fn the_committed_forecasts_for_larger_teams_are_up_to_date_with_public_data() {
     assert!(of_package(EVENTS).exists(), "{EVENTS} is missing");
     let table = table();
     let path = of_package("results/llm_teams.csv");
@@ -133,5 +133,5 @@ fn the_forecasts_in_results_are_what_comes_of_small_teams_with_public_data() {
         std::fs::write(&path, &table).expect("results can be written");
     }
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
-    assert_eq!(committed, table, "results/reproduce writes it anew");
+    assert_eq!(committed, table, "run results/reproduce to regenerate results/llm_teams.csv");
 }

@@ -1,6 +1,6 @@
-//! Oracles for the command: the answers of `ceiling find` and `ceiling run` against queueing theory.
+//! Compares the answers of `ceiling find` and `ceiling run` with queueing theory.
 
-mod answers;
-mod capacities;
-mod ceiling;
+mod arrival_rates;
+mod bottlenecks;
+mod closed_hub;
 mod steady_load;

@@ -1,4 +1,4 @@
-//! Learning properties: what holds whatever agents know and however they tell each other.
+//! Property tests: invariants that must hold for every knowledge model and learning strategy.
 
 use coordination_ceiling::experiment::Execution;
 use coordination_ceiling::fuzz::parts::{
@@ -9,10 +9,10 @@ use coordination_ceiling::metrics::{Manner, RunStatus, RunSummary};
 use proptest::prelude::*;
 
 use super::{Arrivals, WARM_UP_S, WINDOW_S};
-use super::{arrivals, figure, the_same_cases};
+use super::{arrivals, fixed_seed_config, metric_value};
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// A swarm that learns.
+/// A scenario in which agents learn.
 #[derive(Clone, Debug)]
 pub(super) struct Learned {
     seed: u64,
@@ -31,7 +31,7 @@ impl Learned {
         let Learned { seed, agent_count, message_us, loss, jitter, problems, knowledge, planes, .. } = self;
         let arrivals = match &self.arrivals {
             closed @ Arrivals::Closed { .. } => closed.text(1),
-            // Here the load is that of the agents, which decide for a second each.
+            // Here `load` applies to the agents, whose tasks take 1 s on average.
             Arrivals::Open { load, cv } => {
                 format!("gamma = {{ rate_per_agent = \"{:.4} /s\", cv = {cv:.2} }}", load / 2.0)
             }
@@ -49,7 +49,7 @@ impl Learned {
         )
     }
 
-    /// Its only run, with its decisions.
+    /// Runs the scenario's single replicate, with the decision log enabled.
     pub(super) fn run(&self) -> RunSummary {
         let loaded = load(&self.text(), &[]).unwrap_or_else(|report| panic!("{report}"));
         let sweep = Sweep::of(loaded, &Execution { logs_decisions: true, ..PLAINLY });
@@ -100,24 +100,24 @@ prop_compose! {
     }
 }
 
-/// A figure, or zero where there was nothing to count.
+/// Returns the value of a metric, or zero if the run has none.
 fn count(summary: &RunSummary, metric: Metric) -> f64 {
     summary.figures.get(metric).unwrap_or(0.0)
 }
 
-/// Decisions made in the window.
-fn decided(summary: &RunSummary) -> impl Iterator<Item = Manner> {
+/// Returns how each step in the measurement window was executed: solved from scratch or by reuse.
+fn executions(summary: &RunSummary) -> impl Iterator<Item = Manner> {
     let is_measured = |at_s: f64| (WARM_UP_S..WARM_UP_S + WINDOW_S).contains(&at_s);
     let measured = summary.decisions.iter().filter(move |record| is_measured(record.decided_at.as_s()));
     measured.map(|record| record.manner)
 }
 
 proptest! {
-    #![proptest_config(the_same_cases())]
+    #![proptest_config(fixed_seed_config())]
 
-    /// Every count of the window is no larger than what it is a part of.
+    /// A metric that counts a subset of events never exceeds the metric for the whole set.
     #[test]
-    fn what_is_counted_of_knowledge_fits_together(learned in learned()) {
+    fn knowledge_metrics_are_consistent_with_each_other(learned in learned()) {
         let summary = learned.run();
         prop_assume!(summary.status != RunStatus::Unstable && count(&summary, Throughput) > 0.0);
         let of = |metric| count(&summary, metric);
@@ -128,8 +128,8 @@ proptest! {
         prop_assert!(of(FailedReuse) <= of(Solves) + 1e-9);
         prop_assert!(of(WrongSpread) <= of(WrongAnswers) + 1e-9);
         prop_assert!(of(WrongSpread) <= of(Reuse) + 1e-9);
-        for share in [Reuse, WrongAnswers, WrongSpread, Coverage] {
-            prop_assert!((0.0..=1.0).contains(&of(share)), "{}: {}", share.name(), of(share));
+        for ratio in [Reuse, WrongAnswers, WrongSpread, Coverage] {
+            prop_assert!((0.0..=1.0).contains(&of(ratio)), "{}: {}", ratio.name(), of(ratio));
         }
         prop_assert!(of(PathsRealised) <= of(PathsPotential));
         let delays = [PropagationP50, PropagationP90, PropagationP99].map(of);
@@ -140,32 +140,32 @@ proptest! {
         prop_assert!(spread.paths.is_sorted_by_key(|paths| (paths.tasks_per_agent, paths.realised)));
     }
 
-    /// Every decision is from scratch or by reuse, and the figures say how many of each there were.
+    /// Every logged step was either solved from scratch or reused, and the metrics match the counts in the log.
     #[test]
-    fn solves_and_reuses_are_all_decisions(learned in learned()) {
+    fn solve_and_reuse_metrics_match_the_decision_log(learned in learned()) {
         let summary = learned.run();
         prop_assume!(summary.status != RunStatus::Unstable && count(&summary, Throughput) > 0.0);
-        let all = decided(&summary).count() as f64;
+        let all = executions(&summary).count() as f64;
         prop_assume!(all > 0.0);
-        let number = |manner: Manner| decided(&summary).filter(|own| *own == manner).count() as f64;
+        let number = |manner: Manner| executions(&summary).filter(|logged| *logged == manner).count() as f64;
         let completed = (count(&summary, Throughput) * WINDOW_S).round();
         let solves = number(Manner::Solved) + number(Manner::SolvedAfterReuse);
-        prop_assert!((figure(&summary, Reuse) - number(Manner::Reused) / all).abs() < 1e-9);
-        prop_assert!((figure(&summary, Reuse) - (1.0 - solves / all)).abs() < 1e-9);
-        prop_assert!((figure(&summary, Solves) - solves / completed).abs() < 1e-9);
-        prop_assert!((figure(&summary, FailedReuse) - number(Manner::SolvedAfterReuse) / completed).abs() < 1e-9);
+        prop_assert!((metric_value(&summary, Reuse) - number(Manner::Reused) / all).abs() < 1e-9);
+        prop_assert!((metric_value(&summary, Reuse) - (1.0 - solves / all)).abs() < 1e-9);
+        prop_assert!((metric_value(&summary, Solves) - solves / completed).abs() < 1e-9);
+        prop_assert!((metric_value(&summary, FailedReuse) - number(Manner::SolvedAfterReuse) / completed).abs() < 1e-9);
     }
 
-    /// Questions that are asked side by side, answers, copies and losses: the parts still add up.
+    /// Counts and latency components must add up despite parallel queries, replies, copies and lost messages.
     #[test]
-    fn the_books_of_a_swarm_that_learns_close(learned in learned()) {
+    fn conservation_checks_hold_with_learning(learned in learned()) {
         let summary = learned.run();
         let counts = summary.counts;
         prop_assert_eq!(counts.released, counts.completed + counts.lost + counts.in_progress);
         prop_assert_eq!(counts.sent, counts.delivered + counts.dropped + counts.in_flight);
         prop_assume!(summary.status == RunStatus::Complete && summary.figures.get(TaskLatencyMean).is_some());
-        let latency_s = figure(&summary, TaskLatencyMean);
-        let parts_s: f64 = Metric::PARTS.iter().map(|part| figure(&summary, *part)).sum();
-        prop_assert!((parts_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", parts_s, latency_s);
+        let latency_s = metric_value(&summary, TaskLatencyMean);
+        let components_s: f64 = Metric::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
+        prop_assert!((components_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", components_s, latency_s);
     }
 }

@@ -1,7 +1,7 @@
-//! Metamorphic properties: renaming, reordering and wrapping each report a planted difference.
+//! Checks that the metamorphic properties (renaming, reordering and wrapping) each detect an injected difference.
 //!
-//! A property runs the resolved scenario of a trial and a changed form of its file. A trial whose file belongs to
-//! another scenario therefore looks like a simulator that treats the two forms differently.
+//! A property compares the trial's resolved scenario with a transformed version of its file. If the file describes a
+//! different scenario, the property sees the same symptom as a simulator bug that treats the two versions differently.
 
 use ceiling_core::internal::Convert;
 use coordination_ceiling::fuzz::{Property, Trial};
@@ -26,7 +26,8 @@ role = [{ name = "author", share = 1 }, { name = "critic", share = 1 }]
 workload.workflow.step = [{ name = "write", role = "author" }, { name = "read", role = "critic", after = ["write"] }]
 "#;
 
-/// Checks the property whose name starts with `name`. The trial's file is `text`, its scenario has the `overrides`.
+/// Checks the property whose name starts with `name`. The trial's file is `text`, but its resolved scenario also has
+/// the `overrides` applied.
 fn checked(name: &str, text: &str, overrides: &[&str]) -> Result<(), String> {
     let loaded = Loaded { scenario: load(text, overrides)?.scenario.convert(), ..load(text, &[])?.convert() };
     let scenario = &loaded.scenario;
@@ -41,23 +42,24 @@ fn checked(name: &str, text: &str, overrides: &[&str]) -> Result<(), String> {
         queue_kind: QueueKind::Auto,
         tie_order: TieOrder::Schedule,
     };
-    let summaries = [run(&request).expect("it has a result")];
-    let property = Property::ALL.iter().find(|property| property.name.starts_with(name)).expect("it exists");
+    let summaries = [run(&request).expect("the run succeeds")];
+    let property =
+        Property::ALL.iter().find(|property| property.name.starts_with(name)).expect("the property exists");
     (property.check)(&Trial { loaded: &loaded, request, summary: &summaries[0], summaries: &summaries })
 }
 
 #[test]
-fn renaming_reports_other_events() {
+fn renaming_detects_different_events() {
     let text = [TASKS, STEPS].concat();
     assert_eq!(checked("renaming", &text, &[]), Ok(()));
     assert_eq!(
         checked("renaming", &text, &["seed=2"]),
-        Err("the run has other events with other names".to_owned())
+        Err("renaming changed the events of the run".to_owned())
     );
 }
 
 #[test]
-fn reordering_reports_another_distribution_but_not_another_seed() {
+fn reordering_detects_a_different_distribution_but_accepts_a_different_seed() {
     let text = [TASKS, STEPS].concat();
     for seed in 1..=10 {
         assert_eq!(checked("reordering", &text, &[&format!("seed={seed}")]), Ok(()));
@@ -70,11 +72,11 @@ fn reordering_reports_another_distribution_but_not_another_seed() {
 }
 
 #[test]
-fn wrapping_reports_another_verdict_on_the_same_figures() {
+fn wrapping_detects_a_different_verdict_on_the_same_metrics() {
     let text = TASKS.replace("200 s", "1000 s") + "ceiling.limits = [\"mean task latency < 5 s\"]\n";
     assert_eq!(checked("a one-step", &text, &[]), Ok(()));
     assert_eq!(
         checked("a one-step", &text, &["ceiling.limits=[\"mean task latency < 0.1 s\"]"]),
-        Err("the size is Unsupported for a task, and Supported for a step".to_owned())
+        Err("the agent count is Unsupported for a task, and Supported for a step".to_owned())
     );
 }

@@ -1,7 +1,7 @@
-//! Reading: calls one of the readers with the bytes of a file, as the command does.
+//! Passes the bytes of a file to one of the readers, as the command does.
 //!
-//! Each function returns whether the file was accepted, and panics if it is refused without a message. They are also
-//! the bodies of the fuzz targets.
+//! Each function returns `true` if the file is accepted, and panics if the file is rejected without a message. The fuzz
+//! targets call the same functions.
 
 use std::fs;
 use std::io::Cursor;
@@ -26,13 +26,14 @@ use coordination_ceiling::workload::trace::{TraceFormat, TraceReader, TraceSumma
 
 use super::samples;
 
-/// A scenario is read once for each combination of a sweep: with more it is skipped.
+/// A scenario is resolved once per sweep combination, so a file with more combinations than this is skipped.
 const COMBINATIONS_MAX: usize = 100;
 
-/// The program that writes the cache files.
+/// The program identity that is stored in the sample cache files.
 pub(crate) const PROGRAM: Program = Program { sources: [1; 32], self_test: [2; 32] };
 
-/// Returns the same column and the same traces whatever file a scenario names. The column may hold probabilities.
+/// Returns a fixed column and a fixed trace for any file that a scenario names. The column's values are also valid
+/// probabilities.
 struct AnyFiles;
 
 impl ColumnReader for AnyFiles {
@@ -48,25 +49,25 @@ impl ScenarioFiles for AnyFiles {
     }
 }
 
-/// A scenario. Its resolved text has to give the same scenario again.
-pub(crate) fn scenario(folder: &Path, bytes: &[u8]) -> bool {
-    let path = folder.join("scenario.toml");
-    fs::write(&path, bytes).expect("the folder is ours");
+/// Reads a scenario, and checks that its resolved text round-trips.
+pub(crate) fn scenario(directory: &Path, bytes: &[u8]) -> bool {
+    let path = directory.join("scenario.toml");
+    fs::write(&path, bytes).expect("the directory is writable");
     let sources = match Sources::read(&path) {
         Ok(sources) => sources,
-        Err(mistakes) => return is_told(&mistakes.to_string()),
+        Err(errors) => return rejected_with(&errors.to_string()),
     };
     if combination_count(&sources) > COMBINATIONS_MAX {
         return false;
     }
     let loaded = match LoadedSweep::from_sources(sources, "scenario", AnyFiles) {
         Ok(loaded) => loaded,
-        Err(mistakes) => return is_told(&mistakes.to_string()),
+        Err(errors) => return rejected_with(&errors.to_string()),
     };
-    SweepPlan::new(&loaded, &[]).expect("all topologies are asked for");
+    SweepPlan::new(&loaded, &[]).expect("no topology filter is given");
     let resolved = loaded.first().as_toml();
     let again = LoadedSweep::from_sources(Sources::from_text("resolved", &*resolved), "scenario", AnyFiles);
-    let again = again.unwrap_or_else(|mistakes| panic!("{mistakes}\nin\n{resolved}"));
+    let again = again.unwrap_or_else(|errors| panic!("{errors}\nin\n{resolved}"));
     assert_eq!(again.first().as_toml(), resolved);
     true
 }
@@ -86,20 +87,20 @@ fn combination_count(sources: &Sources) -> usize {
     decode(sources.clone()).look(|file, _| count(file)).unwrap_or(1)
 }
 
-/// A trace in any format, or a column of a table.
+/// Reads the bytes as a trace in each format, and as a table with a numeric column.
 pub(crate) fn table(bytes: &[u8]) -> bool {
     let as_trace = |format: &TraceFormat| {
         let rows = TraceReader::from_reader("trace", Cursor::new(bytes.to_vec()), *format);
         match rows.and_then(TraceSummary::scan) {
             Ok(summary) => !summary.to_string().is_empty(),
-            Err(error) => is_told(&error.to_string()),
+            Err(error) => rejected_with(&error.to_string()),
         }
     };
     let read_count = TraceFormat::ALL.iter().filter(|format| as_trace(format)).count();
     is_column(bytes) || read_count > 0
 }
 
-/// Whether the table has a column of numbers: `seconds` or, if there is none, the last column.
+/// Returns `true` if the column `seconds` is numeric. If there is no such column, the last column is tried.
 fn is_column(bytes: &[u8]) -> bool {
     let mut name = "seconds".to_owned();
     loop {
@@ -107,7 +108,7 @@ fn is_column(bytes: &[u8]) -> bool {
             Ok(cells) => return cells.iter().any(Option::is_some),
             Err(error) => error,
         };
-        is_told(&format!("{error}{}", error.help()));
+        rejected_with(&format!("{error}{}", error.help()));
         match error.defect {
             ColumnDefect::MissingColumn { column, mut found } if column == "seconds" => {
                 name = found.pop().unwrap_or_default();
@@ -117,15 +118,15 @@ fn is_column(bytes: &[u8]) -> bool {
     }
 }
 
-/// The manifest and, behind a zero, the table of the runs that `ceiling compare` reads.
-pub(crate) fn results(folder: &Path, bytes: &[u8]) -> bool {
+/// Reads results as `ceiling compare` does. `bytes` holds `manifest.json` and `runs.csv`, separated by a zero byte.
+pub(crate) fn results(directory: &Path, bytes: &[u8]) -> bool {
     static BASELINE: LazyLock<RecordedStudy> = LazyLock::new(|| {
-        let folder = tempfile::tempdir().expect("a temporary folder");
-        recorded(folder.path(), &samples::results()[0]).expect("it is what a run leaves")
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        recorded(directory.path(), &samples::results()[0]).expect("the sample results are valid")
     });
-    let study = match recorded(folder, bytes) {
+    let study = match recorded(directory, bytes) {
         Ok(study) => study,
-        Err(message) => return is_told(&message),
+        Err(message) => return rejected_with(&message),
     };
     for base in [study.clone(), BASELINE.clone()] {
         let gate = Gate {
@@ -136,35 +137,35 @@ pub(crate) fn results(folder: &Path, bytes: &[u8]) -> bool {
         };
         let comparison = Comparison::of(&[("study".to_owned(), Some(base), Some(study.clone()))], gate);
         comparison_annotations(&comparison, |_, _| None);
-        for told in [
+        for report in [
             comparison_table(&comparison),
             comparison_json(&comparison),
             comparison_junit(&comparison),
             comparison_markdown(&comparison, 1000),
         ] {
-            is_told(&told);
+            rejected_with(&report);
         }
     }
     true
 }
 
-fn recorded(folder: &Path, bytes: &[u8]) -> Result<RecordedStudy, String> {
+fn recorded(directory: &Path, bytes: &[u8]) -> Result<RecordedStudy, String> {
     let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
     let runs = bytes.get(end + 1..).unwrap_or_default();
     for (name, bytes) in [("manifest.json", &bytes[..end]), ("runs.csv", runs)] {
-        fs::write(folder.join(name), bytes).expect("the folder is ours");
+        fs::write(directory.join(name), bytes).expect("the directory is writable");
     }
-    let mut studies = recorded_studies(folder).map_err(|error| error.to_string())?;
-    Ok(studies.pop().expect("what is no error has a study").1)
+    let mut studies = recorded_studies(directory).map_err(|error| error.to_string())?;
+    Ok(studies.pop().expect("valid results contain a study").1)
 }
 
-/// A cache file of finished runs, as it is and with valid checksums.
-pub(crate) fn run_cache(folder: &Path, bytes: &[u8]) -> bool {
+/// Reads a run cache file twice: unchanged, and with its checksums repaired.
+pub(crate) fn run_cache(directory: &Path, bytes: &[u8]) -> bool {
     let (valid, payloads) = with_checksums(bytes);
     let run_count = payloads.into_iter().filter(|payload| decoded_run(payload).is_some()).count();
     let has_cells = |file: &[u8]| {
-        fs::write(folder.join("0001.segment"), file).expect("the folder is ours");
-        let store = RunStore::read(folder, PROGRAM).expect("it can be read").store;
+        fs::write(directory.join("0001.segment"), file).expect("the directory is writable");
+        let store = RunStore::read(directory, PROGRAM).expect("the cache directory can be read").store;
         let origins = store.origins();
         let cell_count: usize = origins.iter().map(|origin| store.finished_cells(&origin.plan).len()).sum();
         cell_count > 0
@@ -173,7 +174,7 @@ pub(crate) fn run_cache(folder: &Path, bytes: &[u8]) -> bool {
     has_cells(&valid) || has_valid_cells || run_count > 0
 }
 
-/// The cache file with valid lengths and checksums, and the payloads of its records.
+/// Returns the cache file with its lengths and checksums repaired, and the payloads of its entries.
 fn with_checksums(file: &[u8]) -> (Vec<u8>, Vec<Vec<u8>>) {
     const HEADER_BYTES: usize = 80;
     const HEAD_BYTES: usize = 8 + 32;
@@ -196,23 +197,23 @@ fn with_checksums(file: &[u8]) -> (Vec<u8>, Vec<Vec<u8>>) {
     (valid, payloads)
 }
 
-/// False, for a file that was refused with a message.
-fn is_told(message: &str) -> bool {
-    assert!(!message.trim().is_empty(), "a refusal needs a reason");
+/// Asserts that a message is not empty. Returns `false`, which the callers return for a rejected file.
+fn rejected_with(message: &str) -> bool {
+    assert!(!message.trim().is_empty(), "the message must not be empty");
     false
 }
 
-/// A record of any system. The scenario that is made of it has to be valid.
-pub(crate) fn import(folder: &Path, bytes: &[u8]) -> bool {
-    let path = folder.join("record");
-    fs::write(&path, bytes).expect("the folder is ours");
+/// Imports a recording in any format, and checks that the generated scenario is valid.
+pub(crate) fn import(directory: &Path, bytes: &[u8]) -> bool {
+    let path = directory.join("record");
+    fs::write(&path, bytes).expect("the directory is writable");
     let imported = match Import::default().with_holdout(0.0).run(&[path], &[], "times.csv") {
         Ok(imported) => imported,
-        Err(error) => return is_told(&error.to_string()),
+        Err(error) => return rejected_with(&error.to_string()),
     };
-    fs::write(folder.join("times.csv"), &imported.scenario.table).expect("the folder is ours");
+    fs::write(directory.join("times.csv"), &imported.scenario.table).expect("the directory is writable");
     let text = &imported.scenario.text;
-    if let Err(error) = Study::from_text(text, folder) {
+    if let Err(error) = Study::from_text(text, directory) {
         panic!("{error}\nin\n{text}");
     }
     let used_count = imported.record.read_count.checked_sub(imported.record.left_out.values().sum());

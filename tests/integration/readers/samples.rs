@@ -1,4 +1,4 @@
-//! Samples: valid files for each of the readers, most of them written by the program itself.
+//! Valid sample files for each reader. Most are written by the program itself.
 
 use std::fs;
 use std::io::Write;
@@ -18,7 +18,7 @@ use flate2::write::GzEncoder;
 
 use super::reading::PROGRAM;
 
-/// Short runs with problems, a sweep, and a name that a spreadsheet takes for a formula.
+/// A short scenario with problems, a sweep, and a topology name that a spreadsheet would interpret as a formula.
 const SCENARIO: &str = r#"
 agents = [2, 3]
 replicates = 2
@@ -41,36 +41,38 @@ key = "agent.handle"
 values = ["50 us", "5 ms"]
 "#;
 
-/// Collects the records of finished runs.
+/// Collects the cache entries of finished runs.
 #[derive(Default)]
-struct Records(Mutex<Vec<(Key, Vec<u8>)>>);
+struct CacheEntries(Mutex<Vec<(Key, Vec<u8>)>>);
 
-impl Observer for Records {}
+impl Observer for CacheEntries {}
 
-impl RunCache for Records {
+impl RunCache for CacheEntries {
     fn kept(&self, _key: &Key) -> Option<Vec<u8>> {
         None
     }
 
     fn keep(&self, key: &Key, bytes: &[u8]) {
-        self.0.lock().expect("nobody panics").push((*key, bytes.to_vec()));
+        self.0.lock().expect("no thread panicked").push((*key, bytes.to_vec()));
     }
 }
 
-/// The scenarios in the package at `package` that are valid by themselves: those that replay a trace get it from the
-/// command line.
+/// Returns the self-contained scenarios in the repository at `package`. Replay scenarios are excluded, because they get
+/// their trace from the command line.
 pub(crate) fn scenarios(package: &Path) -> Vec<Vec<u8>> {
-    let folders = ["scenarios", "scenarios/oracles", "tests/released/scenarios"];
-    let entries = folders.iter().flat_map(|folder| fs::read_dir(package.join(folder)).expect("it is there"));
-    let mut paths: Vec<_> = entries.map(|entry| entry.expect("it can be read").path()).collect();
-    let is_whole =
+    let directories = ["scenarios", "scenarios/oracles", "tests/released/scenarios"];
+    let entries = directories
+        .iter()
+        .flat_map(|directory| fs::read_dir(package.join(directory)).expect("the directory exists"));
+    let mut paths: Vec<_> = entries.map(|entry| entry.expect("the entry can be read").path()).collect();
+    let is_self_contained =
         |name: &str| name.ends_with(".toml") && !name.ends_with("_replay.toml") && name != "invalid.toml";
-    paths.retain(|path| path.file_name().is_some_and(|name| is_whole(&name.to_string_lossy())));
+    paths.retain(|path| path.file_name().is_some_and(|name| is_self_contained(&name.to_string_lossy())));
     paths.sort();
-    paths.iter().map(|path| fs::read(path).expect("it can be read")).collect()
+    paths.iter().map(|path| fs::read(path).expect("the scenario can be read")).collect()
 }
 
-/// A trace of some rows, longer than the warm-up of the scenarios.
+/// Returns a trace with a few rows that spans more than the warm-up of the scenarios.
 pub(crate) fn trace(format: TraceFormat) -> &'static str {
     match format {
         TraceFormat::AzureLlm => {
@@ -90,7 +92,7 @@ pub(crate) fn trace(format: TraceFormat) -> &'static str {
     }
 }
 
-/// Traces and other tables, as UTF-8, as UTF-16 and compressed.
+/// Returns traces and other tables, each as UTF-8, as UTF-16 and gzipped.
 pub(crate) fn tables() -> Vec<Vec<u8>> {
     let columns = [
         "agent,seconds,note\na,7.34,\"one, two\"\nb,,\"two\nlines\"\nc,2.5e1,\n",
@@ -100,16 +102,17 @@ pub(crate) fn tables() -> Vec<Vec<u8>> {
     ];
     let texts: Vec<&str> = TraceFormat::ALL.map(trace).into_iter().chain(columns).collect();
     let utf_16 = |text: &&str| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let packed = |text: &&str| {
+    let gzipped = |text: &&str| {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
-        encoder.write_all(text.as_bytes()).expect("memory can be written to");
-        encoder.finish().expect("memory can be written to")
+        encoder.write_all(text.as_bytes()).expect("writing to memory cannot fail");
+        encoder.finish().expect("writing to memory cannot fail")
     };
     let plain = texts.iter().map(|text| text.as_bytes().to_vec());
-    plain.chain(texts.iter().map(utf_16)).chain(texts.iter().map(packed)).collect()
+    plain.chain(texts.iter().map(utf_16)).chain(texts.iter().map(gzipped)).collect()
 }
 
-/// The results of the runs: `manifest.json`, a zero and `runs.csv`; once with the hash of the table, once without.
+/// Returns `manifest.json` and `runs.csv`, separated by a zero byte. One sample's manifest has the hash of the table,
+/// and the other's does not.
 pub(crate) fn results() -> Vec<Vec<u8>> {
     let loaded = loaded();
     let results = executed(&loaded, None);
@@ -117,16 +120,16 @@ pub(crate) fn results() -> Vec<Vec<u8>> {
     let runs = study.runs_csv();
     let table = OutputFile { name: "runs.csv".to_owned(), bytes: runs.clone() };
     let files = with_manifest(&study.first(), &[], None, vec![table]);
-    let manifest = files.last().expect("it comes last").bytes.clone();
+    let manifest = files.last().expect("the manifest is the last file").bytes.clone();
     let without_hash = br#"{"scenario": "hub", "seed": 1, "version": "0.1.0"}"#.to_vec();
     [manifest, without_hash].map(|manifest| [manifest, vec![0], runs.clone()].concat()).to_vec()
 }
 
-/// Cache files: one for each run, and one with a finished cell.
+/// Returns one cache file for each run, and one with a finished cell.
 pub(crate) fn run_cache() -> Vec<Vec<u8>> {
-    let records = Records::default();
+    let records = CacheEntries::default();
     executed(&loaded(), Some(&records));
-    let records = records.0.into_inner().expect("nobody panics");
+    let records = records.0.into_inner().expect("no thread panicked");
     let origin = Origin {
         plan: [7; 32],
         scenario: "scenario.toml".to_owned(),
@@ -140,34 +143,35 @@ pub(crate) fn run_cache() -> Vec<Vec<u8>> {
     runs.chain([cache_file(|store| store.finish_cell(&origin, 3))]).collect()
 }
 
-/// The file of a store to which `fill` adds records.
+/// Returns the bytes of a cache file that `fill` has added entries to.
 fn cache_file(fill: impl FnOnce(&RunStore)) -> Vec<u8> {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let opened = RunStore::open(folder.path(), PROGRAM, Opening::Resume).expect("it can be written to");
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let opened =
+        RunStore::open(directory.path(), PROGRAM, Opening::Resume).expect("the directory is writable");
     fill(&opened.store);
-    fs::read(folder.path().join("0001.segment")).expect("it was just written")
+    fs::read(directory.path().join("0001.segment")).expect("the segment was just written")
 }
 
 fn loaded() -> LoadedSweep {
     let loaded = LoadedSweep::from_sources(Sources::from_text("sample", SCENARIO), "sample", NoFiles);
-    loaded.unwrap_or_else(|mistakes| panic!("{mistakes}"))
+    loaded.unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-fn executed(loaded: &LoadedSweep, records: Option<&Records>) -> Vec<Vec<CellResult>> {
+fn executed(loaded: &LoadedSweep, records: Option<&CacheEntries>) -> Vec<Vec<CellResult>> {
     let execution = Execution {
         job_count: 1,
         is_reversed: false,
         tie_order: TieOrder::Schedule,
         logs_decisions: true,
         clock: || 0,
-        observer: &Records::default(),
+        observer: &CacheEntries::default(),
         keeping: records.map(|keeper| Keeping { keeper, files: &[] }),
     };
-    let plan = SweepPlan::new(loaded, &[]).expect("all topologies are asked for");
+    let plan = SweepPlan::new(loaded, &[]).expect("no topology filter is given");
     execute_sweep(loaded, &plan, &execution, None).expect("the runs are short")
 }
 
-/// Records of a system in the formats that are imported, small ones.
+/// Returns a small recording in each import format.
 pub(crate) fn records() -> Vec<Vec<u8>> {
     let otlp = |number: u32| {
         let at = |ms: u32| format!("17975306{:02}{ms:03}000000", number % 60);

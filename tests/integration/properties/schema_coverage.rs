@@ -1,20 +1,20 @@
-//! Keys: the fuzzer draws every key and every named value of the JSON Schema, in scenarios that are valid.
+//! Checks that the fuzzer generates every key and enum value of the JSON Schema in at least one valid scenario.
 
 use std::collections::BTreeSet;
 use std::process::Command;
 
+use ceiling_scenario::internal::Spelling;
 use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
 use coordination_ceiling::scenario::Loaded;
 use coordination_ceiling::scenario::document::Sources;
-use ceiling_scenario::internal::Spelling;
 use serde_json::Value;
 
 /// Keys that no valid scenario can have, each with the reason.
 const EXEMPT: [(&str, &str); 1] =
-    [("NumberDistribution.empirical.unit", "plain numbers have no unit, so the reader refuses the key")];
+    [("NumberDistribution.empirical.unit", "plain numbers have no unit, so the parser rejects the key")];
 
-/// Collects labels such as `Step.count` and `Reads = "all"`. A label begins with the name of its definition, so a
-/// definition that is used in many places counts once.
+/// Collects labels such as `Step.count` and `Reads = "all"`. A label starts with the name of its schema definition, so
+/// a definition that is referenced several times counts once.
 struct Labels<'a> {
     schema: &'a Value,
     found: BTreeSet<String>,
@@ -33,7 +33,7 @@ fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 impl Labels<'_> {
-    /// Adds all that `node` allows, without following references.
+    /// Adds every key and value that `node` allows, without following references.
     fn add_allowed(&mut self, node: &Value, path: &str) {
         self.found.extend(named_values(node).map(|value| format!("{path} = {value}")));
         for (key, inner) in entries(&node["properties"]) {
@@ -46,7 +46,7 @@ impl Labels<'_> {
         }
     }
 
-    /// Adds all that `value` uses of `node`.
+    /// Adds the keys and values of `node` that occur in `value`.
     fn add_used(&mut self, node: &Value, path: &str, value: &Value) {
         if let Some(name) = node["$ref"].as_str().and_then(|target| target.rsplit('/').next()) {
             let schema = self.schema;
@@ -76,8 +76,9 @@ impl Labels<'_> {
 }
 
 #[test]
-fn every_key_of_the_schema_is_drawn() {
-    let output = Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("schema").output().expect("it starts");
+fn the_fuzzer_generates_every_key_of_the_schema() {
+    let output =
+        Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("schema").output().expect("the program starts");
     let schema: Value = serde_json::from_slice(&output.stdout).expect("the schema is JSON");
     let mut allowed = Labels { schema: &schema, found: BTreeSet::new() };
     allowed.add_allowed(&schema, "Scenario");
@@ -91,7 +92,7 @@ fn every_key_of_the_schema_is_drawn() {
     }
     for text in scenario_texts(1).take(20_000) {
         let mut used = Labels { schema: &schema, found: BTreeSet::new() };
-        used.add_used(&schema, "Scenario", &toml::from_str(&text).expect("a drawn scenario is TOML"));
+        used.add_used(&schema, "Scenario", &toml::from_str(&text).expect("a generated scenario is TOML"));
         let is_valid =
             || Loaded::from_sources(Sources::from_text("drawn", &text), "drawn", &mut DrawnFiles).is_ok();
         if !missing.is_disjoint(&used.found) && is_valid() {
@@ -101,5 +102,5 @@ fn every_key_of_the_schema_is_drawn() {
             break;
         }
     }
-    assert!(missing.is_empty(), "never drawn in a valid scenario: {missing:#?}");
+    assert!(missing.is_empty(), "never generated in a valid scenario: {missing:#?}");
 }

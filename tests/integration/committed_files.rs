@@ -1,4 +1,5 @@
-//! The committed files: `results/` is small, intact and complete enough for the documents.
+//! Checks the committed files. `results/` must stay small and match its manifests, and every file that the
+//! documentation links to must be committed.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -40,25 +41,26 @@ fn every_linked_file_is_committed_with_tools() {
             let target = page.with_file_name(link).canonicalize();
             let is_committed =
                 target.is_ok_and(|target| committed.iter().any(|file| file.starts_with(&target)));
-            assert!(is_committed, "{} links {link}, which is not committed", page.display());
+            assert!(is_committed, "{} links to {link}, which is not committed", page.display());
         }
     }
 }
 
-/// Otherwise `results/reproduce` would leave untracked files, or a file that no check covers.
+/// A file that is neither committed nor ignored would be left untracked by `results/reproduce`. A committed file
+/// without a hash would go unchecked.
 #[test]
 #[ignore = "needs git"]
-fn every_file_of_a_manifest_is_committed_with_its_hash_or_ignored_with_tools() {
+fn every_manifest_entry_matches_its_hash_or_is_ignored_with_tools() {
     let committed: BTreeSet<String> = git(["ls-files", "results"]).into_iter().collect();
     let mut omitted = Vec::new();
-    for folder in committed.iter().filter_map(|name| name.strip_suffix("/manifest.json")) {
-        let bytes = fs::read(of_package(&format!("{folder}/manifest.json"))).expect("the manifest exists");
+    for directory in committed.iter().filter_map(|name| name.strip_suffix("/manifest.json")) {
+        let bytes = fs::read(of_package(&format!("{directory}/manifest.json"))).expect("the manifest exists");
         let manifest: serde_json::Value = serde_json::from_slice(&bytes).expect("a manifest is JSON");
         let tables = manifest["files_blake3"].as_object().expect("a manifest has hashes").keys();
         let others =
             manifest["other_files"].as_array().into_iter().flatten().filter_map(|name| name.as_str());
         for name in tables.map(String::as_str).chain(others) {
-            let path = format!("{folder}/{name}");
+            let path = format!("{directory}/{name}");
             let hash = manifest["files_blake3"][name].as_str().or(manifest["charts_blake3"][name].as_str());
             assert!(hash.is_some() || name.ends_with(".png") || name == "timing.csv", "{path} has no hash");
             if committed.contains(&path) {

@@ -1,6 +1,6 @@
-//! Answers: what `ceiling find` says of systems in which something else is full each time, beside closed forms.
+//! Compares `ceiling find` with closed-form results, for scenarios that each have a different bottleneck.
 //!
-//! Loads follow from rates and mean demands, so that no queueing theory is needed: rate × demand ÷ what there is.
+//! The expected values need only the utilization law: utilization = arrival rate × mean demand ÷ number of servers.
 
 use std::process::Command;
 
@@ -8,39 +8,39 @@ use coordination_ceiling::metrics::Metric;
 
 use crate::sweep::Sweep;
 
-/// What was found of the only topology.
+/// The result of `ceiling find` for a scenario with one topology.
 pub(super) struct Answer {
-    /// The first sentence that is printed.
+    /// The first line of the output.
     pub(super) sentence: String,
-    /// Where the limit is met, and how far off that may be.
+    /// The ceiling. `half_width` is the half-width of its confidence interval.
     pub(super) found: f64,
     pub(super) half_width: f64,
-    /// What is full there.
+    /// The bottleneck at the ceiling.
     station: String,
-    /// Where it would be busy all the time.
+    /// The load at which the bottleneck saturates.
     capacity: f64,
 }
 
-/// What `ceiling find` says of a scenario, with more arguments.
+/// Runs `ceiling find` on the scenario `text`, with additional `arguments`.
 pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let scenario = folder.path().join("scenario.toml");
-    std::fs::write(&scenario, text).expect("it can be written");
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let scenario = directory.path().join("scenario.toml");
+    std::fs::write(&scenario, text).expect("the scenario can be written");
     let find = |format: &str| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
         command.arg("find").arg(&scenario).args(arguments).args(["--quiet", "--format", format, "--out"]);
-        let output = command.arg(folder.path().join("out")).output().expect("the program starts");
+        let output = command.arg(directory.path().join("out")).output().expect("the program starts");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         output.stdout
     };
-    let table = String::from_utf8(find("table")).expect("it is text");
+    let table = String::from_utf8(find("table")).expect("the output is UTF-8");
     let bytes = find("csv");
     let mut reader = csv::Reader::from_reader(bytes.as_slice());
-    let names = reader.headers().expect("it has a header").clone();
-    let row = reader.records().next().expect("it has a row").expect("it is a table");
+    let names = reader.headers().expect("the CSV has a header").clone();
+    let row = reader.records().next().expect("the CSV has a row").expect("the row is valid CSV");
     let field = |name: &str| {
-        let place = names.iter().position(|known| known == name);
-        row[place.unwrap_or_else(|| panic!("there is no column {name}"))].to_owned()
+        let index = names.iter().position(|known| known == name);
+        row[index.unwrap_or_else(|| panic!("there is no column {name}"))].to_owned()
     };
     let number = |name: &str| field(name).parse().unwrap_or(f64::NAN);
     Answer {
@@ -52,16 +52,20 @@ pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
     }
 }
 
-/// Holds an answer to what is full first, and to where theory has it 80 % busy.
-pub(super) fn assert_is_full(answer: &Answer, station: &str, theory: f64) {
+/// Asserts that `station` is the bottleneck, and that the ceiling is within 2 % of `theory`, the load at which the
+/// station reaches 80 % utilization.
+pub(super) fn assert_bottleneck(answer: &Answer, station: &str, theory: f64) {
     let Answer { sentence, found, half_width, .. } = answer;
     println!("{sentence}: theory {theory}");
     assert_eq!(answer.station, station, "{sentence}");
-    assert!((found / theory - 1.0).abs() <= 0.02, "{found} ± {half_width}, where theory says {theory}");
+    assert!(
+        (found / theory - 1.0).abs() <= 0.02,
+        "found {found} ± {half_width}, but theory predicts {theory}"
+    );
 }
 
 #[test]
-fn agents_are_needed_for_a_total_rate() {
+fn a_fixed_arrival_rate_gives_the_number_of_agents_needed() {
     let text = r#"
 question = "How many agents do eight requests a second need?"
 agents = [40]
@@ -73,12 +77,12 @@ name = "hub"
 coordination.hub = { cores = 8, result = "5 ms" }
 "#;
     let answer = answer(text, &[]);
-    assert_is_full(&answer, "agents", 8.0 * 3.0 / 0.8);
-    assert!(answer.sentence.starts_with("hub: this work needs 3"), "{}", answer.sentence);
+    assert_bottleneck(&answer, "agents", 8.0 * 3.0 / 0.8);
+    assert!(answer.sentence.starts_with("hub: needs 3"), "{}", answer.sentence);
 }
 
 #[test]
-fn editors_keep_up_with_so_many_writers() {
+fn the_staff_of_a_gate_limits_the_agent_count() {
     let text = r#"
 question = "How many writers do two editors keep up with?"
 agents = [40]
@@ -97,14 +101,14 @@ name = "hub"
 coordination.hub = { cores = 2, result = "5 ms" }
 "#;
     let answer = answer(text, &[]);
-    assert_is_full(&answer, "gate (editors)", 0.8 * 2.0 / (0.002 * 10.0));
+    assert_bottleneck(&answer, "gate (editors)", 0.8 * 2.0 / (0.002 * 10.0));
     assert!(answer.sentence.contains("gate (editors) (80 % utilization"), "{}", answer.sentence);
 }
 
 #[test]
-fn tokens_feed_so_many_agents() {
+fn the_token_rate_limit_limits_the_agent_count() {
     let text = r#"
-question = "How many agents do 600,000 tokens a minute feed?"
+question = "How many agents do 600,000 tokens a minute support?"
 agents = [40]
 duration = "2000 s"
 workload.arrivals.poisson.rate_per_agent = "0.1 /s"
@@ -115,15 +119,16 @@ provider = { tokens_per_minute = 600000 }
 name = "hub"
 coordination.hub = { cores = 8, result = "5 ms" }
 "#;
-    assert_is_full(&answer(text, &[]), "provider (tokens)", 0.8 * 600_000.0 / (60.0 * 0.1 * 1200.0));
+    assert_bottleneck(&answer(text, &[]), "provider (tokens)", 0.8 * 600_000.0 / (60.0 * 0.1 * 1200.0));
 }
 
-/// With p points each, the larger of two shards has the share (1 + |d|) ÷ 2 of N agents, where d is about normal with
-/// the variance 1/(2p + 1) of a Beta(p, p) and 1/N of the agents' own places; the mean of |d| is √(2/π) deviations.
+/// With p ring points per shard, the larger of two shards gets the fraction (1 + |d|) ÷ 2 of the N agents. d is roughly
+/// normal, with variance 1/(2p + 1) from the Beta(p, p) split of the ring plus 1/N from the agents' positions on it.
+/// The mean of |d| is √(2/π) standard deviations.
 #[test]
-fn the_larger_shard_is_full_first() {
+fn the_larger_of_two_shards_is_the_bottleneck() {
     let text = r#"
-question = "How many agents do two shards carry?"
+question = "How many agents do two shards support?"
 agents = [40]
 duration = "1000 s"
 workload.arrivals.poisson.rate_per_agent = "0.1 /s"
@@ -140,14 +145,15 @@ hub = { cores = 1, submit = "0 s", result = { exponential = { mean = "50 ms" } }
         let larger = agents / 2.0 * (1.0 + (2.0 / std::f64::consts::PI).sqrt() * deviation);
         larger * 0.1 * 0.05
     };
-    let theory = (1..).map(f64::from).find(|agents| load(*agents) >= 0.8).expect("it fills");
-    assert_is_full(&answer(text, &[]), "shard", theory);
+    let theory =
+        (1..).map(f64::from).find(|agents| load(*agents) >= 0.8).expect("the shard reaches 80 % utilization");
+    assert_bottleneck(&answer(text, &[]), "shard", theory);
 }
 
 #[test]
-fn a_log_orders_so_many_events() {
+fn the_append_rate_of_a_partition_limits_the_agent_count() {
     let text = r#"
-question = "How many agents does a log of one partition carry?"
+question = "How many agents does a log of one partition support?"
 agents = [40]
 duration = "1000 s"
 workload.arrivals.poisson.rate_per_agent = "0.5 /s"
@@ -161,13 +167,14 @@ after = ["one"]
 name = "spine"
 coordination.event_spine = { append = "2 ms", handle = "0 s", send = "0 s" }
 "#;
-    // A workflow is published when it comes and after each of its steps.
-    assert_is_full(&answer(text, &[]), "partition", 0.8 / (0.5 * 3.0 * 0.002));
+    // A workflow publishes three events: one on arrival, and one after each step.
+    assert_bottleneck(&answer(text, &[]), "partition", 0.8 / (0.5 * 3.0 * 0.002));
 }
 
-/// In the smallest swarms the only writer has too much to do, which says nothing of the gate.
+/// At the smallest agent counts, the only writer is overloaded. That must not distort the estimated capacity of the
+/// gate.
 #[test]
-fn a_small_team_does_not_move_the_capacity() {
+fn overload_at_small_agent_counts_does_not_bias_the_capacity() {
     let text = r#"
 agents = [30]
 duration = "10000 s"
@@ -200,13 +207,17 @@ name = "hub"
 coordination.hub = {}
 "#;
     let answer = answer(text, &[]);
-    assert_is_full(&answer, "gate (desk)", 0.8 * 2.0 / (0.01 * 4.0));
-    assert!((answer.capacity / 50.0 - 1.0).abs() <= 0.03, "full at {}, and 50 is right", answer.capacity);
+    assert_bottleneck(&answer, "gate (desk)", 0.8 * 2.0 / (0.01 * 4.0));
+    assert!(
+        (answer.capacity / 50.0 - 1.0).abs() <= 0.03,
+        "the capacity is {}, but should be 50",
+        answer.capacity
+    );
 }
 
-/// Work that waits and work that goes on coming: a search is about the latter.
+/// If a scenario has both a backlog and ongoing arrivals, the search sizes the system for the arrivals.
 #[test]
-fn a_backlog_does_not_hide_what_is_needed_for_new_work() {
+fn the_search_ignores_the_initial_backlog() {
     let text = r#"
 agents = [40]
 duration = "2 h"
@@ -217,12 +228,13 @@ workload.task.solve = { uniform = { lower = "6 s", upper = "12 s" } }
 name = "workers"
 coordination.work_queue = {}
 "#;
-    assert_is_full(&answer(text, &[]), "agents", 3.0 * 9.0 / 0.8);
+    assert_bottleneck(&answer(text, &[]), "agents", 3.0 * 9.0 / 0.8);
 }
 
-/// Two people have work for thirteen: it is said so at once, and no larger swarms are tried.
+/// The gate has two reviewers, but its load needs 13.5. Adding agents cannot help, so the search stops and reports the
+/// gate as the bottleneck.
 #[test]
-fn more_agents_do_not_relieve_people() {
+fn no_agent_count_is_enough_if_a_gate_is_overloaded() {
     let text = r#"
 agents = [40]
 duration = "1 h"
@@ -243,11 +255,12 @@ name = "workers"
 coordination.work_queue = {}
 "#;
     let Answer { sentence, found, station, .. } = answer(text, &[]);
-    assert!(sentence.starts_with("workers: no number of agents is enough for this work"), "{sentence}");
+    assert!(sentence.starts_with("workers: no number of agents meets the limits"), "{sentence}");
     assert!(found.is_nan() && station == "gate (reviewers)", "{found}, {station}");
 }
 
-/// A night and a day of a hub that takes 1 s for a task: 0.01 /s × N × 1 s is 80 % at 80 agents.
+/// A hub that takes 1 s per task, with a night phase and a day phase. At the mean load, its utilization of 0.01 /s × N
+/// × 1 s reaches 80 % at N = 80 agents.
 const NIGHT_AND_DAY: &str = r#"
     agents = [70]
     duration = "2 h"
@@ -258,33 +271,34 @@ const NIGHT_AND_DAY: &str = r#"
 "#;
 
 #[test]
-fn the_peak_of_a_day_is_carried() {
+fn the_search_sizes_for_the_peak_phase() {
     let answer = answer(NIGHT_AND_DAY, &[]);
-    assert_is_full(&answer, "hub", 80.0 / 1.2);
-    assert!(answer.sentence.ends_with("This holds if the peak of the phases lasts."), "{}", answer.sentence);
+    assert_bottleneck(&answer, "hub", 80.0 / 1.2);
+    let assumption = "The search assumes that the load of the peak phase is sustained.";
+    assert!(answer.sentence.ends_with(assumption), "{}", answer.sentence);
 }
 
 #[test]
-fn a_quiet_phase_is_no_warm_up() {
+fn a_low_load_phase_is_not_mistaken_for_warm_up() {
     for run in Sweep::of_text(NIGHT_AND_DAY, &["replicates=1"]).summaries() {
         assert_eq!(run.warm_up_s, 0.0);
     }
 }
 
-/// The hub does one task a second, however many more arrive by day.
+/// The hub completes one task per second, even though more arrive during the day.
 #[test]
-fn the_throughput_of_a_phase_is_what_is_completed_in_it() {
+fn the_throughput_of_a_phase_counts_completions_not_arrivals() {
     for run in Sweep::of_text(NIGHT_AND_DAY, &["agents=[100]", "duration=3 h", "replicates=1"]).summaries() {
-        let found_hz = run.groups[1].get(Metric::Throughput).expect("work is done");
+        let found_hz = run.groups[1].get(Metric::Throughput).expect("tasks complete in the phase");
         assert!((found_hz - 1.0).abs() < 0.03, "{found_hz} /s");
     }
 }
 
 #[test]
-fn the_throughput_of_a_phase_is_that_of_its_own_time() {
+fn the_throughput_of_a_phase_is_divided_by_the_time_in_that_phase() {
     for run in Sweep::of_text(NIGHT_AND_DAY, &["duration=11 h", "replicates=1"]).summaries() {
         for (phase, expected_hz) in [0.56, 0.84].into_iter().enumerate() {
-            let found_hz = run.groups[phase].get(Metric::Throughput).expect("work is done");
+            let found_hz = run.groups[phase].get(Metric::Throughput).expect("tasks complete in the phase");
             assert!((found_hz / expected_hz - 1.0).abs() < 0.03, "{found_hz} /s in phase {phase}");
         }
     }

@@ -1,4 +1,4 @@
-//! Statements: the expectations and claims of the shipped scenarios, judged by the committed results.
+//! Evaluates the expectations and claims of the shipped scenarios against the committed results.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,26 +12,27 @@ use coordination_ceiling::scenario::{FilesIn, LoadedSweep, StatementKind};
 
 use crate::sweep::of_package;
 
-/// Recorded traces are not in the repository: what is stated of their results does not depend on them.
-const STAND_INS: [(&str, &str); 2] = [
+/// Synthetic substitutes for the real traces, which are not in the repository. A trace is needed only to load the
+/// scenario, and does not affect the verdicts.
+const SYNTHETIC_TRACES: [(&str, &str); 2] = [
     ("azure_replay", "tests/data/azure_llm_synthetic.csv"),
     ("mooncake_replay", "tests/data/mooncake_synthetic.jsonl"),
 ];
 
-/// A shipped scenario, with the sizes and topologies that it runs.
+/// Loads a shipped scenario.
 fn load(name: &str) -> LoadedSweep {
     let path = of_package(&format!("scenarios/{name}.toml"));
-    let mut sources = Sources::read(&path).unwrap_or_else(|mistakes| panic!("{mistakes}"));
-    if let Some((_, trace)) = STAND_INS.into_iter().find(|(replay, _)| *replay == name) {
+    let mut sources = Sources::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
+    if let Some((_, trace)) = SYNTHETIC_TRACES.into_iter().find(|(replay, _)| *replay == name) {
         let file = format!("workload.arrivals.trace.file={:?}", of_package(trace).to_string_lossy());
-        // They are shorter than what they stand for.
+        // The synthetic traces are shorter than the real ones, so the scenario's own warm-up does not fit.
         sources = sources.with_overrides([file.as_str(), "warm_up=auto"]);
     }
     let files = FilesIn::new(of_package("scenarios"));
-    LoadedSweep::from_sources(sources, name, files).unwrap_or_else(|mistakes| panic!("{mistakes}"))
+    LoadedSweep::from_sources(sources, name, files).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-/// The shipped scenarios by name.
+/// Returns the names of the shipped scenarios, sorted.
 fn names() -> Vec<String> {
     let entries = fs::read_dir(of_package("scenarios")).expect("scenarios are shipped");
     let paths = entries.map(|entry| entry.expect("an entry can be read").path());
@@ -42,7 +43,7 @@ fn names() -> Vec<String> {
     names
 }
 
-/// A run as `runs.csv` tells of it; what is not in there has no part in a verdict.
+/// Rebuilds a run from its row in `runs.csv`. Fields that the file lacks do not affect verdicts.
 fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
     let mut figures = Figures::default();
     for metric in Metric::ALL {
@@ -56,10 +57,10 @@ fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
     let status = statuses.into_iter().find(|status| status.name() == fields["status"]);
     let number = |name: &str| fields[name].parse().unwrap_or_else(|_| panic!("{name} is a number"));
     RunResult {
-        replicate: fields["replicate"].parse().expect("replicates are numbered"),
+        replicate: fields["replicate"].parse().expect("the replicate is a number"),
         wall_ns: 0,
         summary: RunSummary {
-            status: status.expect("a run has one of these"),
+            status: status.expect("the status is a known one"),
             is_growing: false,
             figures,
             traffic: Vec::new(),
@@ -75,25 +76,25 @@ fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
     }
 }
 
-/// The committed results of a scenario, for each of its combinations; `None` if there are none.
+/// Returns the committed results of a scenario for each sweep combination, or `None` if there are none.
 fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
     let mut reader = csv::Reader::from_path(of_package(&format!("results/{name}/runs.csv"))).ok()?;
-    let header = reader.headers().expect("it has a header").clone();
-    let is_of = |combination: &usize, fields: &BTreeMap<&str, &str>| {
+    let header = reader.headers().expect("the CSV has a header").clone();
+    let matches_combination = |combination: &usize, fields: &BTreeMap<&str, &str>| {
         let mut values = loaded.axes().iter().zip(loaded.values(*combination));
         values.all(|(axis, value)| fields[axis.name().as_str()] == value.text())
     };
     let topologies = &loaded.first().scenario.topologies;
     let mut results: Vec<Vec<CellResult>> = vec![Vec::new(); loaded.combination_count()];
     for record in reader.records() {
-        let record = record.expect("it was written by us");
+        let record = record.expect("the row is valid CSV");
         let fields: BTreeMap<&str, &str> = header.iter().zip(record.iter()).collect();
-        let combination = (0..results.len()).find(|combination| is_of(combination, &fields));
-        let cells = &mut results[combination.expect("results are of the scenario")];
+        let combination = (0..results.len()).find(|combination| matches_combination(combination, &fields));
+        let cells = &mut results[combination.expect("the row matches a sweep combination of the scenario")];
         let topology = topologies.iter().position(|topology| topology.name == fields["topology"]);
         let cell = Cell {
-            topology: topology.expect("results are of the scenario"),
-            agent_count: fields["agents"].parse().expect("a size is a number"),
+            topology: topology.expect("the row names a topology of the scenario"),
+            agent_count: fields["agents"].parse().expect("the agent count is a number"),
         };
         match cells.last_mut().filter(|last| last.cell == cell) {
             Some(last) => last.runs.push(run(&fields)),
@@ -103,12 +104,13 @@ fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
     Some(results)
 }
 
-/// The verdicts on what was searched for, as they were recorded.
+/// Returns the committed verdict of each check, by its description. Checks that need a search cannot be recomputed from
+/// `runs.csv`.
 fn recorded(name: &str) -> BTreeMap<String, String> {
     let path = of_package(&format!("results/{name}/verdicts.csv"));
     let mut reader = csv::Reader::from_path(path).expect("verdicts are committed");
-    let header = reader.headers().expect("it has a header").clone();
-    let records = reader.records().map(|record| record.expect("it was written by us"));
+    let header = reader.headers().expect("the CSV has a header").clone();
+    let records = reader.records().map(|record| record.expect("the row is valid CSV"));
     let pairs = records.map(|record| {
         let fields: BTreeMap<&str, &str> = header.iter().zip(record.iter()).collect();
         (fields["says"].to_owned(), fields["verdict"].to_owned())
@@ -116,30 +118,30 @@ fn recorded(name: &str) -> BTreeMap<String, String> {
     pairs.collect()
 }
 
-/// A verdict in one line, and whether it is an expectation's.
-struct Told {
+/// The verdict on one check, with a one-line description for failure messages.
+struct Evaluation {
     kind: StatementKind,
     verdict: Verdict,
     line: String,
 }
 
-fn told(name: &str, judged: &Judged<'_>) -> Told {
+fn evaluation(name: &str, judged: &Judged<'_>) -> Evaluation {
     let (statement, judgement) = (judged.statement, &judged.judgement);
     let estimate = judgement.estimate.map(|estimate| (estimate.mean, estimate.half_width));
-    let place = format!("{} {}", judged.sizes(), judged.combination);
+    let location = format!("{} {}", judged.sizes(), judged.combination);
     let line = format!(
-        "{name}: {} {}: {:?} {estimate:?} {} at {place}",
+        "{name}: {} {}: {:?} {estimate:?} {} at {location}",
         statement.kind.name(),
         statement.says,
         judgement.verdict,
         statement.bounds
     );
-    Told { kind: statement.kind, verdict: judgement.verdict, line }
+    Evaluation { kind: statement.kind, verdict: judgement.verdict, line }
 }
 
-/// What the committed results say of every statement that is shipped.
-fn all_told() -> Vec<Told> {
-    let of_one = |name: String| {
+/// Evaluates the checks of all shipped scenarios against the committed results.
+fn evaluate_all() -> Vec<Evaluation> {
+    let evaluate_scenario = |name: String| {
         let loaded = load(&name);
         let Some(results) = results(&name, &loaded) else { return Vec::new() };
         let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
@@ -149,34 +151,37 @@ fn all_told() -> Vec<Told> {
         for Judged { statement, .. } in searched {
             assert_eq!(recorded(&name).get(&statement.says).map(String::as_str), Some("holds"), "{name}");
         }
-        read.into_iter().map(|judged| told(&name, judged)).collect::<Vec<Told>>()
+        read.into_iter().map(|judged| evaluation(&name, judged)).collect::<Vec<Evaluation>>()
     };
-    names().into_iter().flat_map(of_one).collect()
+    names().into_iter().flat_map(evaluate_scenario).collect()
 }
 
 #[test]
-fn every_shipped_scenario_says_what_it_expects() {
+fn every_shipped_scenario_has_an_expectation() {
     let expects = |name: &String| {
         load(name).first().statements.iter().any(|statement| statement.kind == StatementKind::Expectation)
     };
-    let silent: Vec<String> = names().into_iter().filter(|name| !expects(name)).collect();
-    assert_eq!(silent, [""; 0]);
+    let unchecked: Vec<String> = names().into_iter().filter(|name| !expects(name)).collect();
+    assert_eq!(unchecked, [""; 0]);
 }
 
 #[test]
-fn no_expectation_fails_by_the_committed_results() {
-    let all = all_told();
-    let failures = all.iter().filter(|told| told.kind == StatementKind::Expectation && told.verdict.fails());
-    let lines: Vec<&str> = failures.map(|told| told.line.as_str()).collect();
+fn no_expectation_fails_on_the_committed_results() {
+    let all = evaluate_all();
+    let failures = all
+        .iter()
+        .filter(|evaluation| evaluation.kind == StatementKind::Expectation && evaluation.verdict.fails());
+    let lines: Vec<&str> = failures.map(|evaluation| evaluation.line.as_str()).collect();
     assert!(lines.is_empty(), "{}", lines.join("\n"));
 }
 
 #[test]
-fn all_statements_are_about_what_was_run_and_few_are_undecided() {
-    let all = all_told();
-    assert!(all.len() > 50, "only {} statements are judged", all.len());
-    let is_open = |told: &&Told| matches!(told.verdict, Verdict::Undecided { .. } | Verdict::NotRun);
-    let open: Vec<&str> = all.iter().filter(is_open).map(|told| told.line.as_str()).collect();
+fn every_check_has_results_and_at_most_a_tenth_are_undecided() {
+    let all = evaluate_all();
+    assert!(all.len() > 50, "only {} checks were evaluated", all.len());
+    let is_open =
+        |evaluation: &&Evaluation| matches!(evaluation.verdict, Verdict::Undecided { .. } | Verdict::NotRun);
+    let open: Vec<&str> = all.iter().filter(is_open).map(|evaluation| evaluation.line.as_str()).collect();
     assert!(open.len() * 10 <= all.len(), "{} of {}:\n{}", open.len(), all.len(), open.join("\n"));
-    assert!(!all.iter().any(|told| told.verdict == Verdict::NotRun), "{}", open.join("\n"));
+    assert!(!all.iter().any(|evaluation| evaluation.verdict == Verdict::NotRun), "{}", open.join("\n"));
 }

@@ -1,4 +1,5 @@
-//! Scenarios at random, with everything that can be written: what holds of all of them, and what is found if not.
+//! Tests of the scenario fuzzer: all properties hold, a violation is found and minimized, and every feature is
+//! generated.
 
 use std::num::NonZeroU64;
 
@@ -11,7 +12,7 @@ use coordination_ceiling::learning::LearningChoice;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
-use super::the_same_cases;
+use super::fixed_seed_config;
 use crate::sweep::{Sweep, load, of_package};
 
 struct Unobserved;
@@ -32,24 +33,24 @@ fn fuzzed(count: u64, job_count: usize, properties: &[Property]) -> Fuzzed {
 }
 
 #[test]
-fn every_property_holds_of_scenarios_at_random() {
+fn every_property_holds_for_random_scenarios() {
     let fuzzed = fuzzed(150, 2, Property::ALL);
     assert_eq!(fuzzed.findings, []);
     assert!(fuzzed.event_count >= 150 * 10_000, "{} events", fuzzed.event_count);
-    assert!(fuzzed.full_count >= 50, "{} have steps, resources and faults", fuzzed.full_count);
+    assert!(fuzzed.full_count >= 50, "only {} scenarios have steps, resources and faults", fuzzed.full_count);
 }
 
-/// Each is the smallest form of a drawn scenario that is too rare for the test above.
+/// Each file is a regression case that the fuzzer generates too rarely for the test above to cover.
 #[test]
-fn every_property_holds_of_rare_scenarios() {
-    for entry in std::fs::read_dir(of_package("tests/data/regressions")).expect("the folder is there") {
-        let path = entry.expect("it can be read").path();
-        let text = std::fs::read_to_string(&path).expect("it is text");
+fn every_property_holds_for_the_regression_scenarios() {
+    for entry in std::fs::read_dir(of_package("tests/data/regressions")).expect("the directory exists") {
+        let path = entry.expect("the entry can be read").path();
+        let text = std::fs::read_to_string(&path).expect("the scenario can be read");
         assert_eq!(complaint_about(&text), None, "{}", path.display());
     }
 }
 
-/// A message that is lost is a fault that was planted: most scenarios lose none.
+/// A deliberately false property. Most scenarios satisfy it, so the fuzzer has to search for a counterexample.
 fn no_message_is_lost(trial: &Trial<'_>) -> Result<(), String> {
     match NonZeroU64::new(trial.summary.counts.dropped) {
         Some(count) => Err(format!("{count} messages are lost")),
@@ -58,35 +59,35 @@ fn no_message_is_lost(trial: &Trial<'_>) -> Result<(), String> {
 }
 
 #[test]
-fn what_does_not_hold_is_found_and_made_small() {
-    let planted = [Property { name: "no message is lost", check: no_message_is_lost }];
-    let found = fuzzed(12, 2, &planted);
-    assert_eq!(found, fuzzed(12, 1, &planted), "it does not depend on the threads");
-    let is_planted = |finding: &&Finding| finding.complaint.property == planted[0].name;
-    let finding = found.findings.iter().find(is_planted).expect("some scenario loses a message");
+fn a_violated_property_is_found_and_minimized() {
+    let injected = [Property { name: "no message is lost", check: no_message_is_lost }];
+    let found = fuzzed(12, 2, &injected);
+    assert_eq!(found, fuzzed(12, 1, &injected), "the result must not depend on the number of threads");
+    let is_injected = |finding: &&Finding| finding.complaint.property == injected[0].name;
+    let finding = found.findings.iter().find(is_injected).expect("some scenario loses a message");
     assert!((1..12).contains(&finding.scenarios.len()), "{finding:?}");
-    // It repeats what was found, and nothing else is left in it.
+    // The minimized scenario reproduces the violation, and contains no unrelated features.
     let dropped: u64 = Sweep::of_text(&finding.text, &[]).summaries().map(|run| run.counts.dropped).sum();
     assert!(dropped > 0, "{}", finding.text);
-    for part in ["[provider]", "[[resource]]", "[[workload.workflow.step]]", "problems", "agent_class"] {
-        assert!(!finding.text.contains(part), "{}", finding.text);
+    for section in ["[provider]", "[[resource]]", "[[workload.workflow.step]]", "problems", "agent_class"] {
+        assert!(!finding.text.contains(section), "{}", finding.text);
     }
     assert!(finding.text.lines().count() < 25, "{}", finding.text);
 }
 
 #[test]
-fn everything_that_can_be_written_is_drawn() {
-    let mut runner = TestRunner::new(the_same_cases());
+fn the_fuzzer_generates_every_feature() {
+    let mut runner = TestRunner::new(fixed_seed_config());
     let drawn = (0..2_000).map(|_| {
         let tree = drawn_scenario(Extent::Any).new_tree(&mut runner).expect("nothing is filtered");
         tree.current().text(1)
     });
-    let sound: Vec<String> = drawn.filter(|text| load(text, &[]).is_ok()).collect();
-    assert!(sound.len() > 1_000, "{} make sense", sound.len());
+    let valid: Vec<String> = drawn.filter(|text| load(text, &[]).is_ok()).collect();
+    assert!(valid.len() > 1_000, "only {} scenarios are valid", valid.len());
     let planes =
         CoordinationChoice::PLANES.iter().map(|plane| format!("[topology.coordination.{}]", plane.name));
     let learning = LearningChoice::PLANES.iter().map(|plane| format!("[topology.learning.{}]", plane.name));
-    let of_work = [
+    let workflow_keys = [
         "quorum",
         "choose",
         "rework",
@@ -100,10 +101,11 @@ fn everything_that_can_be_written_is_drawn() {
         "on_conflict",
         "newest_only",
     ];
-    let of_calls = ["tokens_per_minute", "requests_per_minute", "failures", "hangs", "timeout", "retry = "];
-    let of_resources =
+    let provider_keys =
+        ["tokens_per_minute", "requests_per_minute", "failures", "hangs", "timeout", "retry = "];
+    let resource_keys =
         ["\nholds = ", "holds_for", "workload.workflow.holds", "workload.task.holds", "asks_again"];
-    let of_faults = [
+    let fault_keys = [
         "\"agent ",
         "\"agents\"",
         "\"coordinator\"",
@@ -118,8 +120,9 @@ fn everything_that_can_be_written_is_drawn() {
         "mtbf",
         "lasts",
     ];
-    let words = of_work.iter().chain(&of_calls).chain(&of_resources).chain(&of_faults);
-    let wanted = planes.chain(learning).chain(words.map(|word| (*word).to_owned()));
-    let missing: Vec<String> = wanted.filter(|word| !sound.iter().any(|text| text.contains(word))).collect();
+    let fragments = workflow_keys.iter().chain(&provider_keys).chain(&resource_keys).chain(&fault_keys);
+    let wanted = planes.chain(learning).chain(fragments.map(|fragment| (*fragment).to_owned()));
+    let missing: Vec<String> =
+        wanted.filter(|fragment| !valid.iter().any(|text| text.contains(fragment))).collect();
     assert_eq!(missing, Vec::<String>::new());
 }
