@@ -1,8 +1,10 @@
-//! The closed hub, whole: this crate beside NeXosim, at the same tasks with the same departures.
+//! Compares this crate with NeXosim on a full simulation of a closed-loop hub, with identical tasks and departures.
 //!
-//! `cargo bench --bench hub`. Sizes and the number of rounds can be given:
-//! `cargo bench --bench hub -- 1000 10000 --rounds 5`. With `--memory`, one run of each size with ten
-//! tasks per agent, and what memory the process has needed: give one size at a time.
+//! Run it with `cargo bench --bench hub`. To set the agent counts and the number of rounds, use
+//! `cargo bench --bench hub -- 1000 10000 --rounds 5`.
+//!
+//! With `--memory`, it runs each agent count once with ten tasks per agent, and prints the peak memory of the process.
+//! Pass one agent count at a time, because the peak is never reset.
 
 #[path = "peers/nexosim_hub.rs"]
 mod nexosim_hub;
@@ -22,20 +24,20 @@ use work::{Costs, Work, duration_s, scenario};
 
 const AGENT_COUNTS: [u32; 3] = [1_000, 10_000, 100_000];
 const MEMORY_AGENT_COUNTS: [u32; 1] = [1_000_000];
-/// Ten tasks of each agent.
+/// Long enough for about ten tasks per agent.
 const MEMORY_DURATION_S: u64 = 61;
 const ROUND_COUNT: usize = 7;
 
 fn main() {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    if words.iter().any(|word| word == "--memory") {
-        agent_counts(&words, &MEMORY_AGENT_COUNTS).into_iter().for_each(print_memory);
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    if args.iter().any(|arg| arg == "--memory") {
+        agent_counts(&args, &MEMORY_AGENT_COUNTS).into_iter().for_each(print_memory);
         return;
     }
-    let round_count = words.iter().position(|word| word == "--rounds").map_or(ROUND_COUNT, |index| {
-        words.get(index + 1).and_then(|word| word.parse().ok()).expect("--rounds needs a number")
+    let round_count = args.iter().position(|arg| arg == "--rounds").map_or(ROUND_COUNT, |index| {
+        args.get(index + 1).and_then(|arg| arg.parse().ok()).expect("--rounds needs a number")
     });
-    for agent_count in agent_counts(&words, &AGENT_COUNTS) {
+    for agent_count in agent_counts(&args, &AGENT_COUNTS) {
         let mut entrants = entrants(agent_count);
         run_rounds(&mut entrants, 3, round_count);
         let title = format!("Closed hub, {agent_count} agents, {round_count} rounds");
@@ -44,21 +46,21 @@ fn main() {
 }
 
 fn entrants(agent_count: u32) -> Vec<Entrant> {
-    let of_costs = |costs| scenario(agent_count, duration_s(agent_count), costs);
-    let work = Work::of_scenario(&of_costs(Costs::None));
+    let with_costs = |costs| scenario(agent_count, duration_s(agent_count), costs);
+    let work = Work::of_scenario(&with_costs(Costs::None));
     vec![
-        Entrant::new("this crate", Ours(of_costs(Costs::None))),
-        Entrant::new("NeXosim, a model each", NexosimHub::a_model_each(work.clone())),
+        Entrant::new("this crate", Ours(with_costs(Costs::None))),
+        Entrant::new("NeXosim, one model per agent", NexosimHub::model_per_agent(work.clone())),
         Entrant::new("NeXosim, all in one model", NexosimHub::one_model(work)),
-        Entrant::new("this crate, default costs of messages", Ours(of_costs(Costs::Default))),
+        Entrant::new("this crate, default message costs", Ours(with_costs(Costs::Default))),
     ]
 }
 
-/// The sizes from the command line. What cargo itself passes is ignored.
-fn agent_counts(words: &[String], otherwise: &[u32]) -> Vec<u32> {
-    let sizes = words.iter().take_while(|word| *word != "--rounds");
-    let agent_counts: Vec<u32> = sizes.filter_map(|word| word.parse().ok()).collect();
-    if agent_counts.is_empty() { otherwise.to_vec() } else { agent_counts }
+/// Returns the agent counts from the command line, or `defaults` if there are none. Ignores cargo's own arguments.
+fn agent_counts(args: &[String], defaults: &[u32]) -> Vec<u32> {
+    let sizes = args.iter().take_while(|arg| *arg != "--rounds");
+    let agent_counts: Vec<u32> = sizes.filter_map(|arg| arg.parse().ok()).collect();
+    if agent_counts.is_empty() { defaults.to_vec() } else { agent_counts }
 }
 
 #[expect(clippy::disallowed_methods, reason = "a benchmark reads the wall clock")]
@@ -77,6 +79,6 @@ fn print_memory(agent_count: u32) {
             "peak memory of the process: {:.0} bytes per agent",
             kib * 1024.0 / f64::from(agent_count)
         ),
-        None => println!("this system does not say how much memory was needed"),
+        None => println!("peak memory is not available on this system"),
     }
 }

@@ -1,9 +1,9 @@
-//! PHOLD, the usual benchmark of event-driven simulators: as many events pending as there are agents,
-//! each scheduling one more at an agent drawn at random, after an exponential delay.
+//! PHOLD, the standard benchmark for discrete-event simulators. There is one pending event per agent, and each event
+//! schedules another at a random agent after an exponential delay.
 //!
-//! Compares this crate's kernel in a complete engine's loop with NeXosim, with desque, and with bare
-//! queues that do nothing else: `cargo bench --bench phold`. Sizes and the number of rounds can be
-//! given: `cargo bench --bench phold -- 1000 100000 --rounds 5`.
+//! It compares this crate's kernel, in a full event loop, with NeXosim, desque and bare priority queues. Run it with
+//! `cargo bench --bench phold`. To set the agent counts and the number of rounds, use
+//! `cargo bench --bench phold -- 1000 100000 --rounds 5`.
 
 #[path = "phold/bare.rs"]
 mod bare;
@@ -48,7 +48,7 @@ fn entrants(agent_count: u32) -> Vec<Entrant> {
     let (whole, bare) = ("whole loop", "bare queue");
     vec![
         Entrant::new("this crate's kernel, whole loop", whole, Ours::new(agent_count)),
-        Entrant::new("NeXosim, a model each", whole, nexosim_phold::a_model_each(agent_count)),
+        Entrant::new("NeXosim, one model per agent", whole, nexosim_phold::model_per_agent(agent_count)),
         Entrant::new("NeXosim, all in one model", whole, nexosim_phold::one_model(agent_count)),
         Entrant::new("desque", whole, DesquePhold::new(agent_count)),
         Entrant::new("bare std `BinaryHeap`", bare, Bare::<BinaryHeap<Reverse<Key>>>::new(agent_count)),
@@ -57,13 +57,13 @@ fn entrants(agent_count: u32) -> Vec<Entrant> {
     ]
 }
 
-/// The sizes and the number of rounds from the command line. What cargo itself passes is ignored.
+/// Returns the agent counts and the number of rounds from the command line. Ignores cargo's own arguments.
 fn arguments() -> (Vec<u32>, usize) {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let round_count = words.iter().position(|word| word == "--rounds").map_or(ROUND_COUNT, |index| {
-        words.get(index + 1).and_then(|word| word.parse().ok()).expect("--rounds needs a number")
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let round_count = args.iter().position(|arg| arg == "--rounds").map_or(ROUND_COUNT, |index| {
+        args.get(index + 1).and_then(|arg| arg.parse().ok()).expect("--rounds needs a number")
     });
-    let sizes = words.iter().take_while(|word| *word != "--rounds");
-    let agent_counts: Vec<u32> = sizes.filter_map(|word| word.parse().ok()).collect();
+    let sizes = args.iter().take_while(|arg| *arg != "--rounds");
+    let agent_counts: Vec<u32> = sizes.filter_map(|arg| arg.parse().ok()).collect();
     (if agent_counts.is_empty() { AGENT_COUNTS.to_vec() } else { agent_counts }, round_count)
 }

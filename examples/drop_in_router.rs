@@ -1,12 +1,12 @@
-//! Agents of your own with an outcome router between them: what they save by not solving alone.
+//! Shows how to add an outcome router to your own agents, and measures how much work it saves.
 //!
-//! Eight agents, each a thread, get problems as people write them: the same problem comes in several
-//! wordings, and two problems may differ in one word only. To solve one is a search, whose steps are
-//! counted; to reuse somebody's answer is to check it, which takes a step per digit. An answer to a problem
-//! that only looks alike fails the check, and the agent solves after all.
+//! Eight agents, each on its own thread, receive problems in natural language. The same problem appears in several
+//! wordings, and two different problems may differ by a single word. Solving a problem from scratch is a search of many
+//! steps. Reusing another agent's answer only requires a check, which takes one step per digit. If the answer belongs
+//! to a problem that merely looks similar, the check fails and the agent solves the problem from scratch.
 //!
-//! The agents work in rounds and meet at a barrier before anybody emits, so that what each of them knows,
-//! and with it the output, does not depend on how the threads are scheduled.
+//! The agents work in rounds, and wait at a barrier between querying the router and emitting outcomes. This makes the
+//! output independent of thread scheduling.
 
 use std::collections::VecDeque;
 use std::sync::Barrier;
@@ -18,8 +18,8 @@ use coordination_ceiling::random::mixed;
 const AGENT_COUNT: u64 = 8;
 const ROUND_COUNT: u64 = 60;
 
-/// What has to be packed, and into loads of how many pieces. An agent has solved one when it knows the
-/// smallest number of pieces, written with the digits 0 and 1 alone, that fills whole loads.
+/// Each problem has a description, which the router matches, and a divisor. The answer is the smallest multiple of the
+/// divisor whose decimal digits are all 0 or 1.
 const PROBLEMS: [(&str, u32); 24] = [
     ("pack the blue ceramic tiles for the ferry terminal in Rostock before the harvest fair opens", 1_997),
     ("count spare gaskets of the night shift and order what the second boiler needs until Easter", 2_663),
@@ -53,7 +53,7 @@ const PROBLEMS: [(&str, u32); 24] = [
     ("house stray dogs over the holidays with families that have a fence and no cat", 2_411),
 ];
 
-/// How agents word one and the same problem.
+/// Different ways to phrase the same problem.
 const WORDINGS: [fn(&str) -> String; 4] = [
     str::to_owned,
     |problem| format!("URGENT: {}!", problem.to_uppercase()),
@@ -61,38 +61,38 @@ const WORDINGS: [fn(&str) -> String; 4] = [
     |problem| problem.replace("the ", "a "),
 ];
 
-/// One problem as an agent gets it.
+/// A problem as an agent receives it.
 struct Assignment {
     text: String,
-    load: u32,
+    divisor: u32,
 }
 
-/// What agent `agent` works on in this round: some problems are more popular than others.
+/// Picks the problem for `agent` in `round`. Problems earlier in the list are more likely.
 fn assignment(agent: u64, round: u64) -> Assignment {
-    let word = mixed(2026, round * AGENT_COUNT + agent);
-    let [one, other] = [word % 24, (word >> 16) % 24];
-    let (problem, load) = PROBLEMS[one.min(other) as usize];
-    Assignment { text: WORDINGS[(word >> 32) as usize % WORDINGS.len()](problem), load }
+    let draw = mixed(2026, round * AGENT_COUNT + agent);
+    let [one, other] = [draw % 24, (draw >> 16) % 24];
+    let (problem, divisor) = PROBLEMS[one.min(other) as usize];
+    Assignment { text: WORDINGS[(draw >> 32) as usize % WORDINGS.len()](problem), divisor }
 }
 
-/// What a group of agents has done.
+/// The work done by one or more agents.
 #[derive(Clone, Copy, Default)]
 struct Work {
     solved: u64,
     reused: u64,
-    reused_in_vain: u64,
+    failed_reuses: u64,
     steps: u64,
 }
 
-/// How a remainder was first reached: from which one, if from any, and by which digit.
+/// The previous remainder, if any, and the digit that led from it to a remainder.
 type Origin = (Option<u32>, char);
 
-/// Breadth first over the remainders: the smallest number of zeros and ones that `load` divides. Every
-/// remainder that is looked at is a step.
-fn solve(load: u32, work: &mut Work) -> String {
+/// Finds the smallest multiple of `divisor` with only the digits 0 and 1, by breadth-first search over the remainders.
+/// Each visit to a remainder counts as one step.
+fn solve(divisor: u32, work: &mut Work) -> String {
     work.solved += 1;
-    let mut origins: Vec<Option<Origin>> = vec![None; load as usize];
-    let mut waiting = VecDeque::from([(1 % load, (None, '1'))]);
+    let mut origins: Vec<Option<Origin>> = vec![None; divisor as usize];
+    let mut waiting = VecDeque::from([(1 % divisor, (None, '1'))]);
     while let Some((remainder, origin)) = waiting.pop_front() {
         work.steps += 1;
         if origins[remainder as usize].is_some() {
@@ -103,13 +103,13 @@ fn solve(load: u32, work: &mut Work) -> String {
             break;
         }
         for (digit, value) in [('0', 0), ('1', 1)] {
-            waiting.push_back(((remainder * 10 + value) % load, (Some(remainder), digit)));
+            waiting.push_back(((remainder * 10 + value) % divisor, (Some(remainder), digit)));
         }
     }
     digits_to_zero(&origins)
 }
 
-/// The digits that led to the remainder zero.
+/// Reconstructs the digits that led to a remainder of zero.
 fn digits_to_zero(origins: &[Option<Origin>]) -> String {
     let origin = |remainder: u32| origins[remainder as usize].expect("every number has such a multiple");
     let steps = std::iter::successors(Some(origin(0)), |(before, _)| before.map(origin));
@@ -117,102 +117,102 @@ fn digits_to_zero(origins: &[Option<Origin>]) -> String {
     digits.iter().rev().collect()
 }
 
-/// Does `load` divide the number? A step per digit.
-fn is_answer(digits: &str, load: u32, work: &mut Work) -> bool {
+/// Checks whether `divisor` divides the number, at a cost of one step per digit.
+fn is_answer(digits: &str, divisor: u32, work: &mut Work) -> bool {
     work.steps += digits.len() as u64;
-    digits.bytes().fold(0, |remainder, digit| (remainder * 10 + u32::from(digit - b'0')) % load) == 0
+    digits.bytes().fold(0, |remainder, digit| (remainder * 10 + u32::from(digit - b'0')) % divisor) == 0
 }
 
-/// An agent's life: before a decision it asks the router, after it it tells. This is all there is to drop in.
-fn live(agent: u64, router: Option<&SharedRouter>, barrier: &Barrier) -> Work {
+/// Runs one agent. The integration takes only two calls: `synthesize` before solving a problem, and `emit` afterward.
+fn run_agent(agent: u64, router: Option<&SharedRouter>, barrier: &Barrier) -> Work {
     let mut work = Work::default();
     for round in 0..ROUND_COUNT {
-        let Assignment { text, load } = assignment(agent, round);
+        let Assignment { text, divisor } = assignment(agent, round);
         let known = router.and_then(|router| router.synthesize(&text));
         barrier.wait();
         if let Some(Adjustment::Text(answer)) = known.and_then(|mut known| known.adjustments.remove("answer"))
         {
-            if is_answer(&answer, load, &mut work) {
+            if is_answer(&answer, divisor, &mut work) {
                 work.reused += 1;
                 barrier.wait();
                 continue;
             }
-            work.reused_in_vain += 1;
+            work.failed_reuses += 1;
         }
-        let answer = solve(load, &mut work);
+        let answer = solve(divisor, &mut work);
         if let Some(router) = router {
             let adjustments = [("answer", answer.as_str().into())];
             let emitted = router.emit(&format!("agent {agent}"), &text, "searched", 1.0, &adjustments);
-            emitted.expect("an answer is shorter than a packet");
+            emitted.expect("the answer fits in a packet");
         }
         barrier.wait();
     }
     work
 }
 
-/// All agents, each on a thread of its own.
+/// Runs all agents, each on its own thread, and returns their total work.
 fn run(router: Option<&SharedRouter>) -> Work {
     let barrier = Barrier::new(AGENT_COUNT as usize);
     let works: Vec<Work> = thread::scope(|scope| {
         let barrier = &barrier;
         let threads: Vec<_> =
-            (0..AGENT_COUNT).map(|agent| scope.spawn(move || live(agent, router, barrier))).collect();
+            (0..AGENT_COUNT).map(|agent| scope.spawn(move || run_agent(agent, router, barrier))).collect();
         threads.into_iter().map(|thread| thread.join().expect("no agent panics")).collect()
     });
     works.into_iter().fold(Work::default(), |all, one| Work {
         solved: all.solved + one.solved,
         reused: all.reused + one.reused,
-        reused_in_vain: all.reused_in_vain + one.reused_in_vain,
+        failed_reuses: all.failed_reuses + one.failed_reuses,
         steps: all.steps + one.steps,
     })
 }
 
-/// A router for which a packet applies from this similarity on. It has room for all packets: which of them
-/// are the oldest within a round is for the threads' timing to say.
+/// Creates a router that matches packets with a similarity of at least `similarity_min`. It has capacity for all
+/// packets, because the order of eviction would depend on thread timing.
 fn router(similarity_min: f64) -> SharedRouter {
     let capacity = (AGENT_COUNT * ROUND_COUNT) as usize;
-    // Nothing grows old here, so the clock may stand still.
+    // Packets do not need to age in this example, so a constant clock is enough.
     SharedRouter::with_policy(Policy { similarity_min, capacity, ..Policy::default() }, || 0)
 }
 
-/// The lowest similarity of two wordings of one problem, and the highest of two problems.
+/// Returns the lowest similarity between wordings of one problem, and the highest between different problems.
 fn similarities() -> (f64, f64) {
     let wordings = PROBLEMS.iter().enumerate().flat_map(|(index, (problem, _))| {
         WORDINGS.map(|wording| (index, Signature::of_context(&wording(problem))))
     });
     let wordings: Vec<(usize, Signature)> = wordings.collect();
-    let (mut alike_min, mut apart_max) = (1.0_f64, 0.0_f64);
+    let (mut same_min, mut different_max) = (1.0_f64, 0.0_f64);
     for (one_index, one) in &wordings {
         for (other_index, other) in &wordings {
             let similarity = one.similarity(*other);
             if one_index == other_index {
-                alike_min = alike_min.min(similarity);
+                same_min = same_min.min(similarity);
             } else {
-                apart_max = apart_max.max(similarity);
+                different_max = different_max.max(similarity);
             }
         }
     }
-    (alike_min, apart_max)
+    (same_min, different_max)
 }
 
 fn main() {
-    let (alike_min, apart_max) = similarities();
-    println!("two wordings of a problem: similarity at least {alike_min:.2}");
-    println!("two different problems:    similarity at most  {apart_max:.2}\n");
-    println!("{:<28} {:>7} {:>7} {:>8} {:>10}", "", "solved", "reused", "in vain", "steps");
+    let (same_min, different_max) = similarities();
+    println!("two wordings of a problem: similarity at least {same_min:.2}");
+    println!("two different problems:    similarity at most  {different_max:.2}\n");
+    println!("{:<28} {:>7} {:>7} {:>13} {:>10}", "", "solved", "reused", "failed reuse", "steps");
     let print = |name: &str, work: Work| {
-        let Work { solved, reused, reused_in_vain, steps } = work;
-        println!("{name:<28} {solved:>7} {reused:>7} {reused_in_vain:>8} {steps:>10}");
+        let Work { solved, reused, failed_reuses, steps } = work;
+        println!("{name:<28} {solved:>7} {reused:>7} {failed_reuses:>13} {steps:>10}");
     };
-    let alone = run(None);
-    print("without a router", alone);
-    print("with one, same words only", run(Some(&router(1.0))));
-    let together = run(Some(&router(0.75)));
-    print("with one, similar words", together);
+    let baseline = run(None);
+    print("without a router", baseline);
+    print("router, same words only", run(Some(&router(1.0))));
+    let with_router = run(Some(&router(0.75)));
+    print("router, similar words", with_router);
     println!(
-        "\nthe router saved {} of {} solves and {:.0} % of the steps",
-        alone.solved - together.solved,
-        alone.solved,
-        100.0 * (1.0 - together.steps as f64 / alone.steps as f64)
+        "\nthe router reused answers for {} of {} problems and saved {:.0} % of the steps",
+        baseline.solved - with_router.solved,
+        baseline.solved,
+        100.0 * (1.0 - with_router.steps as f64 / baseline.steps as f64)
     );
 }

@@ -1,4 +1,4 @@
-//! Runs a hub with two cores at three sizes, without files or threads.
+//! Simulates a two-core hub with 10, 100 and 1,000 agents, without using files or threads.
 
 use coordination_ceiling::plane::{MetricKey, Model, Simulation};
 

@@ -1,8 +1,8 @@
-//! Compares a coordination plane of your own with the built-in hub.
+//! Implements a custom coordination strategy (a *plane*), and compares it with the built-in hub.
 //!
 //! client ──task──▶ the less loaded of two random agents ──done──▶ client
 //!
-//! The plane has no coordinator, and assumes that a client sees the load of an agent at no cost.
+//! The strategy has no coordinator, and assumes that a client can read an agent's load at no cost.
 
 use coordination_ceiling::plane::{
     Address, AgentId, ChaCha8Rng, Coordination, Fabric, Kind, Message, MetricKey, Model, NoLearning, Party,
@@ -23,11 +23,11 @@ name = "hub"
 coordination.hub = { cores = 8, result = { exponential = { mean = "40 ms" } } }
 "#;
 
-/// Draws two agents, and gives the task to the one with fewer tasks.
+/// The "power of two choices" strategy: picks two agents at random, and assigns the task to the one with fewer tasks.
 #[derive(Clone)]
 struct TwoChoices {
     random: ChaCha8Rng,
-    /// By agent: the tasks that it has been given and has not finished.
+    /// The number of unfinished tasks assigned to each agent.
     task_counts: Vec<u32>,
 }
 
@@ -75,16 +75,16 @@ impl Coordination for TwoChoices {
 }
 
 fn print(name: &str, summary: &RunSummary) {
-    let figure = |metric| summary.figures.value(metric).unwrap_or(0.0);
+    let value = |metric| summary.figures.value(metric).unwrap_or(0.0);
     println!(
         "{name:<12} {:>10.2} s {:>14.2} s {:>13.1}",
-        figure(MetricKey::TaskLatencyMean),
-        figure(MetricKey::WaitForAgentMean),
-        figure(MetricKey::Messages)
+        value(MetricKey::TaskLatencyMean),
+        value(MetricKey::WaitForAgentMean),
+        value(MetricKey::Messages)
     );
 }
 
-/// The same work under the hub and under two choices.
+/// Runs the same workload with the hub and with [`TwoChoices`].
 pub(crate) fn compared() -> Result<[RunSummary; 2], Box<dyn std::error::Error>> {
     let model = Model::from_text(SCENARIO)?;
     let simulation = Simulation::new(&model, "hub", 100).ok_or("no such topology")?;

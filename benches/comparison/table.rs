@@ -1,12 +1,11 @@
-//! Table: what a comparison found, for people.
+//! Prints the results of a comparison as a Markdown table.
 
 use super::Entrant;
 
-/// A line for each entrant: its median speed, and how many times faster the first entrant is (the
-/// median and the range over the rounds).
+/// Prints one row per entrant: its median event rate, and the median and range of the first entrant's speedup over it.
 pub(crate) fn print_table(title: &str, entrants: &[Entrant]) {
     println!("\n{title}\n");
-    println!("| side | million events/s | first side is faster | range |");
+    println!("| simulator | million events/s | speedup of the first row | range |");
     println!("|---|---:|---:|---:|");
     for entrant in entrants {
         let ratios = sorted_ratios(&entrants[0], entrant);
@@ -21,7 +20,7 @@ pub(crate) fn print_table(title: &str, entrants: &[Entrant]) {
     }
 }
 
-/// How many times faster `first` was than `other` in each round, in ascending order.
+/// Returns the speedup of `first` over `other` in each round, in ascending order.
 fn sorted_ratios(first: &Entrant, other: &Entrant) -> Vec<f64> {
     let pairs = first.rates_hz.iter().zip(&other.rates_hz);
     sorted(pairs.map(|(first_hz, other_hz)| first_hz / other_hz).collect())

@@ -1,12 +1,12 @@
-//! The hub on this crate, by the way of every run: scenario, planes, the loop with its accounting, the
-//! standard recorder, the closing of the books and the summary.
+//! Runs the hub benchmark on this crate through the regular code path: scenario, planes, event loop with accounting,
+//! standard recorder, conservation checks and summary.
 
 use coordination_ceiling::kernel::{QueueKind, SimTime, TieOrder};
 use coordination_ceiling::metrics::{Metric, RunSummary};
 use coordination_ceiling::scenario::Loaded;
 use coordination_ceiling::simulation::{RunRequest, run};
 
-use crate::rounds::Side;
+use crate::rounds::Simulator;
 use crate::work::Tally;
 
 pub(crate) struct Ours(pub(crate) Loaded);
@@ -25,12 +25,12 @@ impl Ours {
             queue_kind: QueueKind::Auto,
             tie_order: TieOrder::Schedule,
         };
-        run(&request).expect("the books close")
+        run(&request).expect("the conservation checks pass")
     }
 }
 
-impl Side for Ours {
-    /// Building the swarm counts as well.
+impl Simulator for Ours {
+    /// Does nothing, so the timing includes the construction of the swarm.
     fn prepare(&mut self) {}
 
     fn simulate(&mut self) -> Tally {

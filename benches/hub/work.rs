@@ -1,9 +1,11 @@
-//! The work of the closed hub, the same on every side: agents that decide, and a hub with eight cores
-//! that handles every result, first come first served, and lets its agent go on.
+//! The workload of the hub benchmark, which is the same for all simulators.
 //!
-//! Messages cost nothing here, so that the departures do not depend on a transport that each simulator
-//! would model in its own way. What a task is comes from its address, as in every run of this crate,
-//! so all sides draw the same numbers at the same price.
+//! Each agent executes a task, sends the result to a hub, and waits for the reply before it starts the next task. The
+//! hub has eight cores and serves results first come, first served.
+//!
+//! Messages are free, so that departure times do not depend on how each simulator models a transport. Random draws are
+//! addressed by agent and task number, as in all runs of this crate, so all simulators draw the same numbers at the
+//! same cost.
 
 use coordination_ceiling::coordination::CoordinationChoice;
 use coordination_ceiling::kernel::{SimDuration, SimTime};
@@ -13,31 +15,31 @@ use coordination_ceiling::scenario::{Loaded, NoFiles};
 use coordination_ceiling::simulation::replicate_seed;
 use coordination_ceiling::workload::TaskLaw;
 
-/// Tasks that each side completes in a round, about.
+/// The approximate number of tasks that each simulator completes per round.
 const TASK_COUNT: u64 = 1_000_000;
-/// Simulated seconds from one task of an agent to the next, about.
+/// The approximate simulated time between consecutive tasks of an agent, in seconds.
 const CYCLE_S: f64 = 6.09;
-/// As in the plane `hub`: which draw of a task is its demand.
+/// The salt that selects a task's service time at the hub. It must match the one in the `hub` plane.
 const RESULT_SALT: u64 = 2;
 
-/// What messages cost.
+/// The cost of messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Costs {
-    /// Nothing, neither at the agents nor on the wire.
+    /// Messages take no CPU time at the agents and have no network latency.
     None,
-    /// What a scenario assumes that says nothing of it.
+    /// Messages have the scenario defaults.
     Default,
 }
 
-/// What was done in a round. Sides that do the same work are held to it.
+/// The outcome of a round. Simulators with the same workload must have equal tallies.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Tally {
     pub(crate) completed_count: u64,
-    /// Mean time of a result at the hub: a sum over all departures, so a checksum of them.
+    /// The mean time that a result spends at the hub. It depends on all departures, so it serves as a checksum.
     pub(crate) hub_time_s_mean: f64,
 }
 
-/// The hub as a scenario: its demand shrinks as the swarm grows, for a load of 0.8 at every size.
+/// Builds the hub scenario. The service time is scaled by the agent count to keep the hub's utilization at 80 %.
 pub(crate) fn scenario(agent_count: u32, duration_s: u64, costs: Costs) -> Loaded {
     let demand_ns = 39_000_000_000 / u64::from(agent_count);
     let (agent, transport) = match costs {
@@ -63,21 +65,21 @@ result = {{ exponential = {{ mean = "{demand_ns} ns" }} }}
 "#
     );
     let loaded = Loaded::from_sources(Sources::from_text("hub.toml", text), "hub", &mut NoFiles);
-    loaded.unwrap_or_else(|mistakes| panic!("the scenario is wrong: {mistakes:?}"))
+    loaded.unwrap_or_else(|errors| panic!("invalid scenario: {errors:?}"))
 }
 
-/// For how long a swarm is simulated.
+/// Returns the simulated duration in which the agents complete about `TASK_COUNT` tasks.
 pub(crate) fn duration_s(agent_count: u32) -> u64 {
     (TASK_COUNT as f64 / f64::from(agent_count) * CYCLE_S) as u64
 }
 
-/// The same work for a peer.
+/// The workload in the form that other simulators use.
 #[derive(Clone, Debug)]
 pub(crate) struct Work {
     pub(crate) agent_count: u32,
     pub(crate) cores: u32,
     pub(crate) closes_at: SimTime,
-    law: TaskLaw,
+    task_config: TaskLaw,
     demand: Sampler,
     seed: u64,
 }
@@ -85,7 +87,7 @@ pub(crate) struct Work {
 impl Work {
     pub(crate) fn of_scenario(loaded: &Loaded) -> Self {
         let CoordinationChoice::Hub(hub) = &loaded.file.topology[0].coordination else {
-            panic!("the topology is a hub");
+            panic!("the topology must be a hub");
         };
         let scenario = &loaded.scenario;
         let agent_count = scenario.agent_counts[0];
@@ -93,22 +95,22 @@ impl Work {
             agent_count,
             cores: hub.cores.get(),
             closes_at: scenario.closes_at(agent_count),
-            law: scenario.workload.task.clone(),
+            task_config: scenario.workload.task.clone(),
             demand: hub.result.sampler(&mut NoTables).expect("the scenario was resolved"),
             seed: replicate_seed(scenario.seed, 0),
         }
     }
 
-    /// How long `agent` decides its task `number`, and the key of all other draws of that task.
+    /// Returns the duration of task `number` of `agent`, and the key for the task's other random draws.
     #[inline]
     pub(crate) fn task(&self, agent: u32, number: u32) -> (SimDuration, u64) {
         let (entity, index) = (agent.into(), number.into());
         let address = Address { seed: self.seed, purpose: Purpose::Task, entity, index };
-        let work = self.law.work(self.seed, &address.block(), number);
+        let work = self.task_config.work(self.seed, &address.block(), number);
         (work.solve, work.key)
     }
 
-    /// How long the hub takes for the task with `key`.
+    /// Returns the hub's service time for the task with `key`.
     #[inline]
     pub(crate) fn demand(&self, key: u64) -> SimDuration {
         self.demand.duration(mixed(key, RESULT_SALT))

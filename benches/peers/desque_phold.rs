@@ -1,9 +1,9 @@
-//! PHOLD on desque 0.4: events are boxed trait objects in a binary heap, agents live in its state.
+//! PHOLD on desque 0.4. Events are boxed trait objects in a binary heap, and the agents are in the simulation state.
 
 use desque::SimState;
 use desque::serial::{OkEvent, Simulation};
 
-use crate::comparison::{Side, Tally};
+use crate::comparison::{Simulator, Tally};
 use crate::work::{Agent, Delays, Event, first_draws};
 
 #[derive(Debug)]
@@ -28,11 +28,11 @@ impl OkEvent<Swarm, u64> for Event {
         swarm.tally.add(now_ns ^ self.draws());
         let next = Event::from_draws(draws, swarm.agents.len() as u32);
         let at_ns = now_ns + swarm.delays.ns(draws);
-        simulation.schedule(next, at_ns).expect("a delay leads into the future");
+        simulation.schedule(next, at_ns).expect("the delay is positive");
     }
 }
 
-/// The end of a slice: desque can only be stopped from within an event.
+/// The event that ends a slice. desque can only be stopped from within an event.
 #[derive(Debug)]
 struct SliceEnded;
 
@@ -53,13 +53,13 @@ impl DesquePhold {
         for draws in first_draws(agent_count) {
             let at_ns = simulation.state().delays.ns(draws);
             let event = Event::from_draws(draws, agent_count);
-            simulation.schedule(event, at_ns).expect("a delay leads into the future");
+            simulation.schedule(event, at_ns).expect("the delay is positive");
         }
         DesquePhold(simulation)
     }
 }
 
-impl Side for DesquePhold {
+impl Simulator for DesquePhold {
     fn advance(&mut self, until_ns: u64) {
         self.0.state_mut().is_slice_over = false;
         self.0.schedule(SliceEnded, until_ns + 1).expect("a slice ends in the future");

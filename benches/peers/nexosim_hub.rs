@@ -1,12 +1,13 @@
-//! The closed hub on NeXosim 1.0, on its executor of one thread, in two ways.
+//! Two implementations of the hub benchmark on NeXosim 1.0, using its single-threaded executor.
 //!
-//! [`NexosimHub::a_model_each`]: every agent is a model that schedules the end of its decision on itself
-//! and sends its result through a port; the hub is a model that schedules the ends of its services on
-//! itself and answers through one port per agent. Two scheduled events and two messages per task, the
-//! least that NeXosim allows agents of their own. [`NexosimHub::one_model`]: agents and hub in one
-//! model, so two scheduled events per task and nothing else; the simulator then knows nothing of agents.
+//! In [`NexosimHub::model_per_agent`], each agent is a model that schedules the end of its own task and sends the
+//! result through a port. The hub is a model that schedules its own service completions and replies through one port
+//! per agent. This takes two scheduled events and two messages per task, the minimum for separate agent models.
 //!
-//! Nothing is measured but the count of departures and one sum over them.
+//! In [`NexosimHub::one_model`], the agents and the hub are a single model. This takes two scheduled events per task
+//! and no messages, but NeXosim is unaware of the agents.
+//!
+//! The only measurements are the number of departures and their total time at the hub.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,30 +20,30 @@ use nexosim::simulation::{Mailbox, SimInit, Simulation};
 use nexosim::time::MonotonicTime;
 use serde::{Deserialize, Serialize};
 
-use crate::rounds::Side;
+use crate::rounds::Simulator;
 use crate::work::{Tally, Work};
 
-/// What all models share. It is no part of their state, which NeXosim wants serialisable.
-struct Surroundings {
+/// The environment that all models share. It is separate from the model state, which must be serializable.
+struct Environment {
     work: Work,
     completed_count: AtomicU64,
-    /// Departures within the window, and the nanoseconds that they had spent at the hub.
+    /// The number of departures in the measurement window, and their total time at the hub.
     measured_count: AtomicU64,
     hub_time_ns: AtomicU64,
 }
 
-impl Surroundings {
+impl Environment {
     fn new(work: Work) -> Arc<Self> {
         let zero = AtomicU64::default;
-        Arc::new(Surroundings { work, completed_count: zero(), measured_count: zero(), hub_time_ns: zero() })
+        Arc::new(Environment { work, completed_count: zero(), measured_count: zero(), hub_time_ns: zero() })
     }
 
     fn count_departure(&self, job: Job, now: MonotonicTime) {
-        raise(&self.completed_count, 1);
+        increase(&self.completed_count, 1);
         let now_ns = ns(now);
         if now_ns < self.work.closes_at.as_ns() {
-            raise(&self.measured_count, 1);
-            raise(&self.hub_time_ns, now_ns - job.arrived_at_ns);
+            increase(&self.measured_count, 1);
+            increase(&self.hub_time_ns, now_ns - job.arrived_at_ns);
         }
     }
 
@@ -53,8 +54,8 @@ impl Surroundings {
     }
 }
 
-/// There is one thread: plain loads and stores, no atomic addition.
-fn raise(count: &AtomicU64, amount: u64) {
+/// Adds to a counter with a plain load and store. There is only one thread, so an atomic addition is unnecessary.
+fn increase(count: &AtomicU64, amount: u64) {
     count.store(count.load(Ordering::Relaxed) + amount, Ordering::Relaxed);
 }
 
@@ -62,7 +63,7 @@ fn ns(at: MonotonicTime) -> u64 {
     at.as_secs().unsigned_abs() * 1_000_000_000 + u64::from(at.subsec_nanos())
 }
 
-/// A result at the hub.
+/// A task result that the hub has to process.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Job {
     agent: u32,
@@ -78,24 +79,24 @@ struct Station {
 }
 
 impl Station {
-    /// Takes a job in. Returns whether its service begins now.
-    fn has_begun(&mut self, job: Job, cores: u32) -> bool {
-        let has_begun = self.busy_cores < cores;
-        if has_begun {
+    /// Admits a job. Returns `true` if a core is free, and otherwise queues the job.
+    fn admit(&mut self, job: Job, cores: u32) -> bool {
+        let admit = self.busy_cores < cores;
+        if admit {
             self.busy_cores += 1;
         } else {
             self.waiting.push_back(job);
         }
-        has_begun
+        admit
     }
 
-    /// A service has ended. Returns the job whose service begins now.
-    fn take_turn(&mut self) -> Option<Job> {
-        let turn = self.waiting.pop_front();
-        if turn.is_none() {
+    /// Handles the end of a service. Returns the queued job that takes over the core, if any.
+    fn finish_service(&mut self) -> Option<Job> {
+        let next = self.waiting.pop_front();
+        if next.is_none() {
             self.busy_cores -= 1;
         }
-        turn
+        next
     }
 }
 
@@ -107,24 +108,24 @@ struct AgentModel {
     result: Output<Job>,
 }
 
-#[Model(type Env = Arc<Surroundings>)]
+#[Model(type Env = Arc<Environment>)]
 impl AgentModel {
     #[nexosim(init)]
-    async fn init(&mut self, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        self.on_instructed((), context, surroundings);
+    async fn init(&mut self, context: &Context<Self>, environment: &mut Arc<Environment>) {
+        self.on_instructed((), context, environment);
     }
 
-    fn on_instructed(&mut self, (): (), context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        let (solve, key) = surroundings.work.task(self.agent, self.task_number);
+    fn on_instructed(&mut self, (): (), context: &Context<Self>, environment: &mut Arc<Environment>) {
+        let (solve, key) = environment.work.task(self.agent, self.task_number);
         self.task_number += 1;
         self.key = key;
-        let decided = schedulable!(Self::on_decided);
+        let on_finished = schedulable!(Self::on_task_finished);
         let delay = Duration::from_nanos(solve.as_ns());
-        context.schedule_event(delay, decided, ()).expect("a decision takes time");
+        context.schedule_event(delay, on_finished, ()).expect("the task duration is positive");
     }
 
     #[nexosim(schedulable)]
-    async fn on_decided(&mut self, (): (), context: &Context<Self>) {
+    async fn on_task_finished(&mut self, (): (), context: &Context<Self>) {
         let job = Job { agent: self.agent, key: self.key, arrived_at_ns: ns(context.time()) };
         self.result.send(job).await;
     }
@@ -137,121 +138,121 @@ struct HubModel {
     instructions: Vec<Output<()>>,
 }
 
-#[Model(type Env = Arc<Surroundings>)]
+#[Model(type Env = Arc<Environment>)]
 impl HubModel {
-    async fn on_result(&mut self, job: Job, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        if self.station.has_begun(job, surroundings.work.cores) && !Self::begin(job, context, surroundings) {
-            self.on_served(job, context, surroundings).await;
+    async fn on_result(&mut self, job: Job, context: &Context<Self>, environment: &mut Arc<Environment>) {
+        if self.station.admit(job, environment.work.cores) && !Self::begin(job, context, environment) {
+            self.on_served(job, context, environment).await;
         }
     }
 
     #[nexosim(schedulable)]
-    async fn on_served(&mut self, job: Job, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
+    async fn on_served(&mut self, job: Job, context: &Context<Self>, environment: &mut Arc<Environment>) {
         let mut served = Some(job);
         while let Some(job) = served {
-            surroundings.count_departure(job, context.time());
-            let turn = self.station.take_turn();
-            served = turn.filter(|turn| !Self::begin(*turn, context, surroundings));
+            environment.count_departure(job, context.time());
+            let next = self.station.finish_service();
+            served = next.filter(|next| !Self::begin(*next, context, environment));
             self.instructions[job.agent as usize].send(()).await;
         }
     }
 
-    /// Begins a service. Returns whether it takes any time: NeXosim schedules nothing for now.
-    fn begin(job: Job, context: &Context<Self>, surroundings: &Surroundings) -> bool {
-        let delay = Duration::from_nanos(surroundings.work.demand(job.key).as_ns());
+    /// Schedules the end of a service. Returns `false` if the service time is zero, which NeXosim cannot schedule.
+    fn begin(job: Job, context: &Context<Self>, environment: &Environment) -> bool {
+        let delay = Duration::from_nanos(environment.work.demand(job.key).as_ns());
         context.schedule_event(delay, schedulable!(Self::on_served), job).is_ok()
     }
 }
 
-/// Agents and hub together.
+/// The agents and the hub in a single model.
 #[derive(Serialize, Deserialize)]
 struct SwarmModel {
-    /// The next task of each agent.
+    /// The number of each agent's next task.
     task_numbers: Vec<u32>,
     station: Station,
 }
 
-#[Model(type Env = Arc<Surroundings>)]
+#[Model(type Env = Arc<Environment>)]
 impl SwarmModel {
     #[nexosim(init)]
-    async fn init(&mut self, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        for agent in 0..surroundings.work.agent_count {
-            self.decide(agent, context, surroundings);
+    async fn init(&mut self, context: &Context<Self>, environment: &mut Arc<Environment>) {
+        for agent in 0..environment.work.agent_count {
+            self.start_task(agent, context, environment);
         }
     }
 
-    fn decide(&mut self, agent: u32, context: &Context<Self>, surroundings: &Surroundings) {
+    fn start_task(&mut self, agent: u32, context: &Context<Self>, environment: &Environment) {
         let number = &mut self.task_numbers[agent as usize];
-        let (solve, key) = surroundings.work.task(agent, *number);
+        let (solve, key) = environment.work.task(agent, *number);
         *number += 1;
-        let decided = schedulable!(Self::on_decided);
+        let on_finished = schedulable!(Self::on_task_finished);
         let delay = Duration::from_nanos(solve.as_ns());
         let job = Job { agent, key, arrived_at_ns: 0 };
-        context.schedule_event(delay, decided, job).expect("a decision takes time");
+        context.schedule_event(delay, on_finished, job).expect("the task duration is positive");
     }
 
     #[nexosim(schedulable)]
-    fn on_decided(&mut self, job: Job, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
+    fn on_task_finished(&mut self, job: Job, context: &Context<Self>, environment: &mut Arc<Environment>) {
         let job = Job { arrived_at_ns: ns(context.time()), ..job };
-        if self.station.has_begun(job, surroundings.work.cores) && !Self::begin(job, context, surroundings) {
-            self.on_served(job, context, surroundings);
+        if self.station.admit(job, environment.work.cores) && !Self::begin(job, context, environment) {
+            self.on_served(job, context, environment);
         }
     }
 
     #[nexosim(schedulable)]
-    fn on_served(&mut self, job: Job, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
+    fn on_served(&mut self, job: Job, context: &Context<Self>, environment: &mut Arc<Environment>) {
         let mut served = Some(job);
         while let Some(job) = served {
-            surroundings.count_departure(job, context.time());
-            let turn = self.station.take_turn();
-            served = turn.filter(|turn| !Self::begin(*turn, context, surroundings));
-            self.decide(job.agent, context, surroundings);
+            environment.count_departure(job, context.time());
+            let next = self.station.finish_service();
+            served = next.filter(|next| !Self::begin(*next, context, environment));
+            self.start_task(job.agent, context, environment);
         }
     }
 
-    /// Begins a service. Returns whether it takes any time: NeXosim schedules nothing for now.
-    fn begin(job: Job, context: &Context<Self>, surroundings: &Surroundings) -> bool {
-        let delay = Duration::from_nanos(surroundings.work.demand(job.key).as_ns());
+    /// Schedules the end of a service. Returns `false` if the service time is zero, which NeXosim cannot schedule.
+    fn begin(job: Job, context: &Context<Self>, environment: &Environment) -> bool {
+        let delay = Duration::from_nanos(environment.work.demand(job.key).as_ns());
         context.schedule_event(delay, schedulable!(Self::on_served), job).is_ok()
     }
 }
 
-/// A model and what surrounds it.
-struct Prototype<M>(M, Arc<Surroundings>);
+/// A model with its shared environment.
+struct Prototype<M>(M, Arc<Environment>);
 
-impl<M: Model<Env = Arc<Surroundings>>> ProtoModel for Prototype<M> {
+impl<M: Model<Env = Arc<Environment>>> ProtoModel for Prototype<M> {
     type Model = M;
 
-    fn build(self, _context: &mut BuildContext<Self>) -> (M, Arc<Surroundings>) {
+    fn build(self, _context: &mut BuildContext<Self>) -> (M, Arc<Environment>) {
         (self.0, self.1)
     }
 }
 
-/// The hub, built anew for each round; building is not timed.
+/// The NeXosim simulation, which is rebuilt for each round. The timing excludes building it.
 pub(crate) struct NexosimHub {
     work: Work,
-    build: fn(&Arc<Surroundings>) -> SimInit,
-    prepared: Option<(Simulation, Arc<Surroundings>)>,
+    build: fn(&Arc<Environment>) -> SimInit,
+    prepared: Option<(Simulation, Arc<Environment>)>,
 }
 
 impl NexosimHub {
-    /// Every agent is a model of its own, and so is the hub.
-    pub(crate) fn a_model_each(work: Work) -> Self {
+    /// Uses one model per agent, and one for the hub.
+    pub(crate) fn model_per_agent(work: Work) -> Self {
         NexosimHub { work, build: bench_of_models, prepared: None }
     }
 
-    /// All in one model.
+    /// Uses a single model for the agents and the hub.
     pub(crate) fn one_model(work: Work) -> Self {
         NexosimHub { work, build: bench_of_one_model, prepared: None }
     }
 }
 
-fn bench_of_models(surroundings: &Arc<Surroundings>) -> SimInit {
+fn bench_of_models(environment: &Arc<Environment>) -> SimInit {
     let hub_mailbox = Mailbox::new();
     let mut hub = HubModel::default();
     let mut bench = SimInit::with_num_threads(1);
-    for agent in 0..surroundings.work.agent_count {
-        // The smallest mailbox that can hold two: many larger ones would only cost cache.
+    for agent in 0..environment.work.agent_count {
+        // Keep the mailboxes small, because larger ones would only cause more cache misses.
         let mailbox = Mailbox::with_capacity(2);
         let mut instruction = Output::default();
         instruction.connect(AgentModel::on_instructed, &mailbox);
@@ -259,31 +260,31 @@ fn bench_of_models(surroundings: &Arc<Surroundings>) -> SimInit {
         let mut result = Output::default();
         result.connect(HubModel::on_result, &hub_mailbox);
         let model = AgentModel { agent, task_number: 0, key: 0, result };
-        bench = bench.add_model(Prototype(model, Arc::clone(surroundings)), mailbox, "agent");
+        bench = bench.add_model(Prototype(model, Arc::clone(environment)), mailbox, "agent");
     }
-    bench.add_model(Prototype(hub, Arc::clone(surroundings)), hub_mailbox, "hub")
+    bench.add_model(Prototype(hub, Arc::clone(environment)), hub_mailbox, "hub")
 }
 
-fn bench_of_one_model(surroundings: &Arc<Surroundings>) -> SimInit {
-    let task_numbers = vec![0; surroundings.work.agent_count as usize];
+fn bench_of_one_model(environment: &Arc<Environment>) -> SimInit {
+    let task_numbers = vec![0; environment.work.agent_count as usize];
     let model = SwarmModel { task_numbers, station: Station::default() };
-    let prototype = Prototype(model, Arc::clone(surroundings));
+    let prototype = Prototype(model, Arc::clone(environment));
     SimInit::with_num_threads(1).add_model(prototype, Mailbox::new(), "swarm")
 }
 
-impl Side for NexosimHub {
+impl Simulator for NexosimHub {
     fn prepare(&mut self) {
-        let surroundings = Surroundings::new(self.work.clone());
-        let bench = (self.build)(&surroundings);
+        let environment = Environment::new(self.work.clone());
+        let bench = (self.build)(&environment);
         let simulation = bench.init(MonotonicTime::EPOCH).expect("the models start");
-        self.prepared = Some((simulation, surroundings));
+        self.prepared = Some((simulation, environment));
     }
 
     fn simulate(&mut self) -> Tally {
         let prepared = self.prepared.as_mut();
-        let (simulation, surroundings) = prepared.expect("a round begins with building");
+        let (simulation, environment) = prepared.expect("prepare was called first");
         let until = MonotonicTime::EPOCH + Duration::from_nanos(self.work.closes_at.as_ns());
         simulation.step_until(until).expect("no model fails");
-        surroundings.tally()
+        environment.tally()
     }
 }

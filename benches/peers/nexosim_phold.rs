@@ -1,11 +1,12 @@
-//! PHOLD on NeXosim 1.0, on its executor of one thread, in the two ways that it offers.
+//! Two implementations of PHOLD on NeXosim 1.0, using its single-threaded executor.
 //!
-//! [`a_model_each`]: every agent is a model, and a model schedules the next event at another one, by the
-//! id under which that one registered its input. This is one entry in the queue and one message per
-//! event. Going by the simulation's global scheduler instead was 12 % slower at 1,000 agents and equal
-//! beyond; by a delay at the receiver and an output port it would be two messages.
-//! [`one_model`]: all agents sit in one model that schedules on itself. Faster, but the simulator then
-//! knows nothing of agents, and every model feature (ports, mailboxes, paths) goes unused.
+//! In [`model_per_agent`], each agent is a model that schedules the next event directly on another model, using the ID
+//! of that model's registered input. This takes one queue entry and one message per event. The simulation's global
+//! scheduler was 12 % slower at 1,000 agents and equally fast with more. An output port with a delay at the receiver
+//! would take two messages.
+//!
+//! In [`one_model`], a single model contains all agents and schedules events on itself. This is faster, but NeXosim is
+//! unaware of the agents, and its ports, mailboxes and paths are unused.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -16,11 +17,11 @@ use nexosim::simulation::{Mailbox, SimInit, Simulation};
 use nexosim::time::MonotonicTime;
 use serde::{Deserialize, Serialize};
 
-use crate::comparison::{Side, Tally};
+use crate::comparison::{Simulator, Tally};
 use crate::work::{Agent, Delays, Event, first_draws};
 
-/// What all models share. It is no part of their state, which NeXosim wants serialisable.
-struct Surroundings {
+/// The environment that all models share. It is separate from the model state, which must be serializable.
+struct Environment {
     delays: Delays,
     agent_count: u32,
     registered: Mutex<Vec<SchedulableId<AgentModel, Event>>>,
@@ -29,9 +30,9 @@ struct Surroundings {
     checksum: AtomicU64,
 }
 
-impl Surroundings {
+impl Environment {
     fn new(agent_count: u32) -> Arc<Self> {
-        Arc::new(Surroundings {
+        Arc::new(Environment {
             delays: Delays::exponential(),
             agent_count,
             registered: Mutex::default(),
@@ -41,19 +42,19 @@ impl Surroundings {
         })
     }
 
-    /// Lets `agent` handle `event`; returns what follows and after what delay.
+    /// Lets `agent` handle `event`. Returns the next event and its delay.
     fn handle(&self, agent: &mut Agent, event: Event, now: MonotonicTime) -> (Event, Duration) {
         let now_ns = now.as_secs().unsigned_abs() * 1_000_000_000 + u64::from(now.subsec_nanos());
         let draws = agent.handle(event, now_ns);
         let mut tally = self.tally();
         tally.add(now_ns ^ event.draws());
-        // There is one thread: plain stores, no atomic addition.
+        // There is only one thread, so plain stores suffice instead of atomic additions.
         self.handled_count.store(tally.handled_count, Ordering::Relaxed);
         self.checksum.store(tally.checksum, Ordering::Relaxed);
-        self.following(draws)
+        self.next_event(draws)
     }
 
-    fn following(&self, draws: u64) -> (Event, Duration) {
+    fn next_event(&self, draws: u64) -> (Event, Duration) {
         (Event::from_draws(draws, self.agent_count), Duration::from_nanos(self.delays.ns(draws)))
     }
 
@@ -71,117 +72,117 @@ struct AgentModel {
     first_draws: u64,
 }
 
-#[Model(type Env = Arc<Surroundings>)]
+#[Model(type Env = Arc<Environment>)]
 impl AgentModel {
     #[nexosim(init)]
-    async fn init(&mut self, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        Self::send(context, surroundings, surroundings.following(self.first_draws));
+    async fn init(&mut self, context: &Context<Self>, environment: &mut Arc<Environment>) {
+        Self::send(context, environment, environment.next_event(self.first_draws));
     }
 
-    fn on_event(&mut self, event: Event, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        let following = surroundings.handle(&mut self.agent, event, context.time());
-        Self::send(context, surroundings, following);
+    fn on_event(&mut self, event: Event, context: &Context<Self>, environment: &mut Arc<Environment>) {
+        let next_event = environment.handle(&mut self.agent, event, context.time());
+        Self::send(context, environment, next_event);
     }
 
-    fn send(context: &Context<Self>, surroundings: &Surroundings, (event, delay): (Event, Duration)) {
-        let inputs = surroundings.inputs.get().expect("the inputs are known before the first event");
+    fn send(context: &Context<Self>, environment: &Environment, (event, delay): (Event, Duration)) {
+        let inputs = environment.inputs.get().expect("the inputs are known before the first event");
         let input = &inputs[event.agent() as usize];
-        context.schedule_event(delay, input, event).expect("a delay leads into the future");
+        context.schedule_event(delay, input, event).expect("the delay is positive");
     }
 }
 
 struct AgentPrototype {
     model: AgentModel,
-    surroundings: Arc<Surroundings>,
+    environment: Arc<Environment>,
 }
 
 impl ProtoModel for AgentPrototype {
     type Model = AgentModel;
 
-    fn build(self, context: &mut BuildContext<Self>) -> (AgentModel, Arc<Surroundings>) {
+    fn build(self, context: &mut BuildContext<Self>) -> (AgentModel, Arc<Environment>) {
         let input = context.register_schedulable(AgentModel::on_event);
-        self.surroundings.registered.lock().expect("nobody panicked").push(input);
-        (self.model, self.surroundings)
+        self.environment.registered.lock().expect("the lock is not poisoned").push(input);
+        (self.model, self.environment)
     }
 }
 
 #[derive(Serialize, Deserialize)]
 struct SwarmModel(Vec<Agent>);
 
-#[Model(type Env = Arc<Surroundings>)]
+#[Model(type Env = Arc<Environment>)]
 impl SwarmModel {
     #[nexosim(init)]
-    async fn init(&mut self, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
-        for draws in first_draws(surroundings.agent_count) {
-            Self::send(context, surroundings.following(draws));
+    async fn init(&mut self, context: &Context<Self>, environment: &mut Arc<Environment>) {
+        for draws in first_draws(environment.agent_count) {
+            Self::send(context, environment.next_event(draws));
         }
     }
 
     #[nexosim(schedulable)]
-    fn on_event(&mut self, event: Event, context: &Context<Self>, surroundings: &mut Arc<Surroundings>) {
+    fn on_event(&mut self, event: Event, context: &Context<Self>, environment: &mut Arc<Environment>) {
         let agent = &mut self.0[event.agent() as usize];
-        Self::send(context, surroundings.handle(agent, event, context.time()));
+        Self::send(context, environment.handle(agent, event, context.time()));
     }
 
     fn send(context: &Context<Self>, (event, delay): (Event, Duration)) {
         let input = schedulable!(Self::on_event);
-        context.schedule_event(delay, input, event).expect("a delay leads into the future");
+        context.schedule_event(delay, input, event).expect("the delay is positive");
     }
 }
 
-struct SwarmPrototype(SwarmModel, Arc<Surroundings>);
+struct SwarmPrototype(SwarmModel, Arc<Environment>);
 
 impl ProtoModel for SwarmPrototype {
     type Model = SwarmModel;
 
-    fn build(self, _context: &mut BuildContext<Self>) -> (SwarmModel, Arc<Surroundings>) {
+    fn build(self, _context: &mut BuildContext<Self>) -> (SwarmModel, Arc<Environment>) {
         (self.0, self.1)
     }
 }
 
 pub(crate) struct NexosimPhold {
     simulation: Simulation,
-    surroundings: Arc<Surroundings>,
+    environment: Arc<Environment>,
 }
 
-/// Every agent is a model of its own.
-pub(crate) fn a_model_each(agent_count: u32) -> NexosimPhold {
-    let surroundings = Surroundings::new(agent_count);
+/// Uses one model per agent.
+pub(crate) fn model_per_agent(agent_count: u32) -> NexosimPhold {
+    let environment = Environment::new(agent_count);
     let mut bench = SimInit::with_num_threads(1);
     for first_draws in first_draws(agent_count) {
         let model = AgentModel { agent: Agent::default(), first_draws };
-        let prototype = AgentPrototype { model, surroundings: Arc::clone(&surroundings) };
-        // The smallest mailbox that can hold two: a million larger ones would only cost cache.
+        let prototype = AgentPrototype { model, environment: Arc::clone(&environment) };
+        // Keep the mailboxes small, because a million larger ones would only cause more cache misses.
         bench = bench.add_model(prototype, Mailbox::with_capacity(2), "agent");
     }
-    let inputs = std::mem::take(&mut *surroundings.registered.lock().expect("nobody panicked"));
-    assert!(surroundings.inputs.set(inputs).is_ok(), "the inputs are set once");
-    NexosimPhold::begin(bench, surroundings)
+    let inputs = std::mem::take(&mut *environment.registered.lock().expect("the lock is not poisoned"));
+    assert!(environment.inputs.set(inputs).is_ok(), "the inputs are set once");
+    NexosimPhold::begin(bench, environment)
 }
 
-/// All agents in one model.
+/// Uses a single model for all agents.
 pub(crate) fn one_model(agent_count: u32) -> NexosimPhold {
-    let surroundings = Surroundings::new(agent_count);
+    let environment = Environment::new(agent_count);
     let agents = vec![Agent::default(); agent_count as usize];
-    let prototype = SwarmPrototype(SwarmModel(agents), Arc::clone(&surroundings));
+    let prototype = SwarmPrototype(SwarmModel(agents), Arc::clone(&environment));
     let bench = SimInit::with_num_threads(1).add_model(prototype, Mailbox::new(), "swarm");
-    NexosimPhold::begin(bench, surroundings)
+    NexosimPhold::begin(bench, environment)
 }
 
 impl NexosimPhold {
-    fn begin(bench: SimInit, surroundings: Arc<Surroundings>) -> Self {
+    fn begin(bench: SimInit, environment: Arc<Environment>) -> Self {
         let simulation = bench.init(MonotonicTime::EPOCH).expect("the models start");
-        NexosimPhold { simulation, surroundings }
+        NexosimPhold { simulation, environment }
     }
 }
 
-impl Side for NexosimPhold {
+impl Simulator for NexosimPhold {
     fn advance(&mut self, until_ns: u64) {
         let until = MonotonicTime::EPOCH + Duration::from_nanos(until_ns);
         self.simulation.step_until(until).expect("no model fails");
     }
 
     fn tally(&self) -> Tally {
-        self.surroundings.tally()
+        self.environment.tally()
     }
 }

@@ -1,12 +1,12 @@
-//! PHOLD without a simulator: a queue of bare keys with no payloads, no agents, no dispatch and no
-//! digest. What an engine could reach at most.
+//! PHOLD on a bare priority queue, without payloads, agents, dispatch or digest. This is an upper bound on the speed of
+//! a simulator that uses the queue.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use coordination_ceiling::kernel::{BucketQueue, Heap, Key, SimDuration, SimTime};
 
-use crate::comparison::{Side, Tally};
+use crate::comparison::{Simulator, Tally};
 use crate::work::{Delays, draw, first_draws};
 
 pub(crate) trait BareQueue: Default {
@@ -39,7 +39,7 @@ impl<Q: BareQueue> Bare<Q> {
     }
 }
 
-impl<Q: BareQueue> Side for Bare<Q> {
+impl<Q: BareQueue> Simulator for Bare<Q> {
     fn advance(&mut self, until_ns: u64) {
         while self.queue.least().at().as_ns() <= until_ns {
             let Some(key) = self.queue.take() else { break };

@@ -1,9 +1,9 @@
-//! PHOLD on this crate's kernel: the whole loop of an engine, with payloads, dispatch, agents, hints
-//! and a running digest.
+//! PHOLD on this crate's kernel, as a full event loop with payloads, dispatch, agent state, prefetch hints and a
+//! running digest.
 
 use coordination_ceiling::kernel::{Calendar, Digest, SimDuration, SimTime, prefetch_read};
 
-use crate::comparison::{Side, Tally};
+use crate::comparison::{Simulator, Tally};
 use crate::work::{Agent, Delays, Event, first_draws};
 
 pub(crate) struct Ours {
@@ -36,7 +36,7 @@ impl Ours {
     }
 }
 
-impl Side for Ours {
+impl Simulator for Ours {
     fn advance(&mut self, until_ns: u64) {
         while self.calendar.peek_time().is_some_and(|at| at.as_ns() <= until_ns) {
             let agents = &self.agents;
@@ -44,7 +44,7 @@ impl Side for Ours {
             let Some((now, event)) = self.calendar.pop_hinted(hint) else { break };
             self.handle(now, event);
         }
-        assert!(self.digest != Digest::default(), "a digest that nobody reads might be optimised away");
+        assert!(self.digest != Digest::default(), "the digest must be read, or it might be optimized away");
     }
 
     fn tally(&self) -> Tally {

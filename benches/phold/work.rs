@@ -1,8 +1,8 @@
-//! The work of PHOLD, the same on every side: each event that an agent handles schedules one event at
-//! an agent drawn at random, after an exponential delay.
+//! The PHOLD workload, which is the same for all simulators. Each event schedules one new event at a random agent,
+//! after an exponential delay.
 //!
-//! An event carries its own random state, so what happens does not depend on the order in which a
-//! simulator breaks ties, and all sides can be held to the same count and the same checksum.
+//! Each event contains its own random state, so the results do not depend on how a simulator breaks ties. All
+//! simulators must therefore reach the same event count and checksum.
 
 use coordination_ceiling::kernel::NS_PER_S;
 use serde::{Deserialize, Serialize};
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 /// The mean delay between an event and the one that it schedules.
 pub(crate) const DELAY_NS_MEAN: u64 = NS_PER_S;
 
-/// What happens at an agent. The kind is drawn as well, so dispatch is as unpredictable as in a model.
+/// An event at an agent. The variant is random, so that dispatch is as hard to predict as in a real model.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) enum Event {
     Arrived { agent: u32, draws: u64 },
@@ -22,7 +22,7 @@ pub(crate) enum Event {
 const _: () = assert!(size_of::<Event>() == 16);
 
 impl Event {
-    /// The event that `draws` stand for, among `agent_count` agents.
+    /// Derives an event's variant and agent from `draws`.
     #[inline]
     pub(crate) fn from_draws(draws: u64, agent_count: u32) -> Self {
         let agent = (((draws >> 32) * u64::from(agent_count)) >> 32) as u32;
@@ -34,7 +34,7 @@ impl Event {
         }
     }
 
-    /// Where it happens.
+    /// Returns the agent at which the event occurs.
     #[inline]
     pub(crate) fn agent(self) -> u32 {
         let (Event::Arrived { agent, .. }
@@ -44,7 +44,7 @@ impl Event {
         agent
     }
 
-    /// Its random state.
+    /// Returns the event's random state.
     #[inline]
     pub(crate) fn draws(self) -> u64 {
         let (Event::Arrived { draws, .. }
@@ -55,7 +55,7 @@ impl Event {
     }
 }
 
-/// What an agent remembers: half a cache line.
+/// An agent's state, which occupies half a cache line.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 #[repr(align(32))]
 pub(crate) struct Agent {
@@ -65,7 +65,7 @@ pub(crate) struct Agent {
 }
 
 impl Agent {
-    /// Handles `event` and returns the random number for what follows.
+    /// Handles `event`, and returns the random state of the next event.
     #[inline]
     pub(crate) fn handle(&mut self, event: Event, now_ns: u64) -> u64 {
         match event {
@@ -79,7 +79,7 @@ impl Agent {
     }
 }
 
-/// The random number that follows `state`, which is also the next state (SplitMix64).
+/// Returns the next SplitMix64 output for `state`. The output also serves as the next state.
 #[inline]
 pub(crate) fn draw(state: u64) -> u64 {
     let state = state.wrapping_add(0x9E37_79B9_7F4A_7C15);
@@ -88,39 +88,39 @@ pub(crate) fn draw(state: u64) -> u64 {
     mixed ^ (mixed >> 31)
 }
 
-/// The draws of the first events, one for each agent.
+/// Returns the random states of the initial events, one per agent.
 pub(crate) fn first_draws(agent_count: u32) -> impl Iterator<Item = u64> {
     (0..u64::from(agent_count)).map(|index| draw(draw(index)))
 }
 
-/// Exponential delays by interpolating a table of quantiles: cheap, so that the simulators are
-/// measured and not the logarithm.
+/// Samples exponential delays by interpolating a quantile table. This is cheap, so the benchmark measures the
+/// simulators rather than the logarithm.
 #[derive(Clone, Debug)]
 pub(crate) struct Delays(Vec<u64>);
 
 impl Delays {
-    const PIECE_COUNT: u32 = 1_024;
+    const SEGMENT_COUNT: u32 = 1_024;
 
-    /// The quantile function, integrated from its slope 1 / (1 − u). The last piece has no end: it is
-    /// given the mean of what lies there, one mean delay, as half of its length.
+    /// Tabulates the quantile function by integrating its derivative, 1 / (1 − u). The last segment is unbounded, so it
+    /// gets a length of two mean delays, which preserves the mean of the tail.
     pub(crate) fn exponential() -> Self {
-        let step = 1.0 / f64::from(Self::PIECE_COUNT);
+        let step = 1.0 / f64::from(Self::SEGMENT_COUNT);
         let mut quantile = 0.0;
         let mut table_ns = vec![0];
-        for piece in 0..Self::PIECE_COUNT {
-            let middle = (f64::from(piece) + 0.5) * step;
-            quantile += if piece + 1 < Self::PIECE_COUNT { step / (1.0 - middle) } else { 2.0 };
+        for segment in 0..Self::SEGMENT_COUNT {
+            let middle = (f64::from(segment) + 0.5) * step;
+            quantile += if segment + 1 < Self::SEGMENT_COUNT { step / (1.0 - middle) } else { 2.0 };
             table_ns.push((quantile * DELAY_NS_MEAN as f64) as u64);
         }
         Delays(table_ns)
     }
 
-    /// The delay, at least 1 ns, for the lowest 42 bits of `draws`.
+    /// Returns a delay of at least 1 ns, derived from the lowest 42 bits of `draws`.
     #[inline]
     pub(crate) fn ns(&self, draws: u64) -> u64 {
-        let piece = (draws & 1_023) as usize;
+        let segment = (draws & 1_023) as usize;
         let fraction = (draws >> 10) & 0xFFFF_FFFF;
-        let (lower, upper) = (self.0[piece], self.0[piece + 1]);
+        let (lower, upper) = (self.0[segment], self.0[segment + 1]);
         1 + lower + (((upper - lower) * fraction) >> 32)
     }
 }

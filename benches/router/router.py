@@ -1,9 +1,9 @@
-"""How long a look-up in a router of 100,000 outcomes takes, beside a dictionary that finds the same words only.
+"""Compare look-up times in a router of 100,000 outcomes with those in an exact-match dictionary.
 
     python benches/router/router.py
 
-The dictionary is what "The Coordination Ceiling in Agentic AI" (dev.to, 2026-04-13) proposes: outcomes by the SHA-256
-of their context, of which the surest five are merged.
+The dictionary is the design from "The Coordination Ceiling in Agentic AI" (dev.to, 2026-04-13). It keys outcomes by
+the SHA-256 of their context, and merges the five with the highest confidence.
 """
 
 import hashlib
@@ -24,24 +24,24 @@ WORDS = [
 
 
 class Dictionary:
-    """Outcomes by the hash of their whole context."""
+    """Outcomes keyed by the hash of their whole context."""
 
     def __init__(self) -> None:
-        """Begin without any."""
+        """Create an empty dictionary."""
         self.outcomes: dict[str, list[tuple[float, dict[str, Any]]]] = {}
 
     def key(self, context: str) -> str:
-        """Name a context."""
+        """Return the hash key of a context."""
         return hashlib.sha256(context.encode()).hexdigest()[:16]
 
     def emit(
         self, _agent: str, context: str, _summary: str, confidence: float, learned: dict[str, Any]
     ) -> None:
-        """Keep an outcome."""
+        """Store an outcome."""
         self.outcomes.setdefault(self.key(context), []).append((confidence, learned))
 
     def synthesize(self, context: str) -> dict[str, Any]:
-        """Merge the surest five."""
+        """Merge the five outcomes with the highest confidence."""
         known = sorted(self.outcomes.get(self.key(context), []), key=lambda one: -one[0])[:5]
         merged: dict[str, Any] = {}
         for _, learned in reversed(known):
@@ -50,8 +50,8 @@ class Dictionary:
         return {"peer_confidence": confidence, "synthesis": merged} if known else {}
 
 
-def measured(name: str, emit: Callable[..., object], synthesize: Callable[[str], object]) -> None:
-    """Fill a store, look things up, and print how long that took."""
+def measure(name: str, emit: Callable[..., object], synthesize: Callable[[str], object]) -> None:
+    """Fill a store, query it, and print the mean emit time and the look-up percentiles."""
     draw = random.Random(1)
     contexts = [" ".join(draw.choices(WORDS, k=12)) for _ in range(PACKETS)]
     began = time.perf_counter()
@@ -64,17 +64,15 @@ def measured(name: str, emit: Callable[..., object], synthesize: Callable[[str],
         synthesize(context)
         times.append(time.perf_counter() - began)
     times.sort()
-    shares = {share: 1e6 * times[int(share * LOOKUPS)] for share in (0.5, 0.99)}
-    print(
-        f"{name:<12} emit {1e6 * emitted:6.1f} us   look-up p50 {shares[0.5]:6.1f} us, p99 {shares[0.99]:6.1f} us"
-    )
+    p50, p99 = (1e6 * times[int(quantile * LOOKUPS)] for quantile in (0.5, 0.99))
+    print(f"{name:<12} emit {1e6 * emitted:6.1f} us   look-up p50 {p50:6.1f} us, p99 {p99:6.1f} us")
 
 
 def main() -> None:
-    """Measure both."""
+    """Measure the router and the dictionary."""
     router, dictionary = ceiling.OutcomeRouter(), Dictionary()
-    measured("router", router.emit, router.synthesize)
-    measured("dictionary", dictionary.emit, dictionary.synthesize)
+    measure("router", router.emit, router.synthesize)
+    measure("dictionary", dictionary.emit, dictionary.synthesize)
 
 
 if __name__ == "__main__":

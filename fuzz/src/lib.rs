@@ -1,4 +1,4 @@
-//! What the fuzz targets share: the readers, and the files to begin with.
+//! Code shared by the fuzz targets: the file readers and their seed corpora.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,14 +11,14 @@ mod reading;
 #[path = "../../tests/integration/readers/samples.rs"]
 mod samples;
 
-/// The folder of the file that is being read.
-static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| {
-    let folder = std::env::temp_dir().join(format!("ceiling-fuzz-{}", std::process::id()));
-    fs::create_dir_all(&folder).expect("there is a place for temporary files");
-    folder
+/// The temporary directory to which each input is written.
+static DIRECTORY: LazyLock<PathBuf> = LazyLock::new(|| {
+    let directory = std::env::temp_dir().join(format!("ceiling-fuzz-{}", std::process::id()));
+    fs::create_dir_all(&directory).expect("the temporary directory can be created");
+    directory
 });
 
-/// The readers of files that people or other processes may have changed.
+/// The readers of files that users or other processes may have modified.
 #[derive(Clone, Copy, Debug)]
 pub enum Reader {
     Scenario,
@@ -29,7 +29,7 @@ pub enum Reader {
 }
 
 impl Reader {
-    /// Adds valid files to the corpus of its target, where cargo-fuzz looks for them.
+    /// Writes valid sample files to the target's cargo-fuzz corpus.
     pub fn begin(self) {
         let here = Path::new(env!("CARGO_MANIFEST_DIR"));
         let (target, samples) = match self {
@@ -46,14 +46,14 @@ impl Reader {
         }
     }
 
-    /// Reads a file with these bytes.
+    /// Passes `bytes` to the reader as the contents of a file.
     pub fn read(self, bytes: &[u8]) {
         match self {
-            Reader::Scenario => reading::scenario(&FOLDER, bytes),
+            Reader::Scenario => reading::scenario(&DIRECTORY, bytes),
             Reader::Table => reading::table(bytes),
-            Reader::Results => reading::results(&FOLDER, bytes),
-            Reader::RunCache => reading::run_cache(&FOLDER, bytes),
-            Reader::Import => reading::import(&FOLDER, bytes),
+            Reader::Results => reading::results(&DIRECTORY, bytes),
+            Reader::RunCache => reading::run_cache(&DIRECTORY, bytes),
+            Reader::Import => reading::import(&DIRECTORY, bytes),
         };
     }
 }

@@ -1,8 +1,8 @@
-//! Transports, measured: what an outcome costs the server, and how long a client waits.
+//! Measures the server CPU time and client latency of publishing, delivering and looking up outcomes.
 //!
-//! `benches/transports/run` starts the servers. One client asks at a time, over loopback: so nothing waits for anything else,
-//! and the processor time of the server divided by the count of requests is what one request takes there. A delivery is
-//! to a client that waits for it; what its publish takes is subtracted.
+//! `benches/transports/run` starts the servers. One client sends one request at a time over loopback, so there is no
+//! queueing, and the server's CPU time divided by the number of requests is the cost per request. A delivery goes to a
+//! client that is already waiting, and its CPU time excludes that of the publish.
 
 mod server;
 mod store;
@@ -17,20 +17,20 @@ use transports::{Result, Transport, connect};
 use crate::server::Server;
 use crate::store::{context, fill, packet};
 
-/// How many outcomes the server has as it is asked.
+/// The numbers of stored outcomes at which look-ups are measured.
 const SIZES: [u64; 3] = [1_000, 10_000, 262_144];
 const ROUND_COUNT: usize = 5;
 const ROUND: Duration = Duration::from_secs(2);
 
-/// What one operation took in one round, in microseconds.
+/// The cost of one operation in a round, in microseconds.
 struct Cost {
     cpu: f64,
     median: f64,
     p99: f64,
 }
 
-/// Repeats an operation that tells how long it took, in all rounds.
-fn measured(server: &Server, mut operation: impl FnMut() -> Result<Duration>) -> Result<Vec<Cost>> {
+/// Measures `operation`, which returns its own latency, for `ROUND_COUNT` rounds.
+fn measure(server: &Server, mut operation: impl FnMut() -> Result<Duration>) -> Result<Vec<Cost>> {
     (0..ROUND_COUNT).map(|_| round(server, &mut operation)).collect()
 }
 
@@ -54,26 +54,26 @@ fn timed(operation: impl FnOnce() -> Result<()>) -> Result<Duration> {
     Ok(begun_at.elapsed())
 }
 
-/// One figure of all rounds, from the lowest to the highest.
-fn sorted(costs: &[Cost], figure: fn(&Cost) -> f64) -> Vec<f64> {
-    let mut figures: Vec<f64> = costs.iter().map(figure).collect();
-    figures.sort_by(f64::total_cmp);
-    figures
+/// Returns one metric for all rounds, in ascending order.
+fn sorted(costs: &[Cost], metric: fn(&Cost) -> f64) -> Vec<f64> {
+    let mut values: Vec<f64> = costs.iter().map(metric).collect();
+    values.sort_by(f64::total_cmp);
+    values
 }
 
-/// The middle of the rounds, and between what the processor time was.
+/// Prints the median of each metric over the rounds, and the range of the CPU time.
 fn print(name: &str, outcome_count: u64, costs: &[Cost]) {
     let cpu = sorted(costs, |cost| cost.cpu);
     let range = format!("{:.1} to {:.1}", cpu[0], cpu[cpu.len() - 1]);
-    let figures: [fn(&Cost) -> f64; 3] = [|cost| cost.cpu, |cost| cost.median, |cost| cost.p99];
-    let [cpu, median, p99] = figures.map(|figure| sorted(costs, figure)[ROUND_COUNT / 2]);
+    let metrics: [fn(&Cost) -> f64; 3] = [|cost| cost.cpu, |cost| cost.median, |cost| cost.p99];
+    let [cpu, median, p99] = metrics.map(|metric| sorted(costs, metric)[ROUND_COUNT / 2]);
     println!("{name:<9} {outcome_count:>9} {cpu:>10.1} {range:>20} {median:>10.0} {p99:>10.0}");
 }
 
-/// Asks for problems that are known.
+/// Measures look-ups of problems that the server has stored.
 fn measure_look_up(server: &Server, transport: &mut dyn Transport, outcome_count: u64) -> Result<()> {
     let (mut asked_count, mut found_count) = (0, 0);
-    let costs = measured(server, || {
+    let costs = measure(server, || {
         let text = context(asked_count * 7_919 % outcome_count);
         asked_count += 1;
         timed(|| {
@@ -87,12 +87,12 @@ fn measure_look_up(server: &Server, transport: &mut dyn Transport, outcome_count
     Ok(())
 }
 
-/// Publishes further outcomes: first to nobody, and then to a reader that waits for each.
+/// Measures publishing new outcomes, first with no reader and then with a reader that waits for each one.
 fn measure_publish_and_delivery(server: &Server, url: &str, transport: &mut dyn Transport) -> Result<()> {
     let outcome_count = SIZES[SIZES.len() - 1];
     let mut packets = (outcome_count..).map(packet);
-    let mut next = || packets.next().ok_or("there is always another problem")?;
-    let costs = measured(server, || {
+    let mut next = || packets.next().ok_or("ran out of problems to publish")?;
+    let costs = measure(server, || {
         let packet = next()?;
         timed(|| transport.publish(&packet))
     })?;
@@ -100,7 +100,7 @@ fn measure_publish_and_delivery(server: &Server, url: &str, transport: &mut dyn 
     let publish = sorted(&costs, |cost| cost.cpu)[ROUND_COUNT / 2];
 
     let deliveries = deliveries(connect(url)?)?;
-    let mut costs = measured(server, || {
+    let mut costs = measure(server, || {
         let packet = next()?;
         timed(|| {
             transport.publish(&packet)?;
@@ -112,7 +112,7 @@ fn measure_publish_and_delivery(server: &Server, url: &str, transport: &mut dyn 
     Ok(())
 }
 
-/// Tells of every outcome that a reader receives from now on, until it fails.
+/// Returns a channel that gets one message for each new outcome that `reader` receives, until the reader fails.
 fn deliveries(mut reader: Box<dyn Transport>) -> Result<mpsc::Receiver<()>> {
     while !reader.receive(Duration::ZERO)?.is_empty() {}
     let (received, deliveries) = mpsc::channel();

@@ -1,4 +1,4 @@
-//! Server: the processor time and the version of the process that is measured.
+//! Reads the CPU time and version of the server process.
 
 use std::fs;
 use std::process::Command;
@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use transports::Result;
 
-/// How many ticks a second has in /proc, on every common machine.
+/// Clock ticks per second in /proc, which is the same on all common systems.
 const TICKS_PER_S: u32 = 100;
 
 /// The server that `with-server` has started.
@@ -16,23 +16,24 @@ pub struct Server {
 
 impl Server {
     pub fn from_environment() -> Result<Self> {
-        let id = std::env::var("SERVER_PID").map_err(|_| "start this with benches/transports/run")?;
+        let id =
+            std::env::var("SERVER_PID").map_err(|_| "SERVER_PID is not set; use benches/transports/run")?;
         Ok(Server { id: id.parse()? })
     }
 
-    /// The processor time of the server and its children so far, those that have ended among them.
+    /// Returns the total CPU time of the server and its child processes, including those that have exited.
     pub fn cpu(&self) -> Result<Duration> {
         let mut ticks = 0;
         for entry in fs::read_dir("/proc")? {
-            // A process may end at any moment.
+            // The process may have exited since the directory was read.
             let Ok(stat) = fs::read_to_string(entry?.path().join("stat")) else { continue };
-            // A name in brackets, which may hold anything, stands between the id and the rest.
+            // The ID is followed by the process name in parentheses, which may contain any character.
             let Some((id, rest)) =
                 stat.split_once(" (").zip(stat.rsplit_once(") ")).map(|(one, two)| (one.0, two.1))
             else {
                 continue;
             };
-            let numbers: Vec<u64> = rest.split(' ').map(|word| word.parse().unwrap_or(0)).collect();
+            let numbers: Vec<u64> = rest.split(' ').map(|field| field.parse().unwrap_or(0)).collect();
             if id.parse() == Ok(self.id) || numbers.get(1) == Some(&self.id.into()) {
                 ticks += numbers.iter().skip(11).take(4).sum::<u64>();
             }
@@ -40,7 +41,7 @@ impl Server {
         Ok(Duration::from_secs(ticks) / TICKS_PER_S)
     }
 
-    /// What the program says of itself.
+    /// Returns the output of the server's `--version`.
     pub fn version(&self) -> Result<String> {
         let output = Command::new(format!("/proc/{}/exe", self.id)).arg("--version").output()?;
         Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())

@@ -1,4 +1,4 @@
-//! Store: outcomes to fill a server with, each of a problem of its own.
+//! Generates outcomes, each for a different problem, and loads them into a server.
 
 use std::io::Write as _;
 
@@ -7,13 +7,13 @@ use ceiling_outcome::{ContextHash, Outcome as _, OutcomePacket, PacketParts, Sig
 use postgres::{Client, NoTls};
 use transports::{Result, Transport, connect};
 
-/// The words of a problem: 15 of 4,096.
+/// Returns the text of a problem: 15 words from a vocabulary of 4,096.
 pub fn context(problem: u64) -> String {
-    let words = (0..15).map(|place| format!("w{}", mixed(problem, place) % 4_096));
+    let words = (0..15).map(|index| format!("w{}", mixed(problem, index) % 4_096));
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// What an agent tells of a problem, in about 500 bytes.
+/// Returns an outcome packet of about 500 bytes for a problem.
 pub fn packet(problem: u64) -> Result<OutcomePacket> {
     let context = context(problem);
     let summary: String = context.chars().cycle().take(380).collect();
@@ -29,7 +29,7 @@ pub fn packet(problem: u64) -> Result<OutcomePacket> {
     })?)
 }
 
-/// Has the server keep the outcomes of these problems as well, and connects to it.
+/// Adds the outcomes of `problems` to the server, and returns a connection to it.
 pub fn fill(url: &str, problems: std::ops::Range<u64>) -> Result<Box<dyn Transport>> {
     let mut transport = connect(url)?;
     if url.starts_with("redis") {
@@ -38,7 +38,7 @@ pub fn fill(url: &str, problems: std::ops::Range<u64>) -> Result<Box<dyn Transpo
         }
         return Ok(transport);
     }
-    // The index of pgvector is made again afterwards, which is faster than to let it grow, if it fits into memory.
+    // Drop the pgvector index; `connect` rebuilds it. If it fits in memory, that is faster than updating it per row.
     let mut client = Client::connect(url, NoTls)?;
     client.batch_execute("drop index if exists problems_similar")?;
     let mut rows = client.copy_in("copy outcomes (signature, packet) from stdin")?;
@@ -56,7 +56,7 @@ pub fn fill(url: &str, problems: std::ops::Range<u64>) -> Result<Box<dyn Transpo
     Ok(transport)
 }
 
-/// Which pgvector the server searches with, if it has one.
+/// Returns the pgvector version as a suffix for the server's name, or an empty string if it is not installed.
 pub fn extension(url: &str) -> Result<String> {
     if url.starts_with("redis") {
         return Ok(String::new());

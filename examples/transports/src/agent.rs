@@ -1,7 +1,9 @@
-//! Agent: a process that solves problems, asks before it does, and tells what it found.
+//! An agent process. It looks for a known answer before it solves a problem, and publishes each answer that it
+//! computes.
 //!
-//! It gets problems as people write them: the same problem comes in several wordings, and two problems may differ in one
-//! word only. To solve one is a search, whose steps are counted; to reuse somebody's answer is to check it, in one step.
+//! Problems are in natural language. The same problem appears in several wordings, and two different problems may
+//! differ by a single word. Solving a problem from scratch is a search of many steps, while checking an existing answer
+//! takes one step.
 
 use std::time::Duration;
 
@@ -9,13 +11,13 @@ use ceiling_core::random::mixed;
 use ceiling_outcome::{Adjustment, Policy, SharedRouter, Synthesis};
 use transports::{Result, Transport, connect};
 
-use crate::told;
+use crate::error_chain;
 
 pub const AGENT_COUNT: u64 = 4;
 pub const ROUND_COUNT: u64 = 16;
 
-/// What has to be divided, and how many pieces there are. An agent has solved one when it knows the smallest size of
-/// equal groups.
+/// Each problem has a description, which the router matches, and an item count. The answer is the smallest group size
+/// above 1 that divides the count.
 const PROBLEMS: [(&str, u64); 8] = [
     (
         "plant the seedlings of the northern nursery in equal rows before the rains reach the valley",
@@ -33,70 +35,71 @@ const PROBLEMS: [(&str, u64); 8] = [
     ("load the relief flight with water pumps first and strap them down in even bundles", 21_319_891),
 ];
 
-/// How agents word one and the same problem.
+/// Different ways to phrase the same problem.
 const WORDINGS: [fn(&str) -> String; 3] =
     [str::to_owned, |problem| format!("URGENT: {problem}!"), |problem| format!("please {problem}, thanks")];
 
-/// What agent `agent` works on in this round, in its words, and how many pieces there are.
+/// Picks the problem for `agent` in `round`, and returns its text and item count.
 fn assignment(agent: u64, round: u64) -> (String, u64) {
-    let word = mixed(2026, round * AGENT_COUNT + agent);
-    let (problem, pieces) = PROBLEMS[(word % PROBLEMS.len() as u64) as usize];
-    (WORDINGS[(word >> 32) as usize % WORDINGS.len()](problem), pieces)
+    let draw = mixed(2026, round * AGENT_COUNT + agent);
+    let (problem, item_count) = PROBLEMS[(draw % PROBLEMS.len() as u64) as usize];
+    (WORDINGS[(draw >> 32) as usize % WORDINGS.len()](problem), item_count)
 }
 
-/// What an agent has done.
+/// The work done by an agent.
 #[derive(Clone, Copy, Default)]
 pub struct Work {
     pub solved: u64,
     pub reused: u64,
-    /// Of those, answers that somebody else had found.
-    pub reused_of_others: u64,
-    /// Answers to problems that only look alike: they failed the check.
-    pub reused_in_vain: u64,
+    /// The number of reused answers that came from another agent.
+    pub reused_from_others: u64,
+    /// The number of answers that failed the check, because their problem only looked similar.
+    pub failed_reuses: u64,
     pub steps: u64,
 }
 
 impl Work {
-    /// What [`Self::write`] wrote.
+    /// Parses the line that [`Self::write`] produces.
     pub fn read(line: &str) -> Result<Self> {
         let numbers: std::result::Result<Vec<u64>, _> = line.split(' ').map(str::parse).collect();
         match numbers?[..] {
-            [solved, reused, reused_of_others, reused_in_vain, steps] => {
-                Ok(Work { solved, reused, reused_of_others, reused_in_vain, steps })
+            [solved, reused, reused_from_others, failed_reuses, steps] => {
+                Ok(Work { solved, reused, reused_from_others, failed_reuses, steps })
             }
-            _ => Err(format!("an agent ended with `{line}`").into()),
+            _ => Err(format!("cannot parse an agent's final line `{line}`").into()),
         }
     }
 
     fn write(&self) -> String {
-        let Work { solved, reused, reused_of_others, reused_in_vain, steps } = self;
-        format!("{solved} {reused} {reused_of_others} {reused_in_vain} {steps}")
+        let Work { solved, reused, reused_from_others, failed_reuses, steps } = self;
+        format!("{solved} {reused} {reused_from_others} {failed_reuses} {steps}")
     }
 }
 
-/// The smallest size of equal groups. Every size that is tried is a step.
-fn solve(pieces: u64, work: &mut Work) -> u64 {
-    let size = (2..pieces).find(|size| pieces.is_multiple_of(*size)).unwrap_or(pieces);
+/// Finds the smallest group size by trial division. Each candidate size counts as one step.
+fn solve(item_count: u64, work: &mut Work) -> u64 {
+    let size = (2..item_count).find(|size| item_count.is_multiple_of(*size)).unwrap_or(item_count);
     work.solved += 1;
     work.steps += size - 1;
     size
 }
 
-/// An agent's life: before a decision it asks, after it it tells.
-pub fn live(agent: u64, first_round: u64) -> Result<()> {
-    let url =
-        std::env::var("OUTCOMES_URL").map_err(|_| "OUTCOMES_URL has to hold the address of a server")?;
-    let mut transport =
-        connect(&url).map_err(|error| format!("the server in OUTCOMES_URL: {}", told(error.as_ref())))?;
-    // Nothing grows old here, so the clock may stand still. Yours should tell the time since 1970.
+/// Runs one agent. In each round, it reuses a known answer if that passes the check, and otherwise solves the problem
+/// and publishes the outcome.
+pub fn run_agent(agent: u64, first_round: u64) -> Result<()> {
+    let url = std::env::var("OUTCOMES_URL")
+        .map_err(|_| "OUTCOMES_URL must be set to the URL of a Redis or Postgres server")?;
+    let mut transport = connect(&url)
+        .map_err(|error| format!("cannot connect to OUTCOMES_URL: {}", error_chain(error.as_ref())))?;
+    // Packets do not need to age in this example, so the clock is constant. A real agent should use Unix time.
     let router = SharedRouter::with_policy(Policy { similarity_min: 0.75, ..Policy::default() }, || 0);
     let (name, mut work) = (format!("agent {}", agent + 1), Work::default());
     for round in first_round..ROUND_COUNT {
-        let (text, pieces) = assignment(agent, round);
-        let known = ask(&text, &router, transport.as_mut())?;
+        let (text, item_count) = assignment(agent, round);
+        let known = recall(&text, &router, transport.as_mut())?;
         wait_for_others()?;
-        if !known.is_some_and(|known| holds(&known, pieces, &name, &mut work)) {
-            let size = solve(pieces, &mut work) as f64;
+        if !known.is_some_and(|known| try_reuse(&known, item_count, &name, &mut work)) {
+            let size = solve(item_count, &mut work) as f64;
             let packet = router.emit(&name, &text, "tried all sizes", 1.0, &[("size", size.into())])?;
             transport.publish(&packet)?;
         }
@@ -106,8 +109,9 @@ pub fn live(agent: u64, first_round: u64) -> Result<()> {
     Ok(())
 }
 
-/// What is known of problems like this one: by what has been received, or else by what the server finds.
-fn ask(text: &str, router: &SharedRouter, transport: &mut dyn Transport) -> Result<Option<Synthesis>> {
+/// Returns the known outcomes for similar problems. It first checks the packets received so far, and queries the server
+/// only if none of them match.
+fn recall(text: &str, router: &SharedRouter, transport: &mut dyn Transport) -> Result<Option<Synthesis>> {
     loop {
         let received = transport.receive(Duration::ZERO)?;
         if received.is_empty() {
@@ -123,24 +127,24 @@ fn ask(text: &str, router: &SharedRouter, transport: &mut dyn Transport) -> Resu
     Ok(router.synthesize(text))
 }
 
-/// Does the answer to a similar problem answer this one?
-fn holds(known: &Synthesis, pieces: u64, name: &str, work: &mut Work) -> bool {
+/// Checks whether the answer to a similar problem also solves this one, and counts the result in `work`.
+fn try_reuse(known: &Synthesis, item_count: u64, name: &str, work: &mut Work) -> bool {
     let Some(Adjustment::Number(size)) = known.adjustments.get("size") else { return false };
     work.steps += 1;
-    if !pieces.is_multiple_of(*size as u64) {
-        work.reused_in_vain += 1;
+    if !item_count.is_multiple_of(*size as u64) {
+        work.failed_reuses += 1;
         return false;
     }
     work.reused += 1;
-    work.reused_of_others += u64::from(known.packets[0].agent() != name);
+    work.reused_from_others += u64::from(known.packets[0].agent() != name);
     true
 }
 
-/// Tells the process that started this one that it has come this far, and waits for its word to go on.
+/// Notifies the parent process that this agent has reached the barrier, and waits for the signal to continue.
 fn wait_for_others() -> Result<()> {
     println!();
     match std::io::stdin().read_line(&mut String::new())? {
-        0 => Err("the other agents have gone".into()),
+        0 => Err("the parent process has exited".into()),
         _ => Ok(()),
     }
 }

@@ -1,8 +1,8 @@
-//! Transports: outcome packets between processes, over a server that a system has anyway.
+//! Exchanges outcome packets between processes through an existing Redis or Postgres server.
 //!
-//! An agent keeps a [`SharedRouter`](ceiling_outcome::SharedRouter) of its own. It publishes what it emits,
-//! and absorbs what it receives: so it asks its own memory before a decision, and no server. What was published
-//! before it came it reads from the beginning (Redis), or looks up when it needs it (Postgres).
+//! Each agent has its own [`SharedRouter`](ceiling_outcome::SharedRouter). It publishes the packets that it emits and
+//! absorbs those that it receives, so most queries are answered from local memory. An agent that joins late either
+//! replays the earlier packets (Redis) or looks them up on demand (Postgres).
 
 mod postgres;
 mod redis;
@@ -15,31 +15,31 @@ use ceiling_outcome::{OutcomePacket, Policy};
 pub use self::postgres::Postgres;
 pub use self::redis::Redis;
 
-/// What can go wrong is told to people.
+/// A result with a boxed error, since errors are only printed.
 pub type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
 
-/// How outcomes get from one process to the others.
+/// A connection that delivers outcomes from one process to the others.
 pub trait Transport: Send {
-    /// Sends an outcome to everybody. It can be received and looked up as soon as this returns.
+    /// Sends an outcome to all agents. It can be received and looked up as soon as this returns.
     fn publish(&mut self, packet: &OutcomePacket) -> Result<()>;
 
-    /// The next outcomes in the order in which they were published, those of its own among them. If there is none
-    /// yet, it waits for one, but no longer than `patience`.
-    fn receive(&mut self, patience: Duration) -> Result<Vec<OutcomePacket>>;
+    /// Returns the next outcomes in publication order, including this agent's own. If there are none, it waits up to
+    /// `timeout` for one.
+    fn receive(&mut self, timeout: Duration) -> Result<Vec<OutcomePacket>>;
 
-    /// What the server itself finds about a problem.
+    /// Queries the server for outcomes that match a problem.
     fn look_up(&mut self, context: &str, policy: &Policy) -> Result<Vec<OutcomePacket>>;
 }
 
-/// The transport at this address: `redis://…` or `postgres://…`.
+/// Connects to a `redis://…` or `postgres://…` URL.
 ///
 /// # Errors
 ///
-/// If nobody answers there, or the address is of neither kind.
+/// Fails if the server is unreachable or the URL has another scheme.
 pub fn connect(url: &str) -> Result<Box<dyn Transport>> {
     match url.split("://").next() {
         Some("redis" | "rediss") => Ok(Box::new(Redis::connect(url)?)),
         Some("postgres" | "postgresql") => Ok(Box::new(Postgres::connect(url)?)),
-        _ => Err("the address begins with neither redis:// nor postgres://".into()),
+        _ => Err("the URL must start with redis:// or postgres://".into()),
     }
 }

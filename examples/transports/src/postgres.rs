@@ -1,7 +1,8 @@
-//! Postgres: outcomes in a table, found by the bits in which their signatures differ.
+//! A transport that stores outcomes in a Postgres table, and searches them by the Hamming distance of their signatures.
 //!
-//! Two signatures are compared by `bit_count` (Postgres 14), row by row; or by the index of pgvector (0.7), if the server
-//! has it. Readers are woken by `NOTIFY` and read the table, so whoever was cut off misses nothing.
+//! The search uses a pgvector index (version 0.7 or later) if available, and otherwise scans all signatures with
+//! `bit_count` (Postgres 14 or later). `NOTIFY` only wakes readers, which then read the table, so a missed notification
+//! does not lose an outcome.
 
 use std::time::Duration;
 
@@ -11,8 +12,8 @@ use postgres::{Client, NoTls, Row, Statement};
 
 use crate::{Result, Transport};
 
-/// One writer at a time: so outcomes become visible in the order of their ids, and a reader that goes on behind the
-/// last id it knows misses none. `NOTIFY` has writers take turns anyway.
+/// The advisory lock serializes writers, so outcomes become visible in ID order and a reader that resumes after its
+/// last ID misses none. `NOTIFY` serializes writers anyway.
 const PUBLISH: &str = "
     with turn as materialized (select pg_advisory_xact_lock(512), pg_notify('outcomes', '')),
     problem as (insert into problems select $1::bigint::bit(64) from turn on conflict do nothing)
@@ -20,8 +21,8 @@ const PUBLISH: &str = "
 
 const RECEIVE: &str = "select id, packet from outcomes where id > $1 order by id limit 1000";
 
-/// The latest outcomes of the problems that differ least, of those that differ in few enough bits. 40 is what pgvector's
-/// index looks at by default.
+/// Selects the five latest outcomes of each of the 40 nearest problems within the maximum distance. By default, a
+/// pgvector index examines 40 candidates.
 const LOOK_UP: &str = "
     select id, packet
     from (select signature from problems where DISTANCE <= $2::float8 order by DISTANCE limit 40) nearest
@@ -29,10 +30,11 @@ const LOOK_UP: &str = "
         select id, packet from outcomes where signature = nearest.signature order by id desc limit 5
     ) latest";
 
-/// The tables, made by whoever comes first. Its lock is not that of publishing, whose holder may wait for a table.
+/// Creates the tables if they do not exist. This uses a different lock than publishing, because a publisher may be
+/// waiting for a table while it holds its lock.
 ///
-/// Signatures are searched in a table of their own, in which each stands once: it is small, and to the index of pgvector
-/// many copies of one would hide all others.
+/// Each distinct signature is stored once in `problems`. This keeps the searched table small, and prevents duplicates
+/// of one signature from crowding all others out of the pgvector results.
 const TABLES: &str = "
     begin;
     select pg_advisory_xact_lock(511);
@@ -58,22 +60,23 @@ pub struct Postgres {
     publish: Statement,
     receive: Statement,
     look_up: Statement,
-    /// The last outcome that was received.
+    /// The ID of the last outcome received.
     id: i64,
 }
 
 impl Postgres {
-    /// Connects, makes the tables if there are none, and stands at their end: what is older is looked up.
+    /// Connects and creates the tables if necessary. `receive` returns only newer outcomes; use `look_up` for older
+    /// ones.
     ///
     /// # Errors
     ///
-    /// If nobody answers there, or the user may not make tables.
+    /// Fails if the server is unreachable or the user is not allowed to create tables.
     pub fn connect(url: &str) -> Result<Self> {
         let mut client = Client::connect(url, NoTls)?;
         let has_pgvector: bool = client.query_one(HAS_PGVECTOR, &[])?.get(0);
         let index = if has_pgvector { INDEX } else { "" };
         client.batch_execute(&format!("set client_min_messages = warning; {TABLES} {index} commit;"))?;
-        // A crash of the server may cost the last moment's outcomes, and nobody waits for a disk.
+        // Commits do not wait for the disk, so a server crash may lose the most recent outcomes.
         client.batch_execute("set synchronous_commit = off; listen outcomes;")?;
         let distance = if has_pgvector {
             "(signature <~> $1::bigint::bit(64))"
@@ -97,18 +100,18 @@ impl Transport for Postgres {
         Ok(())
     }
 
-    fn receive(&mut self, patience: Duration) -> Result<Vec<OutcomePacket>> {
-        // One notification for each outcome: those that were received together need not be looked for again.
+    fn receive(&mut self, timeout: Duration) -> Result<Vec<OutcomePacket>> {
+        // Discard pending notifications, since the query below fetches their outcomes.
         self.client.notifications().iter().count()?;
         let mut rows = self.client.query(&self.receive, &[&self.id])?;
-        while rows.is_empty() && self.client.notifications().timeout_iter(patience).next()?.is_some() {
+        while rows.is_empty() && self.client.notifications().timeout_iter(timeout).next()?.is_some() {
             rows = self.client.query(&self.receive, &[&self.id])?;
         }
         self.id = rows.last().map_or(self.id, |row| row.get(0));
         packets(&rows)
     }
 
-    /// The outcomes of all problems that are similar enough; which of them are the best is for the policy to say.
+    /// Returns recent outcomes of sufficiently similar problems. The router's policy ranks them later.
     fn look_up(&mut self, context: &str, policy: &Policy) -> Result<Vec<OutcomePacket>> {
         let bits = Signature::of_context(context).bits().cast_signed();
         let distance_max = (1.0 - policy.similarity_min) * f64::from(Signature::BITS);

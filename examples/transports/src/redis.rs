@@ -1,7 +1,7 @@
-//! Redis: outcomes in a stream, and the latest of each context under a key.
+//! A transport that appends outcomes to a Redis stream, and also stores the latest outcome of each context under a key.
 //!
-//! A stream keeps what was published, so an agent that joins late, or was cut off, reads on from the last entry that it
-//! knows. Publish and subscribe would lose what nobody hears at that moment.
+//! A stream retains its entries, so an agent that joins late or falls behind can continue from the last entry that it
+//! read. Redis Pub/Sub would drop the messages for such an agent.
 
 use std::time::Duration;
 
@@ -12,26 +12,26 @@ use redis::{Commands, Connection};
 use crate::{Result, Transport};
 
 const STREAM: &str = "outcomes";
-/// About how many outcomes the stream keeps: at most 50 MB. The oldest make room.
-const KEPT_COUNT: u32 = 100_000;
-/// For how long the latest outcome of a context is kept: a day.
-const KEPT_S: u64 = 86_400;
-/// How many outcomes come at once at most.
+/// The approximate maximum length of the stream, which limits it to about 50 MB. The oldest entries are evicted.
+const STREAM_LENGTH_MAX: u32 = 100_000;
+/// The time to live of a context's key: one day.
+const TIME_TO_LIVE_S: u64 = 86_400;
+/// The maximum number of outcomes per read.
 const BATCH_COUNT: usize = 1_000;
 
 /// A connection to Redis 5 or later.
 pub struct Redis {
     connection: Connection,
-    /// The last entry of the stream that was read.
+    /// The ID of the last stream entry that was read.
     entry: String,
 }
 
 impl Redis {
-    /// Connects, and stands at the beginning of the stream.
+    /// Connects to Redis. `receive` starts at the beginning of the stream.
     ///
     /// # Errors
     ///
-    /// If nobody answers there.
+    /// Fails if the server is unreachable.
     pub fn connect(url: &str) -> Result<Self> {
         let connection = redis::Client::open(url)?.get_connection_with_timeout(Duration::from_secs(5))?;
         Ok(Redis { connection, entry: "0".to_owned() })
@@ -40,18 +40,18 @@ impl Redis {
 
 impl Transport for Redis {
     fn publish(&mut self, packet: &OutcomePacket) -> Result<()> {
-        let mut both = redis::pipe();
-        both.cmd("XADD").arg(STREAM).arg("MAXLEN").arg("~").arg(KEPT_COUNT);
-        both.arg("*").arg("packet").arg(packet.encoding()).ignore();
-        both.set_ex(key(packet.context()), packet.encoding(), KEPT_S).ignore();
-        Ok(both.exec(&mut self.connection)?)
+        let mut pipeline = redis::pipe();
+        pipeline.cmd("XADD").arg(STREAM).arg("MAXLEN").arg("~").arg(STREAM_LENGTH_MAX);
+        pipeline.arg("*").arg("packet").arg(packet.encoding()).ignore();
+        pipeline.set_ex(key(packet.context()), packet.encoding(), TIME_TO_LIVE_S).ignore();
+        Ok(pipeline.exec(&mut self.connection)?)
     }
 
-    fn receive(&mut self, patience: Duration) -> Result<Vec<OutcomePacket>> {
+    fn receive(&mut self, timeout: Duration) -> Result<Vec<OutcomePacket>> {
         let mut options = StreamReadOptions::default().count(BATCH_COUNT);
-        // To Redis, zero is for ever.
-        if !patience.is_zero() {
-            options = options.block(patience.as_millis().max(1) as usize);
+        // Redis interprets `BLOCK 0` as an infinite timeout, so omit the option instead.
+        if !timeout.is_zero() {
+            options = options.block(timeout.as_millis().max(1) as usize);
         }
         let read: Option<StreamReadReply> =
             self.connection.xread_options(&[STREAM], &[&self.entry], &options)?;
@@ -64,7 +64,7 @@ impl Transport for Redis {
         Ok(packets)
     }
 
-    /// The latest outcome of the identical problem. Similar ones are found by the router that received them.
+    /// Returns the latest outcome of exactly this problem. Only the local router can match similar problems.
     fn look_up(&mut self, context: &str, _: &Policy) -> Result<Vec<OutcomePacket>> {
         let encoding: Option<Vec<u8>> = self.connection.get(key(ContextHash::of(context)))?;
         let packet = encoding.map(|encoding| OutcomePacket::decode(&encoding)).transpose()?;

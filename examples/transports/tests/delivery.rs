@@ -1,4 +1,4 @@
-//! Delivery: what each transport promises, on the server in `OUTCOMES_URL`. `./with-server redis cargo test`
+//! Tests the delivery guarantees of the transport in `OUTCOMES_URL`. Run them with `./with-server redis cargo test`.
 
 use std::thread;
 use std::time::Duration;
@@ -10,7 +10,7 @@ const CONTEXT: &str =
     "find every invoice of the last quarter that was paid twice and say which customer to repay";
 
 fn transport() -> Box<dyn Transport> {
-    let url = std::env::var("OUTCOMES_URL").expect("start this with ./with-server redis cargo test");
+    let url = std::env::var("OUTCOMES_URL").expect("OUTCOMES_URL is set; use ./with-server redis cargo test");
     connect(&url).expect("the server answers")
 }
 
@@ -25,12 +25,13 @@ fn packet(agent: &str, context: &str, emitted_at_ns: u64) -> OutcomePacket {
         time_to_live_ns: None,
         adjustments: &[],
     };
-    OutcomePacket::from_parts(&parts).expect("it is short")
+    OutcomePacket::from_parts(&parts).expect("the packet is within the size limit")
 }
 
-/// A reader that goes on behind the last outcome it knows misses what becomes visible before it, and only later.
+/// A reader resumes after the last outcome that it received, so it would miss any outcome that became visible out of
+/// order.
 #[test]
-fn all_readers_get_all_outcomes_in_one_order_while_several_publish() {
+fn readers_receive_all_outcomes_in_the_same_order_with_concurrent_publishers() {
     const PUBLISHER_COUNT: u64 = 4;
     const PACKET_COUNT: u64 = 300;
     let readers: Vec<_> = (0..2)
@@ -40,7 +41,7 @@ fn all_readers_get_all_outcomes_in_one_order_while_several_publish() {
                 let mut numbers = Vec::new();
                 while numbers.len() < (PUBLISHER_COUNT * PACKET_COUNT) as usize {
                     let packets = reader.receive(Duration::from_secs(5)).expect("the server answers");
-                    assert!(!packets.is_empty(), "{} outcomes, and then none", numbers.len());
+                    assert!(!packets.is_empty(), "timed out after {} outcomes", numbers.len());
                     let published = packets.iter().filter(|packet| packet.agent().starts_with("publisher"));
                     numbers.extend(published.map(|packet| packet.number()));
                 }
@@ -59,12 +60,13 @@ fn all_readers_get_all_outcomes_in_one_order_while_several_publish() {
             });
         }
     });
-    let orders: Vec<Vec<u64>> = readers.into_iter().map(|reader| reader.join().expect("it reads")).collect();
+    let orders: Vec<Vec<u64>> =
+        readers.into_iter().map(|reader| reader.join().expect("the reader does not panic")).collect();
     assert_eq!(orders[0], orders[1]);
 }
 
 #[test]
-fn what_is_known_of_a_problem_is_found_and_nothing_else() {
+fn look_up_finds_the_matching_outcome_and_ignores_unrelated_problems() {
     let mut transport = transport();
     let packet = packet("agent 47", CONTEXT, 0);
     transport.publish(&packet).expect("the server answers");

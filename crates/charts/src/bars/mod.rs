@@ -1,7 +1,7 @@
-//! Bars: the layout of stacked bars.
+//! Layout of stacked bar charts.
 
 mod layout;
 mod panel;
-mod part_names;
+mod part_labels;
 
 pub(crate) use layout::lay_out;

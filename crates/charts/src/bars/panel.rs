@@ -1,27 +1,27 @@
-//! Bar panel: the bars of one topology by one measure.
+//! Draws one panel of a stacked bar chart: the bars of one topology for one measure.
 
+use crate::canvas::panel_frame::{PanelFrame, fits_along_x};
+use crate::canvas::scene::{Anchor, Area, Ink, Position, Scene, Text};
+use crate::canvas::theme::{SUBTITLE, TICK, TITLE, WHITE};
+use crate::canvas::typography::{Weight, shorten, width_px};
+use crate::canvas::{hatching, markers};
 use crate::description::{Bar, Colour, Measure, Scale, StackedBars, Unit};
-use crate::sheet::inks::{SUBTITLE, TICK, TITLE, WHITE};
-use crate::sheet::panel_frame::{PanelFrame, fits_along_x};
-use crate::sheet::scene::{Anchor, Area, Ink, Scene, Spot, Words};
-use crate::sheet::typography::{Weight, shorten, width_px};
-use crate::sheet::{hatching, markers};
 use crate::values::mapping::Mapping;
 use crate::values::quantity::{self, DisplayUnit};
 use crate::values::ticks::{Tick, Ticks};
 
-/// Width of a bar as a share of its place.
-const BAR_SHARE: f64 = 0.7;
+/// The width of a bar as a fraction of its category's slot.
+const BAR_WIDTH_RATIO: f64 = 0.7;
 const BAR_PX_MAX: f64 = 72.0;
 const TOTAL_PX: f64 = 12.5;
 const NOTE_PX: f64 = 13.5;
-/// From the top of a bar to the baseline of words above its total.
+/// The distance from the top of a bar to the baseline of a note above its total.
 const ABOVE_TOTAL_PX: f64 = 22.0;
-/// Width of the white line between parts, which thin parts do not have.
-const SEAM_PX: f64 = 1.0;
-const SEAM_PX_MIN: f64 = 4.0;
+/// The width of the white line between segments. Segments no taller than `SEPARATED_PX_MIN` do not get one.
+const SEPARATOR_PX: f64 = 1.0;
+const SEPARATED_PX_MIN: f64 = 4.0;
 
-/// The bars of one topology by one measure, and where they stand.
+/// The bars of one topology for one measure, with the frame that positions them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PlacedBars<'a> {
     pub(crate) chart: &'a StackedBars,
@@ -31,20 +31,20 @@ pub(crate) struct PlacedBars<'a> {
     pub(crate) frame: PanelFrame,
 }
 
-/// One part of one bar.
+/// The rectangle that represents one part in one bar.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Segment {
-    /// The part's place among the chart's parts.
+    /// An index into `StackedBars::parts`.
     pub(crate) part: usize,
     pub(crate) area: Area,
 }
 
-/// The x axis counts categories, each of length one.
+/// Returns the x range, in which each category has a width of 1.
 pub(crate) fn x_range(chart: &StackedBars) -> Mapping {
     Mapping { scale: Scale::Linear, lower: 0.0, upper: chart.categories.len().max(1) as f64 }
 }
 
-/// The categories' labels, thinned until they keep apart.
+/// Returns a tick for every nth category, with the smallest n at which the labels do not overlap.
 pub(crate) fn category_ticks(chart: &StackedBars, frame: &PanelFrame) -> Ticks {
     let tick = |(index, label): (usize, &String)| Tick { value: index as f64 + 0.5, label: label.clone() };
     let every = |step: usize| chart.categories.iter().enumerate().step_by(step).map(tick).collect::<Vec<_>>();
@@ -55,7 +55,7 @@ pub(crate) fn category_ticks(chart: &StackedBars, frame: &PanelFrame) -> Ticks {
 }
 
 impl PlacedBars<'_> {
-    /// Draws the bars, and words above them.
+    /// Draws the bars, their totals and the notes for missing bars.
     pub(crate) fn draw(&self, scene: &mut Scene, totals: Option<&Totals>) {
         for index in 0..self.bars.len() {
             for segment in self.segments(index) {
@@ -63,12 +63,12 @@ impl PlacedBars<'_> {
             }
         }
         if let Some(totals) = totals {
-            self.write_totals(scene, totals);
+            self.draw_totals(scene, totals);
         }
-        self.write_absences(scene);
+        self.draw_missing_bars(scene);
     }
 
-    /// Draws a part, with a white line between it and the one below.
+    /// Draws a segment, with a white line between it and the segment below.
     fn draw_segment(&self, scene: &mut Scene, segment: Segment) {
         let Area { left, right, bottom, .. } = segment.area;
         let part = &self.chart.parts[segment.part];
@@ -76,16 +76,21 @@ impl PlacedBars<'_> {
         if part.is_hatched {
             hatching::lines(scene, segment.area, Ink::translucent(TITLE, 0.55), false);
         }
-        if segment.area.height() > SEAM_PX_MIN && bottom < self.frame.plot.bottom {
-            scene.line(Spot::new(left, bottom), Spot::new(right, bottom), Ink::solid(WHITE), SEAM_PX);
+        if segment.area.height() > SEPARATED_PX_MIN && bottom < self.frame.plot.bottom {
+            scene.line(
+                Position::new(left, bottom),
+                Position::new(right, bottom),
+                Ink::solid(WHITE),
+                SEPARATOR_PX,
+            );
         }
     }
 
-    /// The parts of a bar from bottom to top, with their areas; parts of no height are left out.
+    /// Returns the segments of a bar from bottom to top, skipping parts of zero height.
     pub(crate) fn segments(&self, index: usize) -> Vec<Segment> {
         let bar = &self.bars[index];
-        let centre = self.centre_px(index as f64 + 0.5);
-        let half = (self.slot_px() * BAR_SHARE).min(BAR_PX_MAX) / 2.0;
+        let center = self.center_px(index as f64 + 0.5);
+        let half = (self.slot_px() * BAR_WIDTH_RATIO).min(BAR_PX_MAX) / 2.0;
         let whole = self.measure.whole(bar.total());
         let mut below = 0.0;
         let mut segments = Vec::new();
@@ -93,7 +98,7 @@ impl PlacedBars<'_> {
             let above = below + amount;
             let edges = self.frame.y_px(below / whole).zip(self.frame.y_px(above / whole));
             if let Some((bottom, top)) = edges.filter(|_| amount > 0.0) {
-                let area = Area { left: centre - half, right: centre + half, top, bottom };
+                let area = Area { left: center - half, right: center + half, top, bottom };
                 segments.push(Segment { part, area });
             }
             below = above;
@@ -101,32 +106,32 @@ impl PlacedBars<'_> {
         segments
     }
 
-    fn centre_px(&self, place: f64) -> f64 {
-        self.frame.x_px(place).unwrap_or(self.frame.plot.left)
+    fn center_px(&self, x: f64) -> f64 {
+        self.frame.x_px(x).unwrap_or(self.frame.plot.left)
     }
 
     fn slot_px(&self) -> f64 {
         self.frame.inner.width() / self.frame.x.upper
     }
 
-    /// Whether every bar can have its total above it without touching its neighbour's.
+    /// Returns `true` if every bar's total fits within the width of its slot.
     fn fit_totals(&self, totals: &Totals) -> bool {
-        let width = |bar: &Bar| width_px(&totals.worded(bar), TOTAL_PX, Weight::Regular);
+        let width = |bar: &Bar| width_px(&totals.format(bar), TOTAL_PX, Weight::Regular);
         self.bars.iter().all(|bar| width(bar) <= self.slot_px() - 4.0)
     }
 
-    /// Writes each bar's total above it.
-    fn write_totals(&self, scene: &mut Scene, totals: &Totals) {
+    /// Draws each bar's total above the bar.
+    fn draw_totals(&self, scene: &mut Scene, totals: &Totals) {
         for (index, bar) in self.bars.iter().enumerate() {
             let top = self.segments(index).last().map_or(self.frame.plot.bottom, |segment| segment.area.top);
-            let at = Spot::new(self.centre_px(index as f64 + 0.5), top - 5.0);
-            let words = Words::new(totals.worded(bar), at, TOTAL_PX, TICK);
-            scene.words(words.anchored(Anchor::Middle));
+            let at = Position::new(self.center_px(index as f64 + 0.5), top - 5.0);
+            let label = Text::new(totals.format(bar), at, TOTAL_PX, TICK);
+            scene.text(label.anchored(Anchor::Middle));
         }
     }
 
-    /// Marks places without a bar; neighbours with the same reason share its words.
-    fn write_absences(&self, scene: &mut Scene) {
+    /// Marks missing bars. Adjacent bars that are missing for the same reason get a single note.
+    fn draw_missing_bars(&self, scene: &mut Scene) {
         let mut from = 0;
         while from < self.bars.len() {
             let Bar::Absent(reason) = &self.bars[from] else {
@@ -134,26 +139,26 @@ impl PlacedBars<'_> {
                 continue;
             };
             let same = self.bars[from..].iter().take_while(|bar| **bar == self.bars[from]).count();
-            self.write_absence(scene, from..from + same, reason);
+            self.draw_missing_note(scene, from..from + same, reason);
             from += same;
         }
     }
 
-    fn write_absence(&self, scene: &mut Scene, places: std::ops::Range<usize>, reason: &str) {
+    fn draw_missing_note(&self, scene: &mut Scene, indices: std::ops::Range<usize>, reason: &str) {
         let plot = self.frame.plot;
-        for place in places.clone() {
-            let at = Spot::new(self.centre_px(place as f64 + 0.5), plot.bottom - 12.0);
+        for index in indices.clone() {
+            let at = Position::new(self.center_px(index as f64 + 0.5), plot.bottom - 12.0);
             markers::open(scene, at, self.colour);
         }
         let reason = shorten(reason, NOTE_PX, Weight::Regular, plot.width());
         let half = width_px(&reason, NOTE_PX, Weight::Regular) / 2.0;
-        let centre = self.centre_px((places.start + places.end) as f64 / 2.0);
-        let kept_inside = centre.min(plot.right - half).max(plot.left + half);
-        let at = Spot::new(kept_inside, self.note_px(kept_inside - half, kept_inside + half));
-        scene.words(Words::new(reason, at, NOTE_PX, SUBTITLE).anchored(Anchor::Middle));
+        let center = self.center_px((indices.start + indices.end) as f64 / 2.0);
+        let clamped_x = center.min(plot.right - half).max(plot.left + half);
+        let at = Position::new(clamped_x, self.note_px(clamped_x - half, clamped_x + half));
+        scene.text(Text::new(reason, at, NOTE_PX, SUBTITLE).anchored(Anchor::Middle));
     }
 
-    /// Height of a note that reaches from left to right: above the markers, and above the bars in its way.
+    /// Returns the baseline for a note that spans `left` to `right`, above the markers and any bars in that span.
     fn note_px(&self, left: f64, right: f64) -> f64 {
         let is_in_the_way = |segment: &Segment| segment.area.left < right && left < segment.area.right;
         let segments = (0..self.bars.len()).flat_map(|index| self.segments(index));
@@ -163,17 +168,17 @@ impl PlacedBars<'_> {
     }
 }
 
-/// How the totals above the bars of a row are worded.
+/// The format of the totals above the bars of a row.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Totals {
-    /// Each in the unit that fits it.
+    /// Each total has its own unit.
     Measured(Unit),
-    /// All in one unit, which is told once, to so many digits.
+    /// All totals use this unit, which appears in the caption, and this number of digits.
     In(DisplayUnit, usize),
 }
 
 impl Totals {
-    /// The longest wording with which no total touches its neighbour; none if all do.
+    /// Returns the most detailed format in which all totals fit, or `None` if no format fits.
     pub(crate) fn of(row: &[PlacedBars<'_>], measure: &Measure) -> Option<Totals> {
         let highest = row.iter().flat_map(|placed| placed.bars).map(Bar::total).fold(0.0, f64::max);
         let mut candidates = vec![Totals::Measured(measure.unit.clone())];
@@ -184,7 +189,7 @@ impl Totals {
         candidates.into_iter().find(|totals| row.iter().all(|placed| placed.fit_totals(totals)))
     }
 
-    fn worded(&self, bar: &Bar) -> String {
+    fn format(&self, bar: &Bar) -> String {
         match (bar, self) {
             (Bar::Absent(_), _) => String::new(),
             (Bar::Amounts(_), Totals::Measured(unit)) => quantity::measured(bar.total(), unit),

@@ -1,15 +1,15 @@
-//! Axis: what is measured along one edge of a panel, in which unit, on which scale.
+//! The label, unit and scale of an axis.
 
-/// One axis: its words, its unit, its scale and what it must at least show.
+/// An axis: its label, unit, scale and minimum range.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Axis {
-    /// What is measured, for example `agents N` or `time per task`; the unit is added by the chart.
+    /// The name of the quantity, such as `agents N` or `time per task`. The chart adds the unit.
     pub label: String,
-    /// The unit that values are in, and how ticks are worded.
+    /// The unit of the values, which determines the format of tick labels.
     pub unit: Unit,
     /// Linear or logarithmic.
     pub scale: Scale,
-    /// Lowest and highest value that must be on the axis whatever the data, for example 0 and 1 for a share.
+    /// A range that the axis includes regardless of the data, such as 0 to 1 for a fraction.
     pub covers: Option<(f64, f64)>,
 }
 
@@ -18,22 +18,22 @@ pub struct Axis {
 pub enum Unit {
     /// Plain numbers: `10`, `1k`, `1M`.
     Count,
-    /// Numbers of a named unit, for example `tasks/s`; ticks are plain, the axis says the unit.
+    /// Numbers in a named unit, such as `tasks/s`. The unit appears in the axis caption, not in the tick labels.
     Named(String),
-    /// Seconds, worded as ns, µs, ms, s, min or h, whatever fits.
+    /// Seconds, formatted as ns, µs, ms, s, min or h depending on magnitude.
     Seconds,
-    /// Ratios, worded as percent.
+    /// Ratios, formatted as percentages.
     Ratio,
-    /// Bytes, worded as B, kB, MB (powers of ten).
+    /// Bytes, formatted as B, kB, MB and so on (powers of 1,000).
     Bytes,
 }
 
-/// How values are spread along an axis.
+/// The scale of an axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scale {
-    /// Equal differences are equally long. A y axis starts at zero.
+    /// A linear scale. A linear y axis always includes zero.
     Linear,
-    /// Equal ratios are equally long. Falls back to linear if no value is above zero.
+    /// A logarithmic scale. Falls back to linear if no value is positive.
     Log,
 }
 
@@ -50,13 +50,13 @@ impl Axis {
         Self { label: label.into(), unit, scale: Scale::Log, covers: None }
     }
 
-    /// The same axis, showing at least these values.
+    /// Extends the axis to include at least `lowest` to `highest`.
     #[must_use]
     pub fn covering(self, lowest: f64, highest: f64) -> Self {
         Self { covers: Some((lowest, highest)), ..self }
     }
 
-    /// The words beside the axis: what is measured, the unit where ticks do not say it, the scale if log.
+    /// Returns the axis caption: the label, then the unit if it is a named one, then "log scale" if that applies.
     pub(crate) fn caption(&self, scale_drawn: Scale) -> String {
         let mut caption = self.label.clone();
         if let Unit::Named(name) = &self.unit {
@@ -78,13 +78,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_caption_names_the_unit_and_the_log_scale() {
+    fn caption_includes_the_named_unit_and_log_scale() {
         let axis = Axis::log("throughput", Unit::Named("tasks/s".into()));
         assert_eq!(axis.caption(Scale::Log), "throughput, tasks/s, log scale");
     }
 
     #[test]
-    fn a_caption_leaves_the_unit_to_ticks_that_carry_it() {
+    fn caption_omits_a_unit_that_tick_labels_show() {
         assert_eq!(Axis::linear("time per task", Unit::Seconds).caption(Scale::Linear), "time per task");
     }
 }

@@ -1,19 +1,19 @@
-//! Chart: one figure as described by the caller: heading, size and body.
+//! The top-level description of a chart, and the errors that rendering can return.
 
 use crate::description::{BarRow, IntervalBars, LineChart, MapChart, StackedBars, Timeline};
 
-/// One figure: what it is called, how large it is, and what it shows.
+/// A chart: its heading, size and content.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Chart {
-    /// The words around the picture.
+    /// The title, subtitle and source line.
     pub heading: Heading,
-    /// The nominal size; an SVG has it, a PNG has twice as many pixels each way.
+    /// The nominal size. An SVG has this size, and a PNG has twice the width and height.
     pub size: Size,
-    /// What is drawn.
+    /// The chart type and its data.
     pub body: Body,
 }
 
-/// What a chart draws.
+/// The type of a chart, with its data.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Body {
     /// Lines over a shared x axis, in one panel or several.
@@ -22,18 +22,18 @@ pub enum Body {
     Bars(StackedBars),
     /// Horizontal bars with intervals, one row per topology or parameter.
     Intervals(IntervalBars),
-    /// Coloured cells over two parameters, one panel per topology.
+    /// A heat map over two parameters, one panel per topology.
     Map(Box<MapChart>),
 }
 
-/// The words around the picture: the finding, the facts, the source.
+/// The text above and below the plot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Heading {
-    /// The finding or the question, as a sentence.
+    /// A sentence that states the chart's finding or question.
     pub title: String,
-    /// The facts of the scenario that a reader needs to judge the finding.
+    /// The scenario settings that a reader needs to interpret the chart.
     pub subtitle: String,
-    /// Where the numbers come from: program version, scenario, seed. No dates.
+    /// The origin of the data: program version, scenario and seed. It should not contain a date.
     pub source: String,
 }
 
@@ -52,79 +52,79 @@ pub enum ChartError {
     /// There is no panel to draw.
     #[error("the chart has no panels")]
     NoPanels,
-    /// The headings, legends and axes leave no room for the picture.
-    #[error("{width_px} by {height_px} pixels leave no room for the picture")]
+    /// The heading, legend and axes leave too little space for the plot.
+    #[error("the chart does not fit in {width_px} by {height_px} pixels")]
     NoRoom {
-        /// The width that was asked for.
+        /// The requested width.
         width_px: u32,
-        /// The height that was asked for.
+        /// The requested height.
         height_px: u32,
     },
-    /// A stack of bars does not have one bar per category, or a bar not one amount per part.
-    #[error("panel {panel:?} has {found} {what}, but the chart has {expected}")]
+    /// A panel does not have one row per measure, one bar per category, or one amount per part in each bar.
+    #[error("panel {panel:?} has {found} {what}, expected {expected}")]
     UnevenBars {
         /// The panel's title.
         panel: String,
-        /// What is counted: bars or parts.
+        /// The item that was counted: `rows`, `bars` or `parts`.
         what: &'static str,
-        /// How many the panel has.
+        /// The actual count.
         found: usize,
-        /// How many the chart says there are.
+        /// The count that the chart requires.
         expected: usize,
     },
-    /// A panel of a map does not have a cell for every row and column.
-    #[error("panel {panel:?} has {found} cells, but the chart has room for {expected}")]
+    /// A heat map panel does not have exactly one cell for each combination of row and column.
+    #[error("panel {panel:?} has {found} cells, expected {expected}")]
     UnevenCells {
         /// The panel's title.
         panel: String,
-        /// How many the panel has.
+        /// The actual number of cells.
         found: usize,
-        /// How many there should be.
+        /// The number of rows times the number of columns.
         expected: usize,
     },
     /// The drawing library reported a failure.
     #[error("drawing failed: {0}")]
     Drawing(String),
-    /// The picture could not be encoded.
-    #[error("encoding the picture failed")]
+    /// The PNG encoder failed.
+    #[error("PNG encoding failed")]
     Encoding(#[from] png::EncodingError),
 }
 
 impl Chart {
-    /// A line chart of the usual size.
+    /// Creates a line chart of size [`Size::SLIDE`].
     #[must_use]
     pub fn lines(heading: Heading, lines: LineChart) -> Self {
         Self { heading, size: Size::SLIDE, body: Body::Lines(lines) }
     }
 
-    /// A chart of stacked bars of the usual size.
+    /// Creates a stacked bar chart of size [`Size::SLIDE`].
     #[must_use]
     pub fn bars(heading: Heading, bars: StackedBars) -> Self {
         Self { heading, size: Size::SLIDE, body: Body::Bars(bars) }
     }
 
-    /// Bars with intervals, as tall as their rows need.
+    /// Creates an interval bar chart that is tall enough for its rows.
     #[must_use]
     pub fn intervals(heading: Heading, bars: IntervalBars) -> Self {
         let size = Size::for_rows(&bars);
         Self { heading, size, body: Body::Intervals(bars) }
     }
 
-    /// A map, as tall as its rows of panels need.
+    /// Creates a heat map that is tall enough for its rows of panels.
     #[must_use]
     pub fn map(heading: Heading, map: MapChart) -> Self {
         let size = Size::for_maps(map.panels.len());
         Self { heading, size, body: Body::Map(Box::new(map)) }
     }
 
-    /// A timeline: stacked panels over simulated time, so taller than a slide where it has many.
+    /// Creates a timeline: stacked panels over simulated time. Its height grows with the number of panels.
     #[must_use]
     pub fn timeline(heading: Heading, timeline: Timeline) -> Self {
         let size = Size::for_stacked(timeline.panels.len());
         Self { heading, size, body: Body::Lines(timeline.into_lines()) }
     }
 
-    /// The same chart at another size.
+    /// Sets the size.
     #[must_use]
     pub fn with_size(self, size: Size) -> Self {
         Self { size, ..self }
@@ -132,7 +132,7 @@ impl Chart {
 }
 
 impl Heading {
-    /// A heading from its three parts; an empty part takes no room.
+    /// Creates a heading. Empty strings take up no space in the chart.
     #[must_use]
     pub fn new(title: impl Into<String>, subtitle: impl Into<String>, source: impl Into<String>) -> Self {
         Self { title: title.into(), subtitle: subtitle.into(), source: source.into() }
@@ -140,13 +140,13 @@ impl Heading {
 }
 
 impl Size {
-    /// Fits a 16:9 slide below its own title.
+    /// Fits on a 16:9 slide, below the slide's title.
     pub const SLIDE: Self = Self { width_px: 960, height_px: 560 };
 
     /// Wide enough for several panels side by side.
     pub const WIDE: Self = Self { width_px: 1200, height_px: 560 };
 
-    /// The same, wider where more panels than ten stand in a row: their names would not fit.
+    /// Widens the chart if `panel_count` exceeds ten, so that the titles of side-by-side panels fit.
     #[must_use]
     pub fn with_room_for(self, panel_count: usize) -> Self {
         let width_px =
@@ -154,7 +154,7 @@ impl Size {
         Self { width_px, ..self }
     }
 
-    /// Large enough for this many maps in rows.
+    /// Returns a size that fits `panel_count` heat map panels in a grid.
     #[must_use]
     pub fn for_maps(panel_count: usize) -> Self {
         let columns = MapChart::column_count(panel_count);
@@ -163,14 +163,14 @@ impl Size {
         Self { width_px, height_px: 360 + 230 * rows }
     }
 
-    /// Tall enough for these rows of bars.
+    /// Returns a size that fits the rows of `bars`.
     #[must_use]
     pub fn for_rows(bars: &IntervalBars) -> Self {
-        let rows_px: u32 = bars.rows.iter().map(BarRow::height_px_usual).sum();
+        let rows_px: u32 = bars.rows.iter().map(BarRow::preferred_height_px).sum();
         Self { width_px: 960, height_px: (230 + rows_px).max(340) }
     }
 
-    /// Tall enough for this many stacked panels.
+    /// Returns a size that fits `panel_count` stacked panels.
     #[must_use]
     pub fn for_stacked(panel_count: usize) -> Self {
         let panels = u32::try_from(panel_count.max(2)).unwrap_or(2);

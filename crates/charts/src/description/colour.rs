@@ -1,25 +1,25 @@
-//! Colour: the fixed colours of topologies and parts.
+//! The fixed color palettes for topologies and for the parts of stacked bars.
 //!
-//! The twelve colours of topologies keep apart for readers with protanopia, deuteranopia and tritanopia (smallest
-//! distance in CIELAB 14 over all pairs, checked by simulation). Each has a marker of its own as well, for print in
-//! grey; colour never speaks alone.
+//! The twelve topology colors remain distinguishable with protanopia, deuteranopia and tritanopia (in simulation, the
+//! smallest CIELAB distance between any two is 14). Each topology also has its own marker shape, so that charts remain
+//! readable in grayscale.
 
-/// What a colour stands for; the palette has its appearance.
+/// The role of a color. [`Colour::rgb`] looks up the actual color in the palette.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Colour {
-    /// A topology, by its place in the registry or in the scenario. Places beyond the palette begin again
-    /// with other markers, so that colour and marker together are no other's.
+    /// A topology, by its index in the registry or the scenario. Indices past the end of the palette reuse the colors
+    /// with different markers, so that the first 144 combinations are unique.
     Topology(usize),
-    /// A cause within a bar, by its place; for five parts of a step: decide, wait for an agent, station wait,
-    /// station service, wire.
+    /// A part of a stacked bar, by index. The first five colors are intended for the latency components of a step:
+    /// processing, waiting for an agent, queueing at stations, service at stations, and network.
     Part(usize),
     /// Guide lines.
     Guide,
-    /// Ideals and bounds that belong to no topology.
+    /// Ideal values and bounds that do not belong to a topology.
     Ideal,
 }
 
-/// A colour as a screen shows it.
+/// An RGB color with 8 bits per channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rgb(pub u8, pub u8, pub u8);
 
@@ -38,7 +38,7 @@ const TOPOLOGIES: [Rgb; 12] = [
     Rgb(0x8F, 0xC7, 0x9A),
 ];
 
-/// Work is blue, waiting is warm and catches the eye, the wire is grey.
+/// Processing and service are blue, waiting has warm colors so that it stands out, and the network is gray.
 const PARTS: [Rgb; 16] = [
     Rgb(0xA9, 0xCB, 0xE8),
     Rgb(0xF2, 0xB4, 0x41),
@@ -61,11 +61,11 @@ const PARTS: [Rgb; 16] = [
 const GUIDE: Rgb = Rgb(0x5A, 0x61, 0x6B);
 const IDEAL: Rgb = Rgb(0x8A, 0x90, 0x9A);
 
-/// Least contrast of words on white.
+/// The minimum contrast ratio of text on white.
 const TEXT_CONTRAST_MIN: f64 = 4.5;
 
 impl Colour {
-    /// The colour of lines and areas.
+    /// Returns the color for lines and filled areas.
     #[must_use]
     pub fn rgb(self) -> Rgb {
         match self {
@@ -76,7 +76,7 @@ impl Colour {
         }
     }
 
-    /// The colour of words about it: as dark as reading needs.
+    /// Returns the color for text, darkened until it is readable on white.
     pub(crate) fn text_rgb(self) -> Rgb {
         let mut rgb = self.rgb();
         while rgb.contrast_on_white() < TEXT_CONTRAST_MIN {
@@ -85,12 +85,12 @@ impl Colour {
         rgb
     }
 
-    /// The colour of a formula's line: the same, darker.
+    /// Returns a darker shade, for the line of a closed-form prediction.
     pub(crate) fn formula_rgb(self) -> Rgb {
         (0..7).fold(self.rgb(), |rgb, _| rgb.darker())
     }
 
-    /// The place that chooses the marker. Where the palette begins again, markers go on by one more.
+    /// Returns the index of the marker shape. It shifts by one each time that the palette wraps around.
     pub(crate) fn marker_index(self) -> usize {
         match self {
             Self::Topology(index) => index + index / TOPOLOGIES.len(),
@@ -101,8 +101,8 @@ impl Colour {
 }
 
 impl Rgb {
-    /// Contrast ratio against white, as in WCAG 2 but with the power approximated by a square, which darkens
-    /// a little more than needed.
+    /// Returns the WCAG 2 contrast ratio against white, with gamma approximated as 2. The approximation makes text
+    /// slightly darker than necessary.
     fn contrast_on_white(self) -> f64 {
         let luminance = 0.2126 * linear(self.0) + 0.7152 * linear(self.1) + 0.0722 * linear(self.2);
         1.05 / (luminance + 0.05)
@@ -115,8 +115,8 @@ impl Rgb {
 }
 
 fn linear(channel: u8) -> f64 {
-    let share = f64::from(channel) / 255.0;
-    share * share
+    let intensity = f64::from(channel) / 255.0;
+    intensity * intensity
 }
 
 #[cfg(test)]
@@ -124,12 +124,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_topology_keeps_its_colour() {
+    fn topology_colors_are_fixed() {
         assert_eq!(Colour::Topology(0).rgb(), Rgb(0xD9, 0x4A, 0x0B));
     }
 
     #[test]
-    fn words_are_dark_enough_to_read() {
+    fn text_colors_have_enough_contrast_on_white() {
         for index in 0..TOPOLOGIES.len() {
             assert!(Colour::Topology(index).text_rgb().contrast_on_white() >= TEXT_CONTRAST_MIN);
         }

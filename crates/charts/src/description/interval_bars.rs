@@ -1,83 +1,83 @@
-//! Interval bars: one length per row, with the interval around it: ceilings, or signed changes (a tornado).
+//! Describes a horizontal bar chart with error bars, used for ceilings and for signed changes (a tornado chart).
 
 use crate::description::{Axis, Colour, Key, Part};
 
-/// Horizontal bars from a common line, each with the interval around its end. The line is zero, so that bars of
-/// signed changes go to either side. On a logarithmic axis, where lengths say nothing, dots take their place.
+/// Horizontal bars, each with an interval around its value. Bars start at zero, so negative values extend to the left.
+/// On a logarithmic axis, where bar lengths would mislead, values are drawn as dots.
 #[derive(Clone, Debug, PartialEq)]
 pub struct IntervalBars {
-    /// What the lengths measure.
+    /// The value axis.
     pub x: Axis,
-    /// What the colours of bars mean where rows have several; shown above the picture.
+    /// Legend entries for the bar colors, for rows that have several bars.
     pub parts: Vec<Part>,
-    /// What intervals and marks mean; shown above the picture.
+    /// Legend entries for intervals and marks.
     pub keys: Vec<Key>,
     /// The rows from top to bottom.
     pub rows: Vec<BarRow>,
 }
 
-/// One row: what it is called, and its bars from top to bottom.
+/// A labeled row of one or more bars.
 #[derive(Clone, Debug, PartialEq)]
 pub struct BarRow {
-    /// The name left of the bars.
+    /// The label to the left of the bars.
     pub label: String,
-    /// A fact in small letters below the name; empty if there is none.
+    /// Smaller text below the label. May be empty.
     pub detail: String,
-    /// The topology that the row is about, if it is about one: its name has that colour and marker.
+    /// The row's topology, if any. The label gets this color and its marker.
     pub colour: Option<Colour>,
-    /// The bars.
+    /// The bars, from top to bottom.
     pub bars: Vec<IntervalBar>,
 }
 
-/// One bar, and the words at its end.
+/// A bar with optional marks and a note.
 #[derive(Clone, Debug, PartialEq)]
 pub struct IntervalBar {
-    /// Whose bar it is.
+    /// The bar's color.
     pub colour: Colour,
-    /// How far it reaches.
+    /// The bar's value.
     pub reach: Reach,
-    /// Values marked by a stroke across the bar, for example that of a closed form.
+    /// Values to mark with a vertical line across the bar, such as a closed-form prediction.
     pub marks: Vec<f64>,
-    /// The words at the end of the bar, for example `212 ± 3, hub`; may be empty.
+    /// The text at the end of the bar, such as `212 ± 3, hub`. May be empty.
     pub note: String,
 }
 
-/// How far a bar reaches.
+/// The value of a bar: known, bounded from below, or missing.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Reach {
-    /// To a value.
+    /// A known value.
     To {
         /// The value, in the axis's unit.
         value: f64,
-        /// Lower and upper end of the interval around it.
+        /// The lower and upper bounds of the interval around the value.
         interval: Option<(f64, f64)>,
     },
-    /// Beyond the edge: the value is a lower bound. The bar ends in an arrow.
+    /// Only a lower bound is known. The bar extends to the edge of the plot and ends in an arrow.
     Beyond(f64),
-    /// There is no value; the note says why.
+    /// There is no value. The bar's note gives the reason.
     Absent,
 }
 
 impl IntervalBars {
-    /// Bars along an axis, without rows yet.
+    /// Creates a chart with the given value axis and no rows.
     #[must_use]
     pub fn new(x: Axis) -> Self {
         Self { x, parts: Vec::new(), keys: Vec::new(), rows: Vec::new() }
     }
 
-    /// The same chart with these rows.
+    /// Sets the rows.
     #[must_use]
     pub fn with_rows(self, rows: impl IntoIterator<Item = BarRow>) -> Self {
         Self { rows: rows.into_iter().collect(), ..self }
     }
 
-    /// The same chart, explaining the colours of its bars.
+    /// Sets the legend entries for the bar colors.
     #[must_use]
     pub fn with_parts(self, parts: impl IntoIterator<Item = Part>) -> Self {
         Self { parts: parts.into_iter().collect(), ..self }
     }
 
-    /// The same chart, explaining intervals and marks.
+    /// Sets the legend entries for intervals and marks.
     #[must_use]
     pub fn with_keys(self, keys: impl IntoIterator<Item = Key>) -> Self {
         Self { keys: keys.into_iter().collect(), ..self }
@@ -85,27 +85,27 @@ impl IntervalBars {
 }
 
 impl BarRow {
-    /// A row about anything.
+    /// Creates a row that does not belong to a topology.
     #[must_use]
     pub fn new(label: impl Into<String>, bars: impl IntoIterator<Item = IntervalBar>) -> Self {
         let (label, bars) = (label.into(), bars.into_iter().collect());
         Self { label, detail: String::new(), colour: None, bars }
     }
 
-    /// The row of a topology: its name in its colour, and one bar.
+    /// Creates a topology's row, with one bar and a label in the bar's color.
     #[must_use]
     pub fn about(label: impl Into<String>, bar: IntervalBar) -> Self {
         let colour = Some(bar.colour);
         Self { colour, ..Self::new(label, [bar]) }
     }
 
-    /// How tall the row is if there is room: enough for its name and for words beside each of its bars.
-    pub(crate) fn height_px_usual(&self) -> u32 {
+    /// Returns the preferred height of the row, which fits its label and the note of each bar.
+    pub(crate) fn preferred_height_px(&self) -> u32 {
         let bars = u32::try_from(self.bars.len()).unwrap_or(u32::MAX / 64);
         if bars > 1 { 18 + 20 * bars } else { 56 }
     }
 
-    /// The same row, with a fact below its name.
+    /// Sets the smaller text below the label.
     #[must_use]
     pub fn with_detail(self, detail: impl Into<String>) -> Self {
         Self { detail: detail.into(), ..self }
@@ -113,19 +113,19 @@ impl BarRow {
 }
 
 impl IntervalBar {
-    /// A bar to a value.
+    /// Creates a bar that ends at `value`.
     #[must_use]
     pub fn to(value: f64, colour: Colour) -> Self {
         Self::reaching(Reach::To { value, interval: None }, colour)
     }
 
-    /// A bar beyond the edge: at least to `searched_to`.
+    /// Creates a bar for a value that is only known to be at least `searched_to`.
     #[must_use]
     pub fn beyond(searched_to: f64, colour: Colour) -> Self {
         Self::reaching(Reach::Beyond(searched_to), colour)
     }
 
-    /// No bar, for a reason.
+    /// Creates a placeholder for a missing value, with `reason` as its note.
     #[must_use]
     pub fn absent(reason: impl Into<String>, colour: Colour) -> Self {
         Self::reaching(Reach::Absent, colour).with_note(reason)
@@ -135,7 +135,7 @@ impl IntervalBar {
         Self { colour, reach, marks: Vec::new(), note: String::new() }
     }
 
-    /// The same bar with an interval around its value; a bar without a value has none.
+    /// Sets the interval around the value. Has no effect unless the bar is a [`Reach::To`].
     #[must_use]
     pub fn with_interval(self, lower: f64, upper: f64) -> Self {
         let reach = match self.reach {
@@ -145,19 +145,19 @@ impl IntervalBar {
         Self { reach, ..self }
     }
 
-    /// The same bar with words at its end.
+    /// Sets the text at the end of the bar.
     #[must_use]
     pub fn with_note(self, note: impl Into<String>) -> Self {
         Self { note: note.into(), ..self }
     }
 
-    /// The same bar with strokes across it at these values.
+    /// Sets the values to mark with a vertical line across the bar.
     #[must_use]
     pub fn with_marks(self, marks: impl IntoIterator<Item = f64>) -> Self {
         Self { marks: marks.into_iter().collect(), ..self }
     }
 
-    /// The values that the axis must show: the bar's own and those of its interval.
+    /// Returns the values that the axis must include: the bar's value and the finite bounds of its interval.
     pub fn values_drawn(&self) -> Vec<f64> {
         match self.reach {
             Reach::To { value, interval } if value.is_finite() => {
@@ -168,7 +168,7 @@ impl IntervalBar {
         }
     }
 
-    /// The values that the axis shows where they are near.
+    /// Returns the lower bound and the marks, which the axis includes only if they are close to the data.
     pub(crate) fn values_nearby(&self) -> Vec<f64> {
         let searched_to = match self.reach {
             Reach::Beyond(searched_to) => Some(searched_to),
@@ -183,7 +183,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bar_that_is_no_number_asks_for_no_room_on_the_axis() {
+    fn nan_bar_does_not_affect_the_axis_range() {
         let bar = IntervalBar::to(f64::NAN, Colour::Topology(0)).with_interval(1.0, 2.0);
         assert_eq!(bar.values_drawn(), [0.0; 0]);
     }

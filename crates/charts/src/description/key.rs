@@ -1,17 +1,17 @@
-//! Key: the meaning of a stroke style, a band or an open marker, whatever its colour.
+//! Legend entries that explain a line style, band or marker rather than a color.
 
 use crate::description::{CellMark, Stroke};
 
-/// The meaning of a stroke style, a band or a marker, whatever its colour.
+/// A legend entry that explains a line style, band or marker, in any color.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Key {
-    /// The words, for example `closed form`.
+    /// The text of the entry, such as `closed form`.
     pub label: String,
-    /// What they explain.
+    /// The symbol to draw next to the label.
     pub sample: Sample,
 }
 
-/// What a key explains.
+/// The symbol of a legend entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sample {
     /// A stroke style.
@@ -22,18 +22,18 @@ pub enum Sample {
     Band,
     /// The open marker of a point without a value.
     OpenMarker,
-    /// The dashed line and hollow marker of what did not come to rest.
+    /// The dashed line and hollow marker of a [`super::Reading::Unsettled`] value.
     UnsettledLine,
     /// The whisker of an interval.
     Interval,
-    /// The stroke across a bar.
+    /// The vertical line that marks a value on a bar.
     Stroke,
-    /// The mark of a cell.
+    /// The mark on a heat map cell.
     Cell(CellMark),
 }
 
 impl Key {
-    /// A key.
+    /// Creates a legend entry.
     #[must_use]
     pub fn new(label: impl Into<String>, sample: Sample) -> Self {
         Self { label: label.into(), sample }

@@ -1,4 +1,4 @@
-//! Line chart: lines over a shared x axis, in one panel or in several small ones.
+//! Describes a line chart with one or more panels that share an x axis.
 
 use crate::description::{Axis, Colour, Key, Reading, Series};
 
@@ -11,86 +11,86 @@ pub struct LineChart {
     pub panels: Vec<Panel>,
     /// How several panels are arranged.
     pub arrangement: Arrangement,
-    /// Whether all panels have one y range, so that heights can be compared between them.
+    /// Whether all panels use the same y range, so that they can be compared directly.
     pub shares_y: bool,
-    /// Shaded stretches of the x axis, for example the warm-up.
+    /// Shaded ranges of the x axis, such as the warm-up.
     pub regions: Vec<Region>,
-    /// Without effect: lines lie where their values are, and the name of one that hides others says so.
+    /// Has no effect. Coinciding lines are not offset; the label of the top line lists the lines that it hides.
     pub sets_apart: bool,
-    /// What stroke styles and bands mean, for example "closed form", shown in grey above the picture.
+    /// Legend entries for line styles and bands, such as "closed form", drawn in gray above the plot.
     pub keys: Vec<Key>,
 }
 
-/// One picture of a line chart.
+/// One plot of a line chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Panel {
-    /// What sets this panel apart, for example `p99`; empty for a single panel.
+    /// The title, such as `p99`. Usually empty in a chart with a single panel.
     pub title: String,
-    /// The topology that the panel is about, if it is about one: its title has that colour and marker.
+    /// The panel's topology, if any. The title gets this color and its marker.
     pub colour: Option<Colour>,
     /// The y axis.
     pub y: Axis,
     /// The lines.
     pub series: Vec<Series>,
-    /// Lines across the panel, for example at 80 % or at N*.
+    /// Reference lines, such as a threshold of 80 % or the ceiling N*.
     pub guides: Vec<Guide>,
 }
 
 /// How several panels are arranged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Arrangement {
-    /// Below each other.
+    /// In a column.
     #[default]
     Stacked,
-    /// Next to each other.
+    /// In a row.
     SideBySide,
 }
 
-/// A line across a panel.
+/// A labeled reference line across a panel.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Guide {
-    /// From left to right, at a y value.
+    /// A horizontal line at a y value.
     Horizontal {
         /// The y value.
         at: f64,
-        /// The words on the line.
+        /// The line's label.
         label: String,
         /// Usually [`Colour::Guide`].
         colour: Colour,
     },
-    /// From bottom to top, at an x value.
+    /// A vertical line at an x value.
     Vertical {
         /// The x value.
         at: f64,
-        /// The words on the line.
+        /// The line's label.
         label: String,
-        /// [`Colour::Guide`], or the topology that the line speaks of.
+        /// [`Colour::Guide`], or the color of the topology that the line refers to.
         colour: Colour,
     },
-    /// From left to right, at a y value that should not be passed: where a line does, x is told.
+    /// A horizontal line at a limit. The chart marks the x value at which each series first crosses it.
     Limit {
         /// The y value.
         at: f64,
-        /// The words on the line.
+        /// The line's label.
         label: String,
-        /// [`Colour::Guide`], or the topology that the limit is for.
+        /// [`Colour::Guide`], or the color of the topology that the limit applies to.
         colour: Colour,
     },
 }
 
-/// A shaded stretch of the x axis.
+/// A shaded range of the x axis.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Region {
-    /// Where it begins.
+    /// The x value at which the region starts.
     pub lower: f64,
-    /// Where it ends.
+    /// The x value at which the region ends.
     pub upper: f64,
-    /// The words in it.
+    /// The region's label.
     pub label: String,
 }
 
 impl LineChart {
-    /// A chart without panels yet.
+    /// Creates a chart with no panels.
     #[must_use]
     pub fn new(x: Axis) -> Self {
         Self {
@@ -104,31 +104,31 @@ impl LineChart {
         }
     }
 
-    /// The same chart with these panels.
+    /// Sets the panels.
     #[must_use]
     pub fn with_panels(self, panels: impl IntoIterator<Item = Panel>) -> Self {
         Self { panels: panels.into_iter().collect(), ..self }
     }
 
-    /// The same chart with its panels next to each other, on one y range.
+    /// Arranges the panels in a row, with a shared y range.
     #[must_use]
     pub fn side_by_side(self) -> Self {
         Self { arrangement: Arrangement::SideBySide, shares_y: true, ..self }
     }
 
-    /// The same chart, each panel on a y range of its own.
+    /// Gives each panel its own y range.
     #[must_use]
     pub fn with_own_ranges(self) -> Self {
         Self { shares_y: false, ..self }
     }
 
-    /// The same chart with [`LineChart::sets_apart`] as it `is_so`.
+    /// Sets [`LineChart::sets_apart`], which has no effect.
     #[must_use]
-    pub fn set_apart(self, is_so: bool) -> Self {
-        Self { sets_apart: is_so, ..self }
+    pub fn set_apart(self, is_enabled: bool) -> Self {
+        Self { sets_apart: is_enabled, ..self }
     }
 
-    /// The same chart with these keys.
+    /// Sets the legend entries for line styles and bands.
     #[must_use]
     pub fn with_keys(self, keys: impl IntoIterator<Item = Key>) -> Self {
         Self { keys: keys.into_iter().collect(), ..self }
@@ -136,7 +136,7 @@ impl LineChart {
 }
 
 impl Panel {
-    /// Whether it has anything but zeros.
+    /// Returns `true` if any point is neither zero nor [`Reading::Missing`].
     pub fn shows_something(&self) -> bool {
         let mut points = self.series.iter().flat_map(|series| &series.points);
         points.any(|point| {
@@ -144,25 +144,25 @@ impl Panel {
         })
     }
 
-    /// A panel without lines yet.
+    /// Creates a panel with no series.
     #[must_use]
     pub fn new(title: impl Into<String>, y: Axis) -> Self {
         Self { title: title.into(), colour: None, y, series: Vec::new(), guides: Vec::new() }
     }
 
-    /// The same panel, all about one topology.
+    /// Assigns the panel to a topology, whose color and marker appear in the title.
     #[must_use]
     pub fn about(self, topology: Colour) -> Self {
         Self { colour: Some(topology), ..self }
     }
 
-    /// The same panel with these lines.
+    /// Sets the series.
     #[must_use]
     pub fn with_series(self, series: impl IntoIterator<Item = Series>) -> Self {
         Self { series: series.into_iter().collect(), ..self }
     }
 
-    /// The same panel with these guide lines.
+    /// Sets the reference lines.
     #[must_use]
     pub fn with_guides(self, guides: impl IntoIterator<Item = Guide>) -> Self {
         Self { guides: guides.into_iter().collect(), ..self }
@@ -170,19 +170,19 @@ impl Panel {
 }
 
 impl Guide {
-    /// A grey horizontal line.
+    /// Creates a gray horizontal line.
     #[must_use]
     pub fn horizontal(at: f64, label: impl Into<String>) -> Self {
         Self::Horizontal { at, label: label.into(), colour: Colour::Guide }
     }
 
-    /// A limit for all lines.
+    /// Creates a gray limit line that applies to all series.
     #[must_use]
     pub fn limit(at: f64, label: impl Into<String>) -> Self {
         Self::Limit { at, label: label.into(), colour: Colour::Guide }
     }
 
-    /// A vertical line in the colour of what it speaks of.
+    /// Creates a vertical line in the given color.
     #[must_use]
     pub fn vertical(at: f64, label: impl Into<String>, colour: Colour) -> Self {
         Self::Vertical { at, label: label.into(), colour }

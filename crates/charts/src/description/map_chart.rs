@@ -1,27 +1,27 @@
-//! Map chart: one value over two parameters, as coloured cells with contour lines, a panel per topology.
+//! Describes a heat map with contour lines, which shows one value as a function of two parameters.
 
 use crate::description::{Axis, Colour, Key};
 
-/// Cells over two parameters, in one panel per topology. All panels have the same axes and the same colours.
+/// A heat map with one panel per topology. All panels share their axes and color scale.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MapChart {
-    /// The axis along the bottom.
+    /// The horizontal axis.
     pub x: Axis,
-    /// Where columns of cells stand, ascending.
+    /// The x values of the columns, in ascending order.
     pub xs: Vec<f64>,
-    /// The axis along the side.
+    /// The vertical axis.
     pub y: Axis,
-    /// Where rows of cells stand, ascending.
+    /// The y values of the rows, in ascending order.
     pub ys: Vec<f64>,
-    /// What rows are called, where they stand for names; nothing where they stand for numbers.
+    /// The row labels if the y parameter is categorical. Empty if it is numeric.
     pub y_names: Vec<String>,
-    /// What colours mean. A log scale is drawn as one if every value is above zero.
+    /// The color scale. A log scale falls back to linear unless all values are positive.
     pub value: Axis,
     /// Values at which contour lines are drawn.
     pub levels: Vec<f64>,
-    /// One per topology.
+    /// One panel per topology.
     pub panels: Vec<MapPanel>,
-    /// What the marks of cells mean.
+    /// Legend entries for the cell marks.
     pub keys: Vec<Key>,
 }
 
@@ -30,36 +30,36 @@ pub struct MapChart {
 pub struct MapPanel {
     /// The topology's name.
     pub title: String,
-    /// The topology's colour, for the title.
+    /// The topology's color, used for the title.
     pub colour: Colour,
-    /// Row by row from the lowest, each from left to right.
+    /// The cells in row-major order, starting at the bottom left.
     pub cells: Vec<MapCell>,
 }
 
-/// One cell.
+/// A heat map cell.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct MapCell {
-    /// What it is coloured by; a cell without has no colour.
+    /// The value that determines the color. A cell without a value is white.
     pub value: Option<f64>,
-    /// What is to be said of it.
+    /// A pattern or symbol to draw on the cell.
     pub mark: Option<CellMark>,
 }
 
-/// How a cell is marked.
+/// A pattern or symbol that flags a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CellMark {
-    /// Lines both ways across it.
+    /// Cross-hatching.
     Crossed,
-    /// Lines one way across it.
+    /// Diagonal hatching.
     Hatched,
-    /// A dot in its middle.
+    /// A dot in the center.
     Dotted,
-    /// A dash in its middle.
+    /// A dash in the center.
     Dashed,
 }
 
 impl MapChart {
-    /// How many panels stand side by side: rows are as even as can be.
+    /// Returns the number of panels per row: at most four, with the rows filled as evenly as possible.
     #[must_use]
     pub fn column_count(panel_count: usize) -> usize {
         const COLUMNS_MAX: usize = 4;
@@ -67,7 +67,7 @@ impl MapChart {
         panel_count.div_ceil(rows).max(1)
     }
 
-    /// The values that have a colour.
+    /// Returns the finite values of all cells.
     pub(crate) fn values(&self) -> Vec<f64> {
         let cells = self.panels.iter().flat_map(|panel| &panel.cells);
         cells.filter_map(MapCell::value_drawn).collect()
@@ -75,7 +75,7 @@ impl MapChart {
 }
 
 impl MapCell {
-    /// The value, where it is a number.
+    /// Returns the value if it is finite.
     pub(crate) fn value_drawn(&self) -> Option<f64> {
         self.value.filter(|value| value.is_finite())
     }
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_of_panels_are_even() {
+    fn panels_are_spread_evenly_over_rows() {
         let counts = [1, 2, 3, 4, 5, 6, 7, 8, 9, 12];
         assert_eq!(counts.map(MapChart::column_count), [1, 2, 3, 4, 3, 3, 4, 4, 3, 4]);
     }

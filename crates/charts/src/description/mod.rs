@@ -1,4 +1,4 @@
-//! Description: what a caller says about a figure, in values and units; nothing about pixels.
+//! The public types that describe a chart in terms of data values and units, independent of layout.
 
 mod axis;
 mod chart;

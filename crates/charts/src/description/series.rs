@@ -1,86 +1,86 @@
-//! Series: one line of a chart: its points, their intervals, and the gaps in it.
+//! A data series of a line chart, with its points, intervals and gaps.
 
 use crate::description::Colour;
 
-/// One line: what it is called, its colour, its points from left to right.
+/// One line of a line chart.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Series {
-    /// The words at the line's end; empty for a line that a [`super::Key`] explains.
+    /// The label at the end of the line or in the legend. Empty if a [`super::Key`] explains the line.
     pub label: String,
-    /// Whose line it is.
+    /// The line's color, which also selects its marker shape.
     pub colour: Colour,
-    /// The points, in the order in which the line visits them.
+    /// The points, in the order in which they are connected.
     pub points: Vec<Point>,
-    /// Solid for what was simulated, dashed for a closed form.
+    /// The line style: solid for simulation results, dashed for a closed form.
     pub stroke: Stroke,
-    /// Whether each point carries a marker (cells of a sweep do; samples over time do not).
+    /// Whether to draw a marker at each point. Sweep results have markers, and time series do not.
     pub has_markers: bool,
 }
 
 /// One point of a series.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Point {
-    /// Where, along x.
+    /// The x value.
     pub x: f64,
-    /// What was found there.
+    /// The y value, or the reason why there is none.
     pub reading: Reading,
-    /// Lower and upper end of the interval around the value, drawn as a translucent band.
+    /// The lower and upper bounds of the interval around the value, drawn as a translucent band.
     pub interval: Option<(f64, f64)>,
 }
 
-/// What was found at a point.
+/// The y value of a point, or the reason why there is none.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Reading {
     /// A value. One that is not finite counts as [`Reading::Missing`].
     Value(f64),
-    /// A value of what did not come to rest, or was cut off before it was done: it is drawn hollow, and the line to
-    /// it dashed.
+    /// A value from a run that did not reach a steady state or was censored. It is drawn with a hollow marker and
+    /// connected by a dashed line.
     Unsettled(f64),
-    /// Nothing is known: the line breaks here.
+    /// There is no data. The line has a gap here.
     Missing,
-    /// There is no value for a reason, for example `unstable`: the line breaks, and an open marker on a row
-    /// above the picture, with these words, says so.
+    /// There is no value, for the given reason, such as `unstable`. The line has a gap, and an open marker labeled with
+    /// the reason appears in a row above the data.
     Absent(String),
 }
 
-/// How a line is drawn.
+/// A line style.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Stroke {
-    /// What was simulated or measured.
+    /// For simulated or measured values.
     #[default]
     Solid,
-    /// What a formula says.
+    /// For values predicted by a formula.
     Dashed,
-    /// A bound or an ideal.
+    /// For a bound or an ideal value.
     Dotted,
 }
 
 impl Series {
-    /// An empty solid line with markers.
+    /// Creates a solid line with markers and no points.
     #[must_use]
     pub fn new(label: impl Into<String>, colour: Colour) -> Self {
         Self { label: label.into(), colour, points: Vec::new(), stroke: Stroke::Solid, has_markers: true }
     }
 
-    /// The same series with these points.
+    /// Sets the points.
     #[must_use]
     pub fn with_points(self, points: impl IntoIterator<Item = Point>) -> Self {
         Self { points: points.into_iter().collect(), ..self }
     }
 
-    /// The same series, dashed and without markers: a closed form.
+    /// Makes the line dashed and removes its markers, as for a closed form.
     #[must_use]
     pub fn dashed(self) -> Self {
         Self { stroke: Stroke::Dashed, has_markers: false, ..self }
     }
 
-    /// The same series, dotted and without markers: a bound or an ideal.
+    /// Makes the line dotted and removes its markers, as for a bound or an ideal value.
     #[must_use]
     pub fn dotted(self) -> Self {
         Self { stroke: Stroke::Dotted, has_markers: false, ..self }
     }
 
-    /// The same series without markers: samples over time.
+    /// Removes the markers, as for a time series.
     #[must_use]
     pub fn without_markers(self) -> Self {
         Self { has_markers: false, ..self }
@@ -88,25 +88,25 @@ impl Series {
 }
 
 impl Point {
-    /// A point with a value and no interval.
+    /// Creates a point with a value and no interval.
     #[must_use]
     pub fn at(x: f64, y: f64) -> Self {
         Self { x, reading: Reading::Value(y), interval: None }
     }
 
-    /// A point where nothing is known.
+    /// Creates a point with no data.
     #[must_use]
     pub fn missing(x: f64) -> Self {
         Self { x, reading: Reading::Missing, interval: None }
     }
 
-    /// A point without a value, for a reason.
+    /// Creates a point that has no value for the given reason.
     #[must_use]
     pub fn absent(x: f64, reason: impl Into<String>) -> Self {
         Self { x, reading: Reading::Absent(reason.into()), interval: None }
     }
 
-    /// The same point, its value marked as one of what did not come to rest.
+    /// Marks the value as [`Reading::Unsettled`].
     #[must_use]
     pub fn unsettled(self) -> Self {
         let reading = match self.reading {
@@ -116,20 +116,20 @@ impl Point {
         Self { reading, ..self }
     }
 
-    /// The same point with an interval of this half-width around its value.
+    /// Sets the interval to the value ± `half_width`.
     #[must_use]
     pub fn with_half_width(self, half_width: f64) -> Self {
         let interval = self.value().map(|y| (y - half_width, y + half_width));
         Self { interval, ..self }
     }
 
-    /// The same point with this interval.
+    /// Sets the interval.
     #[must_use]
     pub fn with_interval(self, lower: f64, upper: f64) -> Self {
         Self { interval: Some((lower, upper)), ..self }
     }
 
-    /// The value, where there is one that can be drawn.
+    /// Returns the y value if there is one and both coordinates are finite.
     #[must_use]
     pub fn value(&self) -> Option<f64> {
         match self.reading {
@@ -138,7 +138,7 @@ impl Point {
         }
     }
 
-    /// The interval, where both ends and the value can be drawn.
+    /// Returns the interval if the point has a value and the bounds are finite and in order.
     pub(crate) fn interval_drawn(&self) -> Option<(f64, f64)> {
         self.value()?;
         self.interval.filter(|(lower, upper)| lower.is_finite() && upper.is_finite() && lower <= upper)
@@ -150,12 +150,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_that_is_not_a_number_is_missing() {
+    fn nan_counts_as_missing() {
         assert_eq!(Point::at(1.0, f64::NAN).value(), None);
     }
 
     #[test]
-    fn a_half_width_opens_to_both_sides() {
+    fn half_width_gives_a_symmetric_interval() {
         assert_eq!(Point::at(1.0, 5.0).with_half_width(2.0).interval, Some((3.0, 7.0)));
     }
 }

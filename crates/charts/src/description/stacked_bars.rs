@@ -1,54 +1,54 @@
-//! Stacked bars: what a total is made of, part by part, for every size and topology.
+//! Describes a stacked bar chart, which breaks totals down into parts for each category and topology.
 
 use crate::description::{Colour, Unit};
 
-/// Stacked bars over categories: a column of panels per topology, a row of panels per measure. The panels
-/// of a row share their y range.
+/// A stacked bar chart with one column of panels per topology and one row of panels per measure. The panels in a row
+/// share their y range.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StackedBars {
-    /// What the categories are, for example `agents N`.
+    /// The x-axis label, such as `agents N`.
     pub category_label: String,
     /// The categories from left to right, for example `10`, `30`, `100`.
     pub categories: Vec<String>,
     /// The parts from bottom to top.
     pub parts: Vec<Part>,
-    /// What is stacked, from the top row to the bottom row.
+    /// The quantity that each row of panels shows, from top to bottom.
     pub measures: Vec<Measure>,
     /// One column per topology.
     pub panels: Vec<BarPanel>,
 }
 
-/// What is stacked in a row of panels.
+/// The quantity that a row of panels shows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measure {
-    /// What it is, for example `time per task`.
+    /// The name of the quantity, such as `time per task`.
     pub label: String,
     /// The unit of the amounts.
     pub unit: Unit,
-    /// Whether bars show amounts or shares of their total.
+    /// Whether bars show absolute amounts or fractions of their total.
     pub heights: Heights,
-    /// Whether the totals above the bars may leave their unit to the caption, where there is no room for it.
+    /// Whether the totals above the bars may omit their unit when space is short. The caption then shows the unit.
     pub may_share_unit: bool,
 }
 
-/// What the height of a bar means.
+/// The meaning of a bar's height.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Heights {
-    /// The amount itself.
+    /// Bars show absolute amounts.
     #[default]
     Amounts,
-    /// Each part's share of the bar's total; the total is written above the bar.
+    /// Bars are normalized to 100 %, and each total is printed above its bar.
     Shares,
 }
 
-/// One part of every bar, for example the wait at a station.
+/// A component that every bar has, such as queueing time at stations.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Part {
-    /// The words beside the part.
+    /// The label in the legend or next to the last bar.
     pub label: String,
-    /// Its colour, usually [`Colour::Part`].
+    /// The part's color, usually a [`Colour::Part`].
     pub colour: Colour,
-    /// Whether it is hatched: a part of the part below it, in the same colour.
+    /// Whether the part is hatched. Hatching marks a subdivision of the part below, which has the same color.
     pub is_hatched: bool,
 }
 
@@ -57,29 +57,29 @@ pub struct Part {
 pub struct BarPanel {
     /// The topology's name.
     pub title: String,
-    /// The topology's colour, for the title.
+    /// The topology's color, used for the title.
     pub colour: Colour,
-    /// For each measure one bar per category.
+    /// One row per measure, each with one bar per category.
     pub rows: Vec<Vec<Bar>>,
 }
 
-/// One bar.
+/// A stacked bar, or the reason why it is missing.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Bar {
     /// One amount per part, in the order of the parts. Amounts that are negative or not finite count as zero.
     Amounts(Vec<f64>),
-    /// No bar, for a reason, for example `unstable`.
+    /// There is no bar, for the given reason, such as `unstable`.
     Absent(String),
 }
 
 impl Part {
-    /// A part in the fixed colour of its place.
+    /// Creates a part with the palette color at `index`.
     #[must_use]
     pub fn new(label: impl Into<String>, index: usize) -> Self {
         Self { label: label.into(), colour: Colour::Part(index), is_hatched: false }
     }
 
-    /// The same part, hatched.
+    /// Makes the part hatched.
     #[must_use]
     pub fn hatched(self) -> Self {
         Self { is_hatched: true, ..self }
@@ -87,25 +87,25 @@ impl Part {
 }
 
 impl Measure {
-    /// A measure whose bars show the amounts themselves.
+    /// Creates a measure whose bars show absolute amounts.
     #[must_use]
     pub fn amounts(label: impl Into<String>, unit: Unit) -> Self {
         Self { label: label.into(), unit, heights: Heights::Amounts, may_share_unit: true }
     }
 
-    /// A measure whose bars show shares of their total.
+    /// Creates a measure whose bars are normalized to 100 %.
     #[must_use]
     pub fn shares(label: impl Into<String>, unit: Unit) -> Self {
         Self { label: label.into(), unit, heights: Heights::Shares, may_share_unit: false }
     }
 
-    /// The same measure, whose totals may leave their unit to the caption if it `is_so`.
+    /// Sets [`Measure::may_share_unit`].
     #[must_use]
-    pub fn with_shared_unit(self, is_so: bool) -> Self {
-        Self { may_share_unit: is_so, ..self }
+    pub fn with_shared_unit(self, is_allowed: bool) -> Self {
+        Self { may_share_unit: is_allowed, ..self }
     }
 
-    /// What a bar of this total is measured against.
+    /// Returns the divisor that converts the amounts of a bar with this total to y values.
     pub(crate) fn whole(&self, total: f64) -> f64 {
         match self.heights {
             Heights::Amounts => 1.0,
@@ -123,7 +123,7 @@ impl Measure {
 }
 
 impl Bar {
-    /// The amounts that are drawn, in the order of the parts.
+    /// Returns the amounts in the order of the parts, with negative and non-finite amounts replaced by zero.
     pub(crate) fn amounts_drawn(&self) -> Vec<f64> {
         let drawn = |amount: &f64| if amount.is_finite() { amount.max(0.0) } else { 0.0 };
         match self {
@@ -132,7 +132,7 @@ impl Bar {
         }
     }
 
-    /// The height of the whole bar.
+    /// Returns the sum of the drawn amounts.
     pub(crate) fn total(&self) -> f64 {
         self.amounts_drawn().iter().sum()
     }
@@ -143,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_amount_that_is_no_number_has_no_height() {
+    fn nan_and_negative_amounts_count_as_zero() {
         assert_eq!(Bar::Amounts(vec![1.0, f64::NAN, -2.0, 3.0]).total(), 4.0);
     }
 }

@@ -1,22 +1,22 @@
-//! Timeline: stacked panels over simulated time, with the warm-up shaded.
+//! Describes a timeline: stacked panels over simulated time, with the warm-up shaded.
 
 use crate::description::{Arrangement, Axis, LineChart, Panel, Region, Unit};
 
-/// What happened over simulated time: one panel per quantity, one line per topology.
+/// Time series of a run, with one panel per quantity and one line per topology.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Timeline {
-    /// The panels from top to bottom, for example utilisation, queue and throughput; x values are seconds.
+    /// The panels from top to bottom, such as utilization, queue length and throughput. The x values are in seconds.
     pub panels: Vec<Panel>,
-    /// When the warm-up ends, in seconds; nothing is shaded without it.
+    /// The end of the warm-up, in seconds. If `None`, no region is shaded.
     pub warm_up_s: Option<f64>,
-    /// When the run ends, in seconds.
+    /// The end of the run, in seconds.
     pub end_s: f64,
-    /// Without effect, as [`LineChart::sets_apart`] is.
+    /// Has no effect, like [`LineChart::sets_apart`].
     pub sets_apart: bool,
 }
 
 impl Timeline {
-    /// The same as a line chart.
+    /// Converts the timeline to the equivalent line chart.
     pub(crate) fn into_lines(self) -> LineChart {
         let warm_up = self.warm_up_s.map(|upper| Region { lower: 0.0, upper, label: "warm-up".into() });
         LineChart {

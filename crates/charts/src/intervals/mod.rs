@@ -1,9 +1,9 @@
-//! Intervals: the layout of horizontal bars with intervals.
+//! Layout of horizontal bar charts with intervals.
 
 mod layout;
-mod names;
 mod notes;
 mod range;
 mod row;
+mod row_labels;
 
 pub(crate) use layout::lay_out;

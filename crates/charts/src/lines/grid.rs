@@ -1,36 +1,36 @@
-//! Line grid: how the panels of a line chart divide the sheet, below each other or next to each other.
+//! Divides the content area among the panels of a line chart, in a column or a row.
 
+use crate::canvas::caption::Caption;
+use crate::canvas::panel_frame::{CAPTION_LINE_PX, CAPTION_PX, X_CAPTION_PX, X_TICKS_PX};
+use crate::canvas::scene::Area;
 use crate::description::{Arrangement, LineChart, Panel, Scale};
-use crate::sheet::caption::Caption;
-use crate::sheet::panel_frame::{CAPTION_LINE_PX, CAPTION_PX, X_CAPTION_PX, X_TICKS_PX};
-use crate::sheet::scene::Area;
 
 const STACK_GAP_PX: f64 = 16.0;
 const SIDE_GAP_PX: f64 = 26.0;
-/// Room for the half of the last tick label that stands out to the right.
+/// The right margin, which fits the overhanging half of the last tick label.
 const RIGHT_PX: f64 = 16.0;
 const PLOT_PX_MIN: f64 = 60.0;
-/// More than the tick labels beside a panel usually take.
+/// A generous estimate of the width of the y tick labels.
 const GUTTER_PX: f64 = 100.0;
 
-/// The words above a panel. What panels side by side have in common is told above the first.
+/// Returns a panel's caption. If side-by-side panels share a y axis, only the first caption names it.
 pub(crate) fn caption(chart: &LineChart, index: usize, scale_drawn: Scale) -> Caption<'_> {
     let (panel, first) = (&chart.panels[index], &chart.panels[0]);
     let caption = Caption::of(panel, scale_drawn);
-    let is_told = index > 0 && chart.arrangement == Arrangement::SideBySide && panel.y == first.y;
-    if is_told && chart.shares_y { caption.told_beside() } else { caption }
+    let repeats_first_axis = index > 0 && chart.arrangement == Arrangement::SideBySide && panel.y == first.y;
+    if repeats_first_axis && chart.shares_y { caption.without_axis_label() } else { caption }
 }
 
-/// The division of the sheet, before the axes are known.
+/// The arrangement of the panels, computed before the axis ticks are known.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct LineGrid {
     content: Area,
     arrangement: Arrangement,
     shares_y: bool,
     panel_count: usize,
-    /// Height of a panel with its caption, without what stands below the last one.
+    /// The height of a panel including its caption, but excluding the x tick labels and the x caption.
     cell_height: f64,
-    /// Lines of the captions above the panels.
+    /// The number of text lines in the panel captions.
     pub(crate) caption_lines: usize,
 }
 
@@ -45,7 +45,7 @@ impl LineGrid {
             Arrangement::SideBySide => (height, content.width() / count),
             Arrangement::Stacked => ((height - STACK_GAP_PX * (count - 1.0)) / count, content.width()),
         };
-        // The name of a topology takes a second line rather than be cut: its room is not overrated.
+        // Underestimate the width available to a topology's name, so that it wraps instead of being truncated.
         let spare_px = |panel: &Panel| panel.colour.map_or(SIDE_GAP_PX, |_| SIDE_GAP_PX + GUTTER_PX / count);
         let lines = |(index, panel): (usize, &Panel)| {
             caption(chart, index, panel.y.scale).line_count(cell_width - spare_px(panel))
@@ -55,7 +55,7 @@ impl LineGrid {
         Self { content, arrangement, shares_y, panel_count, cell_height, caption_lines }
     }
 
-    /// Height of every panel's ruled area.
+    /// Returns the height of each panel's plot area.
     pub(crate) fn plot_height(&self) -> f64 {
         self.cell_height - self.caption_height()
     }
@@ -64,7 +64,8 @@ impl LineGrid {
         CAPTION_PX + CAPTION_LINE_PX * (self.caption_lines - 1) as f64
     }
 
-    /// The ruled area of every panel, given the room that each needs for its tick labels and, right of it, for names.
+    /// Returns the plot area of each panel, given the widths of the y tick labels (`gutters`) and the end labels
+    /// (`names_px`).
     pub(crate) fn plots(&self, gutters: &[f64], names_px: f64) -> Vec<Area> {
         let columns = self.columns();
         let gutter = |column: usize| self.gutter(gutters, column);
@@ -83,12 +84,12 @@ impl LineGrid {
         (0..self.panel_count).map(plot).collect()
     }
 
-    /// Whether something can be seen in panels of this size.
-    pub(crate) fn has_room(&self, plots: &[Area]) -> bool {
+    /// Returns `true` if all plots have the minimum size.
+    pub(crate) fn is_large_enough(&self, plots: &[Area]) -> bool {
         plots.iter().all(|plot| plot.width() >= PLOT_PX_MIN && plot.height() >= PLOT_PX_MIN)
     }
 
-    /// Where a panel's caption stands: above its tick labels.
+    /// Returns the area of a panel's caption, which is aligned with the left edge of the y tick labels.
     pub(crate) fn caption_area(&self, plots: &[Area], gutters: &[f64], names_px: f64, index: usize) -> Area {
         let plot = plots[index];
         let left = plot.left - self.gutter(gutters, index % self.columns());
@@ -102,7 +103,7 @@ impl LineGrid {
         }
     }
 
-    /// Room left of the panels in a column; panels that share their y axis label it once.
+    /// Returns the width reserved for y tick labels in a column. A shared y axis is labeled only in the first column.
     fn gutter(&self, gutters: &[f64], column: usize) -> f64 {
         let widest = gutters.iter().copied().fold(0.0, f64::max);
         match self.arrangement {

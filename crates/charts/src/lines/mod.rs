@@ -1,4 +1,4 @@
-//! Lines: the layout of line charts and timelines.
+//! Layout of line charts and timelines.
 
 mod absent_rows;
 mod crossings;
@@ -8,7 +8,7 @@ mod guides;
 mod hidden;
 mod layout;
 mod panel;
+mod polylines;
 mod ranges;
-mod runs;
 
 pub(crate) use layout::lay_out;

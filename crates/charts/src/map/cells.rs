@@ -1,17 +1,17 @@
-//! Cells: the coloured cells of one panel, and their marks.
+//! Draws the colored cells of one heat map panel, and their marks.
 
+use crate::canvas::hatching;
+use crate::canvas::scene::{Area, Ink, Scene};
+use crate::canvas::theme::WHITE;
 use crate::description::{MapCell, MapPanel};
 use crate::map::ramp;
 use crate::map::steps::Steps;
-use crate::sheet::hatching;
-use crate::sheet::inks::WHITE;
-use crate::sheet::scene::{Area, Ink, Scene};
 use crate::values::mapping::Mapping;
 
-/// A white seam keeps cells apart, so that none is taken for a smooth surface.
-const SEAM_PX: f64 = 1.0;
+/// The white gap between cells, which shows that the data is discrete rather than a smooth surface.
+const GAP_PX: f64 = 1.0;
 
-/// The cells of a panel, and where they stand.
+/// The cells of a panel, with their positions.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PlacedCells<'a> {
     pub(crate) panel: &'a MapPanel,
@@ -21,7 +21,7 @@ pub(crate) struct PlacedCells<'a> {
 }
 
 impl PlacedCells<'_> {
-    /// Draws every cell in the colour of its value, and its mark.
+    /// Draws each cell in the color for its value, with its mark.
     pub(crate) fn draw(&self, scene: &mut Scene, range: &Mapping) {
         for (index, cell) in self.panel.cells.iter().enumerate() {
             let area = self.area(index);
@@ -30,16 +30,16 @@ impl PlacedCells<'_> {
     }
 
     fn draw_cell(&self, scene: &mut Scene, cell: &MapCell, area: Area, range: &Mapping) {
-        let place = cell.value_drawn().and_then(|value| range.position(value));
-        let colour = place.map_or(WHITE, ramp::colour);
-        scene.fill_area(area.grown(-SEAM_PX / 2.0), Ink::solid(colour));
+        let position = cell.value_drawn().and_then(|value| range.position(value));
+        let colour = position.map_or(WHITE, ramp::colour);
+        scene.fill_area(area.grown(-GAP_PX / 2.0), Ink::solid(colour));
         if let Some(mark) = cell.mark {
-            hatching::draw(scene, area.grown(-SEAM_PX / 2.0), mark, ramp::is_pale(colour));
+            hatching::draw(scene, area.grown(-GAP_PX / 2.0), mark, ramp::is_pale(colour));
         }
     }
 
     fn area(&self, index: usize) -> Area {
-        let count = self.columns.centres.len().max(1);
+        let count = self.columns.centers.len().max(1);
         let (row, column) = (index / count, index % count);
         Area {
             left: self.x_px(self.columns.edges[column]),
@@ -49,13 +49,13 @@ impl PlacedCells<'_> {
         }
     }
 
-    /// Pixels of a place along the axis.
-    pub(crate) fn x_px(&self, place: f64) -> f64 {
-        self.plot.left + place * self.plot.width()
+    /// Converts a position on the x axis, from 0 to 1, to pixels.
+    pub(crate) fn x_px(&self, position: f64) -> f64 {
+        self.plot.left + position * self.plot.width()
     }
 
-    /// Pixels of a place along the axis.
-    pub(crate) fn y_px(&self, place: f64) -> f64 {
-        self.plot.bottom - place * self.plot.height()
+    /// Converts a position on the y axis, from 0 to 1, to pixels.
+    pub(crate) fn y_px(&self, position: f64) -> f64 {
+        self.plot.bottom - position * self.plot.height()
     }
 }

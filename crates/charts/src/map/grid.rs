@@ -1,27 +1,27 @@
-//! Map grid: how the panels of a map divide the sheet: rows of columns, with axes at the left and below.
+//! Arranges the panels of a heat map in a grid, with axes on the left and at the bottom.
 
+use crate::canvas::panel_frame::{CAPTION_LINE_PX, CAPTION_PX, X_CAPTION_PX, X_TICKS_PX};
+use crate::canvas::panel_title;
+use crate::canvas::scene::Area;
 use crate::description::MapChart;
-use crate::sheet::panel_frame::{CAPTION_LINE_PX, CAPTION_PX, X_CAPTION_PX, X_TICKS_PX};
-use crate::sheet::panel_title;
-use crate::sheet::scene::Area;
 
 const COLUMN_GAP_PX: f64 = 24.0;
 const ROW_GAP_PX: f64 = 12.0;
-/// Room for the half of the last tick label that stands out to the right.
+/// The right margin, which fits the overhanging half of the last tick label.
 const RIGHT_PX: f64 = 16.0;
 
-/// Where the panels of a map lie.
+/// The positions of a heat map's panels.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct MapGrid {
     pub(crate) columns: usize,
-    /// Height of the topology's name above each panel.
+    /// The height of each panel's title.
     pub(crate) title_px: Vec<f64>,
-    /// Every panel's ruled area.
+    /// The plot area of each panel.
     pub(crate) plots: Vec<Area>,
 }
 
 impl MapGrid {
-    /// Divides an area, below the words about the y axis, given the room for its tick labels.
+    /// Divides `area`, which excludes the y caption, among the panels. `gutter` is the width of the y tick labels.
     pub(crate) fn of(chart: &MapChart, area: Area, gutter: f64) -> Self {
         let columns = MapChart::column_count(chart.panels.len());
         let rows = chart.panels.len().div_ceil(columns);
@@ -43,12 +43,12 @@ impl MapGrid {
         Self { columns, title_px, plots: (0..chart.panels.len()).map(plot).collect() }
     }
 
-    /// Whether no panel stands below this one.
+    /// Returns `true` if there is no panel below this one.
     pub(crate) fn is_lowest(&self, index: usize) -> bool {
         index + self.columns >= self.plots.len()
     }
 
-    /// Whether no panel stands left of this one.
+    /// Returns `true` if the panel is in the first column.
     pub(crate) fn is_leftmost(&self, index: usize) -> bool {
         index.is_multiple_of(self.columns)
     }

@@ -1,4 +1,4 @@
-//! Map: the layout of maps: coloured cells over two parameters, with contour lines.
+//! Layout of heat maps with contour lines.
 
 mod cells;
 mod colour_bar;

@@ -1,37 +1,40 @@
-//! Steps: where rows or columns of cells stand along an axis, and where one ends and the next begins.
+//! Computes the centers and edges of a heat map's rows or columns.
 //!
-//! Each stands at its value; it reaches half-way to its neighbours, on the axis's own scale, and as far
-//! outwards at the ends.
+//! Each row or column is located at its value and extends halfway to its neighbors, on the scale of the axis. The first
+//! and the last extend outward by the same distance as inward.
 
 use crate::description::Scale;
 
-/// The rows or the columns of a map, from 0 at the one end of the axis to 1 at the other.
+/// The positions of a heat map's rows or columns, from 0 at one end of the axis to 1 at the other.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Steps {
-    /// Where each stands.
-    pub(crate) centres: Vec<f64>,
-    /// Where each begins, and where the last one ends.
+    /// The position of each row's or column's value.
+    pub(crate) centers: Vec<f64>,
+    /// The start of each row or column, followed by the end of the last one.
     pub(crate) edges: Vec<f64>,
 }
 
 impl Steps {
-    /// Steps at ascending values.
+    /// Computes the positions for `values`, which must be in ascending order.
     pub(crate) fn at(values: &[f64], scale: Scale) -> Self {
         let is_log = scale == Scale::Log && values.iter().all(|&value| value > 0.0);
         let along = |&value: &f64| if is_log { libm::log10(value) } else { value };
-        let places: Vec<f64> = values.iter().map(along).collect();
-        let mut edges: Vec<f64> = places.windows(2).map(|pair| (pair[0] + pair[1]) / 2.0).collect();
-        let outer = |place: Option<&f64>, edge: Option<&f64>, otherwise: f64| match (place, edge) {
-            (Some(place), Some(edge)) => 2.0 * place - edge,
-            (Some(place), None) => place + otherwise,
+        let positions: Vec<f64> = values.iter().map(along).collect();
+        let mut edges: Vec<f64> = positions.windows(2).map(|pair| (pair[0] + pair[1]) / 2.0).collect();
+        let outer = |position: Option<&f64>, edge: Option<&f64>, otherwise: f64| match (position, edge) {
+            (Some(position), Some(edge)) => 2.0 * position - edge,
+            (Some(position), None) => position + otherwise,
             _ => otherwise,
         };
         let (lower, upper) =
-            (outer(places.first(), edges.first(), -0.5), outer(places.last(), edges.last(), 0.5));
+            (outer(positions.first(), edges.first(), -0.5), outer(positions.last(), edges.last(), 0.5));
         edges.insert(0, lower);
         edges.push(upper);
-        let share = |place: &f64| (place - lower) / (upper - lower);
-        Self { centres: places.iter().map(share).collect(), edges: edges.iter().map(share).collect() }
+        let normalize = |position: &f64| (position - lower) / (upper - lower);
+        Self {
+            centers: positions.iter().map(normalize).collect(),
+            edges: edges.iter().map(normalize).collect(),
+        }
     }
 }
 
@@ -44,7 +47,7 @@ mod tests {
         let steps = Steps::at(&[10.0, 100.0, 1000.0], Scale::Log);
         let expected = [0.0, 1.0 / 3.0, 2.0 / 3.0, 1.0];
         assert!(steps.edges.iter().zip(expected).all(|(edge, wanted)| (edge - wanted).abs() < 1e-12));
-        assert!((steps.centres[1] - 0.5).abs() < 1e-12);
+        assert!((steps.centers[1] - 0.5).abs() < 1e-12);
     }
 
     #[test]
@@ -56,6 +59,6 @@ mod tests {
     fn a_single_value_takes_the_whole_axis() {
         let steps = Steps::at(&[5.0], Scale::Log);
         assert_eq!(steps.edges, [0.0, 1.0]);
-        assert!((steps.centres[0] - 0.5).abs() < 1e-12);
+        assert!((steps.centers[0] - 0.5).abs() < 1e-12);
     }
 }

@@ -1,6 +1,6 @@
-//! Paint: from a scene to a file's bytes.
+//! Encodes a scene as SVG or PNG.
 
 mod coverage;
 mod painter;
 pub(crate) mod png_image;
-pub(crate) mod svg_text;
+pub(crate) mod svg;

@@ -1,23 +1,23 @@
-//! Painter: hands a scene to a vector backend of plotters, in the backend's own whole-number units.
+//! Draws a scene on a plotters vector backend, converting pixels to the backend's integer coordinates.
 
 use plotters::backend::DrawingBackend;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontDesc, FontFamily, FontStyle, RGBAColor, ShapeStyle, TextStyle};
 
+use crate::canvas::scene::{Anchor, Ink, Mark, Position, Scene, Text};
+use crate::canvas::typography::{FAMILY, Weight};
 use crate::description::{ChartError, Rgb};
-use crate::sheet::scene::{Anchor, Ink, Mark, Scene, Spot, Words};
-use crate::sheet::typography::{FAMILY, Weight};
 
-/// What plotters takes for the height of a font, in em.
+/// The font height that plotters assumes, in em.
 const EM_HEIGHT: f64 = 1.24;
 
-/// How far below a top anchor plotters puts the baseline, in em.
+/// The distance from a top anchor down to the baseline in plotters, in em.
 const BASELINE: f64 = 0.76;
 
-/// How a backend wants its coordinates.
+/// Draws scenes on a backend at a given resolution.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Painter {
-    /// Backend units per nominal pixel; coordinates are whole, so this is the resolution.
+    /// Backend units per nominal pixel. Coordinates are integers, so this sets the resolution.
     pub(crate) units_per_px: f64,
 }
 
@@ -36,14 +36,14 @@ impl Painter {
                 backend.draw_path(self.units_of(points), &self.style(*ink, *width_px))
             }
             Mark::Fill { points, ink } => backend.fill_polygon(self.units_of(points), &self.style(*ink, 0.0)),
-            Mark::Disc { centre, radius_px, ink } => {
+            Mark::Disc { center, radius_px, ink } => {
                 let radius = self.length(*radius_px).max(1);
-                backend.draw_circle(self.place(*centre), radius, &self.style(*ink, 0.0), true)
+                backend.draw_circle(self.to_units(*center), radius, &self.style(*ink, 0.0), true)
             }
-            Mark::Words(words) => {
-                let text = words.text.replace(char::is_control, " ");
-                let at = words.at.moved(0.0, -BASELINE * words.size_px);
-                backend.draw_text(&text, &self.text_style(words), self.place(at))
+            Mark::Text(label) => {
+                let text = label.text.replace(char::is_control, " ");
+                let at = label.at.moved(0.0, -BASELINE * label.size_px);
+                backend.draw_text(&text, &self.text_style(label), self.to_units(at))
             }
         };
         painted.map_err(|error| ChartError::Drawing(error.to_string()))
@@ -53,29 +53,29 @@ impl Painter {
         ShapeStyle { color: colour(ink.rgb, ink.opacity), filled: true, stroke_width: self.length(width_px) }
     }
 
-    fn text_style(self, words: &Words) -> TextStyle<'static> {
-        let weight = match words.weight {
+    fn text_style(self, label: &Text) -> TextStyle<'static> {
+        let weight = match label.weight {
             Weight::Regular => FontStyle::Normal,
             Weight::Semibold => FontStyle::Bold,
         };
-        let size = words.size_px * self.units_per_px * EM_HEIGHT;
-        let end = match words.anchor {
+        let size = label.size_px * self.units_per_px * EM_HEIGHT;
+        let end = match label.anchor {
             Anchor::Start => HPos::Left,
             Anchor::Middle => HPos::Center,
             Anchor::End => HPos::Right,
         };
         let style = TextStyle::from(FontDesc::new(FontFamily::Name(FAMILY), size, weight));
-        TextStyle { color: colour(words.rgb, 1.0).to_backend_color(), ..style }.pos(Pos::new(end, VPos::Top))
+        TextStyle { color: colour(label.rgb, 1.0).to_backend_color(), ..style }.pos(Pos::new(end, VPos::Top))
     }
 
-    fn units_of(self, points: &[Spot]) -> Vec<(i32, i32)> {
-        points.iter().map(|&point| self.place(point)).collect()
+    fn units_of(self, points: &[Position]) -> Vec<(i32, i32)> {
+        points.iter().map(|&point| self.to_units(point)).collect()
     }
 
-    fn place(self, spot: Spot) -> (i32, i32) {
-        // Pictures are a few thousand pixels wide: the casts are exact.
-        let whole = |px: f64| libm::round(px * self.units_per_px) as i32;
-        (whole(spot.x), whole(spot.y))
+    fn to_units(self, spot: Position) -> (i32, i32) {
+        // Charts are only a few thousand pixels wide, so the casts are exact.
+        let to_integer = |px: f64| libm::round(px * self.units_per_px) as i32;
+        (to_integer(spot.x), to_integer(spot.y))
     }
 
     fn length(self, px: f64) -> u32 {

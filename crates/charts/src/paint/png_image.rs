@@ -1,19 +1,19 @@
-//! PNG image: a scene as pixels, twice the nominal size, for slides.
+//! Rasterizes a scene as a PNG at twice the nominal size, for use on slides.
 
+use crate::canvas::scene::{Anchor, Ink, Mark, Position, Scene, Text};
+use crate::canvas::typography::{Glyph, glyphs, width_px};
 use crate::description::{ChartError, Rgb};
-use crate::paint::coverage::{Coverage, Place};
-use crate::sheet::scene::{Anchor, Ink, Mark, Scene, Spot, Words};
-use crate::sheet::typography::{Letter, letters, width_px};
+use crate::paint::coverage::{Coverage, Vertex};
 
-/// Pixels per nominal pixel in the file.
+/// Image pixels per nominal pixel.
 const SCALE: u32 = 2;
 const CHANNELS: usize = 3;
-/// Corners of the shape that a disc is drawn as.
+/// The number of vertices of the polygon that approximates a disc.
 const DISC_CORNERS: u32 = 24;
-/// Thinner lines need no rounding where they bend.
+/// Lines thinner than this do not need round joins.
 const ROUNDED_PX_MIN: f64 = 1.5;
 
-/// The PNG file of a scene.
+/// Renders a scene as the bytes of a PNG file.
 pub(crate) fn render(scene: &Scene) -> Result<Vec<u8>, ChartError> {
     let (width, height) = (scene.width_px * SCALE, scene.height_px * SCALE);
     let mut image = Image::new(width as usize, height as usize);
@@ -29,7 +29,7 @@ struct Image {
 }
 
 impl Image {
-    /// White paper.
+    /// Creates a white image.
     fn new(width: usize, height: usize) -> Self {
         Self { pixels: vec![0xFF; width * height * CHANNELS], coverage: Coverage::new(width, height) }
     }
@@ -41,23 +41,23 @@ impl Image {
                 self.colour(*ink);
             }
             Mark::Fill { points, ink } => {
-                let corners: Vec<Place> = points.iter().copied().map(place).collect();
+                let corners: Vec<Vertex> = points.iter().copied().map(to_vertex).collect();
                 self.coverage.add(&corners);
                 self.colour(*ink);
             }
-            Mark::Disc { centre, radius_px, ink } => {
-                self.add_disc(*centre, *radius_px);
+            Mark::Disc { center, radius_px, ink } => {
+                self.add_disc(*center, *radius_px);
                 self.colour(*ink);
             }
-            Mark::Words(words) => {
-                self.add_words(words);
-                self.colour(Ink::solid(words.rgb));
+            Mark::Text(label) => {
+                self.add_text(label);
+                self.colour(Ink::solid(label.rgb));
             }
         }
     }
 
-    /// A bar along each piece of the path, and a disc where two of them meet. All turn the same way.
-    fn add_path(&mut self, points: &[Spot], width_px: f64) {
+    /// Adds a rectangle for each segment of the path and a disc at each join, all with the same winding.
+    fn add_path(&mut self, points: &[Position], width_px: f64) {
         for pair in points.windows(2) {
             let (along_x, along_y) = (pair[1].x - pair[0].x, pair[1].y - pair[0].y);
             let length = libm::sqrt(along_x * along_x + along_y * along_y);
@@ -67,7 +67,7 @@ impl Image {
                 let (from, to) = (pair[0], pair[1]);
                 let corners =
                     [from.moved(-dx, -dy), to.moved(-dx, -dy), to.moved(dx, dy), from.moved(dx, dy)];
-                self.coverage.add(&corners.map(place));
+                self.coverage.add(&corners.map(to_vertex));
             }
         }
         if width_px >= ROUNDED_PX_MIN && points.len() > 2 {
@@ -77,51 +77,51 @@ impl Image {
         }
     }
 
-    fn add_disc(&mut self, centre: Spot, radius_px: f64) {
+    fn add_disc(&mut self, center: Position, radius_px: f64) {
         let corner = |index: u32| {
             let angle = std::f64::consts::TAU * f64::from(index) / f64::from(DISC_CORNERS);
-            place(centre.moved(radius_px * libm::cos(angle), radius_px * libm::sin(angle)))
+            to_vertex(center.moved(radius_px * libm::cos(angle), radius_px * libm::sin(angle)))
         };
-        let corners: Vec<Place> = (0..DISC_CORNERS).map(corner).collect();
+        let corners: Vec<Vertex> = (0..DISC_CORNERS).map(corner).collect();
         self.coverage.add(&corners);
     }
 
-    fn add_words(&mut self, words: &Words) {
-        let width = width_px(&words.text, words.size_px, words.weight);
-        let start = match words.anchor {
-            Anchor::Start => words.at,
-            Anchor::Middle => words.at.moved(-width / 2.0, 0.0),
-            Anchor::End => words.at.moved(-width, 0.0),
+    fn add_text(&mut self, label: &Text) {
+        let width = width_px(&label.text, label.size_px, label.weight);
+        let start = match label.anchor {
+            Anchor::Start => label.at,
+            Anchor::Middle => label.at.moved(-width / 2.0, 0.0),
+            Anchor::End => label.at.moved(-width, 0.0),
         };
-        for Letter { left, contours } in letters(&words.text, words.weight) {
+        for Glyph { left, contours } in glyphs(&label.text, label.weight) {
             for contour in contours {
-                let on_sheet =
-                    |(x, y): (f64, f64)| start.moved((left + x) * words.size_px, -y * words.size_px);
-                let corners: Vec<Place> = contour.into_iter().map(on_sheet).map(place).collect();
+                let to_canvas =
+                    |(x, y): (f64, f64)| start.moved((left + x) * label.size_px, -y * label.size_px);
+                let corners: Vec<Vertex> = contour.into_iter().map(to_canvas).map(to_vertex).collect();
                 self.coverage.add(&corners);
             }
         }
     }
 
-    /// Colours what is covered.
+    /// Blends `ink` into the pixels in proportion to their accumulated coverage.
     fn colour(&mut self, ink: Ink) {
         let Rgb(red, green, blue) = ink.rgb;
         let (opacity, pixels) = (ink.opacity as f32, &mut self.pixels);
         self.coverage.read(|index, covered| {
             let pixel = &mut pixels[index * CHANNELS..][..CHANNELS];
-            let share = covered * opacity;
-            if share >= 1.0 {
+            let alpha = covered * opacity;
+            if alpha >= 1.0 {
                 return pixel.copy_from_slice(&[red, green, blue]);
             }
             for (channel, wanted) in pixel.iter_mut().zip([red, green, blue]) {
-                let mixed = f32::from(*channel) * (1.0 - share) + f32::from(wanted) * share;
+                let mixed = f32::from(*channel) * (1.0 - alpha) + f32::from(wanted) * alpha;
                 *channel = (mixed + 0.5) as u8;
             }
         });
     }
 }
 
-fn place(spot: Spot) -> Place {
+fn to_vertex(spot: Position) -> Vertex {
     let scale = f64::from(SCALE);
     ((spot.x * scale) as f32, (spot.y * scale) as f32)
 }
@@ -132,7 +132,7 @@ fn encode(pixels: &[u8], width: u32, height: u32) -> Result<Vec<u8>, ChartError>
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_depth(png::BitDepth::Eight);
     encoder.set_compression(png::Compression::Fast);
-    // Most of a chart repeats the row above it: other filters take longer to find than they save.
+    // Most rows of a chart repeat the row above, so searching for a better filter is not worth the time.
     encoder.set_filter(png::Filter::Up);
     let mut writer = encoder.write_header()?;
     writer.write_image_data(pixels)?;
@@ -143,10 +143,10 @@ fn encode(pixels: &[u8], width: u32, height: u32) -> Result<Vec<u8>, ChartError>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sheet::inks::TITLE;
-    use crate::sheet::scene::Area;
+    use crate::canvas::scene::Area;
+    use crate::canvas::theme::TITLE;
 
-    /// The red of each pixel of a sheet of 2 by 1.
+    /// Draws a mark on a canvas of 2 by 1 nominal pixels, and returns the red channel of each image pixel.
     fn reds(mark: &Mark) -> Vec<u8> {
         let mut image = Image::new(4, 2);
         image.draw(mark);
@@ -154,22 +154,22 @@ mod tests {
     }
 
     #[test]
-    fn a_pixel_takes_as_much_of_an_ink_as_covers_it() {
+    fn color_is_blended_in_proportion_to_coverage() {
         let area = Area { left: 0.5, top: 0.0, right: 1.25, bottom: 1.0 };
         let mark = Mark::Fill { points: area.corners().to_vec(), ink: Ink::solid(Rgb(55, 0, 0)) };
         assert_eq!(reds(&mark), [255, 55, 155, 255, 255, 55, 155, 255]);
     }
 
     #[test]
-    fn a_translucent_path_is_nowhere_darker_than_its_ink() {
-        let points = vec![Spot::new(0.0, 0.5), Spot::new(1.0, 0.5), Spot::new(2.0, 0.5)];
+    fn translucent_path_is_not_darker_where_its_segments_overlap() {
+        let points = vec![Position::new(0.0, 0.5), Position::new(1.0, 0.5), Position::new(2.0, 0.5)];
         let mark = Mark::Path { points, ink: Ink::translucent(Rgb(55, 0, 0), 0.5), width_px: 2.0 };
         assert_eq!(reds(&mark), [155; 8]);
     }
 
     #[test]
-    fn letters_leave_ink_where_words_stand() {
-        let words = Words::new("M", Spot::new(0.0, 1.0), 2.0, TITLE);
-        assert!(reds(&Mark::Words(words)).iter().any(|red| *red < 200));
+    fn text_darkens_pixels() {
+        let label = Text::new("M", Position::new(0.0, 1.0), 2.0, TITLE);
+        assert!(reds(&Mark::Text(label)).iter().any(|red| *red < 200));
     }
 }

@@ -1,4 +1,4 @@
-//! Sample intervals: bars of ceilings and of changes, plausible ones and those with awkward data.
+//! Sample interval bar charts of ceilings and sensitivities, with both realistic and awkward data.
 
 use crate::description::*;
 
@@ -29,17 +29,17 @@ fn keys() -> [Key; 2] {
 
 fn of(axis: Axis, rows: impl IntoIterator<Item = BarRow>) -> Chart {
     let bars = IntervalBars::new(axis).with_rows(rows).with_keys(keys());
-    Chart::intervals(heading("How many agents can each topology carry?"), bars)
+    Chart::intervals(heading("How many agents can each topology support?"), bars)
 }
 
-fn row(name: &str, place: usize, value: f64, half_width: f64) -> BarRow {
-    let bar = IntervalBar::to(value, Colour::Topology(place));
+fn row(name: &str, index: usize, value: f64, half_width: f64) -> BarRow {
+    let bar = IntervalBar::to(value, Colour::Topology(index));
     let bar = bar.with_interval(value - half_width, value + half_width).with_marks([value * 1.02]);
     BarRow::about(name, bar.with_note(format!("{value} ± {half_width}, hub CPU over 80 %")))
 }
 
-fn none(name: &str, place: usize) -> BarRow {
-    BarRow::about(name, IntervalBar::beyond(1e5, Colour::Topology(place)).with_note("none up to 100,000"))
+fn none(name: &str, index: usize) -> BarRow {
+    BarRow::about(name, IntervalBar::beyond(1e5, Colour::Topology(index)).with_note("none up to 100,000"))
 }
 
 fn ceilings(axis: Axis) -> Chart {
@@ -52,7 +52,7 @@ fn ceilings(axis: Axis) -> Chart {
             none("point to point", 3),
             BarRow::about(
                 "event spine",
-                IntervalBar::absent("a limit is broken at 1 agent", Colour::Topology(4)),
+                IntervalBar::absent("a limit is exceeded at 1 agent", Colour::Topology(4)),
             ),
         ],
     )

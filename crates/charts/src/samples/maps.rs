@@ -1,4 +1,4 @@
-//! Sample maps: plausible ones, and those with awkward shapes.
+//! Sample heat maps, with both realistic and awkward data.
 
 use crate::description::*;
 
@@ -27,7 +27,7 @@ fn value(value: f64) -> MapCell {
     MapCell { value: Some(value), mark: None }
 }
 
-/// A hub's latency, queueing included, until it is overloaded.
+/// Returns a cell with a hub's approximate latency, including queueing. Overloaded cells are marked.
 fn at_hub(topology: usize, size: f64, demand_s: f64) -> MapCell {
     let cores = 1.0 + 3.0 * topology as f64;
     let load = size * demand_s / 2.0 / cores;
@@ -47,10 +47,10 @@ fn of(names: &[&str], columns: usize, rows: usize, cell: &dyn Fn(usize, f64, f64
         cells: ys.iter().flat_map(|y| xs.iter().map(|x| cell(topology, *x, *y))).collect(),
     };
     let keys = [
-        ("unstable: no figure", CellMark::Crossed),
+        ("unstable: no result", CellMark::Crossed),
         ("no steady state", CellMark::Hatched),
         ("censored: latencies are lower bounds", CellMark::Dotted),
-        ("no figure", CellMark::Dashed),
+        ("no result", CellMark::Dashed),
     ];
     let panels: Vec<MapPanel> = names.iter().enumerate().map(panel).collect();
     let is_there =
@@ -69,7 +69,7 @@ fn of(names: &[&str], columns: usize, rows: usize, cell: &dyn Fn(usize, f64, f64
     };
     let heading = Heading::new(
         "Where does mean coordination latency pass 200 ms and 2 s?",
-        "What may a message cost before a hub, a tree of hubs, peers or a log are too slow for so many agents?",
+        "How much CPU can a message cost before a hub, a tree of hubs, peers or a log become too slow?",
         "coordination-ceiling 0.1.0 · seed 1 · 5 runs of each cell",
     );
     Chart::map(heading, map)
@@ -109,11 +109,11 @@ fn nothing_at_all() -> Chart {
     of(&["hub"], 3, 3, &|_, _, _| MapCell { value: None, mark: Some(CellMark::Crossed) })
 }
 
-/// Rows that stand for names, and are not to be read as numbers.
+/// A map whose y axis is categorical.
 fn names() -> Chart {
     let mut chart = of(&["hub", "peer"], 4, 3, &at_hub);
     if let Body::Map(map) = &mut chart.body {
-        map.y = Axis::linear("what is asked, and of whom", Unit::Count);
+        map.y = Axis::linear("routing mode", Unit::Count);
         map.ys = vec![1.0, 2.0, 3.0];
         map.y_names =
             ["push", "pull", "a mode with an uncommonly long name indeed"].map(String::from).to_vec();
@@ -122,12 +122,12 @@ fn names() -> Chart {
     chart
 }
 
-/// A log scale cannot show a zero: it is drawn as a linear one.
+/// A map that contains zeros, so that its log color scale falls back to linear.
 fn zeros() -> Chart {
     let mut chart =
         of(&["hub", "peer"], 4, 4, &|topology, size, demand| value(topology as f64 * size * demand));
     if let Body::Map(map) = &mut chart.body {
-        map.value = Axis::log("hottest station", Unit::Ratio);
+        map.value = Axis::log("station utilization", Unit::Ratio);
         map.levels = vec![0.8, 1e-9];
     }
     chart

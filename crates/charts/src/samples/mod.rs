@@ -1,7 +1,7 @@
-//! Samples: figures for the tests to examine and for people to look at.
+//! Sample charts for tests and for visual review.
 
-pub(crate) mod edges;
-mod examined;
-pub(crate) mod figures;
+mod checks;
+pub(crate) mod edge_cases;
 pub(crate) mod intervals;
 pub(crate) mod maps;
+pub(crate) mod realistic;

@@ -1,28 +1,29 @@
-//! Extent: the range of an axis, computed from what must be on it.
+//! Computes the range of an axis from the values that it must show.
 //!
-//! plotters draws a point outside the range on the edge, where it looks like a plateau. So a range always
-//! holds all of its data, and a test over every sample says so.
+//! A range always includes all of its data, because a point clamped to the edge would look like a plateau. A test
+//! checks this for the sample line charts.
 
 use crate::description::{Axis, Scale};
 use crate::values::mapping::Mapping;
 
-/// Room left beyond the outermost data, as a share of the axis.
+/// The padding beyond the outermost data, as a fraction of the data range.
 const PADDING: f64 = 0.06;
-/// Least ratio of the ends of a log axis: enough for two ticks of the 1-2-5 ladder.
+/// The minimum ratio of the ends of a log axis, which is enough for two ticks of the 1-2-5 sequence.
 const LOG_RATIO_MIN: f64 = 6.0;
-/// A guide line may widen the axis up to this factor; one farther out is told by an arrow at the edge.
+/// The largest factor by which a guide may extend the axis. A guide that is farther out is shown as an arrow at the
+/// edge.
 const GUIDE_STRETCH_MAX: f64 = 1.7;
 
-/// Which edge of a panel an axis runs along.
+/// The orientation of an axis, which determines its padding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Edge {
-    /// Along the bottom: the range ends with the data.
+    /// A horizontal axis. Its range ends exactly at the data.
     X,
-    /// Along the side: a linear range begins at zero and leaves room above the data.
+    /// A vertical axis. Its range is padded, and includes zero if it is linear.
     Y,
 }
 
-/// The range that holds all values and, where they are near, the guides.
+/// Returns a range that includes all `values`, and any `guides` that are close to them.
 pub(crate) fn extent(axis: &Axis, edge: Edge, values: &[f64], guides: &[f64]) -> Mapping {
     let values: Vec<f64> = values.iter().copied().filter(|value| value.is_finite()).collect();
     let is_log = axis.scale == Scale::Log && (values.is_empty() || values.iter().any(|&value| value > 0.0));
@@ -50,30 +51,30 @@ fn linear_range(axis: &Axis, edge: Edge, values: &[f64]) -> Mapping {
     let (lowest, highest) = ends(values.iter().copied().chain(fixed.into_iter().flat_map(<[f64; 2]>::from)))
         .unwrap_or((0.0, 1.0));
     let (lowest, highest) = if lowest == highest { widened(lowest) } else { (lowest, highest) };
-    // An end that the axis prescribes is exact; padding is only for data.
-    let air = if edge == Edge::Y { (highest - lowest) * PADDING } else { 0.0 };
+    // Pad only the ends that come from the data. Zero and the bounds in `Axis::covers` stay exact.
+    let padding = if edge == Edge::Y { (highest - lowest) * PADDING } else { 0.0 };
     let is_fixed = |end: f64| fixed.is_some_and(|(lower, upper)| end == lower || end == upper);
-    let lower = if is_fixed(lowest) { lowest } else { lowest - air };
-    let upper = if is_fixed(highest) { highest } else { highest + air };
+    let lower = if is_fixed(lowest) { lowest } else { lowest - padding };
+    let upper = if is_fixed(highest) { highest } else { highest + padding };
     Mapping { scale: Scale::Linear, lower, upper }
 }
 
-/// A range around a single value.
+/// Returns a non-empty range around a single value.
 fn widened(value: f64) -> (f64, f64) {
     if value == 0.0 { (0.0, 1.0) } else { (value - value.abs() / 2.0, value + value.abs() / 2.0) }
 }
 
-/// The range with a guide on it, if that does not squeeze the data.
+/// Extends `range` to include `guide`, unless that would compress the data too much.
 fn stretched(range: Mapping, data: &Mapping, guide: f64) -> Mapping {
-    let Some(position) = data.position(guide).filter(|_| !range.holds(guide)) else { return range };
+    let Some(position) = data.position(guide).filter(|_| !range.contains(guide)) else { return range };
     let length = if position > 1.0 { position } else { 1.0 - position };
     if length > GUIDE_STRETCH_MAX {
         return range;
     }
-    let air = (guide - data.clamp(guide)).abs() * 0.1;
+    let padding = (guide - data.clamp(guide)).abs() * 0.1;
     match (range.scale, position > 1.0) {
-        (_, true) => Mapping { upper: range.upper.max(guide + air), ..range },
-        (Scale::Linear, false) => Mapping { lower: range.lower.min(guide - air), ..range },
+        (_, true) => Mapping { upper: range.upper.max(guide + padding), ..range },
+        (Scale::Linear, false) => Mapping { lower: range.lower.min(guide - padding), ..range },
         (Scale::Log, false) => Mapping { lower: range.lower.min(guide / 1.1), ..range },
     }
 }
@@ -99,13 +100,13 @@ mod tests {
     }
 
     #[test]
-    fn a_range_holds_all_of_its_data() {
+    fn range_includes_all_values() {
         let values = [3.0, -7.5, 1e9, 0.0, 2e-6];
         for edge in [Edge::X, Edge::Y] {
             let range = extent(&linear(), edge, &values, &[]);
-            assert!(values.iter().all(|&value| range.holds(value)));
+            assert!(values.iter().all(|&value| range.contains(value)));
             let range = extent(&log(), edge, &values, &[]);
-            assert!(values.iter().filter(|&&value| value > 0.0).all(|&value| range.holds(value)));
+            assert!(values.iter().filter(|&&value| value > 0.0).all(|&value| range.contains(value)));
         }
     }
 
@@ -115,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_ends_at_one_hundred_percent() {
+    fn axis_covering_zero_to_one_is_not_padded() {
         let range = extent(&linear().covering(0.0, 1.0), Edge::Y, &[0.3, 0.9], &[]);
         assert_eq!((range.lower, range.upper), (0.0, 1.0));
     }
@@ -131,17 +132,17 @@ mod tests {
     }
 
     #[test]
-    fn zeros_alone_turn_a_log_axis_linear() {
+    fn log_axis_with_only_zeros_falls_back_to_linear() {
         assert_eq!(extent(&log(), Edge::Y, &[0.0, 0.0], &[]).scale, Scale::Linear);
     }
 
     #[test]
     fn a_guide_nearby_widens_the_axis() {
-        assert!(extent(&linear(), Edge::Y, &[10.0], &[12.0]).holds(12.0));
+        assert!(extent(&linear(), Edge::Y, &[10.0], &[12.0]).contains(12.0));
     }
 
     #[test]
     fn a_guide_far_away_does_not_squeeze_the_data() {
-        assert!(!extent(&linear(), Edge::Y, &[10.0], &[1200.0]).holds(1200.0));
+        assert!(!extent(&linear(), Edge::Y, &[10.0], &[1200.0]).contains(1200.0));
     }
 }

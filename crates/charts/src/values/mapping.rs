@@ -1,8 +1,8 @@
-//! Mapping: from values to their place along an axis, linear or logarithmic.
+//! Maps values to positions on a linear or logarithmic axis.
 
 use crate::description::Scale;
 
-/// A stretch of values laid out along an axis: the lower end at 0, the upper end at 1.
+/// An axis range, which maps `lower` to position 0 and `upper` to position 1.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Mapping {
     pub(crate) scale: Scale,
@@ -11,10 +11,10 @@ pub(crate) struct Mapping {
 }
 
 impl Mapping {
-    /// Where a value lies: 0 at the lower end, 1 at the upper; nowhere if a log axis cannot show it.
+    /// Returns the position of a value, or `None` if it has none, such as zero on a log axis.
     ///
-    /// The logarithm is that of `libm`: the platform's own differs in the last bits, which would move a
-    /// coordinate, and with it the bytes of a committed picture.
+    /// This uses `libm` because platform logarithms differ in the last bits, which could move a coordinate and change
+    /// the bytes of a committed chart.
     pub(crate) fn position(&self, value: f64) -> Option<f64> {
         let position = match self.scale {
             Scale::Linear => (value - self.lower) / (self.upper - self.lower),
@@ -27,7 +27,7 @@ impl Mapping {
         position.is_finite().then_some(position)
     }
 
-    /// The value at a place.
+    /// Returns the value at a position.
     pub(crate) fn value(&self, position: f64) -> f64 {
         match self.scale {
             Scale::Linear => self.lower + (self.upper - self.lower) * position,
@@ -35,8 +35,8 @@ impl Mapping {
         }
     }
 
-    /// Whether a value lies on the axis, give or take rounding.
-    pub(crate) fn holds(&self, value: f64) -> bool {
+    /// Returns `true` if the value is within the range, allowing for rounding errors.
+    pub(crate) fn contains(&self, value: f64) -> bool {
         self.position(value).is_some_and(|position| (-1e-9..=1.0 + 1e-9).contains(&position))
     }
 
@@ -46,13 +46,13 @@ impl Mapping {
     }
 }
 
-/// A power of ten, exact: products and one division of exact powers, no `pow`.
+/// Computes a power of ten by multiplication and at most one division, avoiding the rounding errors of `pow`.
 pub(crate) fn power_of_ten(exponent: i32) -> f64 {
     let magnitude = (0..exponent.unsigned_abs()).fold(1.0, |product, _| product * 10.0);
     if exponent < 0 { 1.0 / magnitude } else { magnitude }
 }
 
-/// The exponent of the largest power of ten that is not above a positive value.
+/// Returns the exponent of the largest power of ten that does not exceed `value`, which must be positive.
 pub(crate) fn decade_of(value: f64) -> i32 {
     // Values are finite and positive, so the logarithm is within ±324: the cast is exact.
     let exponent = libm::floor(libm::log10(value)) as i32;
@@ -71,13 +71,13 @@ mod tests {
     }
 
     #[test]
-    fn zero_has_no_place_on_a_log_axis() {
+    fn zero_has_no_position_on_a_log_axis() {
         let axis = Mapping { scale: Scale::Log, lower: 10.0, upper: 1000.0 };
         assert_eq!(axis.position(0.0), None);
     }
 
     #[test]
-    fn every_power_of_ten_is_its_own_decade() {
+    fn decade_of_inverts_power_of_ten() {
         for exponent in -12..=15 {
             assert_eq!(decade_of(power_of_ten(exponent)), exponent);
         }

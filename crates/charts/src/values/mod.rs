@@ -1,4 +1,4 @@
-//! Values: from numbers to places on an axis and to words, without pixels.
+//! Axis ranges, ticks and number formatting, independent of pixels.
 
 pub(crate) mod extent;
 pub(crate) mod mapping;

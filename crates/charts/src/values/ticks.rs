@@ -1,61 +1,62 @@
-//! Ticks: which values an axis names, and how it words them.
+//! Chooses and labels the ticks of an axis.
 //!
-//! Candidates run from dense to sparse; the first whose words fit is taken. A log axis tries the 1-2-5 ladder,
-//! then every decade, then every second, third… decade. Times follow the clock: after 10 s comes 1 min.
+//! Candidate tick sets are tried from dense to sparse, and the first whose labels fit is used. A log axis tries the
+//! 1-2-5 sequence, then every decade, then every second decade, and so on. Time axes use clock units, so 10 s is
+//! followed by 1 min.
 
 use crate::description::{Scale, Unit};
 use crate::values::mapping::{Mapping, decade_of, power_of_ten};
 use crate::values::quantity;
 
-/// A value that an axis names.
+/// A labeled value on an axis.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Tick {
     pub(crate) value: f64,
     pub(crate) label: String,
 }
 
-/// What an axis shows.
+/// The major and minor ticks of an axis.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Ticks {
-    /// Values with words and a grid line.
+    /// Ticks with a label and a grid line.
     pub(crate) major: Vec<Tick>,
-    /// Values with a short stroke only.
+    /// Ticks with only a short mark.
     pub(crate) minor: Vec<f64>,
 }
 
 impl Ticks {
-    /// One value alone.
+    /// Returns a single major tick at `value`.
     pub(crate) fn only(value: f64, unit: &Unit) -> Self {
-        Self { major: word(&[value], unit, true), minor: Vec::new() }
+        Self { major: labeled_ticks(&[value], unit, true), minor: Vec::new() }
     }
 }
 
-/// The densest ticks that fit.
+/// Returns the densest set of ticks that fits, or the sparsest set if none does.
 pub(crate) fn ticks(range: &Mapping, unit: &Unit, fits: impl Fn(&[Tick]) -> bool) -> Ticks {
     let candidates = match range.scale {
         Scale::Linear => linear_candidates(range, unit),
         Scale::Log => log_candidates(range, unit),
     };
     let is_linear = range.scale == Scale::Linear;
-    let worded = candidates.into_iter().map(|values| word(&values, unit, is_linear));
-    let mut enough: Vec<Vec<Tick>> = worded.filter(|ticks| ticks.len() >= 2).collect();
+    let labeled = candidates.into_iter().map(|values| labeled_ticks(&values, unit, is_linear));
+    let mut enough: Vec<Vec<Tick>> = labeled.filter(|ticks| ticks.len() >= 2).collect();
     let sparsest = enough.pop().unwrap_or_default();
     let major = enough.into_iter().find(|ticks| fits(ticks)).unwrap_or(sparsest);
     let minor = if is_linear { Vec::new() } else { minor_values(range, unit, &major) };
     Ticks { major, minor }
 }
 
-fn word(values: &[f64], unit: &Unit, is_linear: bool) -> Vec<Tick> {
-    let labels = quantity::wordings(values, unit, is_linear);
+fn labeled_ticks(values: &[f64], unit: &Unit, is_linear: bool) -> Vec<Tick> {
+    let labels = quantity::format_values(values, unit, is_linear);
     values.iter().zip(labels).map(|(&value, label)| Tick { value, label }).collect()
 }
 
-/// Multiples of nice steps, from about twenty on the axis down to one.
+/// Returns tick sets at multiples of round steps, from about twenty steps per axis down to one.
 fn linear_candidates(range: &Mapping, unit: &Unit) -> Vec<Vec<f64>> {
     let length = range.upper - range.lower;
     let first = decade_of(length / 20.0);
-    let ladder = ladder_between(length / 20.0, length, unit, first);
-    ladder.into_iter().map(|step| multiples(range, step)).collect()
+    let steps = round_steps(length / 20.0, length, unit, first);
+    steps.into_iter().map(|step| multiples(range, step)).collect()
 }
 
 fn multiples(range: &Mapping, step: f64) -> Vec<f64> {
@@ -64,8 +65,8 @@ fn multiples(range: &Mapping, step: f64) -> Vec<f64> {
     (first..=last).map(|multiple| multiple as f64 * step).collect()
 }
 
-/// Steps of a ladder that lie between two lengths.
-fn ladder_between(shortest: f64, longest: f64, unit: &Unit, decade_first: i32) -> Vec<f64> {
+/// Returns the round step sizes from `shortest` to `longest`: the 1-2-5 sequence, or clock steps for long times.
+fn round_steps(shortest: f64, longest: f64, unit: &Unit, decade_first: i32) -> Vec<f64> {
     let is_clock = *unit == Unit::Seconds && longest > 60.0;
     let mut steps: Vec<f64> = (decade_first..=decade_of(longest) + 1)
         .flat_map(|decade| [1.0, 2.0, 5.0].map(|digit| digit * power_of_ten(decade)))
@@ -81,7 +82,7 @@ fn ladder_between(shortest: f64, longest: f64, unit: &Unit, decade_first: i32) -
     steps
 }
 
-/// The 1-2-5 ladder, then decades, thinned more and more.
+/// Returns tick sets for the 1-2-5 sequence, for every decade, and for every 2nd, 3rd, 4th and 6th decade.
 fn log_candidates(range: &Mapping, unit: &Unit) -> Vec<Vec<f64>> {
     let fine =
         on_axis(range, |decade| [1.0, 2.0, 5.0].map(|digit| digit * power_of_ten(decade)).to_vec(), unit);
@@ -89,15 +90,15 @@ fn log_candidates(range: &Mapping, unit: &Unit) -> Vec<Vec<f64>> {
     let thinned = [2, 3, 4, 6].map(|step| decades.iter().copied().step_by(step).collect());
     let mut candidates = vec![fine.clone(), decades];
     candidates.extend(thinned);
-    // If fewer than two decades lie on the axis, the ladder is all there is, crowded or not.
+    // If the range contains fewer than two powers of ten, fall back to the 1-2-5 sequence even if it is crowded.
     if candidates[1].len() < 2 {
         candidates.push(fine);
     }
     candidates
 }
 
-/// Values of every decade that lie on the axis; beyond a minute, decades of the clock. 50 s and 50 min
-/// would stand too close to the minute and the hour.
+/// Returns the values of `values_of` for each decade that are within the range. Long times use decades of minutes and
+/// hours. Values of 45 to 60 seconds or minutes are skipped, because they would be too close to the next unit.
 fn on_axis(range: &Mapping, values_of: impl Fn(i32) -> Vec<f64>, unit: &Unit) -> Vec<f64> {
     let decades = decade_of(range.lower) - 4..=decade_of(range.upper) + 1;
     let (seconds, clock): (Vec<f64>, Vec<f64>) = if *unit == Unit::Seconds {
@@ -108,10 +109,10 @@ fn on_axis(range: &Mapping, values_of: impl Fn(i32) -> Vec<f64>, unit: &Unit) ->
     } else {
         (decades.flat_map(&values_of).collect(), Vec::new())
     };
-    seconds.into_iter().chain(clock).filter(|&value| range.holds(value)).collect()
+    seconds.into_iter().chain(clock).filter(|&value| range.contains(value)).collect()
 }
 
-/// Short strokes between decades that are all named; none where they would crowd or repeat.
+/// Returns the minor ticks of a log axis, excluding major ticks. Returns none if the axis spans too many decades.
 fn minor_values(range: &Mapping, unit: &Unit, major: &[Tick]) -> Vec<f64> {
     const DECADES_MAX: f64 = 6.5;
     if libm::log10(range.upper / range.lower) > DECADES_MAX {
@@ -133,12 +134,12 @@ mod tests {
     }
 
     #[test]
-    fn a_long_log_axis_names_its_decades() {
+    fn long_log_axis_has_a_tick_per_decade() {
         assert_eq!(labels(Scale::Log, 10.0, 1e4, &Unit::Count, 6), ["10", "100", "1k", "10k"]);
     }
 
     #[test]
-    fn a_short_log_axis_names_1_2_5() {
+    fn short_log_axis_has_ticks_at_1_2_5() {
         assert_eq!(labels(Scale::Log, 10.0, 200.0, &Unit::Count, 6), ["10", "20", "50", "100", "200"]);
     }
 
@@ -148,19 +149,19 @@ mod tests {
     }
 
     #[test]
-    fn long_times_follow_the_clock() {
-        let words = ["100 ms", "1 s", "10 s", "1 min", "10 min", "1 h"];
-        assert_eq!(labels(Scale::Log, 0.1, 3600.0, &Unit::Seconds, 7), words);
+    fn long_times_use_minutes_and_hours() {
+        let expected = ["100 ms", "1 s", "10 s", "1 min", "10 min", "1 h"];
+        assert_eq!(labels(Scale::Log, 0.1, 3600.0, &Unit::Seconds, 7), expected);
     }
 
     #[test]
-    fn linear_steps_are_nice() {
+    fn linear_ticks_are_round_numbers() {
         assert_eq!(labels(Scale::Linear, 0.0, 104.0, &Unit::Count, 6), ["0", "20", "40", "60", "80", "100"]);
     }
 
     #[test]
     fn linear_minutes_are_whole() {
-        let words = ["0", "2 min", "4 min", "6 min", "8 min", "10 min"];
-        assert_eq!(labels(Scale::Linear, 0.0, 600.0, &Unit::Seconds, 6), words);
+        let expected = ["0", "2 min", "4 min", "6 min", "8 min", "10 min"];
+        assert_eq!(labels(Scale::Linear, 0.0, 600.0, &Unit::Seconds, 6), expected);
     }
 }

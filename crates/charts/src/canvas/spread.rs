@@ -1,14 +1,15 @@
-//! Spread: moves labels apart whose heights are too close.
+//! Moves labels apart vertically so that they do not overlap.
 
-/// Least distance of two baselines.
+/// The minimum distance between two baselines.
 pub(crate) const SPACING_PX: f64 = 18.0;
 
-/// Heights near the wanted ones (which ascend), a spacing apart, between two bounds. Neighbours that are too
-/// close form a block, which sits at the mean of what its members want, within the bounds.
+/// Returns y positions that are close to `wanted` (which must be ascending), at least `spacing` apart, and between
+/// `lowest` and `highest`. Labels that would overlap are merged into a block, which is centered on their preferred
+/// positions as far as the bounds allow.
 pub(crate) fn spread(wanted: &[f64], spacing: f64, lowest: f64, highest: f64) -> Vec<f64> {
     struct Block {
         count: usize,
-        /// Sum of where each member wants the block to begin.
+        /// The sum of the block start positions that the members would prefer.
         starts: f64,
     }
     let mut blocks: Vec<Block> = Vec::new();
@@ -30,11 +31,11 @@ pub(crate) fn spread(wanted: &[f64], spacing: f64, lowest: f64, highest: f64) ->
             blocks.push(merged);
         }
     }
-    let places = |block: &Block| {
+    let positions = |block: &Block| {
         let first = start(block);
         (0..block.count).map(move |member| first + spacing * member as f64).collect::<Vec<_>>()
     };
-    blocks.iter().flat_map(places).collect()
+    blocks.iter().flat_map(positions).collect()
 }
 
 #[cfg(test)]
@@ -42,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn labels_far_apart_stay_where_they_want_to_be() {
+    fn distant_labels_keep_their_positions() {
         assert_eq!(spread(&[10.0, 50.0], 18.0, 0.0, 100.0), [10.0, 50.0]);
     }
 
@@ -57,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn a_block_pushed_by_a_bound_pushes_its_neighbours() {
+    fn block_shifted_by_a_bound_pushes_its_neighbors() {
         assert_eq!(spread(&[70.0, 99.0, 100.0], 18.0, 0.0, 100.0), [64.0, 82.0, 100.0]);
     }
 }

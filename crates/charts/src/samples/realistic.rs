@@ -1,4 +1,4 @@
-//! Samples: figures with plausible numbers, for the tests to examine and for people to look at.
+//! Sample line and bar charts with realistic data.
 
 use crate::description::*;
 
@@ -13,7 +13,7 @@ pub(crate) fn all() -> Vec<(&'static str, Chart)> {
         ("latency_by_size", latency_by_size()),
         ("latency_side_by_side", latency_side_by_side()),
         ("latency_stacked", latency_stacked()),
-        ("hub_utilisation", hub_utilisation()),
+        ("hub_utilization", hub_utilization()),
         ("throughput", throughput()),
         ("parts", parts(Heights::Amounts)),
         ("part_shares", parts(Heights::Shares)),
@@ -22,7 +22,7 @@ pub(crate) fn all() -> Vec<(&'static str, Chart)> {
     ]
 }
 
-/// Mean time at a hub for a closed population: exact mean value analysis.
+/// Returns the mean response time of a hub with a closed population, by exact mean value analysis.
 fn hub_latency_s(agent_count: f64) -> f64 {
     let (mut time_s, mut queue) = (SERVICE_S, 0.0);
     for members in 1..=agent_count as u32 {
@@ -32,9 +32,9 @@ fn hub_latency_s(agent_count: f64) -> f64 {
     time_s
 }
 
-/// Half-widths that look like those of twenty replicates, without randomness.
-fn point(x: f64, y: f64, half_width_share: f64) -> Point {
-    Point::at(x, y).with_half_width(y * half_width_share)
+/// Creates a point with a fixed relative interval, similar in width to that of twenty replicates.
+fn point(x: f64, y: f64, half_width_ratio: f64) -> Point {
+    Point::at(x, y).with_half_width(y * half_width_ratio)
 }
 
 fn over_sizes(value: impl Fn(f64) -> Point) -> Vec<Point> {
@@ -59,7 +59,7 @@ fn agents() -> Axis {
 
 fn latency_by_size() -> Chart {
     let closed_form = |n: f64| Point::at(n, SERVICE_S.max(n * SERVICE_S - THINK_S));
-    let panel = Panel::new("", Axis::log("mean time from asking to answer", Unit::Seconds))
+    let panel = Panel::new("", Axis::log("mean response time", Unit::Seconds))
         .with_series([
             hub("central hub").with_points(over_sizes(|n| point(n, hub_latency_s(n), 0.12))),
             spine("event spine").with_points(over_sizes(|n| point(n, 0.021 + n * 2e-6, 0.05))),
@@ -115,7 +115,7 @@ fn latency_stacked() -> Chart {
     Chart::lines(latency_heading(), lines).with_size(Size::for_stacked(3))
 }
 
-fn hub_utilisation() -> Chart {
+fn hub_utilization() -> Chart {
     let used = |n: f64| (n * SERVICE_S / (THINK_S + hub_latency_s(n))).min(1.0);
     let panel = Panel::new("", Axis::linear("hub CPU", Unit::Ratio).covering(0.0, 1.0))
         .with_series([
@@ -150,7 +150,7 @@ fn throughput() -> Chart {
         .with_guides([Guide::horizontal(1.0 / SERVICE_S, "the hub's bound: 128 tasks/s")]);
     Chart::lines(
         Heading::new(
-            "The hub stops at 128 tasks a second, however many agents ask",
+            "The hub saturates at 128 tasks/s, regardless of the number of agents",
             "think 2 s, hub service 7.8 ms on one server, fan-out 3, 20 replicates of 600 s",
             SOURCE,
         ),
@@ -171,7 +171,7 @@ fn parts(heights: Heights) -> Chart {
         category_label: "agents N".into(),
         categories: sizes.map(|n| n.to_string()).to_vec(),
         measures: vec![Measure { heights, ..Measure::amounts("mean time per task", Unit::Seconds) }],
-        parts: ["decide", "wait for an agent", "station wait", "station service", "wire"]
+        parts: ["processing", "wait for an agent", "station wait", "station service", "network"]
             .iter()
             .enumerate()
             .map(|(index, label)| Part::new(*label, index))
@@ -183,7 +183,7 @@ fn parts(heights: Heights) -> Chart {
     };
     Chart::bars(
         Heading::new(
-            "At the hub, time goes into waiting for the hub",
+            "With a hub, queueing at the hub dominates latency",
             "think 2 s, hub service 7.8 ms, spine with 8 partitions, 20 replicates of 600 s",
             SOURCE,
         ),
@@ -203,7 +203,7 @@ fn timeline() -> Chart {
         series.with_points(seconds().map(at)).without_markers()
     };
     let panels = vec![
-        Panel::new("Utilisation", Axis::linear("busy servers", Unit::Ratio).covering(0.0, 1.0))
+        Panel::new("Utilization", Axis::linear("busy servers", Unit::Ratio).covering(0.0, 1.0))
             .with_series([
                 line(hub("central hub"), &|t| (rise(t) * (0.95 + 0.03 * noise(t, 0.0))).min(1.0), 0.02),
                 line(spine("event spine"), &|t| rise(t) * (0.34 + 0.04 * noise(t, 1.0)), 0.03),
@@ -228,7 +228,7 @@ fn timeline() -> Chart {
     )
 }
 
-/// As many topologies as asked for, some of them ending close together.
+/// Creates a chart with `count` topologies (at most eight), some of whose lines end close together.
 pub(crate) fn topologies(count: usize) -> Chart {
     const NAMES: [&str; 8] = [
         "central hub",

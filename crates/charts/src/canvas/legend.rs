@@ -1,13 +1,13 @@
-//! Legend: rows of samples with words above the picture, for what direct labels cannot say.
+//! Draws the legend above the plot, for items that cannot be labeled directly.
 
+use crate::canvas::frame::LABEL_PX;
+use crate::canvas::scene::{Area, Ink, Position, Scene, Text};
+use crate::canvas::theme::{AXIS, SUBTITLE, TITLE};
+use crate::canvas::typography::{Weight, shorten, width_px};
+use crate::canvas::{dash, hatching, markers, strokes};
 use crate::description::{CellMark, Colour, Key, Rgb, Sample, Series, Stroke};
-use crate::sheet::frame::LABEL_PX;
-use crate::sheet::inks::{AXIS, SUBTITLE, TITLE};
-use crate::sheet::scene::{Area, Ink, Scene, Spot, Words};
-use crate::sheet::typography::{Weight, shorten, width_px};
-use crate::sheet::{dash, hatching, markers, strokes};
 
-/// One sample with its words.
+/// A swatch with its label.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Entry {
     pub(crate) label: String,
@@ -35,7 +35,7 @@ const ENTRY_GAP_PX: f64 = 24.0;
 const ROW_PX: f64 = 23.0;
 
 impl Entry {
-    /// An area of one colour.
+    /// Creates an entry with a filled square as its swatch.
     pub(crate) fn square(label: &str, colour: Colour, is_hatched: bool) -> Self {
         Self { label: label.to_owned(), colour, swatch: Swatch::Square { is_hatched } }
     }
@@ -64,53 +64,53 @@ impl From<&Series> for Entry {
     }
 }
 
-/// Draws the entries at the top of an area and returns what is left below them.
+/// Draws the entries at the top of `area`, and returns the remaining area.
 pub(crate) fn draw(scene: &mut Scene, entries: &[Entry], area: Area) -> Area {
     if entries.is_empty() {
         return area;
     }
-    let mut at = Spot::new(area.left, area.top + LABEL_PX * 0.8);
+    let mut at = Position::new(area.left, area.top + LABEL_PX * 0.8);
     for entry in entries {
         let swatch_px = entry.swatch.width_px();
-        let words_px_max = area.width() - swatch_px - SWATCH_GAP_PX;
-        let label = shorten(&entry.label, LABEL_PX, Weight::Regular, words_px_max);
+        let label_px_max = area.width() - swatch_px - SWATCH_GAP_PX;
+        let label = shorten(&entry.label, LABEL_PX, Weight::Regular, label_px_max);
         let width = swatch_px + SWATCH_GAP_PX + width_px(&label, LABEL_PX, Weight::Regular);
         if at.x > area.left && at.x + width > area.right {
-            at = Spot::new(area.left, at.y + ROW_PX);
+            at = Position::new(area.left, at.y + ROW_PX);
         }
         draw_swatch(scene, entry, at.moved(0.0, -0.34 * LABEL_PX));
-        let words_at = at.moved(swatch_px + SWATCH_GAP_PX, 0.0);
-        scene.words(Words::new(label, words_at, LABEL_PX, words_rgb(entry)));
+        let label_at = at.moved(swatch_px + SWATCH_GAP_PX, 0.0);
+        scene.text(Text::new(label, label_at, LABEL_PX, label_rgb(entry)));
         at = at.moved(width + ENTRY_GAP_PX, 0.0);
     }
     Area { top: at.y + 16.0, ..area }
 }
 
-fn words_rgb(entry: &Entry) -> Rgb {
+fn label_rgb(entry: &Entry) -> Rgb {
     match entry.colour {
         Colour::Topology(_) => entry.colour.text_rgb(),
         Colour::Part(_) | Colour::Guide | Colour::Ideal => SUBTITLE,
     }
 }
 
-/// Draws a sample whose left end is at a spot, centred on its height.
-fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Spot) {
+/// Draws a swatch that starts at `at` and is centered vertically on it.
+fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Position) {
     let ink = Ink::solid(entry.colour.rgb());
     let end = at.moved(entry.swatch.width_px(), 0.0);
     let box_of =
         |half_px: f64| Area { left: at.x, top: at.y - half_px, right: end.x, bottom: at.y + half_px };
     match entry.swatch {
         Swatch::Line { stroke, has_marker } => {
-            for piece in dash::pieces(&[at, end], stroke) {
-                scene.path(piece, ink, 2.4);
+            for dash in dash::split(&[at, end], stroke) {
+                scene.path(dash, ink, 2.4);
             }
             if has_marker {
                 markers::filled(scene, at.moved(SWATCH_PX / 2.0, 0.0), entry.colour);
             }
         }
         Swatch::UnsettledLine => {
-            for piece in dash::pieces(&[at, end], Stroke::Dashed) {
-                scene.path(piece, ink, 1.6);
+            for dash in dash::split(&[at, end], Stroke::Dashed) {
+                scene.path(dash, ink, 1.6);
             }
             markers::open(scene, at.moved(SWATCH_PX / 2.0, 0.0), entry.colour);
         }
@@ -130,7 +130,7 @@ fn draw_swatch(scene: &mut Scene, entry: &Entry, at: Spot) {
     }
 }
 
-/// A cell of no colour in a thin frame, with its mark.
+/// Draws an unfilled heat map cell with a thin outline and the given mark.
 fn draw_cell(scene: &mut Scene, area: Area, mark: CellMark) {
     hatching::draw(scene, area, mark, true);
     let mut outline = area.corners().to_vec();

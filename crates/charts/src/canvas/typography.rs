@@ -1,7 +1,7 @@
-//! Typography: the embedded font, how wide words are, and where they break.
+//! The embedded fonts, and text measurement, wrapping and truncation.
 //!
-//! `fonts/` holds Inter 3.19, Regular and Semi Bold, from the Debian package `fonts-inter`, under the SIL Open
-//! Font License (`fonts/OFL.txt`), reduced with fonttools to Latin, Greek and Cyrillic letters and a few signs:
+//! `fonts/` contains Inter 3.19, Regular and Semi Bold, from the Debian package `fonts-inter`, under the SIL Open Font
+//! License (`fonts/OFL.txt`). The fonts were subset with fonttools to Latin, Greek, Cyrillic and a few symbols:
 //!
 //! ```text
 //! pyftsubset Inter-Regular.otf --layout-features='' --drop-tables+=GSUB,GPOS,GDEF,DSIG --no-hinting \
@@ -12,9 +12,9 @@
 //!   U+2190-2193,U+2212,U+221E,U+2248,U+2260,U+2264,U+2265
 //! ```
 //!
-//! What Inter does not have, DejaVu Sans may: rarer letters of these scripts, accents that stand alone, Armenian,
-//! Georgian and signs. It is from the Debian package `fonts-dejavu-core`, under a license of its own
-//! (`fonts/DejaVu-LICENSE.txt`), reduced in the same way to
+//! DejaVu Sans is the fallback for rarer characters of these scripts, combining accents, Armenian, Georgian and more
+//! symbols. It comes from the Debian package `fonts-dejavu-core`, has its own license (`fonts/DejaVu-LICENSE.txt`), and
+//! was subset in the same way to these ranges:
 //!
 //! ```text
 //!   U+0180-0217,U+021C-02FF,U+0300-036F,U+0370-03FF,U+0400-052F,U+0531-058A,U+10A0-10FC,U+1E00-1EFF,U+1F00-1FFF,\
@@ -22,7 +22,7 @@
 //!   U+2600-26FF,U+2701-27BF
 //! ```
 //!
-//! Letters of other scripts are drawn by the viewer of an SVG; a PNG has a box for each, and [`lacking`] lists them.
+//! For other characters, an SVG uses the viewer's fonts and a PNG shows a box. [`unsupported_chars`] lists them.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -33,38 +33,38 @@ static REGULAR: LazyLock<FontRef<'static>> =
     LazyLock::new(|| embedded(include_bytes!("../fonts/Inter-Regular.subset.otf")));
 static SEMIBOLD: LazyLock<FontRef<'static>> =
     LazyLock::new(|| embedded(include_bytes!("../fonts/Inter-SemiBold.subset.otf")));
-static MORE: LazyLock<FontRef<'static>> =
+static FALLBACK: LazyLock<FontRef<'static>> =
     LazyLock::new(|| embedded(include_bytes!("../fonts/DejaVuSans.subset.ttf")));
 
-/// A CSS list, since an SVG carries it where Inter may be missing. Inter is wider than the others, so words
-/// measured with it fit with them too.
+/// The CSS font list for SVGs, whose viewers may not have Inter. Inter is wider than the fallbacks, so text that was
+/// measured in Inter also fits in them.
 pub(crate) const FAMILY: &str = "Inter, Helvetica Neue, Helvetica, Arial, sans-serif";
-/// Font units per em: of Inter, and of DejaVu.
+/// Font units per em, for Inter and for DejaVu Sans.
 const EM: f64 = 2816.0;
-const EM_OF_MORE: f64 = 2048.0;
-/// Width of a letter that the font does not have, in em: of scripts such as Hebrew and Arabic, and of those of
-/// East Asia, whose letters take three bytes and more.
-const FOREIGN_EM: [f64; 2] = [0.65, 1.0];
-/// Straight pieces that a curve is drawn as: letters are small.
-const PIECES: u8 = 5;
+const FALLBACK_EM: f64 = 2048.0;
+/// The assumed width of an unsupported character, in em. The first value is for characters of up to two UTF-8 bytes
+/// (such as Hebrew and Arabic), and the second for longer ones (such as East Asian scripts).
+const UNSUPPORTED_EM: [f64; 2] = [0.65, 1.0];
+/// The number of line segments that approximate a curve. A few are enough, because glyphs are small.
+const CURVE_SEGMENTS: u8 = 5;
 
-/// How heavy letters are.
+/// A font weight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Weight {
     Regular,
     Semibold,
 }
 
-/// A letter of a line of words, in em; y grows upwards from the baseline.
-pub(crate) struct Letter {
-    /// Where it begins.
+/// A glyph in a line of text. Coordinates are in em, and y points up from the baseline.
+pub(crate) struct Glyph {
+    /// The offset from the start of the line.
     pub(crate) left: f64,
-    /// Its closed outlines; holes turn the other way.
+    /// The closed outlines. Holes have the opposite winding.
     pub(crate) contours: Vec<Vec<(f64, f64)>>,
 }
 
 fn embedded(bytes: &'static [u8]) -> FontRef<'static> {
-    FontRef::try_from_slice(bytes).expect("the embedded font is sound")
+    FontRef::try_from_slice(bytes).expect("the embedded font is valid")
 }
 
 fn font(weight: Weight) -> &'static FontRef<'static> {
@@ -74,51 +74,57 @@ fn font(weight: Weight) -> &'static FontRef<'static> {
     }
 }
 
-/// How wide words are.
+/// Returns the width of `text`.
 pub(crate) fn width_px(text: &str, size_px: f64, weight: Weight) -> f64 {
     let font = font(weight);
-    text.chars().map(|letter| advance(font, letter)).sum::<f64>() * size_px
+    text.chars().map(|character| advance(font, character)).sum::<f64>() * size_px
 }
 
-/// A letter in the font that has it, and that font's units per em.
-fn glyph(font: &'static FontRef<'static>, letter: char) -> Option<(&'static FontRef<'static>, f64, GlyphId)> {
-    let in_font = |font: &'static FontRef<'static>, em| Some((font, em, font.glyph_id(letter)));
+/// Looks up a character in `font`, then in the fallback font. Returns the font that has it, that font's units per em,
+/// and the glyph ID.
+fn glyph(
+    font: &'static FontRef<'static>,
+    character: char,
+) -> Option<(&'static FontRef<'static>, f64, GlyphId)> {
+    let in_font = |font: &'static FontRef<'static>, em| Some((font, em, font.glyph_id(character)));
     let is_there = |(_, _, glyph): &(_, _, GlyphId)| *glyph != GlyphId(0);
-    in_font(font, EM).filter(is_there).or_else(|| in_font(&MORE, EM_OF_MORE).filter(is_there))
+    in_font(font, EM).filter(is_there).or_else(|| in_font(&FALLBACK, FALLBACK_EM).filter(is_there))
 }
 
-/// The letters of a text that no font here has, each once.
-pub(crate) fn lacking(text: &str) -> BTreeSet<char> {
-    text.chars().filter(|letter| !letter.is_control() && glyph(&REGULAR, *letter).is_none()).collect()
+/// Returns the characters of `text` that no embedded font covers.
+pub(crate) fn unsupported_chars(text: &str) -> BTreeSet<char> {
+    text.chars()
+        .filter(|character| !character.is_control() && glyph(&REGULAR, *character).is_none())
+        .collect()
 }
 
-/// From a letter to the next, in em.
-fn advance(font: &'static FontRef<'static>, letter: char) -> f64 {
-    match glyph(font, letter) {
-        None => FOREIGN_EM[usize::from(letter.len_utf8() > 2)],
+/// Returns a character's advance width, in em.
+fn advance(font: &'static FontRef<'static>, character: char) -> f64 {
+    match glyph(font, character) {
+        None => UNSUPPORTED_EM[usize::from(character.len_utf8() > 2)],
         Some((font, em, glyph)) => f64::from(font.h_advance_unscaled(glyph)) / em,
     }
 }
 
-/// The letters of a line of words, as they are drawn.
-pub(crate) fn letters(text: &str, weight: Weight) -> Vec<Letter> {
+/// Returns the positioned glyph outlines for a line of text.
+pub(crate) fn glyphs(text: &str, weight: Weight) -> Vec<Glyph> {
     let font = font(weight);
     let mut left = 0.0;
-    let letter = |letter: char| {
-        let width = advance(font, letter);
-        let contours = match glyph(font, letter) {
+    let to_glyph = |character: char| {
+        let width = advance(font, character);
+        let contours = match glyph(font, character) {
             None => empty_box(width),
             Some((font, em, glyph)) => {
                 font.outline(glyph).map_or_else(Vec::new, |outline| contours(&outline.curves, em))
             }
         };
         left += width;
-        Letter { left: left - width, contours }
+        Glyph { left: left - width, contours }
     };
-    text.chars().map(letter).collect()
+    text.chars().map(to_glyph).collect()
 }
 
-/// The frame that stands for a letter which the font does not have.
+/// Returns the outline of the box that replaces an unsupported character.
 fn empty_box(width: f64) -> Vec<Vec<(f64, f64)>> {
     const LINE: f64 = 0.06;
     let corners = |inset: f64| {
@@ -129,7 +135,7 @@ fn empty_box(width: f64) -> Vec<Vec<(f64, f64)>> {
     vec![corners(0.0).to_vec(), hole]
 }
 
-/// Curves as closed outlines of straight pieces: one begins wherever a curve does not go on from the last.
+/// Flattens curves into closed polygons. A new polygon starts wherever a curve does not continue the previous one.
 fn contours(curves: &[OutlineCurve], units_per_em: f64) -> Vec<Vec<(f64, f64)>> {
     let mut contours: Vec<Vec<(f64, f64)>> = Vec::new();
     let mut pen = None;
@@ -144,63 +150,60 @@ fn contours(curves: &[OutlineCurve], units_per_em: f64) -> Vec<Vec<(f64, f64)>> 
         }
         pen = Some(to);
         if let Some(contour) = contours.last_mut() {
-            contour.extend(pieces(curve, units_per_em));
+            contour.extend(flatten(curve, units_per_em));
         }
     }
     contours
 }
 
-/// Where the straight pieces of a curve end, in em.
-fn pieces(curve: &OutlineCurve, units_per_em: f64) -> Vec<(f64, f64)> {
+/// Approximates a curve by line segments, and returns their end points in em.
+fn flatten(curve: &OutlineCurve, units_per_em: f64) -> Vec<(f64, f64)> {
     let em = |point: Point| (f64::from(point.x) / units_per_em, f64::from(point.y) / units_per_em);
-    let between = |(x, y): (f64, f64), (to_x, to_y): (f64, f64), share: f64| {
-        (x + (to_x - x) * share, y + (to_y - y) * share)
-    };
-    let shares = || (1..=PIECES).map(|piece| f64::from(piece) / f64::from(PIECES));
-    let quad = |from, bend, to, share| between(between(from, bend, share), between(bend, to, share), share);
+    let between =
+        |(x, y): (f64, f64), (to_x, to_y): (f64, f64), t: f64| (x + (to_x - x) * t, y + (to_y - y) * t);
+    let steps = || (1..=CURVE_SEGMENTS).map(|step| f64::from(step) / f64::from(CURVE_SEGMENTS));
+    let quad = |from, bend, to, t| between(between(from, bend, t), between(bend, to, t), t);
     match *curve {
         OutlineCurve::Line(_, to) => vec![em(to)],
-        OutlineCurve::Quad(from, bend, to) => {
-            shares().map(|share| quad(em(from), em(bend), em(to), share)).collect()
-        }
+        OutlineCurve::Quad(from, bend, to) => steps().map(|t| quad(em(from), em(bend), em(to), t)).collect(),
         OutlineCurve::Cubic(from, first, second, to) => {
             let [from, first, second, to] = [from, first, second, to].map(em);
-            let at = |share| between(quad(from, first, second, share), quad(first, second, to, share), share);
-            shares().map(at).collect()
+            let at = |t| between(quad(from, first, second, t), quad(first, second, to, t), t);
+            steps().map(at).collect()
         }
     }
 }
 
-/// Words in as many lines as the width asks for; a word that is too long alone is shortened.
+/// Wraps text at whitespace to fit `width_px_max`. A word that is wider than a whole line is shortened.
 pub(crate) fn wrap(text: &str, size_px: f64, weight: Weight, width_px_max: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         let longer = lines.last().map(|line| format!("{line} {word}"));
         match longer.filter(|line| width_px(line, size_px, weight) <= width_px_max) {
-            Some(line) => *lines.last_mut().expect("a longer line came from a line") = line,
+            Some(line) => *lines.last_mut().expect("the word is appended to an existing line") = line,
             None => lines.push(shorten(word, size_px, weight, width_px_max)),
         }
     }
     lines
 }
 
-/// By what sums of widths differ.
+/// The tolerance for rounding errors in sums of widths.
 const ROUNDING_PX: f64 = 1e-6;
 
-/// Words cut to a width, with an ellipsis in the middle where they were: ends tell names apart.
+/// Shortens text to fit `width_px_max`. The ellipsis goes in the middle, because names often differ only at their ends.
 pub(crate) fn shorten(text: &str, size_px: f64, weight: Weight, width_px_max: f64) -> String {
-    // A room that was made for these very words may be smaller by a rounding.
+    // A width that was computed from this same text may be slightly too small because of rounding.
     if width_px(text, size_px, weight) <= width_px_max + ROUNDING_PX {
         return text.to_owned();
     }
-    let letters: Vec<char> = text.chars().collect();
+    let characters: Vec<char> = text.chars().collect();
     let cut = |kept: usize| {
-        let head: String = letters[..kept.div_ceil(2)].iter().collect();
-        let tail: String = letters[letters.len() - kept / 2..].iter().collect();
+        let head: String = characters[..kept.div_ceil(2)].iter().collect();
+        let tail: String = characters[characters.len() - kept / 2..].iter().collect();
         format!("{head}…{tail}")
     };
     let fitting =
-        (1..letters.len()).rev().map(cut).find(|line| width_px(line, size_px, weight) <= width_px_max);
+        (1..characters.len()).rev().map(cut).find(|line| width_px(line, size_px, weight) <= width_px_max);
     fitting.unwrap_or_else(|| "…".to_owned())
 }
 
@@ -209,7 +212,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn widths_are_those_of_the_font() {
+    fn text_width_matches_the_font_metrics() {
         let digit_em = 1760.0 / 2816.0;
         assert!((width_px("0", 100.0, Weight::Regular) - 100.0 * digit_em).abs() < 1e-9);
         assert_eq!(REGULAR.units_per_em().map(f64::from), Some(EM));
@@ -218,27 +221,27 @@ mod tests {
     #[test]
     fn names_in_other_scripts_have_a_width() {
         let known = ["концентратор", "κόμβος", "Łącznik", "trung tâm điều phối"];
-        let is_known = |letter: char| REGULAR.glyph_id(letter) != GlyphId(0);
+        let is_known = |character: char| REGULAR.glyph_id(character) != GlyphId(0);
         assert!(known.iter().all(|name| name.chars().all(is_known)));
         assert_eq!(width_px("集線器", 10.0, Weight::Semibold), 30.0);
     }
 
     #[test]
-    fn an_accent_that_stands_alone_has_no_width_and_other_scripts_are_lacking() {
+    fn combining_accent_has_no_width_and_unsupported_characters_are_listed() {
         let width = |text| width_px(text, 10.0, Weight::Regular);
         assert_eq!(width("e\u{301}"), width("e"));
-        assert_eq!(lacking("ἀρχή ǎ e\u{301} ★ Ђ Việt\n"), BTreeSet::new());
-        assert_eq!(lacking("中 hub 中"), BTreeSet::from(['中']));
+        assert_eq!(unsupported_chars("ἀρχή ǎ e\u{301} ★ Ђ Việt\n"), BTreeSet::new());
+        assert_eq!(unsupported_chars("中 hub 中"), BTreeSet::from(['中']));
     }
 
     #[test]
-    fn a_hole_in_a_letter_turns_the_other_way() {
+    fn hole_in_a_glyph_has_the_opposite_winding() {
         let area = |contour: &Vec<(f64, f64)>| {
             let next = contour.iter().cycle().skip(1);
             contour.iter().zip(next).map(|(one, other)| one.0 * other.1 - other.0 * one.1).sum::<f64>()
         };
-        let letter = letters("O", Weight::Regular).remove(0);
-        let areas: Vec<f64> = letter.contours.iter().map(area).collect();
+        let glyph = glyphs("O", Weight::Regular).remove(0);
+        let areas: Vec<f64> = glyph.contours.iter().map(area).collect();
         assert!(areas.len() == 2 && areas[0] * areas[1] < 0.0, "{areas:?}");
     }
 

@@ -1,42 +1,42 @@
-//! Part names: what the parts of stacked bars are called, written beside the last bar.
+//! Labels the parts of a stacked bar chart next to its last bar.
 
 use crate::bars::panel::{PlacedBars, Segment};
+use crate::canvas::frame::LABEL_PX;
+use crate::canvas::scene::{Ink, Position, Scene, Text};
+use crate::canvas::spread::{SPACING_PX, spread};
+use crate::canvas::theme::SUBTITLE;
+use crate::canvas::typography::{Weight, width_px};
 use crate::description::{Bar, StackedBars};
-use crate::sheet::frame::LABEL_PX;
-use crate::sheet::inks::SUBTITLE;
-use crate::sheet::scene::{Ink, Scene, Spot, Words};
-use crate::sheet::spread::{SPACING_PX, spread};
-use crate::sheet::typography::{Weight, width_px};
 use crate::values::mapping::Mapping;
 
-/// A part that is thinner than this in the last bar cannot be named beside it.
-const NAMED_PX_MIN: f64 = 5.0;
+/// The minimum height that a segment of the last bar needs to get a label.
+const LABELED_PX_MIN: f64 = 5.0;
 const LEADER_PX: f64 = 16.0;
-/// A part that has less of every bar than this cannot be seen.
-const SEEN_SHARE_MIN: f64 = 0.005;
+/// A part counts as visible if it makes up at least this fraction of some bar.
+const VISIBLE_RATIO_MIN: f64 = 0.005;
 
-/// Room for the names right of the last panel.
-pub(crate) fn room_px(chart: &StackedBars) -> f64 {
+/// Returns the width that the labels need to the right of the last panel.
+pub(crate) fn reserved_px(chart: &StackedBars) -> f64 {
     let widths = chart.parts.iter().map(|part| width_px(&part.label, LABEL_PX, Weight::Regular));
     widths.fold(0.0, f64::max) + LEADER_PX
 }
 
-/// The parts that can be seen in any bar, by their places.
+/// Returns the indices of the parts that are visible in at least one bar.
 pub(crate) fn present(chart: &StackedBars) -> Vec<usize> {
     let bars = || chart.panels.iter().flat_map(|panel| &panel.rows).flatten();
     let is_present = |part: &usize| {
         let is_seen = |bar: &Bar| {
             let amount = bar.amounts_drawn().get(*part).copied().unwrap_or(0.0);
-            amount > 0.0 && amount >= SEEN_SHARE_MIN * bar.total()
+            amount > 0.0 && amount >= VISIBLE_RATIO_MIN * bar.total()
         };
         bars().any(is_seen)
     };
     (0..chart.parts.len()).filter(is_present).collect()
 }
 
-/// Whether the last bar has every part that any bar has, thick enough for a name beside it. With several measures there
-/// are no names.
-pub(crate) fn are_nameable(chart: &StackedBars, y: &Mapping, height_px: f64) -> bool {
+/// Returns `true` if the labels fit in `height_px` and every visible part is tall enough in the last bar to get one.
+/// Always returns `false` for a chart with several measures.
+pub(crate) fn can_label_all(chart: &StackedBars, y: &Mapping, height_px: f64) -> bool {
     let [measure] = chart.measures.as_slice() else { return false };
     let Some(last) = chart.panels.last().and_then(|panel| panel.rows[0].last()) else { return false };
     let whole = measure.whole(last.total());
@@ -47,10 +47,10 @@ pub(crate) fn are_nameable(chart: &StackedBars, y: &Mapping, height_px: f64) -> 
     };
     let present = present(chart);
     present.len() as f64 * SPACING_PX <= height_px
-        && present.into_iter().all(|part| thickness(part) >= NAMED_PX_MIN)
+        && present.into_iter().all(|part| thickness(part) >= LABELED_PX_MIN)
 }
 
-/// Writes the names beside the last bar of the last panel.
+/// Draws the labels next to the last bar of the last panel.
 pub(crate) fn draw(scene: &mut Scene, placed: &PlacedBars<'_>) {
     if placed.bars.is_empty() {
         return;
@@ -65,11 +65,11 @@ pub(crate) fn draw(scene: &mut Scene, placed: &PlacedBars<'_>) {
     let heights = spread(&wanted, SPACING_PX, plot.top + 4.0, plot.bottom - 4.0);
     for (segment, y) in named.iter().zip(heights) {
         let part = &placed.chart.parts[segment.part];
-        let from = Spot::new(segment.area.right + 2.0, middle(segment));
-        let at = Spot::new(plot.right + LEADER_PX - 4.0, y);
-        let bend = Spot::new(plot.right, from.y);
+        let from = Position::new(segment.area.right + 2.0, middle(segment));
+        let at = Position::new(plot.right + LEADER_PX - 4.0, y);
+        let bend = Position::new(plot.right, from.y);
         scene.path(vec![from, bend, at], Ink::solid(part.colour.rgb()), 1.2);
         let baseline = at.moved(4.0, 0.35 * LABEL_PX);
-        scene.words(Words::new(&*part.label, baseline, LABEL_PX, SUBTITLE));
+        scene.text(Text::new(&*part.label, baseline, LABEL_PX, SUBTITLE));
     }
 }

@@ -1,10 +1,10 @@
-//! Scene: where every line, area and word of a picture lies, in nominal pixels.
+//! The result of layout: the position of every line, shape and label, in nominal pixels.
 
+use crate::canvas::theme::WHITE;
+use crate::canvas::typography::{Weight, width_px};
 use crate::description::Rgb;
-use crate::sheet::inks::WHITE;
-use crate::sheet::typography::{Weight, width_px};
 
-/// A picture on white paper, laid out and not yet drawn. Later marks cover earlier ones.
+/// A chart that has been laid out but not yet rendered. The background is white, and later marks cover earlier ones.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Scene {
     pub(crate) width_px: u32,
@@ -12,27 +12,27 @@ pub(crate) struct Scene {
     pub(crate) marks: Vec<Mark>,
 }
 
-/// One thing to draw.
+/// A drawing primitive.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Mark {
-    /// A line through points.
-    Path { points: Vec<Spot>, ink: Ink, width_px: f64 },
-    /// A filled area.
-    Fill { points: Vec<Spot>, ink: Ink },
+    /// A polyline.
+    Path { points: Vec<Position>, ink: Ink, width_px: f64 },
+    /// A filled polygon.
+    Fill { points: Vec<Position>, ink: Ink },
     /// A filled circle.
-    Disc { centre: Spot, radius_px: f64, ink: Ink },
-    /// Words.
-    Words(Words),
+    Disc { center: Position, radius_px: f64, ink: Ink },
+    /// A line of text.
+    Text(Text),
 }
 
-/// A point of the picture; y grows downwards.
+/// A point in nominal pixels. The y axis points down.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Spot {
+pub(crate) struct Position {
     pub(crate) x: f64,
     pub(crate) y: f64,
 }
 
-/// An upright rectangle.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Area {
     pub(crate) left: f64,
@@ -41,26 +41,26 @@ pub(crate) struct Area {
     pub(crate) bottom: f64,
 }
 
-/// Colour and opacity.
+/// A color with an opacity.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Ink {
     pub(crate) rgb: Rgb,
     pub(crate) opacity: f64,
 }
 
-/// One line of words.
+/// A single line of text.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Words {
+pub(crate) struct Text {
     pub(crate) text: String,
     /// The anchor, on the baseline.
-    pub(crate) at: Spot,
+    pub(crate) at: Position,
     pub(crate) anchor: Anchor,
     pub(crate) size_px: f64,
     pub(crate) weight: Weight,
     pub(crate) rgb: Rgb,
 }
 
-/// Which end of the words stands at their anchor.
+/// The horizontal alignment of text relative to its anchor point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Anchor {
     Start,
@@ -73,17 +73,17 @@ impl Scene {
         Self { width_px, height_px, marks: Vec::new() }
     }
 
-    pub(crate) fn path(&mut self, points: Vec<Spot>, ink: Ink, width_px: f64) {
+    pub(crate) fn path(&mut self, points: Vec<Position>, ink: Ink, width_px: f64) {
         if points.len() >= 2 {
             self.marks.push(Mark::Path { points, ink, width_px });
         }
     }
 
-    pub(crate) fn line(&mut self, from: Spot, to: Spot, ink: Ink, width_px: f64) {
+    pub(crate) fn line(&mut self, from: Position, to: Position, ink: Ink, width_px: f64) {
         self.path(vec![from, to], ink, width_px);
     }
 
-    pub(crate) fn fill(&mut self, points: Vec<Spot>, ink: Ink) {
+    pub(crate) fn fill(&mut self, points: Vec<Position>, ink: Ink) {
         if points.len() >= 3 {
             self.marks.push(Mark::Fill { points, ink });
         }
@@ -93,31 +93,31 @@ impl Scene {
         self.fill(area.corners().to_vec(), ink);
     }
 
-    pub(crate) fn disc(&mut self, centre: Spot, radius_px: f64, ink: Ink) {
-        self.marks.push(Mark::Disc { centre, radius_px, ink });
+    pub(crate) fn disc(&mut self, center: Position, radius_px: f64, ink: Ink) {
+        self.marks.push(Mark::Disc { center, radius_px, ink });
     }
 
-    /// Adds words, unless there are none.
-    pub(crate) fn words(&mut self, mut words: Words) {
-        if !words.text.is_empty() {
-            // A line break or a bell has no place in a line of words, nor in XML.
-            words.text = words.text.replace(char::is_control, " ");
-            self.marks.push(Mark::Words(words));
+    /// Adds text, unless it is empty.
+    pub(crate) fn text(&mut self, mut label: Text) {
+        if !label.text.is_empty() {
+            // Control characters would break the single line, and most of them are invalid in XML.
+            label.text = label.text.replace(char::is_control, " ");
+            self.marks.push(Mark::Text(label));
         }
     }
 
-    /// Adds words on a patch of paper that hides the lines beneath.
-    pub(crate) fn words_on_paper(&mut self, words: Words) {
-        if !words.text.is_empty() {
-            self.fill_area(words.area().grown(2.0), Ink::translucent(WHITE, 0.82));
-            self.words(words);
+    /// Adds text on a translucent white background that fades the lines beneath it.
+    pub(crate) fn text_on_white(&mut self, label: Text) {
+        if !label.text.is_empty() {
+            self.fill_area(label.area().grown(2.0), Ink::translucent(WHITE, 0.82));
+            self.text(label);
         }
     }
 }
 
-impl Words {
-    /// Dark words of regular weight from the left.
-    pub(crate) fn new(text: impl Into<String>, at: Spot, size_px: f64, rgb: Rgb) -> Self {
+impl Text {
+    /// Creates left-aligned text of regular weight.
+    pub(crate) fn new(text: impl Into<String>, at: Position, size_px: f64, rgb: Rgb) -> Self {
         Self { text: text.into(), at, anchor: Anchor::Start, size_px, weight: Weight::Regular, rgb }
     }
 
@@ -129,7 +129,7 @@ impl Words {
         Self { weight: Weight::Semibold, ..self }
     }
 
-    /// The area that the words cover, from the top of tall letters to the bottom of deep ones.
+    /// Returns the bounding box of the text, from ascenders to descenders.
     pub(crate) fn area(&self) -> Area {
         let width = width_px(&self.text, self.size_px, self.weight);
         let left = match self.anchor {
@@ -142,7 +142,7 @@ impl Words {
     }
 }
 
-impl Spot {
+impl Position {
     pub(crate) fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
@@ -171,9 +171,14 @@ impl Area {
         self.bottom - self.top
     }
 
-    pub(crate) fn corners(&self) -> [Spot; 4] {
+    pub(crate) fn corners(&self) -> [Position; 4] {
         let Self { left, top, right, bottom } = *self;
-        [Spot::new(left, top), Spot::new(right, top), Spot::new(right, bottom), Spot::new(left, bottom)]
+        [
+            Position::new(left, top),
+            Position::new(right, top),
+            Position::new(right, bottom),
+            Position::new(left, bottom),
+        ]
     }
 
     pub(crate) fn grown(&self, by: f64) -> Self {

@@ -1,16 +1,16 @@
-//! SVG text: a scene as an SVG document that can be committed: same scene, same bytes.
+//! Renders a scene as an SVG document. The output is deterministic, so it can be committed.
 
 use plotters::backend::SVGBackend;
 
+use crate::canvas::scene::Scene;
+use crate::canvas::typography::FAMILY;
 use crate::description::ChartError;
 use crate::paint::painter::Painter;
-use crate::sheet::scene::Scene;
-use crate::sheet::typography::FAMILY;
 
-/// plotters' SVG has whole-number coordinates, so it is drawn ten times larger; the view box shrinks it back.
+/// plotters writes integer coordinates, so the scene is drawn ten times larger and the `viewBox` scales it back.
 const UNITS_PER_PX: u32 = 10;
 
-/// The document of a scene.
+/// Renders a scene as SVG text.
 pub(crate) fn render(scene: &Scene, title: &str) -> Result<String, ChartError> {
     let (width, height) = (scene.width_px * UNITS_PER_PX, scene.height_px * UNITS_PER_PX);
     let mut drawn = String::new();
@@ -20,7 +20,8 @@ pub(crate) fn render(scene: &Scene, title: &str) -> Result<String, ChartError> {
     Ok(format!("{}{}", head(scene, width, height, title), tidied(body)))
 }
 
-/// The opening tag at nominal size, with what all marks share, the title for those who cannot see, and white paper.
+/// Returns the opening tag with the nominal size and shared attributes, a title for screen readers, and a white
+/// background.
 fn head(scene: &Scene, width: u32, height: u32, title: &str) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{}\" height=\"{}\" viewBox=\"0 0 {width} {height}\" \
@@ -32,9 +33,11 @@ fn head(scene: &Scene, width: u32, height: u32, title: &str) -> String {
     )
 }
 
-/// What plotters repeats or words otherwise than we do: line breaks around words, spaces after points, the
-/// family at every word, defaults, and a bold that is heavier than ours. Only text between tags comes from
-/// the caller, and plotters has escaped its quotes, so no attribute can be mistaken for it.
+/// Cleans up the output of plotters: removes line breaks around text, trailing spaces in point lists, repeated font
+/// families and default attributes, and changes bold to semibold.
+///
+/// The caller only supplies text between tags, and plotters escapes the quotes in it, so the attribute replacements
+/// cannot match that text.
 fn tidied(body: &str) -> String {
     let mut tidied = String::with_capacity(body.len());
     for line in body.lines() {
@@ -62,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_picture_has_its_nominal_size() {
+    fn svg_has_the_nominal_size() {
         let svg = render(&Scene::new(960, 540), "a < b").expect("an empty scene is drawn");
         assert!(svg.contains("width=\"960\" height=\"540\" viewBox=\"0 0 9600 5400\""), "{svg}");
     }

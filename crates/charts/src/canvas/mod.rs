@@ -1,10 +1,9 @@
-//! Sheet: the page on which every kind of chart is laid out, and the things that may stand on it.
+//! The scene on which charts are laid out, and the drawing elements that all chart types use.
 
 pub(crate) mod caption;
 pub(crate) mod dash;
 pub(crate) mod frame;
 pub(crate) mod hatching;
-pub(crate) mod inks;
 pub(crate) mod legend;
 pub(crate) mod markers;
 pub(crate) mod panel_frame;
@@ -13,4 +12,5 @@ pub(crate) mod placement;
 pub(crate) mod scene;
 pub(crate) mod spread;
 pub(crate) mod strokes;
+pub(crate) mod theme;
 pub(crate) mod typography;

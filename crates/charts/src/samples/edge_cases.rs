@@ -1,7 +1,7 @@
-//! Sample edges: figures with awkward data, which must come out whole, honest and without overlaps.
+//! Sample charts with awkward data, which must render accurately and without clipping or overlaps.
 
 use crate::description::*;
-use crate::samples::figures::topologies;
+use crate::samples::realistic::topologies;
 
 /// Every edge case, by name.
 pub(crate) fn all() -> Vec<(&'static str, Chart)> {
@@ -48,7 +48,7 @@ fn chart(title: &str, panel: Panel) -> Chart {
     Chart::lines(heading(title), LineChart::new(agents()).with_panels([panel]))
 }
 
-/// One line per row, over four sizes.
+/// Creates a chart with one line per row of values, at four agent counts.
 fn of(y: &Axis, rows: &[[f64; 4]]) -> Chart {
     let line = |(index, row): (usize, &[f64; 4])| {
         let points =
@@ -82,8 +82,8 @@ fn long_names() -> Chart {
         Series::new(name(index), Colour::Topology(index)).with_points([10.0, 100.0, 1e3].map(at))
     };
     let panel = Panel::new("", Axis::log("messages", Unit::Named("messages/s".into())));
-    let title = "A title that is long enough to need a second line on the slide, since findings are sentences \
-                 and sentences take room";
+    let title = "A title that is long enough to need a second line on the slide, since findings are sentences and \
+         sentences are long";
     Chart::lines(heading(title), LineChart::new(agents()).with_panels([panel.with_series((0..3).map(line))]))
 }
 
@@ -135,7 +135,7 @@ fn bars() -> Chart {
         category_label: "agents N".into(),
         categories: ["10", "100", "1k", "10k", "100k"].map(String::from).to_vec(),
         measures: vec![Measure::shares("time per task", Unit::Seconds)],
-        parts: vec![Part::new("decide", 0), Part::new("never seen", 1), Part::new("wire", 4)],
+        parts: vec![Part::new("processing", 0), Part::new("never seen", 1), Part::new("network", 4)],
         panels: vec![
             panel(
                 "central hub",
@@ -163,23 +163,23 @@ fn single_bar() -> Chart {
         category_label: "agents N".into(),
         categories: vec!["1".into()],
         measures: vec![Measure::amounts("time per task", Unit::Seconds)],
-        parts: vec![Part::new("decide", 0), Part::new("wire", 4)],
+        parts: vec![Part::new("processing", 0), Part::new("network", 4)],
         panels: vec![panel],
     };
     Chart::bars(heading("One agent only"), chart)
 }
 
-/// Names as long as scenarios have them.
+/// Topology names of realistic length.
 const NAMES: [&str; 6] = [
     "hub that forgets",
     "hub that remembers",
     "routing, dht",
     "routing, index",
     "shared vector store",
-    "gossip among neighbours",
+    "gossip among neighbors",
 ];
 
-/// Two measures of very different amounts, six topologies, more parts than colours.
+/// Two measures of very different magnitude, with six topologies and thirteen parts.
 fn rows_of_bars() -> Chart {
     let amounts = |topology: usize, size: usize, unit: f64| {
         let amount =
@@ -207,7 +207,7 @@ fn rows_of_bars() -> Chart {
     Chart::bars(heading("What it costs"), chart).with_size(Size { width_px: 1200, height_px: 800 })
 }
 
-/// Six topologies that do the same, and then do not.
+/// Six lines that coincide at first and then diverge.
 fn coincident() -> Chart {
     let line = |(index, name): (usize, &&str)| {
         let at = |x: f64| Point::at(x, if x < 1e3 { x } else { x * (1.0 + 0.3 * index as f64) });
@@ -216,10 +216,10 @@ fn coincident() -> Chart {
     let panel = Panel::new("", Axis::log("throughput", Unit::Named("tasks/s".into())));
     let panel = panel.with_series(NAMES.iter().enumerate().map(line));
     let lines = LineChart::new(agents()).with_panels([panel]);
-    Chart::lines(heading("Who learns from others does as well as the next"), lines)
+    Chart::lines(heading("The topologies perform equally well up to 300 agents"), lines)
 }
 
-/// A line for each colour and marker.
+/// One line for each color and marker.
 fn twelve() -> Chart {
     let line = |index: usize| {
         let at = |x: f64| Point::at(x, x / (1.0 + 0.4 * index as f64));
@@ -230,7 +230,7 @@ fn twelve() -> Chart {
     chart("Twelve topologies", panel.with_series((0..12).map(line)))
 }
 
-/// Four topologies that do the same; in the last of several panels one of them does not.
+/// Four lines that coincide. If there are several panels, one line differs in the last panel.
 fn hidden(panel_count: usize) -> Chart {
     let panel = |panel: usize| {
         let line = |(index, name): (usize, &&str)| {
@@ -245,7 +245,7 @@ fn hidden(panel_count: usize) -> Chart {
     Chart::lines(heading("Where lines coincide"), lines).with_size(Size::WIDE)
 }
 
-/// Runs of which most did not come to rest.
+/// Lines in which most points did not reach a steady state.
 fn unsettled() -> Chart {
     let line = |index: usize| {
         let at = |(step, x): (usize, f64)| {
@@ -261,20 +261,20 @@ fn unsettled() -> Chart {
     Chart::lines(heading("Overloaded"), lines.with_keys([key]))
 }
 
-/// Lines that pass a limit at different places, and one that does not.
+/// Two lines that cross a limit at different x values, and one that reaches it only at its last point.
 fn limit() -> Chart {
     let line = |index: usize| {
         let at = |x: f64| Point::at(x, (x / 250.0 / (1.0 + 2.0 * index as f64)).min(1.0));
         Series::new(format!("topology {index}"), Colour::Topology(index))
             .with_points([10.0, 30.0, 100.0, 200.0, 300.0, 1e3].map(at))
     };
-    let y = Axis::linear("busy share", Unit::Ratio).covering(0.0, 1.0);
+    let y = Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0);
     let panel =
         Panel::new("", y).with_series((0..3).map(line)).with_guides([Guide::limit(0.8, "limit 80 %")]);
     chart("Where is the ceiling?", panel)
 }
 
-/// Names in other scripts, of forty letters and more.
+/// Labels in non-Latin scripts, one of them more than forty characters long.
 fn scripts() -> Chart {
     let names = ["центральный узел с памятью о решениях всех", "中央枢紐與分片的記憶", "κεντρικός κόμβος"];
     let line = |(index, name): (usize, &&str)| {
@@ -293,7 +293,7 @@ fn narrow_panels() -> Chart {
             let points = [10.0, 100.0, 1e3, 1e4].map(|x| Point::at(x, 1e-5 * factor * x));
             Series::new("", colour).with_points(points)
         };
-        let y = Axis::log("busy share", Unit::Ratio).covering(0.0, 1.0);
+        let y = Axis::log("utilization", Unit::Ratio).covering(0.0, 1.0);
         let series = [line(index as f64), line(0.5 * index as f64).dashed(), line(0.1).dotted()];
         Panel::new(*name, y).about(colour).with_series(series)
     };

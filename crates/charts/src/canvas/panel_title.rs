@@ -1,43 +1,50 @@
-//! Panel title: a topology's name above a panel, in its colour, with the marker that it has in line charts.
+//! Draws a topology's name above a panel, with the color and marker that it has in line charts.
 
+use crate::canvas::frame::PANEL_TITLE_PX;
+use crate::canvas::markers;
+use crate::canvas::panel_frame::CAPTION_LINE_PX;
+use crate::canvas::scene::{Position, Scene, Text};
+use crate::canvas::typography::{Weight, shorten, width_px, wrap};
 use crate::description::Colour;
-use crate::sheet::frame::PANEL_TITLE_PX;
-use crate::sheet::markers;
-use crate::sheet::panel_frame::CAPTION_LINE_PX;
-use crate::sheet::scene::{Scene, Spot, Words};
-use crate::sheet::typography::{Weight, shorten, width_px, wrap};
 
 const MARKER_PX: f64 = 11.0;
 const GAP_PX: f64 = 7.0;
 pub(crate) const LINES_MAX: usize = 2;
 
-/// How wide a name is in one line, with its marker.
-pub(crate) fn whole_px(name: &str) -> f64 {
+/// Returns the width of the marker and the name on a single line.
+pub(crate) fn unwrapped_width_px(name: &str) -> f64 {
     MARKER_PX + GAP_PX + width_px(name, PANEL_TITLE_PX, Weight::Semibold)
 }
 
-/// How many lines a name takes in a width: one, or two.
+/// Returns the number of lines, one or two, that a name needs at the given width.
 pub(crate) fn line_count(name: &str, width_px_max: f64) -> usize {
     lines(name, width_px_max, LINES_MAX).len().max(1)
 }
 
-/// The name in at most so many lines; what does not fit into the last is shortened.
+/// Wraps a name to at most `lines_max` lines, and shortens the last line if necessary.
 fn lines(name: &str, width_px_max: f64, lines_max: usize) -> Vec<String> {
-    let room = width_px_max - MARKER_PX - GAP_PX;
-    let mut lines = wrap(name, PANEL_TITLE_PX, Weight::Semibold, room);
+    let available_px = width_px_max - MARKER_PX - GAP_PX;
+    let mut lines = wrap(name, PANEL_TITLE_PX, Weight::Semibold, available_px);
     if lines.len() > lines_max {
         let rest = lines.split_off(lines_max - 1).join(" ");
-        lines.push(shorten(&rest, PANEL_TITLE_PX, Weight::Semibold, room));
+        lines.push(shorten(&rest, PANEL_TITLE_PX, Weight::Semibold, available_px));
     }
     lines
 }
 
 /// Draws the marker and the name, wrapped to `width_px`. The baseline of the first line starts at `at`.
-pub(crate) fn draw(scene: &mut Scene, name: &str, colour: Colour, at: Spot, width_px: f64, lines_max: usize) {
+pub(crate) fn draw(
+    scene: &mut Scene,
+    name: &str,
+    colour: Colour,
+    at: Position,
+    width_px: f64,
+    lines_max: usize,
+) {
     markers::filled(scene, at.moved(MARKER_PX / 2.0, -0.35 * PANEL_TITLE_PX), colour);
     for (index, line) in lines(name, width_px, lines_max).into_iter().enumerate() {
         let baseline = at.moved(MARKER_PX + GAP_PX, CAPTION_LINE_PX * index as f64);
-        scene.words(Words::new(line, baseline, PANEL_TITLE_PX, colour.text_rgb()).semibold());
+        scene.text(Text::new(line, baseline, PANEL_TITLE_PX, colour.text_rgb()).semibold());
     }
 }
 
@@ -46,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_takes_a_second_line_before_it_is_shortened() {
+    fn long_name_wraps_before_it_is_shortened() {
         assert_eq!(lines("hub that remembers", 400.0, 2), ["hub that remembers"]);
         assert_eq!(lines("hub that remembers", 130.0, 2), ["hub that", "remembers"]);
         assert!(lines("hub that remembers", 130.0, 1)[0].contains('…'));

@@ -1,15 +1,15 @@
-//! Markers: small shapes at points; shapes differ so that colour never speaks alone.
+//! Point markers. Each topology has its own shape, so that series can be distinguished without color.
 
+use crate::canvas::scene::{Ink, Position, Scene};
+use crate::canvas::theme::WHITE;
 use crate::description::Colour;
-use crate::sheet::inks::WHITE;
-use crate::sheet::scene::{Ink, Scene, Spot};
 
 const RADIUS_PX: f64 = 4.2;
 const RIM_PX: f64 = 1.3;
 const OUTLINE_PX: f64 = 1.5;
 
-/// The corners of every marker but the first, which is a disc. Neighbours differ most. Shapes of equal radius
-/// look unequally large: the numbers even that out.
+/// The vertices of each marker shape except the first, which is a disc. The order makes consecutive shapes as different
+/// as possible, and the coordinates are scaled so that all shapes look equally large.
 const SHAPES: [&[(f64, f64)]; 11] = [
     &[(-0.88, -0.88), (0.88, -0.88), (0.88, 0.88), (-0.88, 0.88)],
     &[(0.0, -1.3), (1.2, 0.85), (-1.2, 0.85)],
@@ -61,14 +61,14 @@ const SHAPES: [&[(f64, f64)]; 11] = [
     &[(-1.2, -1.05), (0.0, -0.3), (1.2, -1.05), (1.2, 1.05), (0.0, 0.3), (-1.2, 1.05)],
 ];
 
-/// A filled marker with a white rim, which keeps crossing lines apart.
-pub(crate) fn filled(scene: &mut Scene, at: Spot, colour: Colour) {
+/// Draws a filled marker with a white outline, which separates it from lines that cross it.
+pub(crate) fn filled(scene: &mut Scene, at: Position, colour: Colour) {
     shape(scene, at, colour, RADIUS_PX + RIM_PX, Ink::solid(WHITE));
     shape(scene, at, colour, RADIUS_PX, Ink::solid(colour.rgb()));
 }
 
-/// An open marker: here is no value, or none that can be relied upon.
-pub(crate) fn open(scene: &mut Scene, at: Spot, colour: Colour) {
+/// Draws an open marker, which denotes a missing or unreliable value.
+pub(crate) fn open(scene: &mut Scene, at: Position, colour: Colour) {
     let ink = Ink::solid(colour.rgb());
     match corners(at, colour, RADIUS_PX + 0.2) {
         Some(mut outline) => {
@@ -83,15 +83,15 @@ pub(crate) fn open(scene: &mut Scene, at: Spot, colour: Colour) {
     }
 }
 
-fn shape(scene: &mut Scene, at: Spot, colour: Colour, radius_px: f64, ink: Ink) {
+fn shape(scene: &mut Scene, at: Position, colour: Colour, radius_px: f64, ink: Ink) {
     match corners(at, colour, radius_px) {
         Some(corners) => scene.fill(corners, ink),
         None => scene.disc(at, radius_px, ink),
     }
 }
 
-/// The corners of a colour's marker; none of a disc.
-fn corners(at: Spot, colour: Colour, radius_px: f64) -> Option<Vec<Spot>> {
+/// Returns the vertices of the marker for `colour`, or `None` if the marker is a disc.
+fn corners(at: Position, colour: Colour, radius_px: f64) -> Option<Vec<Position>> {
     let shape = match colour.marker_index() % (SHAPES.len() + 1) {
         0 => return None,
         index => SHAPES[index - 1],
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_topology_has_colour_and_marker_of_another() {
+    fn first_144_topologies_have_unique_color_and_marker_pairs() {
         let look = |index: usize| {
             let colour = Colour::Topology(index);
             (format!("{:?}", colour.rgb()), colour.marker_index() % (SHAPES.len() + 1))
