@@ -1,9 +1,8 @@
-//! Allocation: none per event once a run is warm, and little per agent.
+//! Checks that a warmed-up run does not allocate per event, and that an agent needs little memory.
 //!
-//! Every allocation of this test binary is counted by the thread that makes it, since tests run side by
-//! side.
+//! Allocations are counted per thread, because tests run in parallel.
 
-#![expect(unsafe_code, reason = "an allocator is unsafe by its trait; this one counts and passes on")]
+#![expect(unsafe_code, reason = "`GlobalAlloc` is an unsafe trait; this allocator only counts and forwards")]
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
@@ -16,7 +15,7 @@ use ceiling_sim::{RunRequest, run};
 
 use crate::sweep::load;
 
-/// What a thread has taken from the heap.
+/// Heap usage of one thread.
 #[derive(Clone, Copy, Debug)]
 struct Tally {
     allocation_count: u64,
@@ -34,7 +33,7 @@ struct Counting;
 static ALLOCATOR: Counting = Counting;
 
 fn count(allocation_count: u64, bytes: i64) {
-    // A thread that is ending has no tally any more.
+    // The thread-local may already be destroyed while a thread exits.
     let _ = TALLY.try_with(|cell| {
         let tally = cell.get();
         let bytes = tally.bytes + bytes;
@@ -43,35 +42,35 @@ fn count(allocation_count: u64, bytes: i64) {
     });
 }
 
-// SAFETY: every call is passed on to the system's allocator as it came.
+// SAFETY: every call is forwarded unchanged to the system allocator.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         count(1, layout.size() as i64);
-        // SAFETY: the caller's promises are passed on.
+        // SAFETY: the caller upholds the same contract.
         unsafe { System.alloc(layout) }
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         count(1, layout.size() as i64);
-        // SAFETY: the caller's promises are passed on.
+        // SAFETY: the caller upholds the same contract.
         unsafe { System.alloc_zeroed(layout) }
     }
 
     unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
         count(0, -(layout.size() as i64));
-        // SAFETY: the caller's promises are passed on.
+        // SAFETY: the caller upholds the same contract.
         unsafe { System.dealloc(pointer, layout) }
     }
 
     unsafe fn realloc(&self, pointer: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         count(1, size as i64 - layout.size() as i64);
-        // SAFETY: the caller's promises are passed on.
+        // SAFETY: the caller upholds the same contract.
         unsafe { System.realloc(pointer, layout, size) }
     }
 }
 
-/// What comes of `work`, how often it allocates, and how many bytes it holds at most.
-fn tallied<T>(work: impl FnOnce() -> T) -> (T, u64, i64) {
+/// Runs `work`, and returns its result, its number of allocations and its peak heap usage in bytes.
+fn measure_heap<T>(work: impl FnOnce() -> T) -> (T, u64, i64) {
     let before = TALLY.get();
     TALLY.set(Tally { bytes_max: before.bytes, ..before });
     let outcome = work();
@@ -114,12 +113,12 @@ fn run_of(scenario: &Model) -> RunSummary {
 
 const OPEN: &str = "workload.arrivals={ poisson = { rate = '500 /s' } }";
 
-/// A queue that becomes longer than it ever was, late in a run, may still take a piece of memory.
+/// A queue that reaches a new maximum length late in a run may still allocate.
 const LATE_ALLOCATION_COUNT_MAX: u64 = 8;
 
 #[test]
-fn no_event_allocates_once_a_run_is_warm() {
-    let circumstances: [&[&str]; 14] = [
+fn events_do_not_allocate_after_warm_up() {
+    let variants: [&[&str]; 14] = [
         &[],
         &["topology.coordination={ independent = {} }"],
         &["topology.coordination.hub.result=100 ms"],
@@ -129,31 +128,31 @@ fn no_event_allocates_once_a_run_is_warm() {
         &["topology.transport={ loss = 0.05, jitter = { exponential = { mean = '5 ms' } } }"],
         &["workload.arrivals={ poisson = { rate = '700 /s' } }"],
         &["workload.arrivals={ gamma = { rate = '500 /s', cv = 2 } }"],
-        &["provider={ concurrency = 500, queue_places = 200 }"],
+        &["provider={ concurrency = 500, queue_capacity = 200 }"],
         &["topology.coordination={ sharded_hub = { hub.result = '5 ms' } }"],
         &["topology.coordination={ sharded_hub = { hub.result = '5 ms' } }", OPEN],
         &["topology.coordination={ hierarchy = { hub.result = '5 ms', levels = 3 } }"],
         &["topology.coordination={ hierarchy = { hub.result = '5 ms', request = '1 ms' } }", OPEN],
     ];
-    for circumstance in circumstances {
-        let (late_count, event_count) = late_allocations(scenario(circumstance), circumstance);
-        assert!(late_count <= LATE_ALLOCATION_COUNT_MAX, "{circumstance:?}: {late_count} in {event_count}");
+    for variant in variants {
+        let (late_count, event_count) = late_allocations(scenario(variant), variant);
+        assert!(late_count <= LATE_ALLOCATION_COUNT_MAX, "{variant:?}: {late_count} in {event_count}");
     }
 }
 
-/// By how much a run of twice the length allocates more often, and in how many more events.
-fn late_allocations(mut scenario: Model, circumstance: &[&str]) -> (u64, u64) {
-    let (once, allocations_once, _) = tallied(|| run_of(&scenario));
+/// Doubles the duration of a run, and returns the number of additional allocations and of additional events.
+fn late_allocations(mut scenario: Model, variant: &[&str]) -> (u64, u64) {
+    let (once, allocations_once, _) = measure_heap(|| run_of(&scenario));
     scenario.horizon.duration = scenario.horizon.duration.map(|duration| duration.scaled(2.0));
-    let (twice, allocations_twice, _) = tallied(|| run_of(&scenario));
+    let (twice, allocations_twice, _) = measure_heap(|| run_of(&scenario));
     let event_count = twice.counts.events - once.counts.events;
     let late_count = allocations_twice.saturating_sub(allocations_once);
-    println!("{circumstance:?}: {late_count} more allocations in {event_count} more events");
-    assert!(event_count > 30_000, "{circumstance:?}: {event_count} events are too few to tell");
+    println!("{variant:?}: {late_count} more allocations in {event_count} more events");
+    assert!(event_count > 30_000, "{variant:?}: {event_count} events are too few for this test");
     (late_count, event_count)
 }
 
-/// Agents that remember little and tell each other, of problems of which there are only so many.
+/// Agents with small memories and a finite set of problems.
 const LEARNING: &str = r#"
     agents = [40]
     duration = "150 s"
@@ -166,41 +165,43 @@ const LEARNING: &str = r#"
     result = { exponential = { mean = "5 ms" } }
 "#;
 
-/// Buckets that are full soon.
-const SMALL: &str = "bucket_packets = 4, bucket_subscribers = 8, fanout = 2";
+/// Small buckets, which fill early in a run.
+const SMALL_BUCKETS: &str = "bucket_packets = 4, bucket_subscribers = 8, fanout = 2";
 
 #[test]
-fn no_event_allocates_once_agents_have_learnt() {
-    let routing =
-        |settings: &str| format!("topology.learning={{ outcome_routing = {{ {SMALL}, {settings} }} }}");
-    let alone = "topology.coordination={ independent = {} }";
+fn learning_strategies_do_not_allocate_after_warm_up() {
+    let routing = |settings: &str| {
+        format!("topology.learning={{ outcome_routing = {{ {SMALL_BUCKETS}, {settings} }} }}")
+    };
+    let independent = "topology.coordination={ independent = {} }";
     let lossy = "topology.transport={ loss = 0.05, retry.timeout = '100 ms' }";
-    let of = |plane: &str| format!("topology.learning={{ {plane} }}");
-    let circumstances: [(String, &str); 13] = [
-        (String::from(alone), "agents=[400]"),
+    let strategy = |plane: &str| format!("topology.learning={{ {plane} }}");
+    let variants: [(String, &str); 13] = [
+        (String::from(independent), "agents=[400]"),
         (String::from("topology.learning={ hub_memory = { capacity = 100 } }"), "agents=[1000]"),
-        (of("shared_store = { kind = 'cache', capacity = 50 }"), alone),
-        (of("shared_store = { capacity = 200, cores = 1 }"), "agents=[200]"),
-        (of("shared_store = { kind = 'cache', capacity = 80, delivery = 'repeated' }"), lossy),
-        (of("broadcast = {}"), lossy),
-        (of("gossip = { interval = '300 ms' }"), alone),
-        (routing("route = 'dht'"), alone),
-        (routing("route = 'index'"), alone),
-        (routing("route = 'index', mode = 'push'"), alone),
+        (strategy("shared_store = { kind = 'cache', capacity = 50 }"), independent),
+        (strategy("shared_store = { capacity = 200, cores = 1 }"), "agents=[200]"),
+        (strategy("shared_store = { kind = 'cache', capacity = 80, delivery = 'repeated' }"), lossy),
+        (strategy("broadcast = {}"), lossy),
+        (strategy("gossip = { interval = '300 ms' }"), independent),
+        (routing("route = 'dht'"), independent),
+        (routing("route = 'index'"), independent),
+        (routing("route = 'index', mode = 'push'"), independent),
         (routing("route = 'index', mode = 'pull', look_up = '1 ms'"), "agents=[50]"),
         (routing("route = 'dht', delivery = 'at_most_once'"), lossy),
         (routing("route = 'index', delivery = 'repeated'"), lossy),
     ];
-    for (learning, other) in &circumstances {
+    for (learning, other) in &variants {
         let overrides = [learning.as_str(), other];
         let (late_count, event_count) = late_allocations(loaded(LEARNING, &overrides), &overrides);
-        // The largest number of outcomes of one problem that a store ever held grows for ever, if ever slower.
+        // The largest number of outcomes that a store has held for one problem keeps growing, although ever more
+        // slowly.
         let late_count_max = LATE_ALLOCATION_COUNT_MAX.max(event_count / 50_000);
         assert!(late_count <= late_count_max, "{overrides:?}: {late_count} in {event_count}");
     }
 }
 
-/// Agents that ask each other five times a second, on a wire that loses some of it.
+/// Agents that poll each other five times per second over a lossy network.
 const POLLING: &str = r#"
     agents = [24]
     duration = "300 s"
@@ -235,7 +236,7 @@ const POLLING: &str = r#"
 "#;
 
 #[test]
-fn no_event_allocates_once_agents_have_asked_each_other() {
+fn polling_does_not_allocate_after_warm_up() {
     for watch in ["predecessor", "ancestors", "role", "role_standing"] {
         let watch = format!("topology.coordination.point_to_point.watch={watch}");
         let overrides = [watch.as_str()];
@@ -244,30 +245,30 @@ fn no_event_allocates_once_agents_have_asked_each_other() {
     }
 }
 
-/// Bytes that a run of a hundred thousand agents holds at most, for each of them.
+/// Peak heap usage per agent in a run of 100,000 agents.
 fn bytes_per_agent(overrides: &[&str]) -> i64 {
     const AGENT_COUNT: i64 = 100_000;
     let scenario = scenario(&[&["agents=[100000]", "duration=5 s"], overrides].concat());
-    let (_, _, bytes_max) = tallied(|| run_of(&scenario));
+    let (_, _, bytes_max) = measure_heap(|| run_of(&scenario));
     println!("{overrides:?}: {} bytes per agent", bytes_max / AGENT_COUNT);
     bytes_max / AGENT_COUNT
 }
 
 #[test]
-fn an_agent_takes_less_than_a_kibibyte() {
-    let circumstances: [&[&str]; 3] = [
+fn an_agent_needs_less_than_1_kib() {
+    let variants: [&[&str]; 3] = [
         &["topology.coordination.hub.result=1 us"],
-        // A hub that never keeps up: every agent's result waits there.
+        // An overloaded hub, where every agent has a result in the queue.
         &["topology.coordination.hub.result={ exponential = { mean = '40 ms' } }"],
         &["topology.coordination={ independent = {} }"],
     ];
-    for circumstance in circumstances {
-        assert!(bytes_per_agent(circumstance) < 1_024, "{circumstance:?}");
+    for variant in variants {
+        assert!(bytes_per_agent(variant) < 1_024, "{variant:?}");
     }
 }
 
-/// Twenty thousand agents that each remember eight outcomes and have ten tasks.
-const SWARM_THAT_LEARNS: &str = r#"
+/// 20,000 agents that each remember eight outcomes and run ten tasks.
+const LARGE_LEARNING_SWARM: &str = r#"
     agents = [20000]
     duration = "100 s"
     drain = "0 s"
@@ -280,9 +281,9 @@ const SWARM_THAT_LEARNS: &str = r#"
     learning.outcome_routing = { route = "index", mode = "pull", bands = "1x64" }
 "#;
 
-fn bytes_per_agent_that_learns(overrides: &[&str]) -> i64 {
-    let scenario = loaded(SWARM_THAT_LEARNS, overrides);
-    let (summary, _, bytes_max) = tallied(|| run_of(&scenario));
+fn bytes_per_learning_agent(overrides: &[&str]) -> i64 {
+    let scenario = loaded(LARGE_LEARNING_SWARM, overrides);
+    let (summary, _, bytes_max) = measure_heap(|| run_of(&scenario));
     let bytes = bytes_max / 20_000;
     let (events, tasks) = (summary.counts.events, summary.counts.completed as f64 / 2e4);
     println!("{overrides:?}: {bytes} bytes per agent, {tasks:.1} tasks each, {events} events");
@@ -290,31 +291,31 @@ fn bytes_per_agent_that_learns(overrides: &[&str]) -> i64 {
 }
 
 #[test]
-fn an_agent_that_learns_takes_little() {
-    let circumstances: [&[&str]; 3] = [
+fn a_learning_agent_needs_less_than_2_kib() {
+    let variants: [&[&str]; 3] = [
         &[],
         &["topology.learning.outcome_routing.route=dht", "duration=20 s"],
         &["topology.learning={ none = {} }"],
     ];
-    for circumstance in circumstances {
-        let bytes = bytes_per_agent_that_learns(circumstance);
-        assert!(bytes < 2_048, "{circumstance:?}: {bytes}");
+    for variant in variants {
+        let bytes = bytes_per_learning_agent(variant);
+        assert!(bytes < 2_048, "{variant:?}: {bytes}");
     }
 }
 
-/// Reputations, what each definition of similarity was worth, and the network of each agent.
+/// Each agent also stores reputations, a score for each definition of similarity, and its choice of network.
 #[test]
-fn elections_take_half_a_kibibyte_more_at_most() {
+fn elections_raise_the_memory_limit_per_agent_by_512_bytes() {
     let elections = "knowledge={ memory = 8, reuse = '9 s', aggregate = 'reputation', \
                      similarity.definition = [{}, { works = '90 %' }], networks.network = [{}, {}] }";
-    let bytes = bytes_per_agent_that_learns(&[elections]);
+    let bytes = bytes_per_learning_agent(&[elections]);
     assert!(bytes < 2_048 + 512, "{bytes}");
 }
 
-/// As many messages as outcome routing takes as it is shipped.
+/// Uses the default of eight bands, and so sends as many messages as outcome routing does by default.
 #[test]
-#[ignore = "half a billion messages, for the figures alone"]
-fn an_agent_that_learns_in_eight_bands_takes_little() {
+#[ignore = "sends half a billion messages and only prints measurements"]
+fn print_the_memory_of_a_learning_agent_with_eight_bands() {
     let bands = "topology.learning.outcome_routing.bands=8x8";
     for route in ["dht", "index"] {
         for mode in ["pull", "both"] {
@@ -322,38 +323,39 @@ fn an_agent_that_learns_in_eight_bands_takes_little() {
                 format!("topology.learning.outcome_routing.route={route}"),
                 format!("topology.learning.outcome_routing.mode={mode}"),
             );
-            bytes_per_agent_that_learns(&[bands, &route, &mode]);
+            bytes_per_learning_agent(&[bands, &route, &mode]);
         }
     }
 }
 
-/// A timer for each agent, and what each has been doing while tasks wait in a list.
+/// Heartbeats need a timer per agent. Open arrivals need each agent's recent activity, to attribute the wait of queued
+/// tasks.
 #[test]
-fn an_agent_that_is_watched_takes_less_than_two() {
-    let circumstances: [&[&str]; 2] = [
+fn an_agent_needs_less_than_2_kib_with_heartbeats_or_open_arrivals() {
+    let variants: [&[&str]; 2] = [
         &["topology.coordination.hub={ result = '1 us', heartbeat_interval = '10 s' }"],
         &[
             "topology.coordination.hub.result=1 us",
             "workload.arrivals={ poisson = { rate_per_agent = '0.8 /s' } }",
         ],
     ];
-    for circumstance in circumstances {
-        assert!(bytes_per_agent(circumstance) < 2_048, "{circumstance:?}");
+    for variant in variants {
+        assert!(bytes_per_agent(variant) < 2_048, "{variant:?}");
     }
 }
 
-/// What is kept of a sweep is which combinations there are, not their scenarios.
+/// A loaded sweep stores only which combinations exist, and not a scenario for each.
 #[test]
-fn a_combination_of_a_sweep_takes_no_more_than_its_number() {
+fn a_sweep_needs_less_than_32_bytes_per_combination() {
     let bytes = |count: u32| {
         let axis =
             |key, count| format!("{{ key = '{key}', range = {{ from = 1, to = {count}, step = 1 }} }}");
         let cores = axis("topology.coordination.hub.cores", count / 100);
         let clients = axis("workload.arrivals.closed.clients_per_agent", 100);
-        let text = format!("{SWEPT}[sweep]\naxis = [{cores}, {clients}]\n");
+        let text = format!("{SWEEP_BASE}[sweep]\naxis = [{cores}, {clients}]\n");
         let read = || LoadedSweep::from_sources(Sources::from_text("in a test", text), "a test", NoFiles);
-        let (loaded, _, bytes) = tallied(read);
-        let loaded = loaded.unwrap_or_else(|mistakes| panic!("{mistakes}"));
+        let (loaded, _, bytes) = measure_heap(read);
+        let loaded = loaded.unwrap_or_else(|errors| panic!("{errors}"));
         assert_eq!(loaded.combination_count(), count as usize);
         let last = loaded.combination(loaded.combination_count() - 1).as_toml();
         assert!(
@@ -365,11 +367,11 @@ fn a_combination_of_a_sweep_takes_no_more_than_its_number() {
     assert!(many - few < 18_000 * 32, "{few} {many}");
 }
 
-const SWEPT: &str =
+const SWEEP_BASE: &str =
     "agents = [5]\nduration = '60 s'\n[[topology]]\nname = 'hub'\n[topology.coordination.hub]\n";
 
 #[test]
-fn what_is_taken_is_counted() {
-    let (kept, allocation_count, bytes_max) = tallied(|| vec![1_u64; 1_000]);
-    assert_eq!((kept.len(), allocation_count, bytes_max), (1_000, 1, 8_000));
+fn the_allocator_counts_allocations_and_bytes() {
+    let (values, allocation_count, bytes_max) = measure_heap(|| vec![1_u64; 1_000]);
+    assert_eq!((values.len(), allocation_count, bytes_max), (1_000, 1, 8_000));
 }

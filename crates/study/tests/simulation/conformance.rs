@@ -1,9 +1,11 @@
-//! Conformance: what every plane of the registries must hold to, unasked, in every pairing.
+//! Conformance tests: invariants that hold for every valid pair of a coordination and a learning strategy.
+//!
+//! The pairs come from the registries, so a new strategy is covered automatically.
 
-mod bounds;
-mod circumstances;
-mod particulars;
-mod traced;
+mod capacity;
+mod options;
+mod traces;
+mod variants;
 
 use std::sync::Mutex;
 
@@ -16,14 +18,14 @@ use ceiling_sim::{RunRequest, run};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::Execution;
 
-use self::circumstances::{CIRCUMSTANCES, FREE, GATED, OPEN, PROBLEMS, STEPS, THINKING};
-use self::particulars::{LEARNING_PARTICULARS, PARTICULARS};
+use self::options::{COORDINATION_OPTIONS, LEARNING_OPTIONS};
+use self::variants::{FREE, GATED, OPEN, PROBLEMS, STEPS, THINKING, VARIANTS};
 use crate::sweep::{PLAINLY, Sweep, load, load_file, of_package};
 
-/// How long the swarm below is watched.
+/// Duration and warm-up of the base scenario.
 const LENGTH: &str = "duration = \"120 s\"\nwarm_up = \"20 s\"";
 
-/// A swarm in which everything costs something.
+/// The base scenario, in which every operation has a cost.
 const BASE: &str = r#"
     agents = [12]
     replicates = 2
@@ -31,7 +33,7 @@ const BASE: &str = r#"
     agent = { send = "2 ms", handle = "3 ms", cpu_per_kib = "1 ms", step_cpu = "5 ms" }
 "#;
 
-/// A pairing of planes that a scenario accepts, each plane as its own example shows it.
+/// A valid pair of a coordination and a learning strategy, each configured as in its registry example.
 struct Pair {
     name: String,
     coordination: &'static str,
@@ -39,13 +41,13 @@ struct Pair {
     text: String,
 }
 
-/// Every pairing of planes that a scenario accepts.
+/// Returns all pairs that pass validation.
 fn pairs() -> Vec<Pair> {
     let mut pairs = Vec::new();
     for coordination in CoordinationChoice::PLANES {
         for learning in LearningChoice::PLANES {
             let planes = format!("{}\n{}", coordination.example, learning.example);
-            // What learns nothing is tested without problems, too.
+            // Without learning, the scenario has no recurring problems.
             let problems = if learning.name == "none" { "" } else { PROBLEMS };
             let text = format!(
                 "{LENGTH}\n{BASE}\n{problems}\n[[topology]]\nname = \"pair\"\ntransport = {{}}\n{planes}"
@@ -60,29 +62,29 @@ fn pairs() -> Vec<Pair> {
     pairs
 }
 
-/// Pairings of which a closed form knows how long a decision takes.
+/// Returns the pairs without reuse, for which the mean step duration is known in advance.
 fn pairs_without_problems() -> Vec<Pair> {
     pairs().into_iter().filter(|pair| !pair.text.contains("problems")).collect()
 }
 
-/// Settings of a plane's own table.
-fn own(plane: &str, settings: &[&str]) -> Vec<String> {
+/// Turns `settings` into overrides of the table `topology.<plane>`.
+fn overrides_in(plane: &str, settings: &[&str]) -> Vec<String> {
     settings.iter().map(|setting| format!("topology.{plane}.{setting}")).collect()
 }
 
 impl Pair {
-    fn of_coordination(&self, settings: &[&str]) -> Vec<String> {
-        own(&format!("coordination.{}", self.coordination), settings)
+    fn coordination_overrides(&self, settings: &[&str]) -> Vec<String> {
+        overrides_in(&format!("coordination.{}", self.coordination), settings)
     }
 
-    fn of_learning(&self, settings: &[&str]) -> Vec<String> {
-        own(&format!("learning.{}", self.learning), settings)
+    fn learning_overrides(&self, settings: &[&str]) -> Vec<String> {
+        overrides_in(&format!("learning.{}", self.learning), settings)
     }
 
-    /// Everything particular that one of its planes may know.
-    fn particulars(&self) -> impl Iterator<Item = Vec<String>> {
-        let of_coordination = PARTICULARS.iter().map(|settings| self.of_coordination(settings));
-        of_coordination.chain(LEARNING_PARTICULARS.iter().map(|settings| self.of_learning(settings)))
+    /// Returns overrides for every strategy-specific option, including those that this pair does not accept.
+    fn strategy_options(&self) -> impl Iterator<Item = Vec<String>> {
+        let coordination = COORDINATION_OPTIONS.iter().map(|settings| self.coordination_overrides(settings));
+        coordination.chain(LEARNING_OPTIONS.iter().map(|settings| self.learning_overrides(settings)))
     }
 }
 
@@ -90,19 +92,20 @@ fn loaded(text: &str, overrides: &[&str]) -> Loaded {
     load(text, overrides).unwrap_or_else(|report| panic!("{report}"))
 }
 
-/// Long enough for each message and fault to come up, since there are thousands of cases.
-const SHORTLY: &str = "duration = \"50 s\"\nwarm_up = \"10 s\"";
+/// A short run, because there are thousands of cases. It is still long enough for every kind of message and fault to
+/// occur.
+const SHORT_LENGTH: &str = "duration = \"50 s\"\nwarm_up = \"10 s\"";
 
-/// Every pairing under every circumstance, and with every particular that it knows.
+/// Returns every pair with each scenario variant, and with each assignment, context flow and option that it accepts.
 fn cases() -> Vec<(String, Loaded)> {
     let mut cases = Vec::new();
     for mut pair in pairs() {
-        pair.text = pair.text.replace(LENGTH, SHORTLY);
-        for circumstance in CIRCUMSTANCES {
-            cases.push((format!("{}, {circumstance:?}", pair.name), loaded(&pair.text, circumstance)));
+        pair.text = pair.text.replace(LENGTH, SHORT_LENGTH);
+        for variant in VARIANTS {
+            cases.push((format!("{}, {variant:?}", pair.name), loaded(&pair.text, variant)));
         }
         let plane = CoordinationChoice::PLANES.iter().find(|plane| plane.name == pair.coordination);
-        let plane = plane.expect("it is one of them");
+        let plane = plane.expect("the strategy is registered");
         for assignment in plane.assignments {
             let assignment = format!("topology.assignment={}", assignment.name());
             for steps in [STEPS, GATED] {
@@ -115,10 +118,10 @@ fn cases() -> Vec<(String, Loaded)> {
             let overrides = [GATED, OPEN, flow.as_str()];
             cases.push((format!("{}, {overrides:?}", pair.name), loaded(&pair.text, &overrides)));
         }
-        for settings in pair.particulars() {
-            for surroundings in [&[THINKING][..], &[OPEN], &[STEPS, OPEN]] {
+        for settings in pair.strategy_options() {
+            for workload in [&[THINKING][..], &[OPEN], &[STEPS, OPEN]] {
                 let settings = settings.iter().map(String::as_str);
-                let overrides: Vec<&str> = settings.chain(surroundings.iter().copied()).collect();
+                let overrides: Vec<&str> = settings.chain(workload.iter().copied()).collect();
                 if let Ok(loaded) = load(&pair.text, &overrides) {
                     cases.push((format!("{}, {overrides:?}", pair.name), loaded));
                 }
@@ -128,7 +131,7 @@ fn cases() -> Vec<(String, Loaded)> {
     cases
 }
 
-/// One run of a scenario's first size.
+/// Runs the first replicate at the scenario's first agent count.
 fn run_of(scenario: &Model, topology: &Topology, queue_kind: QueueKind) -> RunSummary {
     let request = RunRequest {
         scenario,
@@ -145,7 +148,7 @@ fn run_of(scenario: &Model, topology: &Topology, queue_kind: QueueKind) -> RunSu
 }
 
 #[test]
-fn every_plane_goes_together_with_some_other() {
+fn every_strategy_is_part_of_a_valid_pair() {
     let names = pairs().into_iter().map(|pair| format!(" {} ", pair.name)).collect::<String>();
     for plane in CoordinationChoice::PLANES {
         assert!(names.contains(&format!(" {} + ", plane.name)), "{}", plane.name);
@@ -156,38 +159,45 @@ fn every_plane_goes_together_with_some_other() {
 }
 
 #[test]
-fn some_plane_knows_each_particular() {
-    let mut is_known = vec![false; PARTICULARS.len() + LEARNING_PARTICULARS.len()];
+fn every_option_is_accepted_by_some_strategy() {
+    let mut is_accepted = vec![false; COORDINATION_OPTIONS.len() + LEARNING_OPTIONS.len()];
     for pair in pairs() {
-        for (is_known, settings) in is_known.iter_mut().zip(pair.particulars()) {
-            *is_known |= load(&pair.text, &settings.iter().map(String::as_str).collect::<Vec<_>>()).is_ok();
+        for (is_accepted, settings) in is_accepted.iter_mut().zip(pair.strategy_options()) {
+            *is_accepted |=
+                load(&pair.text, &settings.iter().map(String::as_str).collect::<Vec<_>>()).is_ok();
         }
     }
-    assert!(is_known.iter().all(|is_known| *is_known), "{is_known:?}");
+    assert!(is_accepted.iter().all(|is_accepted| *is_accepted), "{is_accepted:?}");
 }
 
-/// A run that ends is one whose books close: tasks, messages, parts of latencies, Little's law and core
-/// time at every station. It is the same on either calendar, and another with another seed.
+/// Checks that a run gives the same result with both event queues, and a different result with another seed.
+///
+/// Every run also performs the conservation checks: tasks, messages, latency components, Little's law and the CPU time
+/// of each station.
 fn assert_conforms(case: &str, mut loaded: Loaded) {
     let of = |loaded: &Loaded, kind| run_of(&loaded.scenario, &loaded.scenario.topologies[0], kind);
     let summary = of(&loaded, QueueKind::Heap);
-    assert!(summary.counts.completed > 0, "{case}: nothing was ever completed");
+    assert!(summary.counts.completed > 0, "{case}: no task completed");
     assert!(summary.status != RunStatus::Unstable, "{case}");
-    assert_eq!(summary, of(&loaded, QueueKind::Buckets), "{case}: on the other calendar");
+    assert_eq!(summary, of(&loaded, QueueKind::Buckets), "{case}: the event queues give different results");
     loaded.scenario.seed += 1;
     let other = of(&loaded, QueueKind::Auto);
-    // Without problems nothing is left to chance there.
+    // With a constant step duration and no recurring problems, these pairs make no random draws.
     let draws_nothing = ["independent + none", "point_to_point + none", "peer + none"];
     let draws_nothing = draws_nothing.iter().any(|pair| case.contains(pair));
     let is_constant = draws_nothing && case.contains("solve=1 s");
-    assert_eq!(summary.digest == other.digest, is_constant, "{case}: the seed does not reach it");
+    assert_eq!(
+        summary.digest == other.digest,
+        is_constant,
+        "{case}: the seed should matter exactly if the run is random"
+    );
 }
 
-/// The runs of a case serve all that must hold of them, since there are thousands of cases.
+/// All invariants are checked in one test so that they share the runs of thousands of cases.
 #[test]
-fn the_books_close_under_every_circumstance_on_every_calendar_and_by_the_seed_alone() {
+fn every_case_passes_the_conservation_checks_and_is_reproducible() {
     let cases = Mutex::new(cases());
-    let next = || cases.lock().expect("no thread fails with it").pop();
+    let next = || cases.lock().expect("no thread panics while holding the lock").pop();
     std::thread::scope(|threads| {
         for _ in 0..2 {
             threads.spawn(|| {
@@ -199,28 +209,28 @@ fn the_books_close_under_every_circumstance_on_every_calendar_and_by_the_seed_al
     });
 }
 
-/// One kind of work for all changes nothing, but takes a run out of the plain loop.
+/// A single kind of work does not change the model, but it disables the fast path of the event loop.
 #[test]
-fn the_plain_loop_gives_the_same_run_as_the_other() {
+fn the_fast_path_gives_the_same_result_as_the_general_event_loop() {
     for pair in pairs_without_problems() {
-        for circumstance in [&[][..], &FREE, &[THINKING], &[OPEN]] {
-            let [plain, other] = [&[][..], &["workload.kind=[{ name = 'all', share = 1 }]"]].map(|kind| {
-                let scenario = loaded(&pair.text, &[circumstance, kind].concat()).scenario;
+        for variant in [&[][..], &FREE, &[THINKING], &[OPEN]] {
+            let [fast, general] = [&[][..], &["workload.kind=[{ name = 'all', share = 1 }]"]].map(|kind| {
+                let scenario = loaded(&pair.text, &[variant, kind].concat()).scenario;
                 RunSummary {
                     groups: Vec::new(),
                     ..run_of(&scenario, &scenario.topologies[0], QueueKind::Auto)
                 }
             });
-            assert_eq!(plain, other, "{}, {circumstance:?}", pair.name);
+            assert_eq!(fast, general, "{}, {variant:?}", pair.name);
         }
     }
 }
 
-/// The first events of every shipped scenario, at its smallest and at its largest size.
+/// Compares the first 15,000 events at the smallest and the largest agent count.
 #[test]
-fn every_calendar_gives_the_same_run_of_every_shipped_scenario() {
+fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
     const EVENT_COUNT: u64 = 15_000;
-    for file in shipped() {
+    for file in shipped_scenarios() {
         let trace: &[&str] = match file.as_str() {
             "azure_replay.toml" => &["workload.arrivals.trace.file=../tests/data/azure_llm_synthetic.csv"],
             "mooncake_replay.toml" => {
@@ -237,43 +247,43 @@ fn every_calendar_gives_the_same_run_of_every_shipped_scenario() {
                 let heap = run_of(&scenario, topology, QueueKind::Heap);
                 for queue_kind in [QueueKind::Buckets, QueueKind::Auto] {
                     let other = run_of(&scenario, topology, queue_kind);
-                    let place = format!("{file}, {} at {agent_count}: {queue_kind:?}", topology.name);
-                    assert_eq!(heap, other, "{place}");
+                    let label = format!("{file}, {} at {agent_count}: {queue_kind:?}", topology.name);
+                    assert_eq!(heap, other, "{label}");
                 }
             }
         }
     }
 }
 
-/// All scenarios of the package, named from their folder.
-fn shipped() -> Vec<String> {
+/// Returns the paths of all shipped scenarios, relative to `scenarios/`.
+fn shipped_scenarios() -> Vec<String> {
     let root = of_package("scenarios");
-    let mut folders = vec![root.clone()];
+    let mut dirs = vec![root.clone()];
     let mut files = Vec::new();
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(folder).expect("a folder can be read") {
-            let path = entry.expect("an entry can be read").path();
+    while let Some(dir) = dirs.pop() {
+        for entry in std::fs::read_dir(dir).expect("the directory is readable") {
+            let path = entry.expect("the entry is readable").path();
             if path.is_dir() {
-                folders.push(path);
+                dirs.push(path);
             } else if path.extension().is_some_and(|extension| extension == "toml") {
-                let name = path.strip_prefix(&root).expect("it lies below the root");
-                files.push(name.to_str().expect("names are text").to_owned());
+                let name = path.strip_prefix(&root).expect("the path is under the root");
+                files.push(name.to_str().expect("file names are UTF-8").to_owned());
             }
         }
     }
     files.sort();
-    assert!(!files.is_empty(), "scenarios are shipped");
+    assert!(!files.is_empty(), "no scenarios found");
     files
 }
 
-/// If a figure needs the order of scheduling among events of one instant, it rests on an accident. Free
-/// messages on a wire of no length make every instant a crowd.
+/// A metric that depends on the order of simultaneous events is an artifact. With zero message costs and zero network
+/// latency, many events are simultaneous.
 #[test]
-fn no_mean_depends_on_the_order_within_an_instant() {
-    let crowded = ["replicates=8", "duration=80 s", "topology.transport.latency=0 s"];
+fn means_do_not_depend_on_the_order_of_simultaneous_events() {
+    let many_ties = ["replicates=8", "duration=80 s", "topology.transport.latency=0 s"];
     for Pair { name: pair, text, .. } in pairs() {
-        for circumstance in [&[][..], &[THINKING], &[OPEN]] {
-            let overrides = [&crowded[..], &FREE[..], circumstance].concat();
+        for variant in [&[][..], &[THINKING], &[OPEN]] {
+            let overrides = [&many_ties[..], &FREE[..], variant].concat();
             let cells = [TieOrder::Schedule, TieOrder::Shuffled(1), TieOrder::Shuffled(2)].map(|tie_order| {
                 let mut sweep = Sweep::of(loaded(&text, &overrides), &Execution { tie_order, ..PLAINLY });
                 sweep.cells.remove(0)
@@ -282,12 +292,12 @@ fn no_mean_depends_on_the_order_within_an_instant() {
                 for metric in
                     [MetricKey::TaskLatencyMean, MetricKey::CoordinationLatencyMean, MetricKey::Throughput]
                 {
-                    // The same work in both, so it is the differences that count.
+                    // Both runs get the same workload, so compare paired differences.
                     let pairs = cells[0].values_of(metric).into_iter().zip(shuffled.values_of(metric));
                     let differences: Vec<f64> = pairs.map(|(one, other)| one - other).collect();
-                    let found = Estimate::with_confidence(&differences, 0.999).expect("there are runs");
-                    let reach = found.half_width.expect("there are several") + 1e-9;
-                    assert!(found.mean.abs() <= reach, "{pair}, {circumstance:?}, {}", metric.name());
+                    let found = Estimate::with_confidence(&differences, 0.999).expect("the cell has runs");
+                    let margin = found.half_width.expect("the cell has several replicates") + 1e-9;
+                    assert!(found.mean.abs() <= margin, "{pair}, {variant:?}, {}", metric.name());
                 }
             }
         }
@@ -295,11 +305,11 @@ fn no_mean_depends_on_the_order_within_an_instant() {
 }
 
 #[test]
-fn a_run_beyond_its_budget_is_unstable_and_has_no_figures() {
+fn a_run_that_exceeds_its_budget_is_unstable_and_has_no_metrics() {
     for Pair { name: pair, text, .. } in pairs() {
         let sweep = Sweep::of_text(&text, &["budget.events=500"]);
         assert_eq!(sweep.cells[0].status(), RunStatus::Unstable, "{pair}");
-        let has_figures = MetricKey::ALL.iter().any(|metric| !sweep.cells[0].values_of(*metric).is_empty());
-        assert!(!has_figures, "{pair}");
+        let has_metrics = MetricKey::ALL.iter().any(|metric| !sweep.cells[0].values_of(*metric).is_empty());
+        assert!(!has_metrics, "{pair}");
     }
 }

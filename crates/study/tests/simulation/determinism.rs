@@ -1,4 +1,4 @@
-//! Determinism: the same inputs give the same results, whoever computes them and in which order.
+//! Checks that the same inputs give the same results, regardless of the number of threads and the order of the runs.
 
 use std::sync::LazyLock;
 
@@ -7,7 +7,7 @@ use ceiling_study::experiment::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// Everything that draws, in four topologies: with fifty sizes, two hundred cells.
+/// A scenario with many sources of randomness. Its four topologies at 50 agent counts make 200 cells.
 const GRID: &str = r#"
     replicates = 2
     duration = "40 s"
@@ -34,24 +34,24 @@ const GRID: &str = r#"
 
     [[topology]]
     name = "shared"
-    coordination.hub = { cores = 1, discipline = "processor_sharing", queue_places = 20 }
+    coordination.hub = { cores = 1, discipline = "processor_sharing", queue_capacity = 20 }
 "#;
 
 const OPEN: &str = "workload.arrivals={ gamma = { rate_per_agent = '0.4 /s', cv = 2 } }";
 
-fn swept(text: &str, overrides: &[&str], execution: &Execution<'_>) -> Sweep {
+fn simulate(text: &str, overrides: &[&str], execution: &Execution<'_>) -> Sweep {
     let sizes: Vec<String> = (1..=50).map(|size| size.to_string()).collect();
     let sizes = format!("agents=[{}]", sizes.join(","));
     let overrides = [&[sizes.as_str()], overrides].concat();
     Sweep::of(load(text, &overrides).unwrap_or_else(|report| panic!("{report}")), execution)
 }
 
-static PLAIN: LazyLock<Sweep> = LazyLock::new(|| swept(GRID, &[], &PLAINLY));
+static BASELINE: LazyLock<Sweep> = LazyLock::new(|| simulate(GRID, &[], &PLAINLY));
 
-/// The digest of all events and every figure, to the last bit.
+/// Returns the event digest and the bit pattern of every metric value.
 fn bits(summary: &RunSummary) -> Vec<u64> {
-    let figures = MetricKey::ALL.iter().map(|metric| summary.figures.value(*metric).map_or(1, f64::to_bits));
-    std::iter::once(summary.digest).chain(figures).collect()
+    let values = MetricKey::ALL.iter().map(|metric| summary.figures.value(*metric).map_or(1, f64::to_bits));
+    std::iter::once(summary.digest).chain(values).collect()
 }
 
 fn assert_same<'a>(
@@ -66,33 +66,33 @@ fn assert_same<'a>(
     }
 }
 
-/// Two hundred cells on one thread, and again on two, in the opposite order, and both.
+/// Checks that 200 cells give the same results on one and on two threads, in forward and in reverse order.
 fn assert_reproducible(overrides: &[&str]) {
-    let plain = swept(GRID, overrides, &PLAINLY);
-    assert_eq!(plain.cells.len(), 200);
+    let baseline = simulate(GRID, overrides, &PLAINLY);
+    assert_eq!(baseline.cells.len(), 200);
     for (job_count, is_reversed) in [(1, false), (2, false), (1, true), (2, true)] {
-        let again = swept(GRID, overrides, &Execution { job_count, is_reversed, ..PLAINLY });
-        assert_same(plain.summaries(), again.summaries());
+        let again = simulate(GRID, overrides, &Execution { job_count, is_reversed, ..PLAINLY });
+        assert_same(baseline.summaries(), again.summaries());
     }
 }
 
 #[test]
-fn neither_threads_nor_the_order_of_cells_reach_closed_clients() {
+fn closed_loop_results_do_not_depend_on_threads_or_cell_order() {
     assert_reproducible(&[]);
 }
 
 #[test]
-fn neither_threads_nor_the_order_of_cells_reach_open_arrivals() {
+fn open_loop_results_do_not_depend_on_threads_or_cell_order() {
     assert_reproducible(&[OPEN]);
 }
 
-/// Pilot runs are pooled over replicates to find where a warm-up ends.
+/// The automatic warm-up pools the pilot runs of all replicates, so it could depend on their order.
 #[test]
-fn neither_threads_nor_the_order_of_cells_reach_a_warm_up() {
+fn the_automatic_warm_up_does_not_depend_on_threads_or_cell_order() {
     assert_reproducible(&[OPEN, "warm_up=auto"]);
 }
 
-/// What agents learn, where from and by which way, in the order of whatever happens first.
+/// A scenario with learning, where the order of events determines which outcomes an agent receives and by which route.
 const LEARNING: &str = r#"
     replicates = 2
     duration = "40 s"
@@ -128,44 +128,44 @@ const LEARNING: &str = r#"
 "#;
 
 #[test]
-fn neither_threads_nor_the_order_of_cells_reach_what_agents_learn() {
+fn learning_results_do_not_depend_on_threads_or_cell_order() {
     let learning = |execution: &Execution<'_>| {
         Sweep::of(load(LEARNING, &[]).unwrap_or_else(|report| panic!("{report}")), execution)
     };
-    let plain = learning(&Execution { logs_decisions: true, ..PLAINLY });
-    assert_eq!(plain.cells.len(), 27);
-    assert!(plain.summaries().any(|summary| summary.figures.value(MetricKey::Reuse) > Some(0.2)));
+    let baseline = learning(&Execution { logs_decisions: true, ..PLAINLY });
+    assert_eq!(baseline.cells.len(), 27);
+    assert!(baseline.summaries().any(|summary| summary.figures.value(MetricKey::Reuse) > Some(0.2)));
     for (job_count, is_reversed) in [(1, false), (2, false), (1, true), (2, true)] {
         let again = learning(&Execution { job_count, is_reversed, logs_decisions: true, ..PLAINLY });
-        assert_same(plain.summaries(), again.summaries());
+        assert_same(baseline.summaries(), again.summaries());
     }
-    // Whether anybody writes down what is decided changes nothing of it.
+    // Logging the decisions does not change the run.
     let digests = |sweep: &Sweep| sweep.summaries().map(|summary| summary.digest).collect::<Vec<_>>();
-    assert_eq!(digests(&plain), digests(&learning(&PLAINLY)));
+    assert_eq!(digests(&baseline), digests(&learning(&PLAINLY)));
 }
 
 #[test]
-fn another_topology_moves_no_other_topologys_numbers() {
+fn adding_a_topology_does_not_change_the_results_of_the_others() {
     let at = GRID.find("[[topology]]").expect("the grid has topologies");
     let first = "[[topology]]\nname = \"first\"\ncoordination.hub = { cores = 8, result = \"1 ms\" }\n";
-    let five = swept(&format!("{}{first}{}", &GRID[..at], &GRID[at..]), &[], &PLAINLY);
+    let five = simulate(&format!("{}{first}{}", &GRID[..at], &GRID[at..]), &[], &PLAINLY);
     let others = five.cells.iter().filter(|cell| cell.cell.topology > 0).flat_map(|cell| &cell.runs);
-    assert_same(PLAIN.summaries(), others.map(|run| &run.summary));
+    assert_same(BASELINE.summaries(), others.map(|run| &run.summary));
 }
 
 #[test]
-fn more_replicates_and_sizes_leave_the_others_as_they_were() {
+fn adding_replicates_and_agent_counts_does_not_change_existing_runs() {
     let more = Sweep::of_text(GRID, &["agents=[7, 31, 60]", "replicates=4"]);
     for (topology, size) in [("alone", 7), ("hub", 31), ("lossy", 7), ("shared", 31)] {
         let runs = |sweep: &'static Sweep| sweep.cell(topology, size).runs.iter().map(|run| &run.summary);
         let same = more.cell(topology, size).runs.iter().take(2).map(|run| &run.summary);
-        assert_same(runs(&PLAIN), same);
+        assert_same(runs(&BASELINE), same);
     }
 }
 
 #[test]
-fn another_seed_is_another_run() {
-    let other = swept(GRID, &["seed=2"], &PLAINLY);
-    let pairs = PLAIN.summaries().zip(other.summaries());
+fn a_different_seed_changes_every_run() {
+    let other = simulate(GRID, &["seed=2"], &PLAINLY);
+    let pairs = BASELINE.summaries().zip(other.summaries());
     assert!(pairs.into_iter().all(|(one, other)| one.digest != other.digest));
 }

@@ -1,4 +1,4 @@
-//! Exact: tiny scenarios without chance, whose figures can be worked out by hand.
+//! Tiny deterministic scenarios whose results can be calculated by hand.
 
 use std::fs;
 
@@ -7,14 +7,14 @@ use ceiling_study::analysis::predict;
 
 use crate::sweep::{Sweep, load};
 
-/// Nothing costs anything, unless a test says so.
+/// Makes messages free, so that each test sets only the costs that it needs.
 const FREE: &str = "agent = { send = \"0 s\", handle = \"0 s\" }\n";
 const NO_WIRE: &str = "transport.latency = \"0 s\"\n";
 
-/// Runs a hub on the tasks of a trace: lines of `arrival_s,work_s`.
-fn traced(agent_count: u32, hub: &str, rows: &str) -> Sweep {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let trace = folder.path().join("trace.csv");
+/// Runs a hub on a trace. `rows` holds lines of `arrival_s,work_s`.
+fn run_trace(agent_count: u32, hub: &str, rows: &str) -> Sweep {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let trace = dir.path().join("trace.csv");
     fs::write(&trace, format!("arrival_s,work_s\n{rows}")).expect("the trace can be written");
     let text = format!(
         "agents = [{agent_count}]\nreplicates = 1\nduration = \"1000 s\"\nwarm_up = \"0 s\"\n{FREE}\
@@ -26,30 +26,30 @@ fn traced(agent_count: u32, hub: &str, rows: &str) -> Sweep {
 }
 
 fn assert_close(found: f64, expected: f64) {
-    assert!((found - expected).abs() < 1e-6, "{found} where {expected} was worked out");
+    assert!((found - expected).abs() < 1e-6, "expected {expected}, found {found}");
 }
 
 #[test]
-fn a_task_that_a_shared_pass_takes_along_waits_as_the_pass_does() {
-    // The first result shares the core with the third submit: both are there from 11 s to 12 s, and each
-    // waits half a second of that. The second task goes with the first result, the third with the
-    // second. Service: 2 s, 3 s, and 3.5 s, of which half a second passed in the list while the agent's
-    // first result was served.
+fn a_task_inherits_the_processor_sharing_delay_of_the_job_that_dispatches_it() {
+    // The first result and the third submit share the core from 11 s to 12 s, so each is delayed by 0.5 s. The job for
+    // the first result dispatches the second task, and the job for the second result dispatches the third. The service
+    // times are 2 s, 3 s and 3.5 s. The last includes 0.5 s in which the third task was queued while the hub served the
+    // agent's first result.
     let hub = "cores = 1, discipline = \"processor_sharing\", submit = \"1 s\", result = \"1 s\"";
-    let sweep = traced(1, hub, "0,10\n2,10\n10.5,10\n");
+    let sweep = run_trace(1, hub, "0,10\n2,10\n10.5,10\n");
     assert_close(sweep.mean("hub", 1, MetricKey::StationWaitMean), 0.5);
     assert_close(sweep.mean("hub", 1, MetricKey::StationServiceMean), (2.0 + 3.0 + 3.5) / 3.0);
 }
 
 #[test]
-fn an_instruction_that_costs_nothing_does_not_queue() {
+fn a_zero_cost_instruction_does_not_queue() {
     let hub = "cores = 1, dispatch = \"separate\", result = \"10 s\"";
-    let sweep = traced(2, hub, "0,1\n2,1\n");
+    let sweep = run_trace(2, hub, "0,1\n2,1\n");
     assert_close(sweep.mean("hub", 2, MetricKey::TaskLatencyMax), 19.0);
 }
 
 #[test]
-fn a_message_sent_again_costs_its_own_sender() {
+fn a_retransmission_is_charged_to_its_sender() {
     let text = |agent_send: &str, hub_send: &str| {
         format!(
             "agents = [1]\nreplicates = 1\nduration = \"20000 s\"\nwarm_up = \"0 s\"\n\
@@ -67,7 +67,7 @@ fn a_message_sent_again_costs_its_own_sender() {
 }
 
 #[test]
-fn a_task_is_followed_to_the_end_of_the_drain_and_no_further() {
+fn an_unfinished_task_is_measured_until_the_end_of_the_drain() {
     let text = "agents = [1]\nreplicates = 1\nduration = \"200 s\"\nwarm_up = \"0 s\"\ndrain = \"100 s\"\n\
                 [[topology]]\nname = \"alone\"\ncoordination.independent = {}\n";
     let sweep = Sweep::of_text(text, &["workload.task.solve=10000 s"]);
@@ -76,15 +76,15 @@ fn a_task_is_followed_to_the_end_of_the_drain_and_no_further() {
     let text = text
         .replace("coordination.independent = {}", "coordination.hub = { cores = 1, result = \"1000 s\" }");
     let sweep = Sweep::of_text(&text, &["workload.task.solve=0 s", "agents=[2]"]);
-    let parts_s = sweep.mean("alone", 2, MetricKey::StationWaitMean)
+    let station_s = sweep.mean("alone", 2, MetricKey::StationWaitMean)
         + sweep.mean("alone", 2, MetricKey::StationServiceMean);
-    assert!((parts_s - 300.0).abs() < 0.01, "{parts_s}");
+    assert!((station_s - 300.0).abs() < 0.01, "{station_s}");
     let coordination_s = sweep.mean("alone", 2, MetricKey::CoordinationLatencyMean);
     assert!((coordination_s - 300.0).abs() < 0.01, "{coordination_s}");
 }
 
 #[test]
-fn the_closed_form_knows_what_travels_while_the_client_thinks() {
+fn the_closed_form_accounts_for_messages_that_overlap_the_think_time() {
     for (dispatch, cycle_s) in [("separate", 3.1), ("with_result", 2.6)] {
         let text = format!(
             "agents = [1]\nreplicates = 1\nduration = \"1000 s\"\nwarm_up = \"100 s\"\n{FREE}\

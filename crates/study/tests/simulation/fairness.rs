@@ -1,4 +1,4 @@
-//! Fairness: no plane sends, handles or steps more cheaply than another.
+//! Checks that all strategies pay the same CPU cost to send a message, handle a message and run a step.
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
@@ -6,14 +6,14 @@ use ceiling_model::learning::LearningChoice;
 
 use crate::sweep::{Sweep, load};
 
-/// Instants are all different, so that a nanosecond changes no order.
+/// Random times keep events apart, so that adding a nanosecond does not change their order.
 const BASE: &str = "agents = [6]\nreplicates = 1\nduration = \"400 s\"\nwarm_up = \"0 s\"\ndrain = \"0 s\"\n\
     agent.step_cpu = \"10 us\"\nworkload.arrivals.closed.think = { exponential = { mean = \"5 s\" } }\n\
     workload.task.solve = { exponential = { mean = \"1 s\" } }\n";
 const PROBLEMS: &str = "workload.problems = { count = 40, families = 8, spread = \"4 %\" }\n";
 const STEPS: &str = "workload.workflow.step = [{ name = \"a\" }, { name = \"b\", after = [\"a\"] }]\n";
 
-/// The only run of a pairing as it is by default, if it makes sense.
+/// Runs a pair of strategies with their default settings. Returns `None` if the pair is not valid.
 fn run_of(head: &str, coordination: &str, learning: &str, overrides: &[&str]) -> Option<RunSummary> {
     let text = format!(
         "{BASE}{head}[[topology]]\nname = \"pair\"\ncoordination.{coordination} = {{}}\nlearning.{learning} = {{}}\n\
@@ -24,49 +24,51 @@ fn run_of(head: &str, coordination: &str, learning: &str, overrides: &[&str]) ->
     Some(sweep.summaries().next().expect("there is one run").clone())
 }
 
-/// CPU of all stations in the whole run, in seconds.
+/// Total CPU time of all stations during the run, in seconds.
 fn cpu_s(summary: &RunSummary) -> f64 {
-    let per_task_s = summary.figures.value(MetricKey::CoordinationCpu).expect("tasks are completed");
-    per_task_s * summary.figures.value(MetricKey::Throughput).expect("there is a window") * 400.0
+    let per_task_s = summary.figures.value(MetricKey::CoordinationCpu).expect("tasks completed");
+    per_task_s
+        * summary.figures.value(MetricKey::Throughput).expect("the measurement window is not empty")
+        * 400.0
 }
 
-/// What a run of 400 s takes in CPU beyond a plain one, in nanoseconds, where `setting` is 1 ns dearer: so little
-/// that no event changes its place.
-fn more_ns(plain: &RunSummary, dearer: &RunSummary) -> f64 {
-    (cpu_s(dearer) - cpu_s(plain)) * 1e9
+/// Returns how much more CPU time `costlier` uses than `baseline`, in nanoseconds.
+fn extra_cpu_ns(baseline: &RunSummary, costlier: &RunSummary) -> f64 {
+    (cpu_s(costlier) - cpu_s(baseline)) * 1e9
 }
 
-/// Read off the counters, not off what planes say of themselves: 1 ns more for a send costs 1 ns for each message
-/// that a station sends, 1 ns more for handling as much for each that one handles, and 1 ns more for a step as much for
-/// each decision, whoever leads and whoever learns.
+/// Raising a cost by 1 ns must add 1 ns of CPU time for each message sent, message handled or step run, under every
+/// pair of strategies. The test uses the run's counters, and not the costs that the strategies declare.
 #[test]
-fn every_plane_pays_the_same_for_a_message_and_for_a_step() {
+fn every_strategy_pays_the_same_per_message_and_per_step() {
     let mut tested_count = 0;
     for coordination in CoordinationChoice::PLANES {
         for learning in LearningChoice::PLANES {
             for (head, step_count) in [(PROBLEMS.to_owned(), 1.0), (format!("{PROBLEMS}{STEPS}"), 2.0)] {
                 let run = |settings: &[&str]| run_of(&head, coordination.name, learning.name, settings);
-                let Some(plain) = run(&[]) else { continue };
-                let dearer = |setting: &str| more_ns(&plain, &run(&[setting]).expect("it makes sense"));
+                let Some(baseline) = run(&[]) else { continue };
+                let cost_of =
+                    |setting: &str| extra_cpu_ns(&baseline, &run(&[setting]).expect("the scenario is valid"));
                 let name = format!("{} + {}, {step_count} steps", coordination.name, learning.name);
-                let (counts, clients) = (plain.counts, 6.0);
-                let (released, completed) = (counts.released as f64, counts.completed as f64);
-                // Clients send and are told at no cost; what the end of the run cuts off may count in one of them only.
-                let cut_off = 3.0 * clients + 2.0;
+                let (counts, clients) = (baseline.counts, 6.0);
+                let (arrived, completed) = (counts.released as f64, counts.completed as f64);
+                // Clients send and receive at no cost. Work in progress at the end of the run may appear in only some
+                // of the counters.
+                let slack = 3.0 * clients + 2.0;
                 let (sent, handled) = (counts.sent as f64, counts.delivered as f64);
                 let cases = [
-                    ("agent.send=50001 ns", sent - released, sent),
-                    ("agent.handle=50001 ns", handled - released - completed, handled),
-                    ("agent.step_cpu=10001 ns", completed * step_count, released * step_count),
+                    ("agent.send=50001 ns", sent - arrived, sent),
+                    ("agent.handle=50001 ns", handled - arrived - completed, handled),
+                    ("agent.step_cpu=10001 ns", completed * step_count, arrived * step_count),
                 ];
-                for (setting, least, most) in cases {
-                    let more_ns = dearer(setting);
-                    let is_fair = (least * 0.99 - cut_off..=most * 1.01 + cut_off).contains(&more_ns);
-                    assert!(is_fair, "{name}: {more_ns} ns more with {setting}, and not {least} to {most}");
+                for (setting, min, max) in cases {
+                    let extra_ns = cost_of(setting);
+                    let is_fair = (min * 0.99 - slack..=max * 1.01 + slack).contains(&extra_ns);
+                    assert!(is_fair, "{name}: {setting} adds {extra_ns} ns, expected {min} to {max}");
                 }
                 tested_count += 1;
             }
         }
     }
-    assert!(tested_count >= 40, "{tested_count} pairings make sense");
+    assert!(tested_count >= 40, "only {tested_count} pairs are valid");
 }

@@ -1,4 +1,5 @@
-//! Tests of the simulator from scenario text to metrics: against theory, and for every plane.
+//! End-to-end tests of the simulator, from scenario text to metrics: comparisons with theory, and conformance tests for
+//! all strategies.
 
 mod allocation;
 mod conformance;

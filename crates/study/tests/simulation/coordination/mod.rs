@@ -1,15 +1,15 @@
-//! Coordination: what one plane promises of itself, beyond what all of them must.
+//! Behavior of individual coordination strategies that the conformance tests do not cover.
 
+mod hierarchy;
 mod profiles;
-mod shards;
-mod trees;
+mod sharded_hub;
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 
 use crate::sweep::Sweep;
 
-/// A swarm in which everything costs something.
-const DEAR: &str = r#"
+/// A scenario in which every operation has a cost.
+const COSTLY: &str = r#"
     agents = [4, 13]
     replicates = 2
     duration = "200 s"
@@ -18,11 +18,11 @@ const DEAR: &str = r#"
     workload.task.solve = { lognormal = { mean = "1 s", cv = 1 } }
 "#;
 
-/// The wire of all topologies.
+/// The network of all topologies.
 const WIRE: &str =
     "transport = { jitter = { exponential = { mean = '2 ms' } }, loss = 0.02, retry.timeout = '100 ms' }";
 
-/// A workflow with a choice, a quorum and two ends.
+/// A workflow with a choice, a quorum and two final steps.
 const STEPS: &str = r#"
     [[role]]
     name = "few"
@@ -57,24 +57,24 @@ const STEPS: &str = r#"
     quorum = 1
 "#;
 
-/// Hubs of several kinds, as what stands between the braces of a `hub`.
+/// Hub configurations, each as the contents of an inline `hub` table.
 const HUBS: [&str; 4] = [
     "cores = 2, submit = '3 ms', result = { exponential = { mean = '40 ms' } }, instruction = '2 ms'",
     "cores = 1, dispatch = 'separate', instruction = '4 ms', send = '1 ms', handle = '500 us'",
     "cores = 2, discipline = 'processor_sharing', heartbeat_interval = '3 s', per_agent = '1 ms'",
-    "cores = 1, queue_places = 3, final_bytes = '4 kB'",
+    "cores = 1, queue_capacity = 3, final_bytes = '4 kB'",
 ];
 
-const CIRCUMSTANCES: [&[&str]; 3] = [
+const VARIANTS: [&[&str]; 3] = [
     &[],
     &["workload.arrivals.closed={ think = '500 ms', clients_per_agent = 2 }"],
     &["workload.arrivals.poisson.rate_per_agent=0.15 /s"],
 ];
 
-/// Holds each run of a plane to that of a hub, event by event and to the last bit of every figure; what only the
-/// plane sends, it never does.
+/// Checks that a strategy behaves exactly like a hub: it has the same events and bit-identical metrics, and sends none
+/// of its own message kinds. `plane` builds the strategy's configuration from a hub's.
 #[track_caller]
-fn assert_is_the_hub(plane: impl Fn(&str) -> String) {
+fn assert_equivalent_to_hub(plane: impl Fn(&str) -> String) {
     for (steps, assignments) in
         [("", &[""][..]), (STEPS, &["any_idle", "fixed", "round_robin", "least_loaded"])]
     {
@@ -86,10 +86,10 @@ fn assert_is_the_hub(plane: impl Fn(&str) -> String) {
             let topology = |name: &str, coordination: &str| {
                 format!("[[topology]]\nname = \"{name}\"\n{assignment}{WIRE}\ncoordination.{coordination}\n")
             };
-            let hub_alone = topology("hub", &format!("hub = {{ {hub} }}"));
-            let text = format!("{DEAR}\n{steps}\n{hub_alone}{}", topology("plane", &plane(hub)));
-            for circumstance in CIRCUMSTANCES {
-                let sweep = Sweep::of_text(&text, circumstance);
+            let reference = topology("hub", &format!("hub = {{ {hub} }}"));
+            let text = format!("{COSTLY}\n{steps}\n{reference}{}", topology("plane", &plane(hub)));
+            for variant in VARIANTS {
+                let sweep = Sweep::of_text(&text, variant);
                 let (hubs, planes): (Vec<_>, Vec<_>) = sweep
                     .cells
                     .iter()
@@ -97,11 +97,7 @@ fn assert_is_the_hub(plane: impl Fn(&str) -> String) {
                 assert_eq!((hubs.len(), planes.len()), (2, 2));
                 let runs = hubs.iter().flat_map(|cell| &cell.runs);
                 for (one, other) in runs.zip(planes.iter().flat_map(|cell| &cell.runs)) {
-                    assert_same(
-                        &one.summary,
-                        &other.summary,
-                        &format!("{hub}, {assignment}, {circumstance:?}"),
-                    );
+                    assert_same(&one.summary, &other.summary, &format!("{hub}, {assignment}, {variant:?}"));
                 }
             }
         }
@@ -109,15 +105,15 @@ fn assert_is_the_hub(plane: impl Fn(&str) -> String) {
 }
 
 #[track_caller]
-fn assert_same(hub: &RunSummary, plane: &RunSummary, place: &str) {
-    assert!(hub.counts.completed > 0, "{place}: nothing was completed");
-    assert_eq!(hub.digest, plane.digest, "{place}");
-    assert_eq!(hub.counts, plane.counts, "{place}");
+fn assert_same(hub: &RunSummary, plane: &RunSummary, label: &str) {
+    assert!(hub.counts.completed > 0, "{label}: no task completed");
+    assert_eq!(hub.digest, plane.digest, "{label}");
+    assert_eq!(hub.counts, plane.counts, "{label}");
     for metric in MetricKey::ALL {
         let [one, other] = [hub, plane].map(|run| run.figures.value(*metric).map(f64::to_bits));
-        assert_eq!(one, other, "{place}: {}", metric.name());
+        assert_eq!(one, other, "{label}: {}", metric.name());
     }
     let (shared, own) = plane.traffic.split_at(hub.traffic.len());
-    assert_eq!(hub.traffic, shared, "{place}");
-    assert!(own.iter().all(|kind| kind.messages_per_task.unwrap_or(0.0) == 0.0), "{place}: {own:?}");
+    assert_eq!(hub.traffic, shared, "{label}");
+    assert!(own.iter().all(|kind| kind.messages_per_task.unwrap_or(0.0) == 0.0), "{label}: {own:?}");
 }

@@ -1,11 +1,12 @@
-//! Profiles: a log that costs what a real server was measured to cost.
+//! Event spines whose costs come from the measured profile of a real server.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::ServiceProfile;
 
 use crate::sweep::Sweep;
 
-/// What stations and replicas take of one task, in seconds: nothing else costs anything, and nobody waits.
+/// Returns the service time and the replication delay per task, in seconds. The scenario has no other CPU costs and no
+/// queueing.
 fn costs(spine: &str) -> [f64; 2] {
     let text = format!(
         r#"
@@ -31,7 +32,7 @@ fn assert_service(spine: &str, expected_s: f64) {
 }
 
 #[test]
-fn a_task_takes_two_publishes_and_two_deliveries_of_the_server() {
+fn a_task_costs_two_publishes_and_two_deliveries() {
     for (name, profile) in ["redis", "postgres", "pgvector", "kafka"].iter().zip(ServiceProfile::ALL) {
         let expected = 2.0 * (profile.publish() + profile.deliver()).as_s();
         assert_service(&format!("profile = \"{name}\""), expected);
@@ -39,16 +40,16 @@ fn a_task_takes_two_publishes_and_two_deliveries_of_the_server() {
 }
 
 #[test]
-fn what_a_scenario_writes_itself_stands() {
+fn an_explicit_cost_overrides_the_profile() {
     let delivery = ServiceProfile::Redis.deliver().as_s();
     assert_service("profile = \"redis\", append = \"3 ms\"", 2.0 * (0.003 + delivery));
 }
 
 #[test]
-fn one_server_waits_for_no_replica() {
+fn a_single_server_profile_has_no_replication_delay() {
     assert_eq!(costs("profile = \"postgres\"")[1], 0.0);
     assert!((costs("profile = \"postgres\", replication = \"2 ms\"")[1] - 0.004).abs() < 1e-9);
-    // Replicas take as long as by default: the same draws, for another number of tasks.
+    // Kafka uses the default replication delay. The draws are the same, but the number of tasks differs slightly.
     let [kafka, default] = ["profile = \"kafka\"", ""].map(|spine| costs(spine)[1]);
-    assert!((kafka / default - 1.0).abs() < 0.01, "{kafka} s, and {default} s by default");
+    assert!((kafka / default - 1.0).abs() < 0.01, "{kafka} s with Kafka, {default} s by default");
 }

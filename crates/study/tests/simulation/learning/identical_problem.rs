@@ -1,5 +1,5 @@
-//! Identical problem: "Agent 47 solves a hard retrieval problem. Agent 891 has the identical problem six
-//! seconds later." What "The Coordination Ceiling in Agentic AI" says of it, to the nanosecond.
+//! Checks an example from "The Coordination Ceiling in Agentic AI" to the nanosecond: "Agent 47 solves a hard retrieval
+//! problem. Agent 891 has the identical problem six seconds later."
 
 use ceiling_core::metrics::Manner::{self, Reused, Solved};
 use ceiling_core::metrics::MetricKey::{
@@ -8,20 +8,19 @@ use ceiling_core::metrics::MetricKey::{
 };
 use ceiling_core::metrics::RunSummary;
 
-use super::ring::{Ring, keys, problem_apart};
+use super::ring::{Ring, keys, problem_with_distinct_owners};
 use super::{HANDLE, MS, REUSE, S, SEND, Tiny, WIRE, assert_close, assert_ns, decided_at, decision};
-use super::{manners, written};
+use super::{format_seconds, manners};
 use crate::sweep::Sweep;
 
 const LATER: u64 = 6 * S;
 const RESULT: u64 = 40 * MS;
 const LOOK_UP: u64 = 800_000;
-/// One nanosecond.
-const BARELY: u64 = 1;
+const ONE_NS: u64 = 1;
 
-/// The problem twice, six seconds apart, each time worth so much work.
+/// Trace rows in which `problem` arrives twice, six seconds apart, and takes `work` nanoseconds to solve.
 fn twice(work: u64, problem: u64) -> String {
-    format!("0,{},{problem}\n6,{},{problem}", written(work), written(work))
+    format!("0,{},{problem}\n6,{},{problem}", format_seconds(work), format_seconds(work))
 }
 
 fn at_hub(work: u64, cores: u32, learning: &str) -> RunSummary {
@@ -30,12 +29,13 @@ fn at_hub(work: u64, cores: u32, learning: &str) -> RunSummary {
 }
 
 #[test]
-fn under_a_hub_that_forgets_it_is_solved_again() {
+fn a_hub_without_memory_solves_the_problem_twice() {
     let work = 5 * S;
     let summary = at_hub(work, 1, "");
     assert_eq!(manners(&summary), [Solved, Solved]);
     assert_ne!(decision(&summary, 0).agent, decision(&summary, 1).agent);
-    // Wire, the visit that handles the submit and sends the instruction, wire, the instruction is handled.
+    // The submit crosses the network, the hub handles it and sends the instruction, the instruction crosses the
+    // network, and the agent handles it.
     let until_begun = WIRE + (HANDLE + SEND) + WIRE + HANDLE;
     assert_eq!(decided_at(&summary, 0), until_begun + work);
     assert_eq!(decided_at(&summary, 1), LATER + until_begun + work);
@@ -46,39 +46,39 @@ fn under_a_hub_that_forgets_it_is_solved_again() {
     assert_ns(&summary, RedundantMind, work as f64 / 2.0);
 }
 
-/// What is still under way as the second one begins is nobody's to know.
+/// If the first task is still running when the second starts, there is no outcome to reuse yet.
 #[test]
-fn what_is_solved_at_the_same_time_is_not_redundant() {
+fn a_concurrent_duplicate_does_not_count_as_redundant() {
     let summary = at_hub(7 * S, 1, "");
     assert_close(&summary, RedundantSolves, 0.0);
     assert_close(&summary, ConcurrentDuplicates, 0.5);
     assert_close(&summary, Solves, 1.0);
 }
 
-/// When the first result comes to a hub that remembers, but for the work.
+/// Time until the first result reaches a hub with memory, excluding the step itself.
 const RESULT_AFTER: u64 = WIRE + (HANDLE + LOOK_UP + SEND) + WIRE + HANDLE + SEND + WIRE;
 
 #[test]
-fn a_hub_that_remembers_passes_on_what_was_filed_in_time() {
+fn a_hub_with_memory_passes_on_an_outcome_that_was_stored_in_time() {
     let memory = "learning.hub_memory = {}";
-    // With one core a visit begins when the one before it has ended: what counts is who comes first.
+    // With one core, jobs run one after another, so the order of arrival matters.
     let latest = LATER + WIRE - RESULT_AFTER;
-    let in_time = at_hub(latest - BARELY, 1, memory);
+    let in_time = at_hub(latest - ONE_NS, 1, memory);
     assert_eq!(manners(&in_time), [Solved, Reused]);
-    let filed_at = latest - BARELY + RESULT_AFTER + HANDLE + RESULT;
+    let filed_at = latest - ONE_NS + RESULT_AFTER + HANDLE + RESULT;
     let until_begun = HANDLE + LOOK_UP + SEND + WIRE + HANDLE;
     assert_eq!(decided_at(&in_time, 1), filed_at + until_begun + REUSE);
     assert_close(&in_time, Reuse, 0.5);
     assert_close(&in_time, RedundantSolves, 0.0);
 
-    let too_late = at_hub(latest + BARELY, 1, memory);
+    let too_late = at_hub(latest + ONE_NS, 1, memory);
     assert_eq!(manners(&too_late), [Solved, Solved]);
-    assert_eq!(decided_at(&too_late, 1), LATER + WIRE + until_begun + latest + BARELY);
+    assert_eq!(decided_at(&too_late, 1), LATER + WIRE + until_begun + latest + ONE_NS);
 
-    // With two cores visits run side by side, and what counts is who has ended first.
+    // With two cores, jobs run in parallel, so the order of completion matters.
     let latest = LATER + WIRE + HANDLE + LOOK_UP + SEND - (RESULT_AFTER + HANDLE + RESULT);
-    assert_eq!(manners(&at_hub(latest - BARELY, 2, memory)), [Solved, Reused]);
-    assert_eq!(manners(&at_hub(latest + BARELY, 2, memory)), [Solved, Solved]);
+    assert_eq!(manners(&at_hub(latest - ONE_NS, 2, memory)), [Solved, Reused]);
+    assert_eq!(manners(&at_hub(latest + ONE_NS, 2, memory)), [Solved, Solved]);
 }
 
 const SWARM: u32 = 250;
@@ -91,25 +91,25 @@ fn by_index(work: u64, problem: u64, mode: &str) -> RunSummary {
     Tiny { agent_count: SWARM, rows: &twice(work, problem), planes: &planes, settings: &[] }.run()
 }
 
-/// A problem whose eight buckets are kept by as many agents, neither of those who meet it among them.
-fn problem_of_others() -> u64 {
+/// Finds a problem whose eight buckets have eight different owners, none of which gets one of the two tasks.
+fn problem_with_remote_buckets() -> u64 {
     let probe = by_index(S, 7, "pull");
     let agents = [0, 1].map(|number| decision(&probe, number).agent);
     assert_ne!(agents[0], agents[1], "the two arrivals go to different agents");
-    problem_apart(BANDS as u32, SWARM, &agents)
+    problem_with_distinct_owners(BANDS as u32, SWARM, &agents)
 }
 
-/// One job sends eight questions; eight agents handle one each and answer; the answers come at once, and the
-/// last is handled behind seven others.
+/// One job sends eight pulls, and eight agents each handle one and answer. The answers arrive together, so the last one
+/// queues behind the other seven.
 const CONSULT: u64 = BANDS * SEND + WIRE + (HANDLE + SEND) + WIRE + BANDS * HANDLE;
-/// From the first release until the packet is at its rendezvous agents, but for the work.
-const TOLD_AFTER: u64 = CONSULT + BANDS * SEND + WIRE;
-/// From the second release until the questions are there.
-const ASKED_AFTER: u64 = BANDS * SEND + WIRE;
+/// Time from the first arrival until its packet reaches the rendezvous agents, excluding the step itself.
+const PUBLISHED_AFTER: u64 = CONSULT + BANDS * SEND + WIRE;
+/// Time from the second arrival until its pulls reach the rendezvous agents.
+const PULLED_AFTER: u64 = BANDS * SEND + WIRE;
 
 #[test]
-fn a_question_takes_the_longest_of_all_its_ways() {
-    let summary = by_index(S, problem_of_others(), "pull");
+fn a_lookup_waits_for_the_slowest_of_its_pulls() {
+    let summary = by_index(S, problem_with_remote_buckets(), "pull");
     assert_eq!(CONSULT, 18 * MS + MS / 2);
     assert_eq!(decided_at(&summary, 0), CONSULT + S);
     assert_eq!(decided_at(&summary, 1), LATER + CONSULT + REUSE);
@@ -119,46 +119,47 @@ fn a_question_takes_the_longest_of_all_its_ways() {
 }
 
 #[test]
-fn by_routing_it_is_reused_if_the_packet_came_before_the_question() {
-    let problem = problem_of_others();
-    let latest = LATER + ASKED_AFTER - TOLD_AFTER;
-    let in_time = by_index(latest - BARELY, problem, "pull");
+fn a_routed_outcome_is_reused_if_its_packet_arrives_before_the_pull() {
+    let problem = problem_with_remote_buckets();
+    let latest = LATER + PULLED_AFTER - PUBLISHED_AFTER;
+    let in_time = by_index(latest - ONE_NS, problem, "pull");
     assert_eq!(manners(&in_time), [Solved, Reused]);
-    // The questions wait until the packet is put away.
-    assert_eq!(decided_at(&in_time, 1), LATER + CONSULT + (HANDLE - BARELY) + REUSE);
+    // The pulls wait until the packet has been stored.
+    assert_eq!(decided_at(&in_time, 1), LATER + CONSULT + (HANDLE - ONE_NS) + REUSE);
     assert_close(&in_time, Solves, 0.5);
 
-    let too_late = by_index(latest + BARELY, problem, "pull");
+    let too_late = by_index(latest + ONE_NS, problem, "pull");
     assert_eq!(manners(&too_late), [Solved, Solved]);
-    assert_eq!(decided_at(&too_late, 1), LATER + CONSULT + latest + BARELY);
+    assert_eq!(decided_at(&too_late, 1), LATER + CONSULT + latest + ONE_NS);
     assert_close(&too_late, RedundantSolves, 0.5);
 }
 
-/// Who has asked is told what comes later, but does not stop for it.
+/// A pull subscribes the agent, so it receives later packets. These do not interrupt its running step.
 #[test]
-fn a_packet_that_comes_during_the_decision_does_not_end_it() {
-    let work = LATER + ASKED_AFTER - TOLD_AFTER + BARELY;
-    let summary = by_index(work, problem_of_others(), "both");
+fn a_packet_that_arrives_during_a_step_does_not_interrupt_it() {
+    let work = LATER + PULLED_AFTER - PUBLISHED_AFTER + ONE_NS;
+    let summary = by_index(work, problem_with_remote_buckets(), "both");
     assert_eq!(manners(&summary), [Solved, Solved]);
     assert_eq!(decided_at(&summary, 1), LATER + CONSULT + work);
-    // Each of the two is told of the other's outcome eight times.
+    // Each agent receives the other's outcome eight times, once per band.
     assert_close(&summary, Copies, 7.0);
     assert_close(&summary, Coverage, 1.0 / f64::from(SWARM - 1));
 }
 
 #[test]
-fn the_wire_decides_whether_it_is_in_time() {
-    // A question and its answer, the work, the packet; against six seconds and a question.
+fn network_latency_determines_whether_the_outcome_arrives_in_time() {
+    // The first task needs a pull, its answer, the step and the publish. The second task's pull arrives after six
+    // seconds and one trip.
     let free = ["agent.send=0 s", "agent.handle=0 s"];
     let planes = "coordination.independent = {}\n\
                   learning.outcome_routing = { route = \"index\", mode = \"pull\" }";
-    let (rows, half) = (twice(5 * S, problem_of_others()), S / 2);
+    let (rows, half) = (twice(5 * S, problem_with_remote_buckets()), S / 2);
     let with_wire = |wire: u64| {
         let wire = format!("topology.tiny.transport.latency={wire} ns");
         let settings = [free[0], free[1], wire.as_str()];
         Tiny { agent_count: SWARM, rows: &rows, planes, settings: &settings }.run()
     };
-    for (wire, manner) in [(0, Reused), (half - BARELY, Reused), (half + BARELY, Solved), (S, Solved)] {
+    for (wire, manner) in [(0, Reused), (half - ONE_NS, Reused), (half + ONE_NS, Solved), (S, Solved)] {
         let summary = with_wire(wire);
         assert_eq!(manners(&summary), [Solved, manner], "{wire} ns");
         let decide = if manner == Manner::Reused { REUSE } else { 5 * S };
@@ -166,9 +167,9 @@ fn the_wire_decides_whether_it_is_in_time() {
     }
 }
 
-/// The same over a ring, on which a message has some hops to go.
+/// On a DHT ring, each message takes several hops to reach its rendezvous agent.
 #[test]
-fn over_a_ring_every_hop_delays_the_packet_and_the_question() {
+fn on_a_ring_every_hop_delays_the_packet_and_the_pull() {
     const HOP: u64 = 100 * MS;
     let planes = "coordination.independent = {}\ntransport.latency = \"100 ms\"\n\
                   learning.outcome_routing = { mode = \"pull\", bands = \"1x64\" }";
@@ -183,13 +184,14 @@ fn over_a_ring_every_hop_delays_the_packet_and_the_question() {
     assert_eq!(decided_at(&probe, 0), (hops[0] + 1) * HOP + S);
     assert_eq!(decided_at(&probe, 1), LATER + (hops[1] + 1) * HOP + REUSE);
     let latest = LATER + hops[1] * HOP - (2 * hops[0] + 1) * HOP;
-    assert_eq!(manners(&over_ring(latest - BARELY)), [Solved, Reused]);
-    assert_eq!(manners(&over_ring(latest + BARELY)), [Solved, Solved]);
+    assert_eq!(manners(&over_ring(latest - ONE_NS)), [Solved, Reused]);
+    assert_eq!(manners(&over_ring(latest + ONE_NS)), [Solved, Solved]);
 }
 
-/// The shipped scenario: ten problems, of which five take longer than the six seconds between their comings.
+/// The shipped scenario has ten problems that each arrive twice, six seconds apart. Five of them take longer than that
+/// to solve.
 #[test]
-fn it_is_memory_that_counts_and_not_the_way_to_it() {
+fn all_topologies_with_memory_avoid_the_same_redundant_work() {
     let sweep = Sweep::of_file("identical_problem.toml", &[]);
     for agent_count in [100, 1_000, 10_000] {
         for topology in &sweep.scenario.topologies {

@@ -1,4 +1,4 @@
-//! Kademlia: distances by XOR once more, by their definition and slowly.
+//! Compares Kademlia routing with a slow reference implementation of its definition.
 
 use ceiling_core::metrics::MetricKey::{RoutingHops, TaskLatencyMean};
 use ceiling_core::random::mixed;
@@ -8,40 +8,44 @@ use super::{MS, S, Tiny, assert_close, assert_ns, decision, per_task};
 
 const HOP: u64 = 10 * MS;
 
-/// The agents from the closest to a key on.
-fn by_distance(places: &[u64], key: u64) -> Vec<u32> {
-    let mut agents: Vec<u32> = (0..places.len() as u32).collect();
-    agents.sort_by_key(|agent| places[*agent as usize] ^ key);
+/// Returns all agents, ordered by their XOR distance from `key`.
+fn by_distance(positions: &[u64], key: u64) -> Vec<u32> {
+    let mut agents: Vec<u32> = (0..positions.len() as u32).collect();
+    agents.sort_by_key(|agent| positions[*agent as usize] ^ key);
     agents
 }
 
-/// Hops of a message from `from` to the owner of a key, where each agent has one contact for each prefix: of all
-/// who have it, in the order of their places, one by a draw.
-fn hops_by_one_contact(places: &[u64], from: u32, key: u64) -> u64 {
+/// Returns the number of hops from `from` to the owner of `key`, if each agent has one contact per prefix. The contact
+/// is drawn from the agents with that prefix, sorted by position.
+fn hops_by_one_contact(positions: &[u64], from: u32, key: u64) -> u64 {
     let (mut at, mut hop_count) = (from, 0);
-    while at != by_distance(places, key)[0] {
-        at = next_by_one_contact(places, at, key);
+    while at != by_distance(positions, key)[0] {
+        at = next_by_one_contact(positions, at, key);
         hop_count += 1;
     }
     hop_count
 }
 
-fn next_by_one_contact(places: &[u64], at: u32, key: u64) -> u32 {
-    let place = places[at as usize];
-    for bit in (0..64).rev().filter(|bit| (place ^ key) >> bit & 1 == 1) {
-        let mut all: Vec<u64> =
-            places.iter().copied().filter(|other| (other ^ place).checked_ilog2() == Some(bit)).collect();
+fn next_by_one_contact(positions: &[u64], at: u32, key: u64) -> u32 {
+    let position = positions[at as usize];
+    for bit in (0..64).rev().filter(|bit| (position ^ key) >> bit & 1 == 1) {
+        let mut all: Vec<u64> = positions
+            .iter()
+            .copied()
+            .filter(|other| (other ^ position).checked_ilog2() == Some(bit))
+            .collect();
         all.sort_unstable();
         if !all.is_empty() {
-            let word = mixed(mixed(place, bit.into()), all.len() as u64 - 1);
-            let contact = all[((u128::from(word) * all.len() as u128) >> 64) as usize];
-            return places.iter().position(|other| *other == contact).expect("it is one of them") as u32;
+            let draw = mixed(mixed(position, bit.into()), all.len() as u64 - 1);
+            let contact = all[((u128::from(draw) * all.len() as u128) >> 64) as usize];
+            return positions.iter().position(|other| *other == contact).expect("the contact is an agent")
+                as u32;
         }
     }
-    unreachable!("nobody is closer")
+    unreachable!("only the owner has no closer contact")
 }
 
-/// Nothing costs anything but the wire, so the time of a question is that of its hops and of the answer.
+/// Network latency is the only cost, so a pull takes one latency per hop and one for the answer.
 fn check_hops(agent_count: u32, prefix_contacts: u32, hops: impl Fn(&[u64], u32, u64) -> u64) {
     let planes = format!(
         "coordination.independent = {{}}\ntransport.latency = \"10 ms\"\n\
@@ -55,17 +59,17 @@ fn check_hops(agent_count: u32, prefix_contacts: u32, hops: impl Fn(&[u64], u32,
         let each: Vec<Vec<u64>> = [(0, problem), (1, 77)]
             .map(|(number, problem)| {
                 let agent = decision(&summary, number).agent;
-                keys(problem, 8).iter().map(|key| hops(ring.places(), agent, *key)).collect()
+                keys(problem, 8).iter().map(|key| hops(ring.positions(), agent, *key)).collect()
             })
             .to_vec();
         println!("{agent_count} agents, {prefix_contacts} contacts: {each:?}");
-        // What is kept at home takes no time.
-        let way = |hops: &Vec<u64>| match hops.iter().max() {
+        // A pull from the agent's own bucket takes no time.
+        let pull_ns = |hops: &Vec<u64>| match hops.iter().max() {
             Some(0) | None => 0,
             Some(most) => (most + 1) * HOP,
         };
-        assert_ns(&summary, TaskLatencyMean, (way(&each[0]) + way(&each[1])) as f64 / 2.0 + S as f64);
-        // Each band was asked and told over the same way.
+        assert_ns(&summary, TaskLatencyMean, (pull_ns(&each[0]) + pull_ns(&each[1])) as f64 / 2.0 + S as f64);
+        // In each band, the pull and the publish take the same route.
         let all: u64 = each.iter().flatten().sum();
         assert_close(&summary, RoutingHops, all as f64 / 16.0);
         assert!((per_task(&summary, "pull") - all as f64 / 2.0).abs() < 1e-9);
@@ -73,14 +77,14 @@ fn check_hops(agent_count: u32, prefix_contacts: u32, hops: impl Fn(&[u64], u32,
 }
 
 #[test]
-fn by_one_contact_a_question_takes_as_many_hops_as_the_definition_says() {
+fn hop_counts_with_one_contact_per_prefix_match_the_reference() {
     for agent_count in [2, 50, 700] {
         check_hops(agent_count, 1, hops_by_one_contact);
     }
 }
 
-/// Of 21 agents nobody has more than 20 contacts: the owner of every key is known to all.
+/// With 21 agents and 20 contacts per prefix, every agent knows the owner of every key.
 #[test]
-fn who_knows_everybody_needs_one_hop() {
-    check_hops(21, 20, |places, from, key| u64::from(by_distance(places, key)[0] != from));
+fn an_agent_that_knows_all_others_needs_one_hop() {
+    check_hops(21, 20, |positions, from, key| u64::from(by_distance(positions, key)[0] != from));
 }

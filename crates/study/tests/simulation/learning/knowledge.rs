@@ -1,4 +1,4 @@
-//! Knowledge: what an agent makes of an outcome: whether it is tried, how long that takes, what comes of it.
+//! How an agent uses an outcome: when it attempts a reuse, how long that takes, and whether it succeeds.
 
 use ceiling_core::metrics::Manner::{Reused, Solved, SolvedAfterReuse};
 use ceiling_core::metrics::MetricKey::{
@@ -7,17 +7,17 @@ use ceiling_core::metrics::MetricKey::{
 };
 use ceiling_core::metrics::RunSummary;
 
-use super::{MS, REUSE, S, Tiny, assert_close, assert_ns, decided_at, figure, manners, run_of};
+use super::{MS, REUSE, S, Tiny, assert_close, assert_ns, decided_at, manners, metric_value, run_of};
 
-const ALONE: &str = "coordination.independent = {}";
+const INDEPENDENT: &str = "coordination.independent = {}";
 
-/// One agent meets the same problem twice, worth 5 s each time.
+/// Gives one agent the same problem twice. Solving it takes 5 s.
 fn twice(settings: &[&str]) -> RunSummary {
-    Tiny { agent_count: 1, rows: "0,5,7\n100,5,7", planes: ALONE, settings }.run()
+    Tiny { agent_count: 1, rows: "0,5,7\n100,5,7", planes: INDEPENDENT, settings }.run()
 }
 
 #[test]
-fn what_worked_takes_the_time_of_a_reuse() {
+fn a_successful_reuse_takes_only_the_reuse_time() {
     let summary = twice(&[]);
     assert_eq!(manners(&summary), [Solved, Reused]);
     assert_eq!(decided_at(&summary, 1), 100 * S + REUSE);
@@ -27,9 +27,9 @@ fn what_worked_takes_the_time_of_a_reuse() {
     assert_close(&summary, RightPerMind, 2.0 / 5.2);
 }
 
-/// Its confidence has to be above the mean time of a reuse ÷ the mean time of a solve: here 1 ÷ 2.
+/// The outcome's confidence must exceed the mean reuse time ÷ the mean solve time, which is 1 ÷ 2 here.
 #[test]
-fn an_outcome_is_tried_if_it_promises_to_save_time() {
+fn a_reuse_is_attempted_only_if_it_is_expected_to_save_time() {
     for (confidence, second) in [("0.5", Solved), ("0.5000001", Reused), ("0.25", Solved), ("1", Reused)] {
         let confidence = format!("knowledge.confidence_right={confidence}");
         let summary = twice(&["knowledge.reuse=2.5 s", &confidence]);
@@ -38,7 +38,7 @@ fn an_outcome_is_tried_if_it_promises_to_save_time() {
 }
 
 #[test]
-fn a_reuse_that_fails_has_cost_its_time_and_the_problem_is_solved() {
+fn a_failed_reuse_costs_its_time_plus_a_full_solve() {
     let summary = twice(&["knowledge.works_right=0 %"]);
     assert_eq!(manners(&summary), [Solved, SolvedAfterReuse]);
     assert_eq!(decided_at(&summary, 1), 100 * S + REUSE + 5 * S);
@@ -50,7 +50,7 @@ fn a_reuse_that_fails_has_cost_its_time_and_the_problem_is_solved() {
         (RedundantSolves, 0.5),
         (RedundantAfterFailedReuse, 0.5),
         (RedundantByItself, 0.0),
-        // The time of the reuse is not among it.
+        // This excludes the time of the failed reuse.
         (RedundantMind, 2.5),
     ] {
         assert_close(&summary, metric, expected);
@@ -61,10 +61,10 @@ const ALWAYS_WRONG: [&str; 3] =
     ["knowledge.error_rate=100 %", "knowledge.works_wrong=100 %", "knowledge.confidence_wrong=1"];
 
 #[test]
-fn a_wrong_outcome_that_seems_to_work_makes_the_next_answer_wrong() {
+fn reusing_a_wrong_outcome_that_appears_to_work_gives_a_wrong_answer() {
     let summary = twice(&ALWAYS_WRONG);
     assert_eq!(manners(&summary), [Solved, Reused]);
-    // Nobody has ever solved it correctly, so nothing was redundant.
+    // The problem was never solved correctly, so no work was redundant.
     for (metric, expected) in
         [(WrongAnswers, 1.0), (WrongSpread, 0.5), (RedundantSolves, 0.0), (RightPerMind, 0.0)]
     {
@@ -73,7 +73,7 @@ fn a_wrong_outcome_that_seems_to_work_makes_the_next_answer_wrong() {
 }
 
 #[test]
-fn verification_takes_its_time_and_catches_what_is_wrong() {
+fn verification_takes_time_and_catches_wrong_outcomes() {
     let verified = |catches_pct: u32, others: &[&str]| {
         let verify = format!("knowledge.verify={{ catches = '{catches_pct} %', time = '500 ms' }}");
         twice(&[others, &[verify.as_str()]].concat())
@@ -94,13 +94,13 @@ fn verification_takes_its_time_and_catches_what_is_wrong() {
     assert_eq!(manners(&right), [Solved, Reused]);
     assert_eq!(decided_at(&right, 1), 100 * S + checked);
 
-    // What does not even seem to work is not looked at any more.
+    // A reuse that has already failed is not verified.
     let failed = verified(100, &["knowledge.works_right=0 %"]);
     assert_eq!(decided_at(&failed, 1), 100 * S + REUSE + 5 * S);
 }
 
 #[test]
-fn a_fast_agent_is_fast_in_all_of_it() {
+fn agent_speed_applies_to_reuse_verification_and_solving() {
     let verify = "knowledge.verify={ catches = '100 %', time = '500 ms' }";
     let fast = "agent_class=[{ share = 1, speed = 4 }]";
     let summary = twice(&[&ALWAYS_WRONG[..], &[verify, fast]].concat());
@@ -108,13 +108,13 @@ fn a_fast_agent_is_fast_in_all_of_it() {
 }
 
 #[test]
-fn a_reuse_reads_what_the_task_says_and_writes_little() {
+fn a_reuse_reads_all_input_tokens_and_writes_few_output_tokens() {
     let tokens = |settings: &[&str]| {
         let prices = "workload.prices={ input_per_million = 10, output_per_million = 1000 }";
         let tiny = Tiny {
             agent_count: 1,
             rows: "0,5,7,1000,200\n100,5,7,1000,200",
-            planes: ALONE,
+            planes: INDEPENDENT,
             settings: &[settings, &[prices]].concat(),
         };
         tiny.run_with_columns("arrival_s,work_s,problem,input_tokens,output_tokens")
@@ -123,25 +123,25 @@ fn a_reuse_reads_what_the_task_says_and_writes_little() {
     assert_close(&worked, InputTokens, 1_000.0);
     assert_close(&worked, OutputTokens, (200.0 + 50.0) / 2.0);
     assert_close(&worked, Cost, (1_000.0 * 10.0 + 125.0 * 1_000.0) / 1e6);
-    // Who fails reads it twice, and has written both.
+    // After a failed reuse, the agent reads the input twice and writes the output of both attempts.
     let failed = tokens(&["knowledge.works_right=0 %", "knowledge.reuse_output_tokens=80"]);
     assert_close(&failed, InputTokens, (1_000.0 + 2_000.0) / 2.0);
     assert_close(&failed, OutputTokens, (200.0 + 280.0) / 2.0);
 }
 
-/// Nothing is said of work that repeats itself, so that nobody can remember any.
+/// By default, problems do not recur, so no outcome can be reused.
 #[test]
-fn a_table_of_problems_with_nothing_in_it_changes_no_decision() {
+fn an_empty_problems_table_does_not_change_step_durations() {
     let text = "agents = [5]\nreplicates = 1\nduration = \"3000 s\"\nwarm_up = \"0 s\"\n\
                 topology = [{ name = \"alone\", coordination.independent = {} }]\n";
-    let decide_s = |settings: &[&str]| figure(&run_of(text, settings), DecideMean);
+    let decide_s = |settings: &[&str]| metric_value(&run_of(text, settings), DecideMean);
     assert_eq!(decide_s(&["workload.problems={}"]), decide_s(&[]));
     assert!(decide_s(&["workload.problems={ count = 100, families = 10 }"]) < 0.8 * decide_s(&[]));
 }
 
-/// A reuse of 2 s saves time where a step takes 5 s to solve, and none where it takes 1 s.
+/// A reuse of 2 s saves time for a step of 5 s, but not for a step of 1 s.
 #[test]
-fn a_step_is_reused_where_that_saves_time_of_its_own() {
+fn reuse_depends_on_the_duration_of_each_step() {
     let text = "agents = [1]\nreplicates = 1\nduration = \"1000 s\"\nwarm_up = \"0 s\"\n\
                 workload.problems = { count = 1, families = 1 }\n\
                 knowledge = { reuse = \"2 s\", error_rate = \"0 %\", confidence_right = 1 }\n\

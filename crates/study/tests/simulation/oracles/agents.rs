@@ -1,4 +1,4 @@
-//! Agents: when it is they who are waited for.
+//! Queueing at the agents, compared with M/M/1 and M/M/c.
 
 use std::sync::LazyLock;
 
@@ -12,9 +12,9 @@ use crate::sweep::Sweep;
 
 static AGENTS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/agents.toml", &[]));
 
-/// A Poisson process that is dealt by lot is Poisson at every agent, and the sojourn at M/M/1 is exponential.
+/// Splitting a Poisson process at random gives each agent a Poisson process. The response time of M/M/1 is exponential.
 #[test]
-fn each_agent_alone_is_m_m_1() {
+fn each_independent_agent_is_m_m_1() {
     let mean_s = 0.1 / (1.0 - 0.6);
     let quantile = |ratio: f64| -libm::log(1.0 - ratio) * mean_s;
     let claims = [
@@ -29,15 +29,15 @@ fn each_agent_alone_is_m_m_1() {
 }
 
 #[test]
-fn any_idle_agent_makes_a_pool_of_them() {
+fn any_idle_assignment_makes_the_agents_an_m_m_c_pool() {
     let theory = Mmc { cores: 3, demand_s: 0.1, rate_hz: 18.0 };
     let claims = [(AgentsBusy, theory.busy_ratio()), (WaitForAgentMean, theory.wait_s())];
     assert_agrees(&AGENTS, "any_idle", 3, &claims);
 }
 
-/// Ten agents of speed 1 and twenty of speed 2 decide as fast as fifty of speed 1.
+/// Ten agents of speed 1 and twenty of speed 2 have the throughput of fifty agents of speed 1.
 #[test]
-fn speed_divides_the_time_of_a_decision() {
+fn step_duration_is_inversely_proportional_to_agent_speed() {
     let scenario = r#"
         agents = [30]
         replicates = 10

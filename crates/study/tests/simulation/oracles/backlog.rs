@@ -1,4 +1,4 @@
-//! Backlog: work that waits at the beginning, and when the last of it is done.
+//! The time needed to clear an initial backlog of jobs.
 
 use ceiling_core::metrics::MetricKey::{BacklogDoneMax, BacklogDoneP50, BacklogDoneP90, CaughtUp};
 use ceiling_core::metrics::RunStatus;
@@ -9,18 +9,19 @@ use crate::sweep::Sweep;
 const JOBS: f64 = 1_000.0;
 const WORKERS: u32 = 10;
 
-/// When so many of the jobs are done: all workers are busy until only as many jobs are left.
+/// Returns the expected time until `job_count` jobs are done. All workers are busy until fewer jobs than workers
+/// remain.
 fn done_s(job_count: f64) -> f64 {
     let left = |done: f64| (JOBS - done).min(f64::from(WORKERS));
     (0..job_count as u32).map(|done| 1.0 / left(f64::from(done))).sum()
 }
 
-/// n exponential jobs on c workers: (n − c) ÷ (c μ) + (1 + 1/2 + … + 1/c) ÷ μ.
+/// With c workers, n exponential jobs take (n − c) ÷ (c μ) + (1 + 1/2 + … + 1/c) ÷ μ.
 #[test]
-fn the_last_of_a_backlog_is_done_after_the_workers_ran_out_of_it() {
+fn the_time_to_clear_a_backlog_matches_theory() {
     let harmonic: f64 = (1..=WORKERS).map(|left| 1.0 / f64::from(left)).sum();
     let last_s = (JOBS - f64::from(WORKERS)) / f64::from(WORKERS) + harmonic;
-    assert!((done_s(JOBS) - last_s).abs() < 1e-9, "both ways to add it up agree");
+    assert!((done_s(JOBS) - last_s).abs() < 1e-9, "the sum and the closed form should agree");
     for plane in ["hub = { result = '0 s' }", "work_queue = {}", "event_spine = {}"] {
         let text = format!(
             r#"
@@ -42,10 +43,11 @@ fn the_last_of_a_backlog_is_done_after_the_workers_ran_out_of_it() {
     }
 }
 
-/// 5,000 jobs of 9 s and 3 more each second: with n workers they are caught up with after 5,000 ÷ (n ÷ 9 − 3) s, unless no
-/// more jobs come before, and never with 25. What people have to approve waits for them and not for the workers.
+/// The backlog is 5,000 jobs of 9 s, and 3 more arrive per second. Catching up takes n workers about 5,000 ÷ (n ÷ 9 −
+/// 3) s. So 30 workers need longer than the run, and 25 never catch up. Work that waits at a human gate does not count
+/// as backlog for the workers.
 #[test]
-fn workers_catch_up_while_more_work_comes() {
+fn workers_catch_up_while_new_work_arrives() {
     let text = r#"
         agents = [25, 30, 50]
         replicates = 20

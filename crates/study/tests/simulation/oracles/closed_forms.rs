@@ -1,4 +1,4 @@
-//! Closed forms: what the program says of the theory of scenarios in which not everything is plain.
+//! Compares the program's closed-form predictions with simulations of scenarios that go beyond the textbook case.
 
 use ceiling_core::metrics::MetricKey::{HottestStation, Throughput};
 use ceiling_study::analysis::{closed_form_ceiling, predict, saturation};
@@ -6,9 +6,9 @@ use ceiling_study::analysis::{closed_form_ceiling, predict, saturation};
 use super::assert_agrees;
 use crate::sweep::{Sweep, load};
 
-/// Agents of two speeds: 1 s and 8 s a decision.
+/// Two classes of agents, with mean step durations of 1 s and 8 s.
 const CLASSES: &str = r#"
-question = "Do fast agents come more often?"
+question = "Do fast agents load the hub more than slow ones?"
 agents = [60, 122]
 replicates = 10
 duration = "4000 s"
@@ -23,9 +23,9 @@ coordination.hub = { cores = 4, result = { exponential = { mean = "50 ms" } } }
 transport.latency = "0 s"
 "#;
 
-/// Stretches of 200 s in which decisions are slower and faster together.
+/// Epochs of 200 s in which all steps are slower or faster together.
 const EPOCHS: &str = r#"
-question = "Do stretches of time matter?"
+question = "Do slow and fast epochs change the ceiling?"
 agents = [50]
 replicates = 12
 duration = "40000 s"
@@ -40,9 +40,9 @@ coordination.hub = { cores = 8, result = { exponential = { mean = "200 ms" } } }
 transport.latency = "0 s"
 "#;
 
-/// A think time about as long as the way of the instruction, which leaves ahead of it.
-const AHEAD: &str = r#"
-question = "Is the mean of the larger the larger mean?"
+/// The instruction travels while the client thinks, and both take about equally long.
+const OVERLAP: &str = r#"
+question = "How does network latency overlap with think time?"
 agents = [396]
 replicates = 5
 duration = "800 s"
@@ -57,9 +57,9 @@ coordination.hub = { cores = 8, result = { exponential = { mean = "20 ms" } } }
 transport.latency = "300 ms"
 "#;
 
-/// An open tree, whose root grants one task at a time while none wait.
+/// A hierarchy with open arrivals. While no tasks are queued, its root grants one task at a time.
 const TREE: &str = r#"
-question = "Is a grant a quota?"
+question = "How many tasks does a grant contain?"
 agents = [107]
 replicates = 10
 duration = "3000 s"
@@ -67,7 +67,7 @@ warm_up = "100 s"
 agent = { send = "1 ms", handle = "2 ms" }
 workload.task.solve = { exponential = { mean = "3 s" } }
 workload.arrivals.poisson.rate_per_agent = "0.1 /s"
-ceiling = { limits = ["hottest station <= 70 %"], agents_max = 6000 }
+ceiling = { limits = ["station utilization <= 70 %"], agents_max = 6000 }
 [[topology]]
 name = "tree"
 [topology.coordination.hierarchy]
@@ -79,14 +79,14 @@ submit = { exponential = { mean = "25 ms" } }
 result = { exponential = { mean = "60 ms" } }
 "#;
 
-/// The size at which theory has the limit of a scenario broken.
+/// Returns the agent count at which the closed form reaches the scenario's limit.
 fn ceiling(text: &str, overrides: &[&str]) -> Option<f64> {
     let scenario = load(text, overrides).unwrap_or_else(|report| panic!("{report}")).scenario;
     closed_form_ceiling(&scenario, &scenario.topologies[0], &scenario.ceiling)
 }
 
-/// Holds what theory says of the busiest station and of the throughput to what is simulated.
-fn assert_holds(text: &str, overrides: &[&str]) {
+/// Checks the predicted bottleneck utilization and throughput against the simulation.
+fn assert_prediction_holds(text: &str, overrides: &[&str]) {
     let sweep = Sweep::of_text(text, overrides);
     let topology = &sweep.scenario.topologies[0];
     for agent_count in &sweep.scenario.agent_counts {
@@ -97,54 +97,54 @@ fn assert_holds(text: &str, overrides: &[&str]) {
 }
 
 #[test]
-fn rates_of_fast_and_slow_agents_add_up() {
+fn the_rates_of_fast_and_slow_agents_add_up() {
     assert!(
         ceiling(CLASSES, &[]).is_some_and(|found| (found - 121.7).abs() < 0.1),
         "{:?}",
         ceiling(CLASSES, &[])
     );
     let scenario = load(CLASSES, &[]).unwrap_or_else(|report| panic!("{report}")).scenario;
-    let knee = saturation(&scenario, &scenario.topologies[0]).expect("a hub saturates");
-    assert!((knee - 148.6).abs() < 0.05, "{knee}");
-    assert_holds(CLASSES, &[]);
+    let capacity = saturation(&scenario, &scenario.topologies[0]).expect("a hub saturates");
+    assert!((capacity - 148.6).abs() < 0.05, "{capacity}");
+    assert_prediction_holds(CLASSES, &[]);
 }
 
 #[test]
-fn stretches_of_time_are_lived_through_one_by_one() {
+fn the_closed_form_averages_over_long_epochs() {
     assert!(
         ceiling(EPOCHS, &[]).is_some_and(|found| (found - 49.7).abs() < 0.15),
         "{:?}",
         ceiling(EPOCHS, &[])
     );
-    // Shorter ones are simulated sooner.
+    // Shorter epochs need less simulated time.
     let short = [
         "workload.task.solve.exponential.mean=1 s",
         "workload.correlation.epoch={ length = '40 s', cv = 0.5 }",
         "topology.hub.coordination.hub.cores=2",
         "agents=[8]",
     ];
-    assert_holds(EPOCHS, &short);
+    assert_prediction_holds(EPOCHS, &short);
 }
 
 #[test]
-fn an_instruction_ahead_takes_the_mean_of_the_larger_time() {
+fn the_closed_form_uses_the_mean_of_the_maximum_of_think_time_and_latency() {
     assert!(
-        ceiling(AHEAD, &[]).is_some_and(|found| (found - 395.4).abs() < 0.5),
+        ceiling(OVERLAP, &[]).is_some_and(|found| (found - 395.4).abs() < 0.5),
         "{:?}",
-        ceiling(AHEAD, &[])
+        ceiling(OVERLAP, &[])
     );
-    assert_holds(AHEAD, &[]);
+    assert_prediction_holds(OVERLAP, &[]);
 }
 
 #[test]
-fn an_open_tree_grants_task_by_task() {
+fn an_open_hierarchy_grants_one_task_at_a_time() {
     assert!(ceiling(TREE, &[]).is_some_and(|found| (found - 107.2).abs() < 0.5), "{:?}", ceiling(TREE, &[]));
-    assert_holds(TREE, &[]);
+    assert_prediction_holds(TREE, &[]);
 }
 
-/// A closed hub in which nothing is special.
-const PLAIN: &str = r#"
-question = "What else does theory know?"
+/// A basic hub with closed-loop clients.
+const BASIC: &str = r#"
+question = "Which settings does the closed form support?"
 agents = [70]
 replicates = 10
 duration = "3000 s"
@@ -159,7 +159,7 @@ transport.latency = "0 s"
 "#;
 
 #[test]
-fn what_a_scenario_may_say_more_is_in_the_closed_form() {
+fn the_closed_form_accounts_for_optional_settings() {
     let hub = "topology.hub.coordination.hub";
     let cases = [
         vec![format!("{hub}.heartbeat_interval=1 s"), format!("{hub}.heartbeat=2 ms")],
@@ -184,15 +184,15 @@ fn what_a_scenario_may_say_more_is_in_the_closed_form() {
     ];
     for case in cases {
         println!("{case:?}");
-        assert_holds(PLAIN, &case.iter().map(String::as_str).collect::<Vec<&str>>());
+        assert_prediction_holds(BASIC, &case.iter().map(String::as_str).collect::<Vec<&str>>());
     }
 }
 
 #[test]
-fn theory_is_silent_where_it_does_not_hold() {
-    let silent = [
+fn there_is_no_prediction_where_the_closed_form_does_not_apply() {
+    let unsupported = [
         "topology.hub.transport.loss=1 %",
-        "topology.hub.coordination.hub.queue_places=3",
+        "topology.hub.coordination.hub.queue_capacity=3",
         "topology.hub.coordination.hub.result={ hyperexponential = { mean = '50 ms', cv = 5 } }",
         "workload.arrivals.closed.clients_per_agent=2",
         "workload.correlation.round=50 %",
@@ -201,11 +201,11 @@ fn theory_is_silent_where_it_does_not_hold() {
         "provider.concurrency=20",
         "workload.workflow.step=[{ name = 'one' }, { name = 'two', after = ['one'] }]",
     ];
-    for case in silent {
-        let scenario = load(PLAIN, &[case]).unwrap_or_else(|report| panic!("{report}")).scenario;
+    for case in unsupported {
+        let scenario = load(BASIC, &[case]).unwrap_or_else(|report| panic!("{report}")).scenario;
         let topology = &scenario.topologies[0];
         assert_eq!(predict(&scenario, topology, 70), None, "{case}");
         assert_eq!(closed_form_ceiling(&scenario, topology, &scenario.ceiling), None, "{case}");
     }
-    assert!(ceiling(PLAIN, &[]).is_some());
+    assert!(ceiling(BASIC, &[]).is_some());
 }

@@ -1,4 +1,4 @@
-//! Closed hub: agents that wait for their next instruction, N of them, and no more.
+//! A hub with a fixed number of agents that each wait for their next instruction, compared with M/M/c//N.
 
 use std::sync::LazyLock;
 
@@ -11,19 +11,19 @@ use crate::sweep::{Sweep, load_file};
 
 static CLOSED: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/closed_hub.toml", &[]));
 
-/// Where the asymptotes meet, waits vary the most: more runs, and longer ones.
-static AT_THE_KNEE: LazyLock<Sweep> = LazyLock::new(|| {
+/// Waits vary most near saturation, so this agent count needs more and longer runs.
+static NEAR_SATURATION: LazyLock<Sweep> = LazyLock::new(|| {
     Sweep::of_file("oracles/closed_hub.toml", &["agents=[250]", "duration=4000 s", "replicates=48"])
 });
 
 const HUB: ClosedHub = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 };
 
-/// Published values, to their last digit: N, busy share, mean hub time in seconds.
+/// Published values, with all their digits: N, utilization, and mean time at the hub in seconds.
 const PUBLISHED: [(u32, f64, f64); 5] =
     [(100, 0.389, 0.196), (200, 0.773, 0.232), (250, 0.941, 0.399), (400, 1.0, 3.672), (1_000, 1.0, 18.30)];
 
 fn sweep(agent_count: u32) -> &'static Sweep {
-    if agent_count == 250 { &AT_THE_KNEE } else { &CLOSED }
+    if agent_count == 250 { &NEAR_SATURATION } else { &CLOSED }
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn a_closed_hub_is_m_m_c_with_a_finite_source() {
 }
 
 #[test]
-fn two_jobs_at_one_hub_take_together_what_one_takes() {
+fn separate_dispatch_splits_the_hub_time_over_two_jobs() {
     for (agent_count, ..) in PUBLISHED {
         let (busy_ratio, time_s) = HUB.solve(agent_count);
         let claims = [(HubCpu, busy_ratio), (HubTimeMean, time_s / 2.0)];
@@ -57,18 +57,18 @@ fn two_jobs_at_one_hub_take_together_what_one_takes() {
     }
 }
 
-/// Beyond N* = c(Z + S) ÷ S each further agent adds S ÷ c to the hub time.
+/// Above the capacity N* = c(Z + S) ÷ S, each additional agent adds S ÷ c to the time at the hub.
 #[test]
-fn beyond_saturation_each_agent_adds_its_share_of_a_demand() {
+fn hub_time_grows_linearly_above_saturation() {
     let time_s = |agent_count| CLOSED.mean("with_result", agent_count, HubTimeMean);
     let slope_s = (time_s(1_000) - time_s(400)) / 600.0;
     let theory_s = HUB.demand_s / f64::from(HUB.cores);
-    assert!((slope_s / theory_s - 1.0).abs() < 0.01, "{slope_s} s where theory says {theory_s} s");
+    assert!((slope_s / theory_s - 1.0).abs() < 0.01, "{slope_s} s, but theory predicts {theory_s} s");
 }
 
-/// What charts draw dashed and tables put beside the simulation.
+/// Charts draw these predictions as dashed lines, and tables print them next to the simulated values.
 #[test]
-fn the_predictions_of_the_program_are_the_theory() {
+fn the_closed_form_predictions_match_the_reference_formula() {
     let scenario = load_file("oracles/closed_hub.toml", &[]).scenario;
     for topology in &scenario.topologies {
         for (agent_count, ..) in PUBLISHED {
@@ -78,7 +78,7 @@ fn the_predictions_of_the_program_are_the_theory() {
             assert!((predicted.utilisation - busy_ratio).abs() < 1e-9, "{agent_count}: {predicted:?}");
             assert!((latency_s / (HUB.think_s + time_s) - 1.0).abs() < 1e-9, "{agent_count}: {predicted:?}");
         }
-        let knee = saturation(&scenario, topology).expect("a hub saturates");
-        assert!((knee - 8.0 * (6.078 + 0.195) / 0.195).abs() < 1e-6, "{knee}");
+        let capacity = saturation(&scenario, topology).expect("a hub saturates");
+        assert!((capacity - 8.0 * (6.078 + 0.195) / 0.195).abs() < 1e-6, "{capacity}");
     }
 }

@@ -1,4 +1,4 @@
-//! Demands: each that can be written moves the result, and by as much as theory says.
+//! Checks that every configurable service demand affects the results, by the amount that theory predicts.
 
 use ceiling_core::metrics::MetricKey::{
     self, CoordinationCpu, CoordinationLatencyMean, DecideMean, HubCpu, HubTimeMean, HubWaitMean,
@@ -9,20 +9,29 @@ use super::theory::{ClosedHub, m_g_1_wait_s};
 use super::{Comparison, assert_agrees};
 use crate::sweep::{Sweep, load_file};
 
-/// Runs a shipped oracle with one demand changed: every one of its figures must leave its theory.
-fn assert_moves(file: &str, topology: &str, agent_count: u32, demand: &str, theory: &[(MetricKey, f64)]) {
+/// Runs a shipped oracle with one demand changed, and checks that every metric departs from the unchanged `theory`.
+fn assert_changes_result(
+    file: &str,
+    topology: &str,
+    agent_count: u32,
+    demand: &str,
+    theory: &[(MetricKey, f64)],
+) {
     let brief = ["replicates=5", "duration=2000 s", &format!("agents=[{agent_count}]"), demand];
     let sweep = Sweep::of_file(file, &brief);
     for claim in theory {
         let comparison = Comparison::of(&sweep, topology, agent_count, *claim);
         let line = comparison.line();
-        assert!(!comparison.is_near(), "{demand} goes unnoticed: {line}");
-        assert!(!comparison.is_covered(), "{demand} could be chance: {line}");
+        assert!(
+            !comparison.is_within_tolerance(),
+            "{demand} changes the result by less than the tolerance: {line}"
+        );
+        assert!(!comparison.is_in_interval(), "the effect of {demand} is not significant: {line}");
     }
 }
 
 #[test]
-fn every_demand_of_an_open_hub_is_felt() {
+fn every_demand_of_an_open_hub_changes_the_result() {
     let demands = [
         "topology.hub.coordination.hub.submit={ exponential = { mean = '110 ms' } }",
         "topology.hub.coordination.hub.submit={ lognormal = { mean = '110 ms', cv = 1 } }",
@@ -40,12 +49,12 @@ fn every_demand_of_an_open_hub_is_felt() {
         "workload.arrivals.poisson.rate=6.6 /s",
     ];
     for demand in demands {
-        assert_moves("oracles/mm1.toml", "hub", 20, demand, &[(HubCpu, 0.6)]);
+        assert_changes_result("oracles/mm1.toml", "hub", 20, demand, &[(HubCpu, 0.6)]);
     }
 }
 
 #[test]
-fn every_demand_of_a_closed_hub_is_felt() {
+fn every_demand_of_a_closed_hub_changes_the_result() {
     let (busy_ratio, time_s) = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 }.solve(200);
     let demands = [
         "topology.with_result.coordination.hub.result={ exponential = { mean = '210 ms' } }",
@@ -61,30 +70,36 @@ fn every_demand_of_a_closed_hub_is_felt() {
     ];
     for demand in demands {
         let claims = [(HubCpu, busy_ratio), (HubTimeMean, time_s)];
-        assert_moves("oracles/closed_hub.toml", "with_result", 200, demand, &claims);
+        assert_changes_result("oracles/closed_hub.toml", "with_result", 200, demand, &claims);
     }
 }
 
 #[test]
-fn the_demand_of_every_other_oracle_is_felt() {
+fn the_submit_demand_changes_the_result_of_the_other_queueing_oracles() {
     let submit =
         |topology: &str, demand: &str| format!("topology.{topology}.coordination.hub.submit={demand}");
     let exponential = |ms: u32| format!("{{ exponential = {{ mean = '{ms} ms' }} }}");
     for topology in ["deterministic", "lognormal", "hyperexponential"] {
         let demand = submit(topology, &exponential(115));
-        assert_moves("oracles/mg1.toml", topology, 20, &demand, &[(HubCpu, 0.5)]);
-        assert_moves("oracles/processor_sharing.toml", topology, 20, &demand, &[(HubCpu, 0.5)]);
+        assert_changes_result("oracles/mg1.toml", topology, 20, &demand, &[(HubCpu, 0.5)]);
+        assert_changes_result("oracles/processor_sharing.toml", topology, 20, &demand, &[(HubCpu, 0.5)]);
     }
     for (topology, demand_ms, busy_ratio) in [("two", 66, 0.6), ("eight", 330, 0.75), ("many", 1_496, 0.85)] {
         let demand = submit(topology, &exponential(demand_ms));
-        assert_moves("oracles/mmc.toml", topology, 100, &demand, &[(HubCpu, busy_ratio)]);
+        assert_changes_result("oracles/mmc.toml", topology, 100, &demand, &[(HubCpu, busy_ratio)]);
     }
-    assert_moves("oracles/gi_m1.toml", "hub", 30, &submit("hub", &exponential(125)), &[(HubCpu, 0.4)]);
+    assert_changes_result(
+        "oracles/gi_m1.toml",
+        "hub",
+        30,
+        &submit("hub", &exponential(125)),
+        &[(HubCpu, 0.4)],
+    );
 }
 
-/// One agent meets nobody: with constant demands its latency is their sum, to the nanosecond.
+/// A single agent never queues, so with constant demands its latency is their exact sum.
 #[test]
-fn alone_a_task_takes_the_sum_of_its_demands() {
+fn an_uncontended_task_takes_the_sum_of_its_demands() {
     let scenario = r#"
         agents = [1]
         replicates = 1
@@ -124,18 +139,18 @@ fn alone_a_task_takes_the_sum_of_its_demands() {
     ];
     for (metric, theory) in claims {
         let found = sweep.mean("hub", 1, metric);
-        assert!((found - theory).abs() < 2e-9, "{}: {found} where the sum is {theory}", metric.name());
+        assert!((found - theory).abs() < 2e-9, "{}: expected {theory}, found {found}", metric.name());
     }
-    // These depend on where the window cuts the cycle.
+    // These metrics are approximate, because the window ends in the middle of a cycle.
     for (metric, theory) in [(Throughput, 1.0 / latency_s), (CoordinationCpu, service_s)] {
         let found = sweep.mean("hub", 1, metric);
-        assert!((found / theory - 1.0).abs() < 2e-3, "{}: {found} for {theory}", metric.name());
+        assert!((found / theory - 1.0).abs() < 2e-3, "{}: expected {theory}, found {found}", metric.name());
     }
 }
 
-/// Every result costs the hub a look at each agent: M/D/1 with a demand in proportion to N.
+/// `per_agent` adds a cost for each agent to every result. The hub is then M/D/1 with a demand proportional to N.
 #[test]
-fn a_demand_per_agent_grows_with_the_swarm() {
+fn a_per_agent_demand_grows_with_the_agent_count() {
     let scenario = r#"
         agents = [25, 50]
         replicates = 20
@@ -157,9 +172,9 @@ fn a_demand_per_agent_grows_with_the_swarm() {
     }
 }
 
-/// Heartbeats add N·h ÷ T to the load, whatever else the hub does.
+/// Heartbeats with demand h and interval T add N·h ÷ T to the hub's load, independently of its other work.
 #[test]
-fn heartbeats_add_their_share_of_the_load() {
+fn heartbeats_add_to_the_hub_utilization() {
     let scenario = r#"
         agents = [50]
         replicates = 10
@@ -182,9 +197,9 @@ fn heartbeats_add_their_share_of_the_load() {
     assert_agrees(&Sweep::of_text(scenario, &[]), "hub", 50, &[(HubCpu, theory)]);
 }
 
-/// The mean wire time of a closed task is two latencies, two jitters and its bytes.
+/// The mean network time of a closed-loop task is two latencies, two jitters and the transmission time of its bytes.
 #[test]
-fn the_wire_takes_latency_jitter_and_bytes() {
+fn network_time_is_the_sum_of_latency_jitter_and_transmission() {
     let scenario = r#"
         agents = [20]
         replicates = 10
@@ -203,10 +218,10 @@ fn the_wire_takes_latency_jitter_and_bytes() {
     assert_agrees(&Sweep::of_text(scenario, &[]), "hub", 20, &[(WireMean, theory_s)]);
 }
 
-/// A test that cannot fail is none: with the file as it is, the same short runs agree with theory.
+/// A control for the tests above: without a change, the same short runs agree with theory.
 #[test]
-fn unchanged_demands_are_not_felt() {
+fn short_runs_with_unchanged_demands_agree_with_theory() {
     let brief = ["replicates=5", "duration=2000 s"];
     let sweep = Sweep::of(load_file("oracles/mm1.toml", &brief), &crate::sweep::PLAINLY);
-    assert!(Comparison::of(&sweep, "hub", 20, (HubCpu, 0.6)).is_covered());
+    assert!(Comparison::of(&sweep, "hub", 20, (HubCpu, 0.6)).is_in_interval());
 }

@@ -1,13 +1,13 @@
-//! Elections: a majority of several reports, a choice between two definitions of similarity, and one between two
-//! networks. Each has an exact answer.
+//! Three choices with exact solutions: a majority vote over reports, a choice between two definitions of similarity,
+//! and a choice between two networks.
 
 use ceiling_core::metrics::MetricKey::{self, FirstNetwork, FirstSimilarity, Reuse, WrongSpread};
 
 use super::{Comparison, assert_agrees, assert_all_agree};
 use crate::sweep::Sweep;
 
-/// A lone agent that solves each problem `quorum` times, wrongly with probability q and always in the same way, and
-/// then believes the majority.
+/// Runs one agent that solves each problem `quorum` times and then follows the majority. Each solution is wrong with
+/// probability `wrong`, and all wrong solutions agree.
 fn majority(quorum: u32, wrong: &str) -> Sweep {
     let text = format!(
         r#"
@@ -36,7 +36,7 @@ fn majority(quorum: u32, wrong: &str) -> Sweep {
     Sweep::of_text(&text, &[])
 }
 
-/// The probability that more than half of k reports are wrong.
+/// The probability that more than half of k reports are wrong, if each is wrong with probability q.
 fn wrong_majority(k: u32, q: f64) -> f64 {
     let choose = |j: u32| (0..j).map(|i| f64::from(k - i) / f64::from(j - i)).product::<f64>();
     let exactly = |j: u32| choose(j) * libm::pow(q, f64::from(j)) * libm::pow(1.0 - q, f64::from(k - j));
@@ -44,36 +44,38 @@ fn wrong_majority(k: u32, q: f64) -> f64 {
 }
 
 #[test]
-fn a_majority_is_wrong_as_often_as_the_binomial_tail_says() {
+fn the_probability_of_a_wrong_majority_is_the_binomial_tail() {
     let comparisons = [(3, "40 %", 0.4), (5, "30 %", 0.3)].map(|(quorum, wrong, q)| {
         let sweep = majority(quorum, wrong);
         let ratio = |summary: &ceiling_core::metrics::RunSummary| {
             let of = |metric: MetricKey| summary.figures.value(metric).expect("there were reuses");
             of(WrongSpread) / of(Reuse)
         };
-        let figures: Vec<f64> = sweep.summaries().map(ratio).collect();
-        Comparison::of_figures(format!("{quorum} reports"), &figures, wrong_majority(quorum, q))
+        let values: Vec<f64> = sweep.summaries().map(ratio).collect();
+        Comparison::of_values(format!("{quorum} reports"), &values, wrong_majority(quorum, q))
     });
     assert_all_agree(comparisons.into_iter());
 }
 
-/// The share of `task_count` tasks for which an agent takes the first of two definitions by which a reuse works with
-/// these probabilities, if it takes any of them with probability ε: the exact chain over what it has seen.
+/// Returns the expected fraction of `task_count` tasks for which an ε-greedy agent picks the first of two definitions
+/// of similarity. `works` holds the probability of a successful reuse under each, and ε is `exploration`. The result is
+/// exact: it follows the Markov chain over the agent's observations.
 ///
-/// The first task by a definition finds nothing. One of which nothing is known counts as one half.
-fn first_taken(works: [f64; 2], exploration: f64, task_count: usize) -> f64 {
+/// The first task under each definition finds nothing to reuse. An untried definition has an estimated success rate of
+/// one half.
+fn first_definition_ratio(works: [f64; 2], exploration: f64, task_count: usize) -> f64 {
     let mean = |(tried, worked): (usize, usize)| (1.0 + worked as f64) / (2.0 + tried as f64);
     let side = task_count + 1;
-    // By tasks of the first definition, and those of each that were decided by reuse.
-    let place = |first: usize, worked: [usize; 2]| (first * side + worked[0]) * side + worked[1];
+    // A state is the number of tasks under the first definition, and the number of successful reuses under each.
+    let state = |first: usize, worked: [usize; 2]| (first * side + worked[0]) * side + worked[1];
     let mut now = vec![0.0; side * side * side];
-    now[place(0, [0, 0])] = 1.0;
+    now[state(0, [0, 0])] = 1.0;
     let mut taken = 0.0;
     for task in 0..task_count {
         let mut next = vec![0.0; side * side * side];
         for first in 0..=task {
             for worked in (0..=first).flat_map(|one| (0..=task - first).map(move |other| [one, other])) {
-                let probability = now[place(first, worked)];
+                let probability = now[state(first, worked)];
                 if probability == 0.0 {
                     continue;
                 }
@@ -86,13 +88,13 @@ fn first_taken(works: [f64; 2], exploration: f64, task_count: usize) -> f64 {
                 };
                 let takes_first = exploration / 2.0 + (1.0 - exploration) * greedy;
                 taken += probability * takes_first / task_count as f64;
-                for (index, share) in [takes_first, 1.0 - takes_first].into_iter().enumerate() {
+                for (index, weight) in [takes_first, 1.0 - takes_first].into_iter().enumerate() {
                     let success = if tried[index] == 0 { 0.0 } else { works[index] };
                     let first = first + usize::from(index == 0);
                     let mut better = worked;
                     better[index] += 1;
-                    next[place(first, better)] += probability * share * success;
-                    next[place(first, worked)] += probability * share * (1.0 - success);
+                    next[state(first, better)] += probability * weight * success;
+                    next[state(first, worked)] += probability * weight * (1.0 - success);
                 }
             }
         }
@@ -102,7 +104,7 @@ fn first_taken(works: [f64; 2], exploration: f64, task_count: usize) -> f64 {
 }
 
 #[test]
-fn the_better_definition_is_taken_as_often_as_the_chain_says() {
+fn the_choice_of_similarity_definition_matches_the_markov_chain() {
     let sweep = |works: [&str; 2], exploration: &str| {
         let text = format!(
             r#"
@@ -128,18 +130,18 @@ fn the_better_definition_is_taken_as_often_as_the_chain_says() {
         );
         Sweep::of_text(&text, &[])
     };
-    for (works, exploration, shares) in
+    for (works, exploration, probabilities) in
         [(["90 %", "50 %"], "10 %", ([0.9, 0.5], 0.1)), (["40 %", "60 %"], "30 %", ([0.4, 0.6], 0.3))]
     {
-        let theory = first_taken(shares.0, shares.1, 60);
+        let theory = first_definition_ratio(probabilities.0, probabilities.1, 60);
         assert_agrees(&sweep(works, exploration), "alone", 2_000, &[(FirstSimilarity, theory)]);
     }
 }
 
-/// Two networks whose decisions take 10 s and 11 s. Who compares moves with the probability of a logit choice, so each
-/// agent is a chain of two states.
+/// Steps take 10 s in one network and 11 s in the other. An agent that compares them switches with a logit probability,
+/// so each agent is a two-state Markov chain.
 #[test]
-fn agents_divide_between_networks_as_a_logit_choice_says() {
+fn the_split_between_networks_matches_the_logit_model() {
     let sweep = |noise: &str, cost: &str| {
         let text = format!(
             r#"

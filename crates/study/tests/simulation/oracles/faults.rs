@@ -1,14 +1,14 @@
-//! Faults: a station that breaks down as theory knows it, and what a crash takes with it.
+//! Hubs that fail or change speed, compared with M/M/1 with breakdowns.
 
 use ceiling_core::metrics::MetricKey::{
     Availability, Halted, HubCpu, Lost, Recovery, TaskLatencyMean, Throughput,
 };
 use ceiling_study::experiment::Execution;
 
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// A hub with one core that takes 1 s for a task, and agents that cost nothing.
+/// A single-core hub with a mean demand of 1 s per task, and agents with zero costs.
 const HUB: &str = r#"
     agents = [20]
     replicates = 20
@@ -25,14 +25,14 @@ const HUB: &str = r#"
     transport.latency = "0 s"
 "#;
 
-fn swept(fault: &str, overrides: &[&str]) -> Sweep {
+fn simulate(fault: &str, overrides: &[&str]) -> Sweep {
     let loaded =
         load(&format!("{HUB}\n[[fault]]\n{fault}"), overrides).unwrap_or_else(|report| panic!("{report}"));
     Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
 }
 
-/// M/M/1 whose server breaks down at the rate ξ, busy or idle, and is repaired at the rate η; work goes on where it
-/// was. Avi-Itzhak and Naor, 1963.
+/// The mean latency of M/M/1 whose server fails at the rate ξ, whether busy or idle, and is repaired at the rate η.
+/// Interrupted work resumes where it stopped (Avi-Itzhak and Naor, 1963).
 fn breakdown_latency_s(rate_hz: f64, served_hz: f64, mtbf_s: f64, mttr_s: f64) -> f64 {
     let (fails_hz, repaired_hz) = (1.0 / mtbf_s, 1.0 / mttr_s);
     let both_hz = fails_hz + repaired_hz;
@@ -45,43 +45,49 @@ fn a_hub_that_breaks_down_is_m_m_1_with_breakdowns() {
     assert!((latency_s - 4.6667).abs() < 1e-4);
     let fault = "of = 'hub'\nmtbf = '20 s'\nmttr = '4 s'\nkeeps_work = true";
     let claims = [(TaskLatencyMean, latency_s), (Throughput, 0.5), (HubCpu, 0.5)];
-    assert_agrees(&swept(fault, &[]), "only", 20, &claims);
+    assert_agrees(&simulate(fault, &[]), "only", 20, &claims);
 
     let fault = "of = 'coordinator'\nmtbf = '50 s'\nmttr = '1 s'\nkeeps_work = true";
     let other = ["workload.arrivals.poisson.rate=0.7 /s", "replicates=32"];
     let claims = [(TaskLatencyMean, breakdown_latency_s(0.7, 1.0, 50.0, 1.0))];
-    assert_agrees(&swept(fault, &other), "only", 20, &claims);
-    assert_is_felt(&swept("of = 'hub'\nat = '1 s'\nspeed = 1.2", &["duration=20000 s"]), "only", 20, &claims);
+    assert_agrees(&simulate(fault, &other), "only", 20, &claims);
+    assert_disagrees(
+        &simulate("of = 'hub'\nat = '1 s'\nspeed = 1.2", &["duration=20000 s"]),
+        "only",
+        20,
+        &claims,
+    );
 }
 
-/// A hub that is slow for good is a hub whose work takes longer.
+/// A permanent slowdown is equivalent to a lower service rate.
 #[test]
-fn a_slow_hub_is_m_m_1_at_its_speed() {
+fn a_slow_hub_is_m_m_1_with_a_lower_service_rate() {
     let claims = [(TaskLatencyMean, 1.0 / (0.8 - 0.5)), (HubCpu, 0.5 / 0.8)];
-    assert_agrees(&swept("of = 'hub'\nat = '0 s'\nspeed = 0.8", &[]), "only", 20, &claims);
+    assert_agrees(&simulate("of = 'hub'\nat = '0 s'\nspeed = 0.8", &[]), "only", 20, &claims);
 }
 
-/// Each crash interrupts what is served at another speed, and none of them changes that speed.
+/// Crashes interrupt jobs that run at double speed, and must not reset that speed.
 #[test]
-fn a_fast_hub_that_breaks_down_is_as_fast_behind_each_repair() {
+fn a_fast_hub_keeps_its_speed_after_each_repair() {
     let faults = "of = 'hub'\nat = '0 s'\nspeed = 2\n[[fault]]\nof = 'hub'\nmtbf = '20 s'\nmttr = '4 s'\nkeeps_work = true";
     let claims = [(TaskLatencyMean, breakdown_latency_s(0.5, 2.0, 20.0, 4.0)), (HubCpu, 0.25)];
-    assert_agrees(&swept(faults, &[]), "only", 20, &claims);
+    assert_agrees(&simulate(faults, &[]), "only", 20, &claims);
 }
 
-/// A quarter of the window without a hub: availability, its gaps, and what of the swarm stands still.
+/// The hub is down for a quarter of the window. This determines the availability, the recovery time and the lost
+/// throughput.
 #[test]
-fn an_outage_is_seen_for_as_long_as_it_lasts() {
+fn availability_metrics_match_the_duration_of_an_outage() {
     let outage = "of = 'hub'\nat = '10000 s'\nlasts = '10000 s'\nkeeps_work = true";
     let busy = ["workload.arrivals.poisson.rate=50 /s", "duration=40200 s", "replicates=2"];
     let quick = ["topology.coordination.hub.submit={ exponential = { mean = '2 ms' } }"];
-    let sweep = swept(outage, &[&busy[..], &quick[..]].concat());
+    let sweep = simulate(outage, &[&busy[..], &quick[..]].concat());
     let near = |metric, theory: f64| {
         let found = sweep.mean("only", 20, metric);
-        assert!((found - theory).abs() < 0.01 * theory, "{metric:?}: {found} instead of {theory}");
+        assert!((found - theory).abs() < 0.01 * theory, "{metric:?}: expected {theory}, found {found}");
     };
     near(Availability, 0.75);
     near(Recovery, 10_000.0);
     near(Halted, 1.0);
-    assert_eq!(sweep.mean("only", 20, Lost), 0.0, "what waits is not lost");
+    assert_eq!(sweep.mean("only", 20, Lost), 0.0, "queued work should not be lost");
 }

@@ -1,4 +1,4 @@
-//! Gossip: how many rounds a rumour takes to reach everybody.
+//! The number of gossip rounds that a rumor needs to reach all agents.
 
 use ceiling_core::metrics::MetricKey::{Copies, InboxBusyP50, Messages};
 use ceiling_core::metrics::RunSummary;
@@ -6,14 +6,16 @@ use ceiling_core::metrics::RunSummary;
 use super::assert_agrees;
 use crate::sweep::Sweep;
 
-/// Agents other than the first that have heard the rumour: a message brings it to somebody new, or a copy.
-fn told_count(summary: &RunSummary) -> u32 {
-    let figure = |metric| summary.figures.value(metric).expect("the task was completed");
+/// Returns the number of agents that have received the rumor. Each message either informs a new agent or is a
+/// duplicate.
+fn informed_count(summary: &RunSummary) -> u32 {
+    let value = |metric| summary.figures.value(metric).expect("the task was completed");
     assert_eq!((summary.counts.completed, summary.counts.in_flight), (1, 0));
-    (figure(Messages) - figure(Copies)).round() as u32
+    (value(Messages) - value(Copies)).round() as u32
 }
 
-/// Rounds until all have heard it, in each replicate: the length of the shortest run in which they have.
+/// Returns the number of rounds that each replicate needs to inform all agents, by lengthening the run one round at a
+/// time.
 fn rounds(agent_count: u32, replicate_count: usize, settings: &[&str]) -> Vec<u32> {
     let mut rounds = vec![None; replicate_count];
     for round in 1.. {
@@ -22,11 +24,11 @@ fn rounds(agent_count: u32, replicate_count: usize, settings: &[&str]) -> Vec<u3
         let duration = format!("duration={round}.5 s");
         let overrides = [&[size.as_str(), &replicates, &duration], settings].concat();
         let sweep = Sweep::of_file("oracles/rumour.toml", &overrides);
-        let told: Vec<u32> = sweep.summaries().map(told_count).collect();
-        for (first, told) in rounds.iter_mut().zip(&told) {
-            // In a round each of them tells at most as many as there are already.
-            assert!(u64::from(*told) < 1 << round || !settings.is_empty());
-            if first.is_none() && *told == agent_count - 1 {
+        let informed: Vec<u32> = sweep.summaries().map(informed_count).collect();
+        for (first, informed) in rounds.iter_mut().zip(&informed) {
+            // With a fanout of 1, the number of informed agents can at most double in a round.
+            assert!(u64::from(*informed) < 1 << round || !settings.is_empty());
+            if first.is_none() && *informed == agent_count - 1 {
                 *first = Some(round);
             }
         }
@@ -42,7 +44,7 @@ fn mean(rounds: &[u32]) -> f64 {
 }
 
 #[test]
-fn a_rumour_takes_as_many_rounds_as_it_should() {
+fn the_number_of_rounds_matches_pittels_analysis() {
     for (agent_count, replicate_count, lower, upper) in [(1_000, 20, 14.79, 19.67), (10_000, 5, 21.09, 25.98)]
     {
         let rounds = rounds(agent_count, replicate_count, &[]);
@@ -52,18 +54,18 @@ fn a_rumour_takes_as_many_rounds_as_it_should() {
     }
 }
 
-/// log₃ N + ln N ÷ 2 with two in each round: far fewer.
+/// With a fanout of 2, a rumor needs about log₃ N + ln N ÷ 2 rounds.
 #[test]
-fn to_tell_two_in_a_round_is_felt() {
+fn a_fanout_of_two_needs_fewer_rounds() {
     let two = rounds(1_000, 10, &["topology.rumour.learning.gossip.fanout=2"]);
     println!("{two:?}");
     assert!(mean(&two) < 14.0, "{two:?}");
 }
 
-/// While all have something to tell, an inbox is busy for fanout (handle + send) ÷ interval, whatever N is.
+/// While all agents have news to send, inbox utilization is fanout × (handle + send) ÷ interval, for any N.
 #[test]
-fn who_always_has_news_is_as_busy_as_its_rounds_say() {
-    let told = |send: &str, fanout: u32| {
+fn inbox_utilization_under_constant_gossip_matches_the_message_costs() {
+    let run = |send: &str, fanout: u32| {
         let fanout = format!("topology.rumour.learning.gossip.fanout={fanout}");
         let overrides = [
             "agents=[50]",
@@ -76,9 +78,9 @@ fn who_always_has_news_is_as_busy_as_its_rounds_say() {
         ];
         Sweep::of_file("oracles/rumour.toml", &overrides)
     };
-    let below = told("agent.send=20 ms", 10);
+    let below = run("agent.send=20 ms", 10);
     assert_agrees(&below, "rumour", 50, &[(InboxBusyP50, 10.0 * 0.07)]);
-    // 20 × 65 ms in each second: 1.3 × what an inbox can do.
-    let beyond = told("agent.send=15 ms", 20).cell("rumour", 50).values_of(InboxBusyP50);
+    // The load is 20 × 65 ms per second, which is 1.3 × the capacity of an inbox.
+    let beyond = run("agent.send=15 ms", 20).cell("rumour", 50).values_of(InboxBusyP50);
     assert!(beyond.iter().all(|busy| *busy > 0.98), "{beyond:?}");
 }

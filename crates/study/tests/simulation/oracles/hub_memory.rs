@@ -1,14 +1,14 @@
-//! Hub memory: what it costs a hub to remember.
+//! The cost of hub memory, compared with M/M/c//N.
 
 use std::sync::LazyLock;
 
 use ceiling_core::metrics::MetricKey::{HubCpu, HubTimeMean, Solves, TaskLatencyMean, Throughput};
 
 use super::theory::ClosedHub;
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::{PLAINLY, Sweep, load_file};
 
-/// What a test asks for: the demand of looking up at all published sizes, that of filing at one of them.
+/// Selects the cells that the tests need. `look_up` runs at four of the published agent counts, and `filing` at one.
 fn is_wanted(topology: &str, agent_count: u32) -> bool {
     match topology {
         "look_up" => [100, 200, 400, 1_000].contains(&agent_count),
@@ -17,7 +17,7 @@ fn is_wanted(topology: &str, agent_count: u32) -> bool {
     }
 }
 
-static REMEMBERING: LazyLock<Sweep> = LazyLock::new(|| {
+static WITH_MEMORY: LazyLock<Sweep> = LazyLock::new(|| {
     let loaded = load_file("oracles/hub_memory.toml", &[]);
     let names: Vec<String> =
         loaded.scenario.topologies.iter().map(|topology| topology.name.clone()).collect();
@@ -26,17 +26,17 @@ static REMEMBERING: LazyLock<Sweep> = LazyLock::new(|| {
 
 const HUB: ClosedHub = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 };
 
-/// D = handle + result + filing + look-up + send.
+/// The components of the hub's demand: D = handle + result + filing + lookup + send.
 const DEMANDS_S: [f64; 5] = [0.015, 0.057, 0.057, 0.057, 0.009];
 
-/// Where N D ÷ (Z + D) = c.
-fn bound() -> f64 {
+/// The agent count N at which the hub saturates: N D ÷ (Z + D) = c.
+fn capacity() -> f64 {
     f64::from(HUB.cores) * (HUB.think_s + HUB.demand_s) / HUB.demand_s
 }
 
-/// The demand of a look-up is one of the hub's like any other, and so is that of filing.
+/// Looking up and filing outcomes add to the hub's demand like any other cost.
 #[test]
-fn a_hub_that_remembers_is_m_m_c_with_a_finite_source() {
+fn a_hub_with_memory_is_m_m_c_with_a_finite_source() {
     let cells = [("look_up", 100), ("look_up", 200), ("look_up", 400), ("look_up", 1_000), ("filing", 200)];
     for (topology, agent_count) in cells {
         let (busy_ratio, time_s) = HUB.solve(agent_count);
@@ -46,26 +46,26 @@ fn a_hub_that_remembers_is_m_m_c_with_a_finite_source() {
             (Throughput, f64::from(agent_count) / (HUB.think_s + time_s)),
             (Solves, 1.0),
         ];
-        assert_agrees(&REMEMBERING, topology, agent_count, &claims);
+        assert_agrees(&WITH_MEMORY, topology, agent_count, &claims);
     }
 }
 
 #[test]
-fn all_that_a_pass_consists_of_fills_the_hub_together() {
+fn the_sum_of_all_demands_determines_the_capacity() {
     assert!((DEMANDS_S.iter().sum::<f64>() - HUB.demand_s).abs() < 1e-12);
     for (agent_count, multiple) in [(180, 0.7), (335, 1.3)] {
-        assert!((f64::from(agent_count) / bound() - multiple).abs() < 0.005);
+        assert!((f64::from(agent_count) / capacity() - multiple).abs() < 0.005);
     }
     let per_core_s = HUB.demand_s / f64::from(HUB.cores);
-    let below = REMEMBERING.mean("all", 180, Throughput) * per_core_s;
-    assert_agrees(&REMEMBERING, "all", 180, &[(HubCpu, below)]);
+    let below = WITH_MEMORY.mean("all", 180, Throughput) * per_core_s;
+    assert_agrees(&WITH_MEMORY, "all", 180, &[(HubCpu, below)]);
     assert!((0.68..0.71).contains(&below), "{below}");
     let claims = [(HubCpu, 1.0), (Throughput, 1.0 / per_core_s), (TaskLatencyMean, 335.0 * per_core_s)];
-    assert_agrees(&REMEMBERING, "all", 335, &claims);
+    assert_agrees(&WITH_MEMORY, "all", 335, &claims);
 }
 
 #[test]
-fn every_demand_of_remembering_is_felt() {
+fn the_comparison_detects_a_change_in_each_memory_cost() {
     let (busy_ratio, time_s) = HUB.solve(200);
     let demands = [
         ("look_up", "learning.hub_memory.look_up={ exponential = { mean = '210 ms' } }"),
@@ -79,6 +79,6 @@ fn every_demand_of_remembering_is_felt() {
         let demand = format!("topology.{topology}.{demand}");
         let overrides = ["agents=[200]", "replicates=5", "duration=2000 s", demand.as_str()];
         let sweep = Sweep::of_file("oracles/hub_memory.toml", &overrides);
-        assert_is_felt(&sweep, topology, 200, &[(HubCpu, busy_ratio), (HubTimeMean, time_s)]);
+        assert_disagrees(&sweep, topology, 200, &[(HubCpu, busy_ratio), (HubTimeMean, time_s)]);
     }
 }

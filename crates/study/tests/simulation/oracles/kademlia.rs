@@ -1,33 +1,36 @@
-//! Kademlia: how many agents pass a message on until it is at the agent closest to its key by XOR.
+//! The number of hops that Kademlia routing needs to reach the agent closest to a key by XOR distance.
 
 use std::sync::LazyLock;
 
 use ceiling_core::metrics::MetricKey::{self, Messages, RoutingHops};
 
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
 static CONTACTS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/kademlia_hops.toml", &[]));
 
-/// Mean hops to the owner of a key with 20 contacts for each prefix: as published, and from the definition
-/// with one digit more.
+/// Agent counts, and the mean number of hops with 20 contacts per prefix: first the published value, then a more
+/// precise one computed from the definition.
 const HOPS: [(u32, f64, f64); 2] = [(1_000, 1.93, 1.929), (10_000, 2.52, 2.525)];
 
-/// Each task tells its outcome and its interest, each of them to the rendezvous agents of two bands.
+/// Each task sends one outcome and one subscription to the rendezvous agent of each of two bands.
 const ROUTED_PER_TASK: f64 = 4.0;
 
 #[test]
-fn contacts_pass_messages_as_often_as_kademlia_does() {
+fn hop_counts_match_kademlia() {
     for (agent_count, published, hops) in HOPS {
         let found = CONTACTS.mean("contacts", agent_count, RoutingHops);
-        assert!((found / published - 1.0).abs() < 0.03, "{found} where {published} is published");
+        assert!(
+            (found / published - 1.0).abs() < 0.03,
+            "found {found}, but the published value is {published}"
+        );
         let claims = [(RoutingHops, hops), (Messages, ROUTED_PER_TASK * hops)];
         assert_agrees(&CONTACTS, "contacts", agent_count, &claims);
     }
 }
 
-/// The two are counted by different parts of the program: hops by the plane as a message is at its rendezvous
-/// agent, messages by the fabric as inboxes have handled them.
+/// The two counts are independent. The strategy counts hops when a message reaches its rendezvous agent, and the
+/// simulation counts messages when an inbox has handled them.
 #[test]
 fn every_hop_is_a_message_that_an_inbox_handles() {
     for summary in CONTACTS.summaries() {
@@ -40,11 +43,11 @@ fn every_hop_is_a_message_that_an_inbox_handles() {
 }
 
 #[test]
-fn fewer_contacts_and_other_sizes_have_other_hops() {
+fn the_comparison_detects_fewer_contacts_and_more_agents() {
     for change in ["topology.learning.outcome_routing.prefix_contacts=10", "agents=[1500]"] {
         let settings = ["agents=[1000]", "replicates=20", change];
         let sweep = Sweep::of_file("oracles/kademlia_hops.toml", &settings);
         let agent_count = sweep.scenario.agent_counts[0];
-        assert_is_felt(&sweep, "contacts", agent_count, &[(RoutingHops, HOPS[0].2)]);
+        assert_disagrees(&sweep, "contacts", agent_count, &[(RoutingHops, HOPS[0].2)]);
     }
 }

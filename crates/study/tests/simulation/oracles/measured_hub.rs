@@ -1,6 +1,7 @@
-//! Measured hub: a real runtime at 10 to 1,000 agents, met by a scenario that knows its CPU per step.
+//! Compares the simulator with a real runtime at 10 to 1,000 agents. The scenario is calibrated only with the measured
+//! CPU time per step.
 //!
-//! The table of both stands in `results/measured_hub.csv`; `results/reproduce` writes it anew. The
+//! `results/measured_hub.csv` holds the measured and the simulated values, and `results/reproduce` regenerates it. The
 //! measurement is described in `tests/data/measurements/README.md`.
 
 use std::fmt::Write;
@@ -17,12 +18,12 @@ const MEASUREMENT: &str = "tests/data/measurements/autogen_core_hub.csv";
 const MEASURED_SIZES: [u32; 5] = [10, 100, 200, 500, 1_000];
 const PREDICTED_SIZES: [u32; 5] = [1_500, 2_000, 2_500, 3_000, 4_000];
 
-/// How far the busy share may be from the measured one, in proportion.
+/// The largest allowed relative error of the utilization.
 const BUSY_TOLERANCE: f64 = 0.05;
-/// How far the mean latency may be from the measured one.
+/// The largest allowed absolute error of the mean latency.
 const LATENCY_TOLERANCE_MS: f64 = 0.3;
 
-/// What was measured at one size, repeat by repeat.
+/// The measurements at one agent count, with one value per repetition.
 #[derive(Default)]
 struct Measured {
     throughput_hz: Vec<f64>,
@@ -35,16 +36,16 @@ impl Measured {
     fn at(agent_count: u32) -> Measured {
         let mut reader =
             csv::Reader::from_path(of_package(MEASUREMENT)).expect("the measurement is committed");
-        let header = reader.headers().expect("it has a header").clone();
-        let place = |name| header.iter().position(|column| column == name).expect("the column is there");
-        let latencies = ["hub_latency_ms_mean", "hub_latency_ms_p50", "hub_latency_ms_p99"].map(place);
+        let header = reader.headers().expect("the file has a header").clone();
+        let index_of = |name| header.iter().position(|column| column == name).expect("the column exists");
+        let latencies = ["hub_latency_ms_mean", "hub_latency_ms_p50", "hub_latency_ms_p99"].map(index_of);
         let mut measured = Measured::default();
-        for row in reader.records().map(|row| row.expect("it is a table")) {
-            let number = |index: usize| row[index].parse::<f64>().expect("it is a table of numbers");
-            if number(place("agents")) == f64::from(agent_count) {
-                measured.throughput_hz.push(number(place("throughput_per_s")));
-                measured.busy_ratio.push(number(place("cpu_core_share")));
-                measured.cpu_ms.push(number(place("cpu_ms_per_step")));
+        for row in reader.records().map(|row| row.expect("the row is valid CSV")) {
+            let number = |index: usize| row[index].parse::<f64>().expect("the cell is a number");
+            if number(index_of("agents")) == f64::from(agent_count) {
+                measured.throughput_hz.push(number(index_of("throughput_per_s")));
+                measured.busy_ratio.push(number(index_of("cpu_core_share")));
+                measured.cpu_ms.push(number(index_of("cpu_ms_per_step")));
                 for (values, index) in measured.latency_ms.iter_mut().zip(latencies) {
                     values.push(number(index));
                 }
@@ -53,8 +54,8 @@ impl Measured {
         measured
     }
 
-    /// The mean of what the workers slept while it was measured: each was asleep whenever its step was not
-    /// under way.
+    /// Returns the workers' actual mean sleep time during the measurement. A worker slept whenever it had no step in
+    /// progress.
     fn sleep_s(&self, agent_count: u32) -> f64 {
         f64::from(agent_count) / mean(&self.throughput_hz) - mean(&self.latency_ms[0]) / 1e3
     }
@@ -64,7 +65,7 @@ fn mean(values: &[f64]) -> f64 {
     Estimate::of(values).expect("every size was measured").mean
 }
 
-/// Which topology at which size belongs into the table, and what it rests on.
+/// Returns the rows of the table, each as the source of its CPU time per step, its topology and its agent count.
 fn cells() -> impl Iterator<Item = (&'static str, String, u32)> {
     let measured = MEASURED_SIZES.map(|size| ("measured", format!("cpu_at_{size}"), size));
     let held = PREDICTED_SIZES.map(|size| ("held", "cpu_at_1000".to_owned(), size));
@@ -93,7 +94,7 @@ fn the_scenario_has_the_measured_cpu_per_step() {
         let measured_us = 1e3 * mean(&Measured::at(size).cpu_ms);
         assert!(
             (1e6 * hub.demand_s - measured_us).abs() < 0.06,
-            "{size}: {} for {measured_us}",
+            "{size}: the scenario has {} s, but {measured_us} µs were measured",
             hub.demand_s
         );
     }
@@ -106,30 +107,30 @@ fn mean_latency_is_within_300_microseconds_of_the_measured_one() {
         let measured_ms = mean(&Measured::at(size).latency_ms[0]);
         assert!(
             (simulated_ms - measured_ms).abs() < LATENCY_TOLERANCE_MS,
-            "{size}: {simulated_ms} ms where {measured_ms} ms were measured"
+            "{size}: simulated {simulated_ms} ms, measured {measured_ms} ms"
         );
     }
 }
 
-/// Ten workers took 17 % more steps in their 31 measured seconds than their mean sleep of 1 s allows: three
-/// standard errors of 367 steps. No model of the hub can make up for that, so there the scenario as it is
-/// has to lie within the 95 % interval of the repeats. The next test gives it what they really slept.
+/// In their 31 measured seconds, ten workers ran 17 % more steps than a mean sleep of 1 s implies. For 367 steps, that
+/// is three standard errors. No model of the hub can explain this, so at ten agents the simulation only has to be
+/// within the 95 % confidence interval of the repetitions. The next test uses the actual sleep times.
 #[test]
-fn utilisation_is_within_5_percent_of_the_measured_one() {
+fn utilization_is_within_5_percent_of_the_measured_one() {
     for size in MEASURED_SIZES {
         let simulated = SIMULATED.mean(&format!("cpu_at_{size}"), size, HubCpu);
-        let measured = Estimate::of(&Measured::at(size).busy_ratio).expect("it was measured");
-        let by_chance = if size == 10 { measured.half_width.unwrap_or(0.0) } else { 0.0 };
+        let measured = Estimate::of(&Measured::at(size).busy_ratio).expect("this agent count was measured");
+        let sampling_error = if size == 10 { measured.half_width.unwrap_or(0.0) } else { 0.0 };
         assert!(
-            (simulated - measured.mean).abs() < by_chance.max(BUSY_TOLERANCE * measured.mean),
-            "{size}: {simulated} where {} was measured",
+            (simulated - measured.mean).abs() < sampling_error.max(BUSY_TOLERANCE * measured.mean),
+            "{size}: simulated {simulated}, measured {}",
             measured.mean
         );
     }
 }
 
 #[test]
-fn utilisation_is_within_5_percent_at_every_size_with_the_sleep_as_it_was() {
+fn utilization_is_within_5_percent_at_every_size_with_the_actual_sleep_time() {
     for size in MEASURED_SIZES {
         let measured = Measured::at(size);
         let sleep_s = measured.sleep_s(size);
@@ -141,20 +142,20 @@ fn utilisation_is_within_5_percent_at_every_size_with_the_sleep_as_it_was() {
         let sweep = Sweep::of_cells(loaded, &PLAINLY, |cell| Some(cell.topology) == index);
         let simulated = sweep.mean(&name, size, HubCpu);
         let measured = mean(&measured.busy_ratio);
-        let off = simulated / measured - 1.0;
-        assert!(off.abs() < BUSY_TOLERANCE, "{size}: {simulated} where {measured} was measured");
+        let error = simulated / measured - 1.0;
+        assert!(error.abs() < BUSY_TOLERANCE, "{size}: simulated {simulated}, measured {measured}");
     }
 }
 
 #[test]
-fn the_table_in_results_is_what_is_simulated() {
+fn the_committed_table_matches_the_simulation() {
     let table = table();
     let path = of_package("results/measured_hub.csv");
     if std::env::var_os("UPDATE_RESULTS").is_some() {
         std::fs::write(&path, &table).expect("results can be written");
     }
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
-    assert_eq!(committed, table, "results/reproduce writes it anew");
+    assert_eq!(committed, table, "run results/reproduce to regenerate the table");
 }
 
 fn table() -> String {
@@ -166,19 +167,21 @@ fn table() -> String {
     for (basis, topology, size) in cells() {
         let measured = (basis == "measured").then(|| Measured::at(size));
         let demand_s = SIMULATED.mean(&topology, size, MetricKey::CoordinationCpu);
-        let share = measured.as_ref().map(|found| format!("{:.4}", mean(&found.busy_ratio)));
+        let measured_busy = measured.as_ref().map(|found| format!("{:.4}", mean(&found.busy_ratio)));
         let busy = SIMULATED.mean(&topology, size, HubCpu);
-        write!(table, "{size},{basis},{:.1},{},{busy:.4}", 1e6 * demand_s, share.unwrap_or_default())
-            .expect("a text grows");
+        write!(table, "{size},{basis},{:.1},{},{busy:.4}", 1e6 * demand_s, measured_busy.unwrap_or_default())
+            .expect("writing to a string cannot fail");
         let metrics = [CoordinationLatencyMean, CoordinationLatencyP50, CoordinationLatencyP99];
         for (index, metric) in metrics.into_iter().enumerate() {
             let found = measured.as_ref().map(|found| format!("{:.3}", mean(&found.latency_ms[index])));
             let simulated_ms = 1e3 * SIMULATED.mean(&topology, size, metric);
-            write!(table, ",{},{simulated_ms:.3}", found.unwrap_or_default()).expect("a text grows");
+            write!(table, ",{},{simulated_ms:.3}", found.unwrap_or_default())
+                .expect("writing to a string cannot fail");
         }
-        // Where a step's demand goes on to fall with the size, it is no bound.
-        let bound = (basis != "declining").then(|| format!("{:.0}", (1.0 + demand_s) / demand_s));
-        writeln!(table, ",{}", bound.unwrap_or_default()).expect("a text grows");
+        // The capacity formula assumes a constant demand, so it does not apply if the demand keeps falling with the
+        // agent count.
+        let capacity = (basis != "declining").then(|| format!("{:.0}", (1.0 + demand_s) / demand_s));
+        writeln!(table, ",{}", capacity.unwrap_or_default()).expect("writing to a string cannot fail");
     }
     table
 }

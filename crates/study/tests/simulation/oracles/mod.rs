@@ -1,68 +1,68 @@
-//! Oracles: where theory or a measurement gives the number, the simulator must give it too.
+//! Oracle tests, which compare the simulator with values from theory or from measurements.
 //!
-//! Each goes through the whole path, at seed 1 and no other. A figure agrees with theory if it is within 1 % of
-//! it **and** theory lies within the 99.9 % Student-t interval over the replicates. Run lengths are chosen so
-//! that this interval reaches about 1.5 % to either side at most, which puts 1 % at two and a half standard
-//! errors; one of more than 2 % would prove too little, and fails. `cargo test oracles -- --nocapture` shows
-//! every figure beside its theory.
+//! Each test runs end to end, always with seed 1. A metric agrees with theory if it is within 1 % of the theoretical
+//! value **and** that value lies within the 99.9 % Student-t interval over the replicates. Run lengths keep the
+//! interval's half-width to about 1.5 % at most, which puts 1 % at two and a half standard errors. A half-width above 2
+//! % would prove too little, so it fails the test. `cargo test oracles -- --nocapture` prints every result next to its
+//! theoretical value.
 
 mod agents;
 mod arrivals;
 mod backlog;
 mod band_recall;
-mod binding;
 mod broadcast;
-mod calls;
 mod chord;
 mod closed_forms;
 mod closed_hub;
 mod demands;
+mod early_binding;
 mod elections;
+mod failed_calls;
 mod faults;
 mod fork_join;
 mod gossip;
 mod hierarchy;
-mod holding;
 mod hub_memory;
 mod kademlia;
-mod losses;
 mod measured_hub;
 mod model_server;
-mod networks;
 mod open_hub;
 mod overload;
 mod phases;
 mod polling;
 mod priorities;
 mod provider;
+mod queueing_networks;
 mod records;
 mod redundancy;
 mod rendezvous;
+mod resources;
+mod retransmissions;
 mod reuse;
 mod rework;
-mod serial;
+mod serial_work;
 mod sharded_hub;
 mod shared_store;
 mod supervisor;
 mod theory;
-mod work;
 mod work_queue;
+mod workload;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 
 use crate::sweep::Sweep;
 
-/// How far a figure may be from theory.
+/// The largest allowed relative difference between a result and theory.
 const TOLERANCE: f64 = 0.01;
-/// How far theory may be from a figure in its own spread.
+/// The confidence level of the interval that must contain the theoretical value.
 const CONFIDENCE: f64 = 0.999;
-/// How far that spread may reach to either side.
+/// The largest allowed half-width of that interval, relative to the theoretical value.
 const HALF_WIDTH_MAX: f64 = 0.02;
 
-/// A figure beside what theory says of it.
+/// A simulated estimate and its theoretical value.
 struct Comparison {
-    what: String,
+    label: String,
     found: Estimate,
     theory: f64,
 }
@@ -70,27 +70,27 @@ struct Comparison {
 impl Comparison {
     fn of(sweep: &Sweep, topology: &str, agent_count: u32, (metric, theory): (MetricKey, f64)) -> Comparison {
         let cell = sweep.cell(topology, agent_count);
-        let what = format!("{topology} at {agent_count}: {}", metric.name());
-        assert!(cell.status() <= RunStatus::Censored, "{what}: {}", cell.status().name());
-        Comparison::of_figures(what, &cell.values_of(metric), theory)
+        let label = format!("{topology} at {agent_count}: {}", metric.name());
+        assert!(cell.status() <= RunStatus::Censored, "{label}: {}", cell.status().name());
+        Comparison::of_values(label, &cell.values_of(metric), theory)
     }
 
-    fn of_figures(what: String, figures: &[f64], theory: f64) -> Comparison {
-        let found = Estimate::with_confidence(figures, CONFIDENCE);
-        let found = found.unwrap_or_else(|| panic!("{what}: no figure"));
-        Comparison { what, found, theory }
+    fn of_values(label: String, values: &[f64], theory: f64) -> Comparison {
+        let found = Estimate::with_confidence(values, CONFIDENCE);
+        let found = found.unwrap_or_else(|| panic!("{label}: no value"));
+        Comparison { label, found, theory }
     }
 
-    fn is_near(&self) -> bool {
+    fn is_within_tolerance(&self) -> bool {
         (self.found.mean - self.theory).abs() <= TOLERANCE * self.theory.abs()
     }
 
-    fn is_covered(&self) -> bool {
-        // A figure without any spread, a hub that is always busy, may still be rounded.
+    fn is_in_interval(&self) -> bool {
+        // A metric without variance, such as the utilization of a saturated hub, can still have a rounding error.
         (self.found.mean - self.theory).abs() <= self.half_width() + 1e-9 * self.theory.abs()
     }
 
-    fn is_sharp(&self) -> bool {
+    fn is_precise(&self) -> bool {
         self.half_width() <= HALF_WIDTH_MAX * self.theory.abs()
     }
 
@@ -98,60 +98,62 @@ impl Comparison {
         self.found.half_width.expect("several replicates have an interval")
     }
 
-    /// What is wrong with it.
-    fn complaint(&self) -> Option<&'static str> {
-        match (self.is_near(), self.is_covered(), self.is_sharp()) {
+    /// Returns the reason why the estimate does not agree with theory, if any.
+    fn failure(&self) -> Option<&'static str> {
+        match (self.is_within_tolerance(), self.is_in_interval(), self.is_precise()) {
             (true, true, true) => None,
-            (false, ..) => Some("more than 1 % off"),
-            (_, false, _) => Some("theory is outside of the interval"),
-            (.., false) => Some("the interval is too wide to tell"),
+            (false, ..) => Some("the difference exceeds 1 %"),
+            (_, false, _) => Some("the theoretical value is outside the confidence interval"),
+            (.., false) => Some("the confidence interval is too wide"),
         }
     }
 
     fn line(&self) -> String {
-        let off_pct = 100.0 * (self.found.mean / self.theory - 1.0);
+        let error_pct = 100.0 * (self.found.mean / self.theory - 1.0);
         let half_width_pct = 100.0 * self.half_width() / self.theory;
-        let Comparison { what, found, theory } = self;
+        let Comparison { label, found, theory } = self;
         format!(
-            "{what}: theory {theory:.6}, found {:.6} ({off_pct:+.2} % ± {half_width_pct:.2} %)",
+            "{label}: theory {theory:.6}, found {:.6} ({error_pct:+.2} % ± {half_width_pct:.2} %)",
             found.mean
         )
     }
 }
 
-/// Holds the figures of a cell to theory.
+/// Checks that the metrics of a cell agree with `theory`.
 fn assert_agrees(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(MetricKey, f64)]) {
     let comparisons = theory.iter().map(|pair| Comparison::of(sweep, topology, agent_count, *pair));
     assert_all_agree(comparisons);
 }
 
-/// Holds the figures of a kind of work, or of a phase, to theory. Its only cell is that of the sweep.
+/// Checks that the metrics of one group (a kind of work or a phase) agree with `theory`. The sweep must have a single
+/// cell.
 fn assert_group_agrees(sweep: &Sweep, group: usize, theory: &[(MetricKey, f64)]) {
     let comparisons = theory.iter().map(|(metric, theory)| {
-        let figures: Vec<f64> =
+        let values: Vec<f64> =
             sweep.summaries().filter_map(|summary| summary.groups[group].value(*metric)).collect();
-        Comparison::of_figures(format!("group {group}: {}", metric.name()), &figures, *theory)
+        Comparison::of_values(format!("group {group}: {}", metric.name()), &values, *theory)
     });
     assert_all_agree(comparisons);
 }
 
 fn assert_all_agree(comparisons: impl Iterator<Item = Comparison>) {
-    let mut complaints = String::new();
+    let mut failures = String::new();
     for comparison in comparisons {
         println!("{}", comparison.line());
-        if let Some(complaint) = comparison.complaint() {
-            complaints += &format!("{}: {complaint}\n", comparison.line());
+        if let Some(failure) = comparison.failure() {
+            failures += &format!("{}: {failure}\n", comparison.line());
         }
     }
-    assert!(complaints.is_empty(), "{complaints}");
+    assert!(failures.is_empty(), "{failures}");
 }
 
-/// Something was changed: figures must leave the theory that knows nothing of it.
-fn assert_is_felt(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(MetricKey, f64)]) {
+/// Checks that the metrics of a cell differ significantly from `theory`. Tests call this after changing a parameter, to
+/// show that the comparison is sensitive enough to fail.
+fn assert_disagrees(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(MetricKey, f64)]) {
     for pair in theory {
         let comparison = Comparison::of(sweep, topology, agent_count, *pair);
         let line = comparison.line();
-        assert!(!comparison.is_near(), "it goes unnoticed: {line}");
-        assert!(!comparison.is_covered(), "it could be chance: {line}");
+        assert!(!comparison.is_within_tolerance(), "the change is within the tolerance: {line}");
+        assert!(!comparison.is_in_interval(), "the change is not significant: {line}");
     }
 }

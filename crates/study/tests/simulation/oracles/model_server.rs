@@ -1,15 +1,15 @@
-//! Model server: calls that run as a batch and slow each other down, as a birth–death chain.
+//! A model server whose batched calls slow each other down, compared with a birth–death chain.
 
 use ceiling_core::metrics::MetricKey::{TaskLatencyMean, Throughput};
 
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
 const CLIENTS: u32 = 12;
 const THINK_S: f64 = 5.0;
 
-/// Completed calls a second, and the time of one: with n calls, of which `batch` run, each of these takes 1 + s (n − 1) times as
-/// long.
+/// Returns the throughput and the mean response time. At most `batch` calls run at once, and with n running, each takes
+/// 1 + s (n − 1) times as long, where s is `slowdown`.
 fn chain(slowdown: f64, batch: u32) -> (f64, f64) {
     let rate_hz = |calls: u32| {
         let running = f64::from(calls.min(batch));
@@ -28,7 +28,7 @@ fn chain(slowdown: f64, batch: u32) -> (f64, f64) {
     (completed_hz, mean_of(&f64::from) / completed_hz)
 }
 
-fn swept(provider: &str) -> Sweep {
+fn simulate(provider: &str) -> Sweep {
     let text = format!(
         r#"
         agents = [{CLIENTS}]
@@ -48,16 +48,21 @@ fn swept(provider: &str) -> Sweep {
 }
 
 #[test]
-fn calls_slow_each_other_down_as_the_chain_says() {
+fn the_slowdown_of_concurrent_calls_matches_the_birth_death_chain() {
     let (completed_hz, time_s) = chain(0.2, CLIENTS);
     let claims = [(Throughput, completed_hz), (TaskLatencyMean, time_s)];
-    assert_agrees(&swept("provider = { slowdown = 0.2, concurrency = 12 }"), "agents", CLIENTS, &claims);
-    assert_is_felt(&swept("provider = { slowdown = 0.3, concurrency = 12 }"), "agents", CLIENTS, &claims);
+    assert_agrees(&simulate("provider = { slowdown = 0.2, concurrency = 12 }"), "agents", CLIENTS, &claims);
+    assert_disagrees(
+        &simulate("provider = { slowdown = 0.3, concurrency = 12 }"),
+        "agents",
+        CLIENTS,
+        &claims,
+    );
 }
 
 #[test]
-fn a_batch_that_is_full_lets_others_wait() {
+fn calls_queue_when_the_batch_is_full() {
     let (completed_hz, time_s) = chain(0.2, 3);
     let claims = [(Throughput, completed_hz), (TaskLatencyMean, time_s)];
-    assert_agrees(&swept("provider = { slowdown = 0.2, concurrency = 3 }"), "agents", CLIENTS, &claims);
+    assert_agrees(&simulate("provider = { slowdown = 0.2, concurrency = 3 }"), "agents", CLIENTS, &claims);
 }

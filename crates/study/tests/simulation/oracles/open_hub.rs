@@ -1,4 +1,4 @@
-//! Open hub: Poisson arrivals at a station, whatever its cores, its demands and its discipline.
+//! A hub with Poisson arrivals, compared with M/M/c, M/G/1 and processor sharing.
 
 use ceiling_core::metrics::MetricKey::{
     HubCpu, HubLevelMean, HubTimeMean, HubWaitMean, HubWaitP99, HubWaitRatio,
@@ -9,7 +9,7 @@ use super::assert_agrees;
 use super::theory::{Mmc, m_g_1_wait_s};
 use crate::sweep::{PLAINLY, Sweep, load_file};
 
-/// What M/M/c says of a hub.
+/// Checks the hub's metrics against M/M/c.
 fn assert_is_m_m_c(sweep: &Sweep, topology: &str, agent_count: u32, theory: Mmc) {
     let claims = [
         (HubCpu, theory.busy_ratio()),
@@ -32,9 +32,9 @@ const TWO: Mmc = Mmc { cores: 2, demand_s: 0.06, rate_hz: 20.0 };
 const EIGHT: Mmc = Mmc { cores: 8, demand_s: 0.3, rate_hz: 20.0 };
 const MANY: Mmc = Mmc { cores: 32, demand_s: 1.36, rate_hz: 20.0 };
 
-/// One topology of a shipped oracle. The more cores, the rarer and the longer are the times when all are
-/// busy, and the more runs it takes to know the mean wait to 1 %: 48 million tasks with 32 cores, by far
-/// the longest test of all, which therefore takes two threads.
+/// Runs one topology of a shipped oracle on two threads. With more cores, periods in which all are busy become rarer
+/// and longer, so the mean wait needs more replicates to reach 1 % precision. With 32 cores it needs 48 million tasks,
+/// which makes that test by far the longest.
 fn topology_of(file: &str, topology: &str, overrides: &[&str]) -> Sweep {
     let loaded = load_file(file, overrides);
     let index = loaded.scenario.topologies.iter().position(|found| found.name == topology);
@@ -59,10 +59,10 @@ fn thirty_two_cores_are_m_m_32() {
     assert_is_m_m_c(&sweep, "many", 100, MANY);
 }
 
-/// The demand sits at the other end of the loop: what leaves the agents, who are as good as an infinity
-/// of servers, is Poisson again (Mirasol 1963).
+/// Here the hub's demand is on results instead of submits. The agents act as an infinite-server queue, whose departures
+/// are Poisson again (Mirasol 1963).
 #[test]
-fn results_of_many_agents_meet_m_m_2_as_well() {
+fn results_from_many_agents_also_match_m_m_2() {
     let overrides = [
         "workload.task.solve={ lognormal = { mean = '500 ms', cv = 1.25 } }",
         "topology.two.coordination.hub.submit=0 s",
@@ -94,9 +94,9 @@ fn hyperexponential_demands_are_m_g_1() {
     assert_is_m_g_1("hyperexponential", 2.0, &[]);
 }
 
-/// Mean response S ÷ (1 − ρ) whatever the distribution.
+/// The mean response time is S ÷ (1 − ρ) for any distribution of demands.
 #[test]
-fn a_shared_core_does_not_care_how_demands_are_distributed() {
+fn processor_sharing_is_insensitive_to_the_demand_distribution() {
     let sweep = Sweep::of_file("oracles/processor_sharing.toml", &[]);
     for topology in ["deterministic", "exponential", "lognormal", "hyperexponential"] {
         let claims = [(HubCpu, 0.5), (HubTimeMean, 0.2), (HubLevelMean, 1.0)];

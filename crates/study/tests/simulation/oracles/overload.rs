@@ -1,4 +1,4 @@
-//! Overload: whether a cell has a steady state is known from its load, and not from how long its queues were.
+//! Checks that overloaded runs are reported as having no steady state, and that stable runs with long queues are not.
 
 use ceiling_core::metrics::RunStatus;
 use ceiling_study::analysis::{is_overloaded, known_loads};
@@ -6,9 +6,9 @@ use ceiling_study::experiment::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// A hub that takes a second for each task, and the rate to be set.
+/// A hub with a mean demand of 1 s per task. Tests override the arrival rate.
 const HUB: &str = r#"
-question = "Is an overloaded hub told from a busy one?"
+question = "Is an overloaded hub distinguished from a busy one?"
 agents = [5000]
 replicates = 20
 duration = "1100 s"
@@ -22,10 +22,10 @@ coordination.hub = { cores = 1, submit = { exponential = { mean = "1 s" } }, res
 transport.latency = "0 s"
 "#;
 
-/// The same hub, asked by workflows of two steps, of which theory knows no load: half a second for what is submitted, and
-/// as much for both results.
+/// A hub with two-step workflows, whose load has no closed form. Its demand is 0.5 s for the submit and 0.25 s for each
+/// of the two results.
 const STEPS: &str = r#"
-question = "Is overload seen where it is not known?"
+question = "Is overload detected without a closed form?"
 agents = [2000]
 replicates = 20
 duration = "1100 s"
@@ -44,14 +44,14 @@ coordination.hub = { cores = 1, submit = { exponential = { mean = "500 ms" } }, 
 transport.latency = "0 s"
 "#;
 
-/// How many runs have no steady state.
+/// Returns the number of runs without a steady state.
 fn unsteady_count(text: &str, overrides: &[&str]) -> usize {
     let sweep = Sweep::of_text(text, overrides);
     sweep.summaries().filter(|summary| summary.status == RunStatus::NoSteadyState).count()
 }
 
 #[test]
-fn every_run_of_an_overloaded_hub_is_without_a_steady_state() {
+fn no_run_of_an_overloaded_hub_has_a_steady_state() {
     for rate in ["1.1 /s", "1.02 /s"] {
         let rate = format!("workload.arrivals.poisson.rate={rate}");
         assert_eq!(unsteady_count(HUB, &[&rate]), 20, "{rate}");
@@ -59,7 +59,7 @@ fn every_run_of_an_overloaded_hub_is_without_a_steady_state() {
     }
 }
 
-/// Demands of a coefficient of variation of 4 make queues that grow for a long time, and go away again.
+/// With a coefficient of variation of 4, queues grow for long periods but drain again.
 #[test]
 fn a_stable_hub_may_have_long_queues() {
     let uneven = "topology.hub.coordination.hub.submit={ hyperexponential = { mean = '1 s', cv = 4 } }";
@@ -71,7 +71,7 @@ fn a_stable_hub_may_have_long_queues() {
 }
 
 #[test]
-fn overload_is_seen_where_it_is_not_known() {
+fn overload_is_detected_without_a_closed_form() {
     let scenario = load(STEPS, &[]).unwrap_or_else(|report| panic!("{report}")).scenario;
     assert_eq!(known_loads(&scenario, &scenario.topologies[0], 2000), []);
     assert_eq!(unsteady_count(STEPS, &["workload.arrivals.poisson.rate=1.1 /s"]), 20);
@@ -82,8 +82,9 @@ fn overload_is_seen_where_it_is_not_known() {
 }
 
 #[test]
-fn a_beginning_is_no_overload() {
-    // Decisions are long against the run, or as long: what was released is on its way, and nobody waits.
+fn the_initial_ramp_up_is_not_reported_as_overload() {
+    // Steps are long relative to the run, so the number of tasks in progress keeps growing although none of them
+    // queues.
     for solve in ["workload.task.solve=100 s", "workload.task.solve=1000 s"] {
         let long = [solve, "warm_up=0 s", "workload.arrivals.poisson.rate=0.4 /s"];
         assert_eq!(unsteady_count(STEPS, &long), 0, "{solve}");
@@ -91,15 +92,15 @@ fn a_beginning_is_no_overload() {
 }
 
 #[test]
-fn the_verdict_is_the_cells_whoever_asks() {
+fn the_overload_status_does_not_depend_on_threads_or_cell_order() {
     let rate = "workload.arrivals.poisson.rate=1.1 /s";
     let loaded = || load(STEPS, &[rate]).unwrap_or_else(|report| panic!("{report}"));
     let statuses = |execution: &Execution<'_>| -> Vec<RunStatus> {
         Sweep::of(loaded(), execution).summaries().map(|summary| summary.status).collect()
     };
-    let plainly = statuses(&PLAINLY);
-    assert_eq!(plainly, statuses(&Execution { job_count: 3, is_reversed: true, ..PLAINLY }));
-    // Runs that have been judged are judged alike once more.
+    let baseline = statuses(&PLAINLY);
+    assert_eq!(baseline, statuses(&Execution { job_count: 3, is_reversed: true, ..PLAINLY }));
+    // Applying the overload test to runs that already have a status gives the same result.
     let sweep = Sweep::of(loaded(), &PLAINLY);
     assert!(is_overloaded(&sweep.scenario, &sweep.scenario.topologies[0], 2000, sweep.summaries()));
 }

@@ -1,12 +1,12 @@
-//! Priorities: urgent work goes first, and may interrupt other work. Cobham 1954, and Conway, Maxwell and Miller 1967.
+//! Non-preemptive and preemptive priority queues (Cobham 1954; Conway, Maxwell and Miller 1967).
 
 use ceiling_core::metrics::MetricKey::{TaskLatencyMean, WaitForAgentMean};
 
 use super::assert_group_agrees;
 use crate::sweep::Sweep;
 
-/// One agent, and two kinds of work of 1 s each, 0.3 of each a second.
-fn swept(preempts: bool, plane: &str) -> Sweep {
+/// Runs one agent with two kinds of work. Each has a mean duration of 1 s and arrives 0.3 times per second.
+fn simulate(preempts: bool, plane: &str) -> Sweep {
     let text = format!(
         r#"
         agents = [1]
@@ -34,24 +34,24 @@ fn swept(preempts: bool, plane: &str) -> Sweep {
     Sweep::of_text(&text, &[])
 }
 
-/// λ E[S²] ÷ 2 of all work.
+/// The mean residual service time over both kinds, λ E[S²] ÷ 2.
 const RESIDUAL_S: f64 = 0.6;
 const LOAD: f64 = 0.3;
 
 #[test]
-fn urgent_work_waits_for_what_is_under_way_and_what_is_as_urgent() {
+fn non_preemptive_priorities_match_cobhams_formula() {
     let urgent_s = RESIDUAL_S / (1.0 - LOAD);
     let other_s = RESIDUAL_S / ((1.0 - LOAD) * (1.0 - 2.0 * LOAD));
     for plane in ["hub = { result = '0 s' }", "work_queue.fetch = 'notified'"] {
-        let sweep = swept(false, plane);
+        let sweep = simulate(false, plane);
         assert_group_agrees(&sweep, 0, &[(WaitForAgentMean, urgent_s), (TaskLatencyMean, urgent_s + 1.0)]);
         assert_group_agrees(&sweep, 1, &[(WaitForAgentMean, other_s), (TaskLatencyMean, other_s + 1.0)]);
     }
 }
 
 #[test]
-fn work_that_interrupts_knows_nothing_of_the_rest() {
-    let sweep = swept(true, "independent = {}");
+fn preempting_work_is_not_delayed_by_lower_priorities() {
+    let sweep = simulate(true, "independent = {}");
     let urgent_s = 1.0 / (1.0 - LOAD);
     let other_s = 1.0 / (1.0 - LOAD) + RESIDUAL_S / ((1.0 - LOAD) * (1.0 - 2.0 * LOAD));
     assert_group_agrees(&sweep, 0, &[(TaskLatencyMean, urgent_s)]);

@@ -1,5 +1,4 @@
-//! Provider: the model service that all minds call, as a queue, as a machine shop, as a loss system and as a
-//! bucket.
+//! The model provider, compared with M/M/c, the machine repairman model, Erlang's loss system and a token bucket.
 
 use ceiling_core::metrics::MetricKey::{
     self, AgentsBusy, CoordinationLatencyMax, DecideMean, HottestStation, ProviderBusy, ProviderMean,
@@ -10,10 +9,10 @@ use ceiling_study::analysis::saturation;
 use ceiling_study::experiment::Execution;
 
 use super::theory::{ClosedHub, Mmc};
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// A hub that costs nothing: what remains is the agents, and what they call.
+/// A hub with zero costs, so that latency comes only from the agents and the provider.
 const FREE_HUB: &str = r#"
     replicates = 16
     duration = "20000 s"
@@ -25,15 +24,15 @@ const FREE_HUB: &str = r#"
     transport.latency = "0 s"
 "#;
 
-fn swept(overrides: &[&str]) -> Sweep {
+fn simulate(overrides: &[&str]) -> Sweep {
     let text = format!("agents = [100]\n{FREE_HUB}");
     let loaded = load(&text, overrides).unwrap_or_else(|report| panic!("{report}"));
     Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
 }
 
-/// Agents so many that none is ever waited for: M/M/c, Erlang's C formula.
+/// With enough agents that no task waits for one, the wait follows Erlang's C formula.
 #[test]
-fn a_provider_of_many_minds_is_m_m_c() {
+fn a_provider_with_open_arrivals_is_m_m_c() {
     let open = [
         "workload.arrivals.poisson.rate=20 /s",
         "workload.task.solve={ exponential = { mean = '140 ms' } }",
@@ -46,17 +45,17 @@ fn a_provider_of_many_minds_is_m_m_c() {
         (ProviderWaitMean, theory.wait_s()),
         (ProviderMean, theory.wait_s()),
         (DecideMean, 0.14),
-        // Minds are held from the beginning of the wait to the end of the service.
+        // An agent is busy from the start of its wait for the provider to the end of the service.
         (AgentsBusy, 20.0 * (theory.wait_s() + 0.14) / 100.0),
     ];
-    assert_agrees(&swept(&open), "only", 100, &claims);
+    assert_agrees(&simulate(&open), "only", 100, &claims);
     let other = [&open[..], &["provider.concurrency=5", "replicates=5", "duration=2000 s"]].concat();
-    assert_is_felt(&swept(&other), "only", 100, &claims[..4]);
+    assert_disagrees(&simulate(&other), "only", 100, &claims[..4]);
 }
 
-/// N machines that break down after a think time, and c who repair them.
+/// The N clients are machines that break down after a think time, and the provider's c slots are the repairmen.
 #[test]
-fn a_provider_of_closed_clients_is_the_machine_repairman() {
+fn a_provider_with_closed_loop_clients_matches_the_machine_repairman_model() {
     let closed = [
         "agents=[28]",
         "replicates=32",
@@ -72,7 +71,7 @@ fn a_provider_of_closed_clients_is_the_machine_repairman() {
         (ProviderWaitMean, time_s - 1.0),
         (TaskLatencyMean, time_s),
     ];
-    assert_agrees(&swept(&closed), "only", 28, &claims);
+    assert_agrees(&simulate(&closed), "only", 28, &claims);
 }
 
 /// Erlang's B formula.
@@ -80,8 +79,8 @@ fn blocked_ratio(cores: u32, load: f64) -> f64 {
     (1..=cores).fold(1.0, |blocked, servers| load * blocked / (f64::from(servers) + load * blocked))
 }
 
-/// Calls of which none waits, and that come back so late that they are as good as new: of a rate λ' of all
-/// attempts, λ'(1 − B(λ'S)) are served, and each task is refused λ'B ÷ λ times.
+/// Rejected calls retry so late that they look like new arrivals. If λ' is the rate of all attempts, then λ = λ'(1 −
+/// B(λ'S)) are served, and each task is rejected λ'B ÷ λ times.
 #[test]
 fn a_provider_without_a_queue_is_erlangs_loss_system() {
     let (rate_hz, demand_s) = (4.0, 0.5);
@@ -89,30 +88,34 @@ fn a_provider_without_a_queue_is_erlangs_loss_system() {
     for _ in 0..200 {
         attempts_hz = rate_hz / (1.0 - blocked_ratio(4, attempts_hz * demand_s));
     }
-    let refusals = attempts_hz * blocked_ratio(4, attempts_hz * demand_s) / rate_hz;
+    let rejections = attempts_hz * blocked_ratio(4, attempts_hz * demand_s) / rate_hz;
     let lossy = [
         "agents=[2000]",
         "workload.arrivals.poisson.rate=4 /s",
         "workload.task.solve={ exponential = { mean = '500 ms' } }",
-        "provider={ concurrency = 4, queue_places = 0, retry_after = { exponential = { mean = '300 s' } } }",
+        "provider={ concurrency = 4, queue_capacity = 0, retry_after = { exponential = { mean = '300 s' } } }",
         "warm_up=4000 s",
     ];
     let claims = [
         (ProviderBusy, rate_hz * demand_s / 4.0),
-        (ProviderRefusals, refusals),
-        (ProviderMean, refusals * 300.0),
+        (ProviderRefusals, rejections),
+        (ProviderMean, rejections * 300.0),
         (DecideMean, 0.5),
     ];
-    let sweep = swept(&lossy);
+    let sweep = simulate(&lossy);
     assert_agrees(&sweep, "only", 2000, &claims);
-    assert_eq!(sweep.mean("only", 2000, ProviderWaitMean), 0.0, "nobody waits where there is no place");
-    assert_eq!(sweep.mean("only", 2000, CoordinationLatencyMax), 0.0, "who is refused does not coordinate");
+    assert_eq!(sweep.mean("only", 2000, ProviderWaitMean), 0.0, "calls cannot wait without a queue");
+    assert_eq!(
+        sweep.mean("only", 2000, CoordinationLatencyMax),
+        0.0,
+        "a retry delay is not coordination latency"
+    );
 }
 
-/// However many agents there are: tokens per minute ÷ 60 ÷ tokens of a task. (With tokens that differ much the
-/// large calls would starve, since small ones find enough before them.)
+/// At saturation, throughput is tokens per minute ÷ 60 ÷ tokens per task, for any agent count. Token counts vary little
+/// here, because otherwise small calls would starve the large ones.
 #[test]
-fn saturated_tokens_give_their_rate() {
+fn the_token_limit_caps_throughput() {
     let tokens = [
         "agents=[200]",
         "duration=20000 s",
@@ -122,14 +125,14 @@ fn saturated_tokens_give_their_rate() {
         "provider={ tokens_per_minute = 600000, retry_after = { exponential = { mean = '2 s' } } }",
     ];
     let claims = [(Throughput, 10.0), (ProviderTokens, 1.0), (DecideMean, 2.0)];
-    assert_agrees(&swept(&tokens), "only", 200, &claims);
+    assert_agrees(&simulate(&tokens), "only", 200, &claims);
     let other = [&tokens[..], &["provider.tokens_per_minute=500000", "duration=2000 s"]].concat();
-    assert_is_felt(&swept(&other), "only", 200, &claims[..1]);
+    assert_disagrees(&simulate(&other), "only", 200, &claims[..1]);
 }
 
-/// However many agents there are: requests per minute ÷ 60, whatever they take.
+/// At saturation, throughput is requests per minute ÷ 60, for any agent count and call duration.
 #[test]
-fn saturated_requests_give_their_rate() {
+fn the_request_limit_caps_throughput() {
     let requests = [
         "agents=[200]",
         "duration=20000 s",
@@ -138,15 +141,15 @@ fn saturated_requests_give_their_rate() {
         "provider={ requests_per_minute = 720, retry_after = { exponential = { mean = '2 s' } } }",
     ];
     let claims = [(Throughput, 12.0), (ProviderRequests, 1.0), (DecideMean, 2.0)];
-    assert_agrees(&swept(&requests), "only", 200, &claims);
+    assert_agrees(&simulate(&requests), "only", 200, &claims);
     let other = [&requests[..], &["provider.requests_per_minute=600", "duration=2000 s"]].concat();
-    assert_is_felt(&swept(&other), "only", 200, &claims[..1]);
+    assert_disagrees(&simulate(&other), "only", 200, &claims[..1]);
 }
 
-/// N* of charts: what the provider can serve in the time of a cycle, by calls or by tokens, or the hub's bound where
-/// that is lower.
+/// The capacity in charts is the lowest of the hub's capacity and the number of calls that the provider's concurrency,
+/// token and request limits allow per cycle.
 #[test]
-fn the_predicted_saturation_is_that_of_whoever_is_full_first() {
+fn the_predicted_capacity_is_that_of_the_first_resource_to_saturate() {
     let text = r#"
         agents = [1]
         duration = "10 s"
@@ -170,13 +173,14 @@ fn the_predicted_saturation_is_that_of_whoever_is_full_first() {
     ];
     for (overrides, expected) in cases {
         let scenario = load(text, overrides).unwrap_or_else(|report| panic!("{report}")).scenario;
-        let found = saturation(&scenario, &scenario.topologies[0]).expect("the load grows with the swarm");
-        assert!((found - expected).abs() < 1e-9, "{overrides:?}: {found} where it is {expected}");
+        let found =
+            saturation(&scenario, &scenario.topologies[0]).expect("the load grows with the agent count");
+        assert!((found - expected).abs() < 1e-9, "{overrides:?}: expected {expected}, found {found}");
     }
 }
 
-/// A swarm without chance, and what its figures must be to the nanosecond.
-fn assert_by_hand(overrides: &[&str], claims: &[(MetricKey, f64)]) {
+/// Runs a deterministic scenario, and checks its metrics to the nanosecond.
+fn assert_exact(overrides: &[&str], claims: &[(MetricKey, f64)]) {
     let text = r#"
         agents = [1]
         replicates = 1
@@ -188,22 +192,22 @@ fn assert_by_hand(overrides: &[&str], claims: &[(MetricKey, f64)]) {
     for (metric, expected) in claims {
         let found = sweep.mean("only", agent_count, *metric);
         let name = metric.name();
-        assert!((found - expected).abs() < 1e-9, "{name}: {found} where {expected} was worked out");
+        assert!((found - expected).abs() < 1e-9, "{name}: expected {expected}, found {found}");
     }
 }
 
-/// Two agents, one call at a time, no place to wait. While one is served for a second the other, whose think
-/// time of 400 ms ended 600 ms before that, calls in vain at 0, 300 and 600 ms, and is served from 900 ms on, which is
-/// 300 ms behind the end of the other's service. That repeats every 2.3 s.
+/// Two agents share a provider with one slot and no queue. One agent's call of 1 s has 600 ms left when the other's
+/// think time of 400 ms ends. The second agent is rejected 0, 300 and 600 ms later, and is admitted after 900 ms, which
+/// is 300 ms after the first call ends. The pattern repeats every 2.3 s.
 #[test]
-fn a_refusal_takes_what_it_takes() {
+fn each_rejection_adds_the_retry_delay() {
     let overrides = [
         "agents=[2]",
         "duration=230 s",
         "warm_up=23 s",
         "workload.arrivals.closed.think=400 ms",
         "workload.task.solve=1 s",
-        "provider={ concurrency = 1, queue_places = 0, retry_after = '300 ms' }",
+        "provider={ concurrency = 1, queue_capacity = 0, retry_after = '300 ms' }",
     ];
     let claims = [
         (TaskLatencyMean, 1.9),
@@ -216,19 +220,20 @@ fn a_refusal_takes_what_it_takes() {
         (AgentsBusy, 1.9 / 2.3),
         (Throughput, 2.0 / 2.3),
     ];
-    assert_by_hand(&overrides, &claims);
+    assert_exact(&overrides, &claims);
 }
 
-/// With a place to wait in, the same two wait for what is left of the other's service: 600 ms of each second.
+/// Two agents share a provider with one slot and a queue of one. Each call waits for the remaining 600 ms of the other
+/// agent's call.
 #[test]
-fn a_place_is_worth_its_wait() {
+fn a_queued_call_waits_for_the_rest_of_the_running_call() {
     let overrides = [
         "agents=[2]",
         "duration=200 s",
         "warm_up=20 s",
         "workload.arrivals.closed.think=400 ms",
         "workload.task.solve=1 s",
-        "provider={ concurrency = 1, queue_places = 1 }",
+        "provider={ concurrency = 1, queue_capacity = 1 }",
     ];
     let claims = [
         (TaskLatencyMean, 1.6),
@@ -238,14 +243,14 @@ fn a_place_is_worth_its_wait() {
         (ProviderBusy, 1.0),
         (CoordinationLatencyMax, 0.0),
     ];
-    assert_by_hand(&overrides, &claims);
+    assert_exact(&overrides, &claims);
 }
 
-/// Four clients of two agents, whom a hub that costs nothing gives what waits in its list, and one call at a time. A
-/// step waits there for two seconds: in one of them its agent waits for the provider, in the other it decides. Then it
-/// waits for the provider itself.
+/// Four clients share two agents through a zero-cost hub, and the provider has one slot. A step queues at the hub for 2
+/// s: its agent first waits 1 s for the provider, and then runs a call for 1 s. The step then waits 1 s for the
+/// provider itself.
 #[test]
-fn a_wait_in_a_list_is_what_the_agent_did_meanwhile() {
+fn time_queued_at_the_hub_is_attributed_to_the_activity_of_the_agent() {
     let overrides = [
         "agents=[2]",
         "duration=220 s",
@@ -267,13 +272,13 @@ fn a_wait_in_a_list_is_what_the_agent_did_meanwhile() {
         (ProviderWaitMean, 1.0),
         (AgentsBusy, 1.0),
     ];
-    assert_by_hand(&overrides, &claims);
+    assert_exact(&overrides, &claims);
 }
 
-/// 100 tokens of 7,000 a minute come back in 857,142,857.14 ns: a decision of 100 ms is refused behind the one
-/// before it, once, and is admitted in the first nanosecond in which they are there.
+/// At 7,000 tokens per minute, 100 tokens refill in 857,142,857.14 ns. Each call of 100 ms is rejected once, and is
+/// admitted in the first nanosecond in which enough tokens are available.
 #[test]
-fn tokens_are_awaited_to_the_nanosecond() {
+fn a_rate_limited_call_is_admitted_as_soon_as_the_tokens_have_refilled() {
     let overrides = [
         "duration=857142858 us",
         "workload.tokens={ input = 80, output = 20 }",
@@ -288,16 +293,15 @@ fn tokens_are_awaited_to_the_nanosecond() {
         (DecideMean, 0.1),
         (ProviderRefusals, 1.0),
     ];
-    assert_by_hand(&again, &claims);
-    // Who is told to come back later than that, does.
+    assert_exact(&again, &claims);
+    // If `retry_after` is longer than the refill time, the caller waits for `retry_after`.
     let later = [&overrides[..], &["warm_up=2100 ms", "duration=210 s", "provider.retry_after=2 s"]].concat();
-    assert_by_hand(&later, &[(TaskLatencyMean, 2.1), (ProviderMean, 2.0), (ProviderRefusals, 1.0)]);
+    assert_exact(&later, &[(TaskLatencyMean, 2.1), (ProviderMean, 2.0), (ProviderRefusals, 1.0)]);
 }
 
-/// Who is faster is served in less time, and a slow hour of the environment is the provider's too: what the
-/// decision takes is not changed by where it is served.
+/// Agent speeds and epochs also apply to calls at the provider, so a step takes equally long with and without one.
 #[test]
-fn a_provider_that_nobody_notices_changes_no_latency() {
+fn an_uncontended_provider_does_not_change_the_results() {
     let text = r#"
         agents = [30]
         replicates = 2
@@ -313,7 +317,7 @@ fn a_provider_that_nobody_notices_changes_no_latency() {
     let (without, with) = (Sweep::of_text(text, &[]), Sweep::of_text(text, &["provider.concurrency=30"]));
     for (one, other) in without.summaries().zip(with.summaries()) {
         let of_provider = [ProviderBusy, ProviderWaitMean, ProviderRefusals];
-        // Core time of the hottest station and of the cluster knows of one station more.
+        // Station utilization is excluded, because the provider is an additional station.
         let compared = MetricKey::ALL
             .iter()
             .filter(|metric| !of_provider.contains(metric) && **metric != HottestStation);

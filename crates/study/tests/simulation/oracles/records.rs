@@ -1,4 +1,4 @@
-//! Records that several write, and context that changes, as chances of an exponential time.
+//! Concurrent updates of shared records, and changing context, compared with formulas for exponential step durations.
 
 use ceiling_core::metrics::MetricKey::{
     AgentsBusy, Conflicts, ContextAge, DecideMean, DisorderedUpdates, LostUpdates, Overtaken, RecordAge,
@@ -6,11 +6,11 @@ use ceiling_core::metrics::MetricKey::{
 };
 use ceiling_study::experiment::Execution;
 
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// Agents that cost nothing, and decide for a second in the mean.
-fn swept(text: &str, overrides: &[&str]) -> Sweep {
+/// Runs the workload `text` on 100 agents without coordination costs.
+fn simulate(text: &str, overrides: &[&str]) -> Sweep {
     let text = format!(
         r#"
         agents = [100]
@@ -39,57 +39,61 @@ const UPDATES: &str = r#"
     name = "booking"
 "#;
 
-/// While one decides for an exponential time d, others write at the rate λ: none does with the chance 1 ÷ (1 + λd).
+/// Other agents write at the rate λ during an exponential step with mean d. The probability that none of them writes is
+/// 1 ÷ (1 + λd).
 #[test]
-fn updates_are_lost_to_those_who_write_meanwhile() {
-    assert_agrees(&swept(UPDATES, &[]), "only", 100, &[(LostUpdates, 2.0 / 3.0)]);
-    // Each of ten records is written a tenth as often.
+fn concurrent_writes_cause_lost_updates() {
+    assert_agrees(&simulate(UPDATES, &[]), "only", 100, &[(LostUpdates, 2.0 / 3.0)]);
+    // With ten records, each is written a tenth as often.
     let claims = [(LostUpdates, 0.2 / 1.2)];
-    let ten = swept(&format!("{UPDATES}\ncount = 10"), &[]);
+    let ten = simulate(&format!("{UPDATES}\ncount = 10"), &[]);
     assert_agrees(&ten, "only", 100, &claims);
-    assert_is_felt(&swept(UPDATES, &["duration=2000 s"]), "only", 100, &claims);
+    assert_disagrees(&simulate(UPDATES, &["duration=2000 s"]), "only", 100, &claims);
 }
 
-/// With one agent nobody writes meanwhile, whatever the order in which it was read; and those who notice lose nothing.
+/// A single agent has no concurrent writers, so no update is lost or out of order. With `on_conflict = "retry"`,
+/// conflicts repeat the step instead of losing an update.
 #[test]
-fn who_notices_decides_again() {
-    let one = swept(UPDATES, &["agents=[1]", "workload.arrivals.poisson.rate=0.5 /s"]);
+fn no_updates_are_lost_with_one_agent_or_with_retries() {
+    let one = simulate(UPDATES, &["agents=[1]", "workload.arrivals.poisson.rate=0.5 /s"]);
     assert_eq!(one.mean("only", 1, LostUpdates), 0.0);
     assert_eq!(one.mean("only", 1, DisorderedUpdates), 0.0);
 
-    let noticed =
-        swept(&format!("{UPDATES}\non_conflict = 'retry'"), &["workload.arrivals.poisson.rate=0.2 /s"]);
-    assert_eq!(noticed.mean("only", 100, LostUpdates), 0.0);
-    let (conflicts, decide_s) = (noticed.mean("only", 100, Conflicts), noticed.mean("only", 100, DecideMean));
-    // Were the writes of others independent of each other, it would be λd.
+    let with_retries =
+        simulate(&format!("{UPDATES}\non_conflict = 'retry'"), &["workload.arrivals.poisson.rate=0.2 /s"]);
+    assert_eq!(with_retries.mean("only", 100, LostUpdates), 0.0);
+    let (conflicts, decide_s) =
+        (with_retries.mean("only", 100, Conflicts), with_retries.mean("only", 100, DecideMean));
+    // If the writes of other agents were independent, the number of conflicts would be λd.
     assert!((conflicts - 0.2).abs() < 0.02, "{conflicts}");
-    assert!((decide_s - 1.0 - conflicts).abs() < 0.01, "each conflict costs a decision: {decide_s}");
+    assert!((decide_s - 1.0 - conflicts).abs() < 0.01, "each conflict should repeat one step: {decide_s}");
 }
 
-/// Updates that pass one server in order: Kaul, Yates and Gruteser, 2012.
+/// The age of information for updates that pass through one FIFO server (Kaul, Yates and Gruteser, 2012).
 #[test]
-fn what_stands_in_a_record_ages_as_in_m_m_1() {
+fn the_age_of_a_record_matches_m_m_1() {
     for (rate_hz, age_s) in [(0.5, 3.5), (0.8, 5.45)] {
         let rate = format!("workload.arrivals.poisson.rate={rate_hz} /s");
-        let sweep = swept(UPDATES, &["agents=[1]", "duration=150000 s", &rate]);
+        let sweep = simulate(UPDATES, &["agents=[1]", "duration=150000 s", &rate]);
         assert_agrees(&sweep, "only", 1, &[(RecordAge, age_s)]);
     }
 }
 
-/// Who waits is cancelled by whoever comes next: one server, and one place that is taken over. Of the arrivals at a busy
-/// server, 1 in 1 + λ ÷ μ is not followed by another before it is served.
+/// One server has one waiting slot, and each new arrival replaces the waiting job. A waiting job is served with
+/// probability 1 ÷ (1 + λ ÷ μ).
 #[test]
-fn newer_work_cancels_what_waits() {
-    let sweep = swept(&format!("{UPDATES}\nnewest_only = true"), &["agents=[1]", "duration=60000 s"]);
+fn newer_work_cancels_waiting_work() {
+    let sweep = simulate(&format!("{UPDATES}\nnewest_only = true"), &["agents=[1]", "duration=60000 s"]);
     let load: f64 = 2.0;
-    // None, one in service, one in service and one that waits: 1 : ρ : ρ².
+    // The states idle, serving, and serving with one job waiting have probabilities in the ratio 1 : ρ : ρ².
     let busy_ratio = (load + load * load) / (1.0 + load + load * load);
     assert_agrees(&sweep, "only", 1, &[(AgentsBusy, busy_ratio), (Overtaken, 1.0 - busy_ratio / load)]);
 }
 
-/// A decision of an exponential time d during which the context changes at the rate c.
+/// The context changes at the rate c during an exponential step with mean d, so cd ÷ (1 + cd) of the steps use an
+/// outdated context.
 #[test]
-fn decisions_rest_on_a_context_that_changes() {
+fn the_fraction_of_steps_with_an_outdated_context_matches_theory() {
     let text = r#"
         [workload.arrivals.poisson]
         rate = "2 /s"
@@ -99,10 +103,10 @@ fn decisions_rest_on_a_context_that_changes() {
         name = "answer"
         solve = { exponential = { mean = "1 s" } }
     "#;
-    // What is left of a decision when the context changes is exponential again.
+    // The remaining duration of a step after a change of context is exponential again.
     let claims = [(Superseded, 0.5 / 1.5), (ContextAge, 1.0), (SupersededAge, 1.0)];
     assert_agrees(
-        &swept(text, &["topology.coordination={ independent = {} }", "agents=[2000]"]),
+        &simulate(text, &["topology.coordination={ independent = {} }", "agents=[2000]"]),
         "only",
         2000,
         &claims,

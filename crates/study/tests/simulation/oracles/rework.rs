@@ -1,11 +1,12 @@
-//! Rework: how often steps are done that are sent back with probability p, at most m times: Σ pᵏ for k from 0 to m.
+//! Rework loops. A step that is sent back with probability p, at most m times, runs Σ pᵏ times on average, for k from 0
+//! to m.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, Rework};
 
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
-/// A draft of 1 s and a review of 2 s, at which 40 % are sent back, and a publication of 3 s.
+/// A draft of 1 s, a review of 2 s that sends 40 % of the drafts back, and a publication of 3 s.
 const REVIEWED: &str = r#"
     agents = [40]
     replicates = 20
@@ -29,34 +30,34 @@ const REVIEWED: &str = r#"
     coordination.independent = {}
 "#;
 
-/// The passes of a loop on average.
-fn passes(share: f64, at_most: u32) -> f64 {
-    (0..at_most).fold(1.0, |passes, _| 1.0 + share * passes)
+/// Returns the mean number of passes through a loop.
+fn passes(probability: f64, at_most: u32) -> f64 {
+    (0..at_most).fold(1.0, |passes, _| 1.0 + probability * passes)
 }
 
 #[test]
-fn a_loop_is_passed_as_often_as_a_cut_geometric_law_says() {
+fn the_number_of_passes_follows_a_truncated_geometric_distribution() {
     let sweep = Sweep::of_text(REVIEWED, &[]);
     let passes = passes(0.4, 3);
     let claims = [(DecideMean, 3.0 * passes + 3.0), (Rework, (2.0 * passes - 2.0) / (2.0 * passes + 1.0))];
     assert_agrees(&sweep, "free", 40, &claims);
 }
 
-/// With so many repetitions that hardly any workflow needs them all, the mean is 1 ÷ (1 − p).
+/// If `at_most` is so high that hardly any workflow reaches it, the mean number of passes is 1 ÷ (1 − p).
 #[test]
-fn the_limit_is_felt_until_it_is_far() {
+fn only_a_low_repetition_limit_reduces_the_number_of_passes() {
     let unlimited = [(DecideMean, 3.0 / 0.6 + 3.0)];
     let limit = |count: u32| {
         Sweep::of_text(REVIEWED, &[&format!("workload.workflow.step.review.rework.at_most={count}")])
     };
     assert_agrees(&limit(20), "free", 40, &unlimited);
-    assert_is_felt(&limit(2), "free", 40, &unlimited);
+    assert_disagrees(&limit(2), "free", 40, &unlimited);
 }
 
-/// Every second call fails, and its work is given up: half of the drafts are written, half of these are reviewed, and half
-/// of what is reviewed is begun once more.
+/// Half of the calls fail, which abandons their workflow. So half of the drafts complete, half of those complete their
+/// review, and half of the reviews send the draft back.
 #[test]
-fn what_is_given_up_is_not_done_again() {
+fn abandoned_workflows_are_not_reworked() {
     let sweep = Sweep::of_text(
         r#"
         agents = [200]
@@ -64,7 +65,7 @@ fn what_is_given_up_is_not_done_again() {
         duration = "20000 s"
         warm_up = "100 s"
         workload.arrivals.poisson.rate = "2 /s"
-        provider = { failures = 0.5, retry = { tries = 1 } }
+        provider = { failures = 0.5, retry = { max_attempts = 1 } }
         [[workload.workflow.step]]
         name = "draft"
         solve = "1 s"

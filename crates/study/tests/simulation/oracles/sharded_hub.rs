@@ -1,4 +1,4 @@
-//! Sharded hub: closed hubs side by side, as chance divides the agents.
+//! A sharded hub, compared with independent closed hubs among which the agents are divided at random.
 
 use std::sync::LazyLock;
 
@@ -14,7 +14,8 @@ static SHARDS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/sharde
 
 const HALF: ClosedHub = ClosedHub { cores: 4, demand_s: 0.195, think_s: 6.078 };
 
-/// Busy share of the larger shard and throughput of both in each of the runs, by how it divides its agents.
+/// Returns the theoretical utilization of the larger shard and the total throughput for each replicate, given how that
+/// replicate divides the agents.
 fn theory(agent_count: u32) -> Vec<(f64, f64)> {
     let scenario = &SHARDS.scenario;
     let source = scenario.workload.arrivals.source(agent_count);
@@ -32,37 +33,37 @@ fn theory(agent_count: u32) -> Vec<(f64, f64)> {
     (0..scenario.replicate_count).map(of_run).collect()
 }
 
-/// Each run is held to its own theory: what chance makes of the shares is no error.
+/// Each replicate is compared with the theory for its own shard sizes, so their random variation does not count as
+/// error.
 #[test]
-fn shards_are_closed_hubs_side_by_side() {
+fn shards_behave_like_independent_closed_hubs() {
     for agent_count in [170, 320] {
         let (busy_ratios, throughputs_hz): (Vec<f64>, Vec<f64>) = theory(agent_count).into_iter().unzip();
         for (metric, theory) in [(HubCpu, busy_ratios), (Throughput, throughputs_hz)] {
-            let figures = SHARDS.cell("shards", agent_count).values_of(metric);
-            assert_eq!(figures.len(), theory.len());
-            let ratios: Vec<f64> =
-                figures.iter().zip(&theory).map(|(found, theory)| found / theory).collect();
-            let found = Estimate::with_confidence(&ratios, CONFIDENCE).expect("there are runs");
-            let what = format!("shards at {agent_count}: {} to theory", metric.name());
-            let comparison = Comparison { what, found, theory: 1.0 };
+            let values = SHARDS.cell("shards", agent_count).values_of(metric);
+            assert_eq!(values.len(), theory.len());
+            let ratios: Vec<f64> = values.iter().zip(&theory).map(|(found, theory)| found / theory).collect();
+            let found = Estimate::with_confidence(&ratios, CONFIDENCE).expect("the cell has runs");
+            let label = format!("shards at {agent_count}: {} ÷ theory", metric.name());
+            let comparison = Comparison { label, found, theory: 1.0 };
             println!("{}", comparison.line());
-            assert_eq!(comparison.complaint(), None, "{}", comparison.line());
+            assert_eq!(comparison.failure(), None, "{}", comparison.line());
         }
     }
 }
 
 #[test]
-fn the_larger_shard_saturates_at_the_stated_bound() {
-    let stated = saturation(&SHARDS.scenario, &SHARDS.scenario.topologies[0]).expect("shards saturate");
-    // Sooner than two halves of 128.7 agents would.
-    assert!((235.0..257.0).contains(&stated), "{stated}");
-    assert!((170.0 / stated - 0.7).abs() < 0.03, "{stated}");
-    assert!((320.0 / stated - 1.3).abs() < 0.06, "{stated}");
+fn the_larger_shard_saturates_at_the_predicted_capacity() {
+    let capacity = saturation(&SHARDS.scenario, &SHARDS.scenario.topologies[0]).expect("shards saturate");
+    // The capacity is below that of two equal shards, which would be 2 × 128.7 agents.
+    assert!((235.0..257.0).contains(&capacity), "{capacity}");
+    assert!((170.0 / capacity - 0.7).abs() < 0.03, "{capacity}");
+    assert!((320.0 / capacity - 1.3).abs() < 0.06, "{capacity}");
     assert!(SHARDS.mean("shards", 320, HubCpu) > 0.98);
 }
 
 #[test]
-fn the_predictions_of_the_program_are_the_theory() {
+fn the_closed_form_predictions_match_the_reference_formula() {
     for agent_count in [170, 320] {
         let topology = &SHARDS.scenario.topologies[0];
         let predicted = predict(&SHARDS.scenario, topology, agent_count).expect("shards have a closed form");

@@ -1,26 +1,26 @@
-//! Shared store: how often a store that keeps what was used last knows the answer, and when it is full.
+//! The hit ratio of a shared store with LRU eviction, and the agent count at which a store saturates.
 
 use std::sync::LazyLock;
 
 use ceiling_core::metrics::MetricKey::{Coordinators, HottestStation, Reuse, Throughput};
 use ceiling_study::analysis::Estimate;
 
-use super::{CONFIDENCE, assert_agrees, assert_is_felt};
+use super::{CONFIDENCE, assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
-/// Problems of the catalogue.
+/// The number of distinct problems.
 const COUNT: u32 = 10_000;
 
-/// Che's approximation of the share of hits in a store of so many of them.
+/// Che's approximation of the hit ratio of an LRU store that holds `capacity` outcomes.
 fn hit_ratio(capacity: f64) -> f64 {
     let weights: Vec<f64> = (1..=COUNT).map(|rank| 1.0 / f64::from(rank)).collect();
     let total: f64 = weights.iter().sum();
     let popularities: Vec<f64> = weights.iter().map(|weight| weight / total).collect();
-    let kept = |time: f64| popularities.iter().map(|p| 1.0 - libm::exp(-p * time)).sum::<f64>();
+    let occupancy = |time: f64| popularities.iter().map(|p| 1.0 - libm::exp(-p * time)).sum::<f64>();
     let (mut lower, mut upper) = (0.0, 1e9);
     for _ in 0..200 {
         let middle = f64::midpoint(lower, upper);
-        if kept(middle) < capacity {
+        if occupancy(middle) < capacity {
             lower = middle;
         } else {
             upper = middle;
@@ -36,23 +36,24 @@ fn ches_approximation_gives_the_published_values() {
     }
 }
 
-/// It is an approximation: 2 % are allowed, and the share has to be known far better than that.
+/// The formula is approximate, so the tolerance is 2 %. The half-width of the confidence interval must also be below 2
+/// %.
 #[test]
-fn what_was_used_last_is_kept() {
+fn the_lru_hit_ratio_matches_ches_approximation() {
     let sweep = Sweep::of_file("oracles/lru_store.toml", &[]);
     for (topology, capacity) in [("ten", 10.0), ("hundred", 100.0), ("thousand", 1_000.0)] {
         let theory = hit_ratio(capacity);
-        let figures = sweep.cell(topology, 1).values_of(Reuse);
-        let found = Estimate::with_confidence(&figures, CONFIDENCE).expect("there are runs");
-        let half_width = found.half_width.expect("there are several");
+        let values = sweep.cell(topology, 1).values_of(Reuse);
+        let found = Estimate::with_confidence(&values, CONFIDENCE).expect("the cell has runs");
+        let half_width = found.half_width.expect("the cell has several replicates");
         println!("{topology}: theory {theory:.4}, found {:.4} ± {half_width:.4}", found.mean);
-        assert!((found.mean / theory - 1.0).abs() < 0.02, "{topology}: {found:?} for {theory}");
-        assert!(half_width < 0.02 * theory, "{topology}: {found:?} for {theory}");
+        assert!((found.mean / theory - 1.0).abs() < 0.02, "{topology}: expected {theory}, found {found:?}");
+        assert!(half_width < 0.02 * theory, "{topology}: the interval of {found:?} is too wide for {theory}");
     }
 }
 
 #[test]
-fn another_store_is_felt() {
+fn the_comparison_detects_a_different_eviction_capacity_or_popularity() {
     let theory = [(Reuse, hit_ratio(100.0))];
     let short = ["duration=30000 s", "replicates=8"];
     let changes: [&[&str]; 3] = [
@@ -62,46 +63,46 @@ fn another_store_is_felt() {
     ];
     for change in changes {
         let sweep = Sweep::of_file("oracles/lru_store.toml", &[&short, change].concat());
-        assert_is_felt(&sweep, "hundred", 1, &theory);
+        assert_disagrees(&sweep, "hundred", 1, &theory);
     }
 }
 
 const CORES: f64 = 4.0;
-/// 2 handle + send + query + insert.
+/// The store's demand per task: 2 × handle + send + query + insert.
 const DEMAND_S: f64 = 0.2;
 const DECIDE_S: f64 = 10.0;
 
-static BOUND: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/store_bound.toml", &[]));
+static STORE: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/store_bound.toml", &[]));
 
-fn bound() -> f64 {
+fn capacity_in_agents() -> f64 {
     CORES * DECIDE_S / DEMAND_S
 }
 
 #[test]
-fn queries_and_inserts_fill_a_store_together() {
+fn queries_and_inserts_together_saturate_the_store() {
     for (agent_count, multiple) in [(140, 0.7), (260, 1.3)] {
-        assert!((f64::from(agent_count) / bound() - multiple).abs() < 1e-9);
+        assert!((f64::from(agent_count) / capacity_in_agents() - multiple).abs() < 1e-9);
     }
-    let below = BOUND.mean("store", 140, Throughput) * DEMAND_S / CORES;
+    let below = STORE.mean("store", 140, Throughput) * DEMAND_S / CORES;
     assert!((0.68..0.71).contains(&below), "{below}");
-    assert_agrees(&BOUND, "store", 140, &[(HottestStation, below)]);
+    assert_agrees(&STORE, "store", 140, &[(HottestStation, below)]);
     let beyond = [(HottestStation, 1.0), (Throughput, CORES / DEMAND_S)];
-    assert_agrees(&BOUND, "store", 260, &beyond);
-    assert!(BOUND.cell("store", 260).values_of(HottestStation).iter().all(|busy| *busy > 0.98));
+    assert_agrees(&STORE, "store", 260, &beyond);
+    assert!(STORE.cell("store", 260).values_of(HottestStation).iter().all(|busy| *busy > 0.98));
 }
 
-/// The store is the hottest station, by its name, and no coordinator.
+/// The store is reported as the bottleneck under its own name.
 #[test]
-fn a_store_is_no_hub() {
-    for summary in BOUND.summaries() {
+fn a_store_does_not_count_as_a_coordinator() {
+    for summary in STORE.summaries() {
         assert_eq!(summary.hottest_station, "shared_store");
         assert_eq!(summary.figures.value(Coordinators), Some(0.0));
     }
 }
 
 #[test]
-fn every_demand_of_a_store_is_felt() {
-    let below = BOUND.mean("store", 140, Throughput) * DEMAND_S / CORES;
+fn the_comparison_detects_a_change_in_each_store_cost() {
+    let below = STORE.mean("store", 140, Throughput) * DEMAND_S / CORES;
     let demands = [
         "query={ exponential = { mean = '70 ms' } }",
         "insert={ exponential = { mean = '120 ms' } }",
@@ -114,6 +115,6 @@ fn every_demand_of_a_store_is_felt() {
         let demand = format!("topology.store.learning.shared_store.{demand}");
         let overrides = ["agents=[140]", "replicates=6", demand.as_str()];
         let sweep = Sweep::of_file("oracles/store_bound.toml", &overrides);
-        assert_is_felt(&sweep, "store", 140, &[(HottestStation, below)]);
+        assert_disagrees(&sweep, "store", 140, &[(HottestStation, below)]);
     }
 }

@@ -1,4 +1,4 @@
-//! Supervisor: a hub that is a language model takes as long as its tokens do, and burns them.
+//! A hub that is a language model, whose service time and cost follow from its token counts.
 
 use ceiling_core::metrics::MetricKey::{
     Cost, HubCpu, HubTimeMean, HubWaitMean, InputTokens, OutputTokens, StationServiceMean, TaskLatencyMean,
@@ -8,10 +8,10 @@ use super::assert_agrees;
 use super::theory::m_g_1_wait_s;
 use crate::sweep::Sweep;
 
-/// One agent meets nobody: 2.87 s + 100 × 15.17 ms + (1,000 + 40) × 22.4 µs for each result, and all tokens
-/// are counted, those of the task as well.
+/// A single agent never queues, so each result takes 2.87 s + 100 × 15.17 ms + (1,000 + 40) × 22.4 µs at the hub. The
+/// token counts include both the supervisor's and the task's tokens.
 #[test]
-fn alone_a_decision_takes_what_its_tokens_take() {
+fn an_uncontended_supervisor_call_takes_the_time_of_its_tokens() {
     let scenario = r#"
         agents = [1]
         replicates = 1
@@ -32,20 +32,20 @@ fn alone_a_decision_takes_what_its_tokens_take() {
         (HubTimeMean, decision_s),
         (StationServiceMean, decision_s),
         (TaskLatencyMean, 1.0 + decision_s),
-        // A hundred cycles, each counted as it begins and as it ends.
+        // The window holds exactly 100 cycles, so counting them at their start or at their end gives the same result.
         (InputTokens, 1_540.0),
         (OutputTokens, 120.0),
         (Cost, (1_540.0 + 120.0 * 10.0) / 1e6),
     ];
     for (metric, theory) in claims {
         let found = sweep.mean("hub", 1, metric);
-        assert!((found - theory).abs() < 2e-9, "{}: {found} where the sum is {theory}", metric.name());
+        assert!((found - theory).abs() < 2e-9, "{}: expected {theory}, found {found}", metric.name());
     }
 }
 
-/// A prompt that rereads every agent is M/D/1 with a demand in proportion to N.
+/// A prompt that includes tokens for every agent makes the hub M/D/1 with a demand proportional to N.
 #[test]
-fn a_prompt_that_rereads_all_grows_with_the_swarm() {
+fn a_prompt_with_tokens_per_agent_grows_with_the_agent_count() {
     let scenario = r#"
         agents = [25, 50]
         replicates = 20

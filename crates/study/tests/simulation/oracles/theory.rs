@@ -1,6 +1,6 @@
-//! Theory: the formulas of the oracles, written down once more for the tests alone.
+//! Queueing formulas for the oracle tests, implemented independently of the library.
 
-/// Servers, and jobs offered to them by a Poisson process: M/M/c.
+/// The M/M/c queue: Poisson arrivals and `cores` exponential servers.
 #[derive(Clone, Copy)]
 pub(super) struct Mmc {
     pub(super) cores: u32,
@@ -14,12 +14,12 @@ impl Mmc {
         self.rate_hz * self.demand_s
     }
 
-    /// Busy share a ÷ c.
+    /// Utilization ρ = a ÷ c.
     pub(super) fn busy_ratio(&self) -> f64 {
         self.offered() / f64::from(self.cores)
     }
 
-    /// Erlang's C formula, term by term: (aᶜ ÷ c!)(1 ÷ (1 − ρ)) over the sum of all terms.
+    /// The probability of waiting, by Erlang's C formula: (aᶜ ÷ c!)(1 ÷ (1 − ρ)) divided by the sum of all terms.
     pub(super) fn wait_ratio(&self) -> f64 {
         let (mut term, mut sum) = (1.0, 0.0);
         for present in 1..=self.cores {
@@ -30,23 +30,23 @@ impl Mmc {
         waiting / (sum + waiting)
     }
 
-    /// Mean wait of those that wait, S ÷ (c − a): their wait is exponential.
+    /// The mean wait of the jobs that wait, S ÷ (c − a). Their wait is exponential.
     fn wait_s_of_waiting(&self) -> f64 {
         self.demand_s / (f64::from(self.cores) - self.offered())
     }
 
-    /// Mean wait.
+    /// The mean wait of all jobs.
     pub(super) fn wait_s(&self) -> f64 {
         self.wait_ratio() * self.wait_s_of_waiting()
     }
 
-    /// What 99 of 100 waits do not exceed.
+    /// The 99th percentile of the wait.
     pub(super) fn wait_s_p99(&self) -> f64 {
         libm::log(100.0 * self.wait_ratio()) * self.wait_s_of_waiting()
     }
 }
 
-/// Mean wait of M/G/1 with load ρ, demand S and its coefficient of variation: Pollaczek and Khinchine.
+/// The mean wait of M/G/1 by the Pollaczek–Khinchine formula. `cv` is the coefficient of variation of the demand.
 pub(super) fn m_g_1_wait_s(load: f64, demand_s: f64, cv: f64) -> f64 {
     (1.0 + cv * cv) / 2.0 * load * demand_s / (1.0 - load)
 }
@@ -60,8 +60,8 @@ pub(super) struct ClosedHub {
 }
 
 impl ClosedHub {
-    /// (busy share, mean hub time in seconds) with `clients`: the birth–death chain in logarithms, where
-    /// p(n) is in proportion to C(N, n) (S ÷ Z)ⁿ n! ÷ Π min(i, c), i = 1 … n.
+    /// Returns the utilization and the mean time at the hub in seconds, for N = `clients`. The birth–death chain is
+    /// solved in logarithms: p(n) is proportional to C(N, n) (S ÷ Z)ⁿ n! ÷ Π min(i, c), for i = 1 … n.
     pub(super) fn solve(&self, clients: u32) -> (f64, f64) {
         let (cores, ratio) = (f64::from(self.cores), libm::log(self.demand_s / self.think_s));
         let logarithms: Vec<f64> = std::iter::once(0.0)
@@ -83,8 +83,8 @@ impl ClosedHub {
     }
 }
 
-/// The root below 1 of σ = A(1 − σ) for gaps that are gamma with coefficient of variation `cv`, at load ρ:
-/// the share of jobs that wait in GI/M/1.
+/// The probability of waiting in GI/M/1, for gamma interarrival times with the coefficient of variation `cv`. It is the
+/// root below 1 of σ = A(1 − σ), where A is their Laplace transform.
 pub(super) fn gi_m_1_wait_ratio(load: f64, cv: f64) -> f64 {
     let square = cv * cv;
     (0..1_000).fold(0.5, |root, _| libm::pow(1.0 + square * (1.0 - root) / load, -1.0 / square))

@@ -1,12 +1,12 @@
-//! Debates: steps of several agents and several rounds, and what each reads of the others.
+//! Debate steps, which run on several agents for several rounds, and the tokens that each agent reads from the others.
 
 use ceiling_core::metrics::MetricKey::{InputTokens, Messages, TaskLatencyMean};
 
 use super::assert_close;
 use crate::sweep::Sweep;
 
-/// Prompts of 500 tokens, answers of 300.
-fn swept(meets: &str, settings: &[&str]) -> Sweep {
+/// Runs a debate of six agents and three rounds, with prompts of 500 tokens and answers of 300.
+fn simulate(meets: &str, settings: &[&str]) -> Sweep {
     let text = format!(
         r#"
         agents = [12]
@@ -33,11 +33,12 @@ fn swept(meets: &str, settings: &[&str]) -> Sweep {
     Sweep::of_text(&text, settings)
 }
 
-/// In the second round each reads those it meets, in the third what these have written twice.
+/// In the second round, each agent reads one answer from every agent that it meets. In the third round, it reads two
+/// from each.
 #[test]
-fn prompts_hold_what_is_heard_of_others() {
+fn prompts_include_the_earlier_answers_of_the_agents_met() {
     for (meets, heard) in [("\"all\"", 6.0), ("\"ring\"", 3.0), ("{ islands = 3 }", 2.0)] {
-        let sweep = swept(meets, &[]);
+        let sweep = simulate(meets, &[]);
         let own = 6.0 * 3.0 * 500.0;
         assert_close(sweep.mean("debate", 12, InputTokens), own + 6.0 * 300.0 * (heard + 2.0 * heard));
         assert_close(sweep.mean("debate", 12, TaskLatencyMean), 3.0);
@@ -45,14 +46,15 @@ fn prompts_hold_what_is_heard_of_others() {
 }
 
 #[test]
-fn what_a_cache_holds_is_not_read() {
-    let cached = swept("\"all\"", &["workload.workflow.step.argue.cached=50 %"]);
+fn cached_tokens_are_not_counted_as_input() {
+    let cached = simulate("\"all\"", &["workload.workflow.step.argue.cached=50 %"]);
     assert_close(cached.mean("debate", 12, InputTokens), 9000.0 + 0.5 * 6.0 * 300.0 * 18.0);
 }
 
-/// Each part is a message from the hub and one to it; the client sends one and gets one.
+/// Each of the 18 turns needs an instruction and a result. The client sends one message and receives one.
 #[test]
-fn every_part_is_a_step_of_its_own() {
-    let messages = swept("\"all\"", &["workload.arrivals.poisson.rate=0.02 /s"]).mean("debate", 12, Messages);
+fn each_turn_of_a_debate_is_a_separate_step() {
+    let messages =
+        simulate("\"all\"", &["workload.arrivals.poisson.rate=0.02 /s"]).mean("debate", 12, Messages);
     assert!((messages - 38.0).abs() < 1.0, "{messages}");
 }

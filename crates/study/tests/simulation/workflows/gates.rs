@@ -1,4 +1,4 @@
-//! Gates: steps that people do, beside those of agents, through every plane.
+//! Workflows that mix agent steps with steps done by people at a gate.
 
 use ceiling_core::metrics::MetricKey;
 
@@ -23,7 +23,7 @@ const REVIEWED: &str = r#"
     solve = "2 s"
 "#;
 
-fn swept(head: &str, topology: &str, overrides: &[&str]) -> Sweep {
+fn simulate(head: &str, topology: &str, overrides: &[&str]) -> Sweep {
     let text = format!(
         "replicates = 1\nduration = \"1000 s\"\nwarm_up = \"0 s\"\ndrain = \"100 s\"\n{head}{REVIEWED}\n\
          [[topology]]\nname = \"one\"\n{topology}\n"
@@ -32,33 +32,34 @@ fn swept(head: &str, topology: &str, overrides: &[&str]) -> Sweep {
 }
 
 #[test]
-fn people_decide_at_no_cost_and_are_no_minds() {
+fn human_steps_use_no_cpu_and_do_not_count_as_processing_time() {
     let head = "agents = [1]\nagent = { send = \"2 ms\", handle = \"1 ms\", step_cpu = \"10 ms\" }\n";
     // One workflow at a time.
     let rare = ["workload.arrivals.closed.think=1 s"];
-    // Peers: the client's message is handled (1 ms), `draft` is done (10 ms) and handed on (2 ms), the gate's
-    // hand-off is handled (1 ms), `publish` is done (10 ms) and told of (2 ms).
-    let sweep = swept(head, "transport.latency = \"0 s\"\ncoordination.peer = {}", &rare);
+    // With peers, the agent handles the client's message (1 ms), does the CPU work of `draft` (10 ms) and hands it off
+    // (2 ms). It then handles the gate's hand-off (1 ms), does the CPU work of `publish` (10 ms) and notifies the
+    // client (2 ms).
+    let sweep = simulate(head, "transport.latency = \"0 s\"\ncoordination.peer = {}", &rare);
     let mean = |metric| sweep.mean("one", 1, metric);
     assert_close(mean(MetricKey::HumanMean), 4.0);
     assert_close(mean(MetricKey::DecideMean), 3.0);
-    // Of the workflow that the end of the window cuts off, too, something is in there.
+    // The CPU time includes part of the workflow that is still running at the end of the window.
     assert!((mean(MetricKey::CoordinationCpu) - 0.026).abs() < 0.001, "{}", mean(MetricKey::CoordinationCpu));
     assert_close(mean(MetricKey::TaskLatencyMean), 7.026);
     assert_close(mean(MetricKey::CoordinationLatencyMean), 0.026);
     assert!((mean(MetricKey::Messages) - 4.0).abs() < 0.1, "{}", mean(MetricKey::Messages));
-    // A hub takes submit and each of three results, and sends three instructions and the answer: 4 × 1 ms and
-    // 4 × 2 ms. The agent's side: two instructions handled, two results sent.
+    // The hub handles the submit and three results (4 × 1 ms), and sends three instructions and the answer (4 × 2 ms).
+    // The agent handles two instructions and sends two results.
     let hub = "transport.latency = \"0 s\"\ncoordination.hub = { result = \"0 s\" }";
-    let sweep = swept(head, hub, &rare);
+    let sweep = simulate(head, hub, &rare);
     let mean = |metric| sweep.mean("one", 1, metric);
     assert_close(mean(MetricKey::HumanMean), 4.0);
     assert_close(mean(MetricKey::TaskLatencyMean), 7.0 + 0.012 + 2.0 * (0.001 + 0.002 + 0.010));
 }
 
 #[test]
-fn what_waits_at_a_gate_keeps_no_agent() {
-    // One agent, and workflows all 5 s: a gate of 4 s is busy 80 %, and the agent for 3 of 5 s, whoever waits.
+fn work_at_a_gate_does_not_occupy_an_agent() {
+    // A workflow arrives every 5 s. The gate is busy for 4 s of these, and the only agent for 3 s.
     for topology in [
         "assignment = \"any_idle\"\ncoordination.independent = {}",
         "assignment = \"least_loaded\"\ncoordination.independent = {}",
@@ -68,7 +69,7 @@ fn what_waits_at_a_gate_keeps_no_agent() {
     ] {
         let topology = format!("transport.latency = \"0 s\"\n{topology}");
         let constant = "workload.arrivals.gamma={ rate = '0.2 /s', cv = 0.001 }";
-        let sweep = swept(&format!("agents = [1]\n{FREE}"), &topology, &[constant, "warm_up=100 s"]);
+        let sweep = simulate(&format!("agents = [1]\n{FREE}"), &topology, &[constant, "warm_up=100 s"]);
         let mean = |metric| sweep.mean("one", 1, metric);
         assert!((mean(MetricKey::GateBusy) - 0.8).abs() < 0.01, "{topology}: {}", mean(MetricKey::GateBusy));
         assert!(
@@ -85,8 +86,9 @@ fn what_waits_at_a_gate_keeps_no_agent() {
 }
 
 #[test]
-fn a_tree_of_hubs_grants_what_its_gates_need() {
-    // Two gates answer to the first two of four leaves, and one agent to the first: the second leaf leads nobody else.
+fn a_hierarchy_grants_permits_for_gate_steps() {
+    // The two gates belong to the first two of four leaves, and the only agent belongs to the first. So the second leaf
+    // has a gate but no agent.
     let text = r#"
         agents = [1]
         replicates = 1
@@ -113,5 +115,8 @@ fn a_tree_of_hubs_grants_what_its_gates_need() {
     "#;
     let sweep = Sweep::of_text(text, &[]);
     let [hub, tree] = ["hub", "tree"].map(|name| sweep.mean(name, 1, MetricKey::Throughput));
-    assert!((tree / hub - 1.0).abs() < 0.02, "{tree} and {hub} workflows a second");
+    assert!(
+        (tree / hub - 1.0).abs() < 0.02,
+        "workflows per second: {tree} with the hierarchy, {hub} with the hub"
+    );
 }

@@ -1,4 +1,4 @@
-//! Log replay: whoever has only the log of an event spine knows how every workflow has ended.
+//! Checks that the log of an event spine is enough to reconstruct the final state of every workflow.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 
 use crate::sweep::load;
 
-/// `plan`, then `left` and `right`, which `join` waits for; then `ship` or `drop`.
+/// `plan`, then `left` and `right` in parallel, then `join`, then either `ship` or `drop`.
 const WORKFLOW: &str = r#"
     agents = [6]
     replicates = 1
@@ -44,13 +44,13 @@ const WORKFLOW: &str = r#"
     coordination.event_spine = { partitions = 1 }
 "#;
 
-/// The steps that an event about a step lets begin: `left` and `right` are announced together.
-const BEGUN_WITH: [&[u16]; 6] = [&[0], &[1, 2], &[], &[3], &[4], &[5]];
+/// For each step, the steps that its event starts. A single event starts both `left` and `right`.
+const STARTED_BY_EVENT: [&[u16]; 6] = [&[0], &[1, 2], &[], &[3], &[4], &[5]];
 
-/// What is known of a workflow.
+/// The steps of a workflow that have started, and whether the workflow is complete.
 #[derive(Debug, Default, PartialEq)]
 struct State {
-    begun: BTreeSet<u16>,
+    started: BTreeSet<u16>,
     is_done: bool,
 }
 
@@ -70,10 +70,10 @@ fn traced(overrides: &[&str]) -> Trace {
     };
     let (from, until) = (Some(SimTime::ZERO), Some(SimTime::from_ns(u64::MAX)));
     let request = TraceRequest { run, task: None, finds_lost: false, from, until, job_count_max: usize::MAX };
-    trace(&request).expect("no file is read").expect("workflows are completed")
+    trace(&request).expect("the workload has no file to read").expect("workflows completed")
 }
 
-/// The final states, by the log alone: appended events, in their order.
+/// Reconstructs the final states from only the appended events, in log order.
 fn replayed(trace: &Trace) -> BTreeMap<TaskAddress, State> {
     let mut states: BTreeMap<TaskAddress, State> = BTreeMap::new();
     for job in trace.jobs.iter().filter(|job| trace.station(job.station) == "partition") {
@@ -82,19 +82,19 @@ fn replayed(trace: &Trace) -> BTreeMap<TaskAddress, State> {
             continue;
         }
         let state = states.entry(task).or_default();
-        let is_end = step >= 4 && state.begun.contains(&step);
+        let is_end = step >= 4 && state.started.contains(&step);
         state.is_done |= is_end;
-        state.begun.extend(BEGUN_WITH[usize::from(step)]);
+        state.started.extend(STARTED_BY_EVENT[usize::from(step)]);
     }
     states
 }
 
-/// The final states as the agents and clients saw them.
+/// Returns the final states as the agents and clients observed them.
 fn observed(trace: &Trace) -> BTreeMap<TaskAddress, State> {
     let mut states: BTreeMap<TaskAddress, State> = BTreeMap::new();
     let decisions = trace.jobs.iter().filter(|job| job.occupation == Occupation::Decision);
     for (task, step) in decisions.filter_map(|job| job.task.zip(job.step)) {
-        states.entry(task).or_default().begun.insert(step);
+        states.entry(task).or_default().started.insert(step);
     }
     for completed in &trace.tasks {
         states.entry(completed.task).or_default().is_done = completed.fate == Fate::Open;
@@ -103,7 +103,7 @@ fn observed(trace: &Trace) -> BTreeMap<TaskAddress, State> {
 }
 
 #[test]
-fn the_log_alone_gives_the_final_state_of_every_workflow() {
+fn replaying_the_log_gives_the_final_state_of_every_workflow() {
     let crashes = "fault=[{ of = 'partition', mtbf = '50 s', mttr = '5 s' }]";
     for overrides in [&[][..], &[crashes]] {
         let trace = traced(overrides);

@@ -1,21 +1,21 @@
-//! Workflows: steps that follow each other, through every plane that leads them.
+//! Multi-step workflows under the different coordination strategies.
 
-mod by_hand;
 mod context;
 mod debates;
+mod event_spine;
+mod exact;
 mod gates;
 mod log_replay;
-mod mistakes;
 mod polling;
 mod rework;
-mod same_work;
-mod spine;
+mod same_workload;
+mod validation;
 
-/// Nothing costs anything but what a test says.
+/// Makes messages free, so that each test sets only the costs that it needs.
 const FREE: &str = "agent = { send = \"0 s\", handle = \"0 s\" }\n";
 
-/// What was worked out on paper comes out, but for the last digits.
+/// Checks a result against a value calculated by hand, allowing for rounding.
 #[track_caller]
 fn assert_close(found: f64, expected: f64) {
-    assert!((found - expected).abs() < 1e-6, "{found} where {expected} was worked out");
+    assert!((found - expected).abs() < 1e-6, "expected {expected}, found {found}");
 }

@@ -1,4 +1,4 @@
-//! Rework: steps that send work back, in workflows whose figures can be worked out on paper.
+//! Rework loops, in workflows whose results can be calculated by hand.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationChoice;
@@ -8,11 +8,11 @@ use ceiling_scenario::{Loaded, NoFiles};
 use super::{FREE, assert_close};
 use crate::sweep::{Sweep, load};
 
-/// A step: its name, its time in seconds, and what else is written of it.
-type Written<'a> = (&'a str, u32, &'a str);
+/// A step as its name, its duration in seconds and its other TOML keys.
+type StepSpec<'a> = (&'a str, u32, &'a str);
 
-/// One workflow after the other through a topology that costs nothing but decisions.
-fn scenario(steps: &[Written<'_>]) -> String {
+/// Returns a scenario without coordination costs, in which workflows hardly ever overlap.
+fn scenario(steps: &[StepSpec<'_>]) -> String {
     let steps = steps.iter().map(|(name, solve_s, rest)| {
         format!("[[workload.workflow.step]]\nname = {name:?}\nsolve = \"{solve_s} s\"\n{rest}\n")
     });
@@ -24,20 +24,22 @@ fn scenario(steps: &[Written<'_>]) -> String {
     )
 }
 
-fn decide_s(steps: &[Written<'_>]) -> f64 {
+fn decide_s(steps: &[StepSpec<'_>]) -> f64 {
     Sweep::of_text(&scenario(steps), &[]).mean("one", 8, MetricKey::DecideMean)
 }
 
-/// The first lines of the report: what is wrong, and where.
-fn complaint(steps: &[Written<'_>]) -> String {
-    let Err(report) = load(&scenario(steps), &[]) else { panic!("nothing was found wrong with {steps:?}") };
+/// Returns the error report of an invalid workflow.
+fn error_text(steps: &[StepSpec<'_>]) -> String {
+    let Err(report) = load(&scenario(steps), &[]) else {
+        panic!("these steps should be rejected: {steps:?}")
+    };
     report
 }
 
 const ALWAYS_ONCE: &str = "rework = { to = \"draft\", share = 1, at_most = 1 }";
 
 #[test]
-fn what_is_sent_back_is_done_again_with_all_steps_in_between() {
+fn rework_repeats_all_steps_in_the_loop() {
     let steps = [
         ("draft", 1, ""),
         ("left", 10, "after = [\"draft\"]"),
@@ -76,9 +78,9 @@ fn two_reviews_can_send_work_back_to_the_same_draft() {
 }
 
 #[test]
-fn what_is_beside_a_loop_is_done_once() {
-    // `sources` come into the loop from outside, and `pictures` meet its end at a join.
-    let beside = |pictures_s| {
+fn steps_outside_a_loop_run_once() {
+    // `sources` feeds into the loop from outside, and `pictures` joins the path after the loop.
+    let with_pictures = |pictures_s| {
         decide_s(&[
             ("plan", 1, ""),
             ("draft", 10, "after = [\"plan\"]"),
@@ -90,27 +92,27 @@ fn what_is_beside_a_loop_is_done_once() {
         ])
     };
     let loop_s = 50.0 + 1100.0 + 1110.0;
-    assert_close(beside(3), 1.0 + loop_s + 5.0);
-    assert_close(beside(9000), 1.0 + 9000.0 + 5.0);
+    assert_close(with_pictures(3), 1.0 + loop_s + 5.0);
+    assert_close(with_pictures(9000), 1.0 + 9000.0 + 5.0);
 }
 
 #[test]
 fn a_choice_can_end_a_loop() {
-    // Half of the drafts are dropped, the others reviewed and sent back.
+    // Half of the drafts are dropped. The others are reviewed and sent back.
     let steps = [
         ("draft", 1, "choose = { drop = \"50 %\", review = \"50 %\" }"),
         ("drop", 10, "after = [\"draft\"]"),
         ("review", 100, &format!("after = [\"draft\"]\n{ALWAYS_ONCE}")),
     ];
     let sweep = Sweep::of_text(&scenario(&steps), &["duration=400000000 s"]);
-    // 11 s; or 101 s and once more from the draft on: 11 s or 101 s.
+    // A workflow takes 11 s, or it takes 101 s and then a second pass of 11 s or 101 s.
     let expected_s = 0.5 * 11.0 + 0.25 * (101.0 + 11.0) + 0.25 * (101.0 + 101.0);
     let found_s = sweep.mean("one", 8, MetricKey::DecideMean);
-    assert!((found_s - expected_s).abs() < 0.05 * expected_s, "{found_s} where {expected_s} was worked out");
+    assert!((found_s - expected_s).abs() < 0.05 * expected_s, "expected {expected_s} s, found {found_s} s");
 }
 
-/// A review by people that sends every draft back once, and a later step that needs all context.
-const THROUGH_EVERY_PLANE: &str = r#"
+/// A human review that sends every draft back once, and a later step that needs the context of all earlier steps.
+const HUMAN_REVIEW: &str = r#"
     agents = [12]
     replicates = 1
     duration = "2000 s"
@@ -138,30 +140,30 @@ const THROUGH_EVERY_PLANE: &str = r#"
 "#;
 
 #[test]
-fn every_plane_leads_through_loops() {
+fn every_strategy_supports_rework_loops() {
     for plane in CoordinationChoice::PLANES {
-        let sweep = Sweep::of_text(&format!("{THROUGH_EVERY_PLANE}{}", plane.example), &[]);
+        let sweep = Sweep::of_text(&format!("{HUMAN_REVIEW}{}", plane.example), &[]);
         let mean = |metric| sweep.mean("one", 12, metric);
         assert_close(mean(MetricKey::DecideMean), 2.0 + 5.0);
-        // Two of five steps are repetitions, but for workflows that the end of the run cuts.
+        // Two of five steps are repetitions, except in workflows that are unfinished at the end of the run.
         let found = mean(MetricKey::Rework);
         assert!((found - 0.4).abs() < 0.02, "{}: {found}", plane.name);
     }
 }
 
 #[test]
-fn a_fixed_partner_does_its_step_again() {
-    // Of two agents, one drafts and the other reviews: nobody hands anything to itself.
+fn a_repeated_step_goes_to_the_same_agent() {
+    // One of the two agents drafts and the other reviews, so every hand-off crosses the network.
     let text = scenario(&[("draft", 1, ""), ("review", 1, &format!("after = [\"draft\"]\n{ALWAYS_ONCE}"))]);
     let text = text.replace("agents = [8]", "agents = [2]").replace("independent", "peer");
     let sweep = Sweep::of_text(&text, &["topology.transport.latency=1 ms"]);
-    // The client's message, three hand-offs and the final one.
+    // The client's message, three hand-offs and the final message.
     assert_close(sweep.mean("one", 2, MetricKey::WireMean), 0.005);
     assert_close(sweep.mean("one", 2, MetricKey::Links), 1.0);
 }
 
 #[test]
-fn without_rework_there_is_no_share_of_it() {
+fn the_rework_metric_is_absent_without_rework() {
     let never = ALWAYS_ONCE.replace("share = 1", "share = 0");
     for rework in ["", &never] {
         let steps = [("draft", 1, ""), ("review", 1, &format!("after = [\"draft\"]\n{rework}"))];
@@ -172,23 +174,23 @@ fn without_rework_there_is_no_share_of_it() {
 }
 
 #[test]
-fn what_is_shown_is_what_was_written() {
+fn rework_survives_a_round_trip_through_toml() {
     let steps = [("draft", 1, ""), ("review", 1, &format!("after = [\"draft\"]\n{ALWAYS_ONCE}"))];
     let read = |text: String| {
         let loaded = Loaded::from_sources(Sources::from_text("test", text), "test", &mut NoFiles);
-        loaded.unwrap_or_else(|mistakes| panic!("{mistakes}"))
+        loaded.unwrap_or_else(|errors| panic!("{errors}"))
     };
-    let written = read(scenario(&steps));
-    let shown = written.as_toml();
-    assert!(shown.contains("at_most = 1"), "{shown}");
-    assert_eq!(read(shown).file, written.file);
+    let original = read(scenario(&steps));
+    let printed = original.as_toml();
+    assert!(printed.contains("at_most = 1"), "{printed}");
+    assert_eq!(read(printed).file, original.file);
 }
 
 #[test]
-fn work_goes_back_and_never_ahead() {
+fn rework_must_go_to_an_earlier_step() {
     let back_to = |name: &str| {
         let rework = format!("rework = {{ to = {name:?}, share = 0.1, at_most = 1 }}");
-        complaint(&[
+        error_text(&[
             ("draft", 1, ""),
             ("review", 1, &format!("after = [\"draft\"]\n{rework}")),
             ("publish", 1, "after = [\"review\"]"),
@@ -201,38 +203,43 @@ fn work_goes_back_and_never_ahead() {
 }
 
 #[test]
-fn more_steps_than_a_workflow_can_have_are_refused() {
+fn a_loop_that_unrolls_to_too_many_steps_is_rejected() {
     let rework = "rework = { to = \"draft\", share = 0.1, at_most = 40 }";
-    let complaint = complaint(&[("draft", 1, ""), ("review", 1, &format!("after = [\"draft\"]\n{rework}"))]);
-    assert!(complaint.contains("with all that may be done again, the workflow has 82 steps"), "{complaint}");
-    assert!(complaint.contains(rework), "{complaint}");
+    let error_text =
+        error_text(&[("draft", 1, ""), ("review", 1, &format!("after = [\"draft\"]\n{rework}"))]);
+    assert!(
+        error_text.contains("the workflow has 82 steps after unrolling its rework loops"),
+        "{error_text}"
+    );
+    assert!(error_text.contains(rework), "{error_text}");
 }
 
 #[test]
-fn loops_that_cross_are_refused() {
-    let complaint = complaint(&[
+fn partially_overlapping_loops_are_rejected() {
+    let error_text = error_text(&[
         ("edit", 1, ""),
         ("test", 1, "after = [\"edit\"]\nrework = { to = \"edit\", share = 0.1, at_most = 1 }"),
         ("deploy", 1, "after = [\"test\"]\nrework = { to = \"test\", share = 0.1, at_most = 1 }"),
     ]);
     assert!(
-        complaint.contains("what `test` sends back and what `deploy` sends back have steps in common"),
-        "{complaint}"
+        error_text
+            .contains("the rework loops of `test` and `deploy` overlap, but neither contains the other"),
+        "{error_text}"
     );
-    assert!(complaint.contains("send the work back to `edit` from both"), "{complaint}");
+    assert!(error_text.contains("send the work back to `edit` in both loops"), "{error_text}");
 }
 
 #[test]
-fn nothing_follows_a_step_that_may_still_be_done_again() {
+fn a_branch_that_leaves_a_loop_before_its_review_is_rejected() {
     let steps = [
         ("draft", 1, ""),
         ("review", 1, &format!("after = [\"draft\"]\n{ALWAYS_ONCE}")),
         ("pictures", 1, "after = [\"draft\"]"),
     ];
-    let complaint = complaint(&steps);
+    let error_text = error_text(&steps);
     assert!(
-        complaint.contains("`pictures` would begin before `review` says whether `draft` is done again"),
-        "{complaint}"
+        error_text.contains("`pictures` would start before `review` decides whether `draft` is redone"),
+        "{error_text}"
     );
-    assert!(complaint.contains("let it come after `review`"), "{complaint}");
+    assert!(error_text.contains("put `pictures` after `review`"), "{error_text}");
 }

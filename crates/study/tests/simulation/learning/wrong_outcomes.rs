@@ -1,4 +1,4 @@
-//! Elections: wrong outcomes and whom they reach, what becomes of reuses, and how it is told.
+//! How wrong outcomes spread, and how quorums, feedback and reputation limit them.
 
 use ceiling_core::metrics::Manner::{Reused, Solved};
 use ceiling_core::metrics::MetricKey::{
@@ -6,13 +6,13 @@ use ceiling_core::metrics::MetricKey::{
     WrongSpread,
 };
 
-use super::{FREE_HUB, REUSE, S, Tiny, assert_close, assert_ns, figure, manners, run_of};
+use super::{FREE_HUB, REUSE, S, Tiny, assert_close, assert_ns, manners, metric_value, run_of};
 
-/// All agents mislead each other, and what is wrong seems to work.
+/// All agents publish wrong outcomes, and reusing a wrong outcome appears to work.
 const MISLED: [&str; 2] =
     ["knowledge.works_wrong=100 %", "knowledge.misleading={ share = '100 %', confidence = 1, agree = true }"];
 
-/// Every plane by which agents learn from each other, with a coordination plane that it goes with.
+/// Each learning strategy that shares outcomes, with a compatible coordination strategy.
 const PLANES: [&str; 5] = [
     "coordination.hub = {}\nlearning.hub_memory = {}",
     "coordination.independent = {}\nlearning.shared_store = {}",
@@ -22,7 +22,7 @@ const PLANES: [&str; 5] = [
 ];
 
 #[test]
-fn an_error_is_followed_to_whom_it_reaches() {
+fn the_reach_and_lifetime_of_a_wrong_outcome_are_measured() {
     let planes = format!("{FREE_HUB}\nlearning.broadcast = {{}}");
     let rows = "0,5,7\n100,5,7\n200,5,7\n300,5,8";
     let summary = Tiny { agent_count: 4, rows, planes: &planes, settings: &MISLED }.run();
@@ -31,16 +31,17 @@ fn an_error_is_followed_to_whom_it_reaches() {
     assert_close(&summary, WrongSpread, 0.5);
     assert_close(&summary, ErrorReachMean, 1.0);
     assert_close(&summary, ErrorReachMax, 2.0);
-    // Told at 5 s, and reused for the last time at 200 s.
+    // The outcome is published at 5 s and last reused at 200 s.
     assert_ns(&summary, ErrorLifeMean, (195 * S + REUSE) as f64);
 }
 
-/// Two agents that decide in turn, of which one is always wrong: the other has as many wrong answers as it reuses of it.
+/// Two agents take turns, and one of them is always wrong. The other is wrong exactly when it reuses that agent's
+/// outcome.
 #[test]
-fn the_wrong_answers_of_others_are_told_apart() {
+fn wrong_answers_of_reliable_agents_are_counted_separately() {
     let settings = [MISLED[0], "knowledge.misleading={ share = '50 %', confidence = 1 }"];
     let planes = format!("{FREE_HUB}\nlearning.broadcast = {{}}");
-    // Each of the two solves one problem, and then has that of the other.
+    // Each agent solves one problem, and then gets the problem that the other solved.
     let rows = "0,5,7\n20,5,8\n40,5,8\n60,5,7";
     let summary = Tiny { agent_count: 2, rows, planes: &planes, settings: &settings }.run();
     assert_eq!(manners(&summary), [Solved, Solved, Reused, Reused]);
@@ -49,7 +50,7 @@ fn the_wrong_answers_of_others_are_told_apart() {
 }
 
 #[test]
-fn who_deceives_others_decides_rightly() {
+fn a_deliberately_misleading_agent_answers_its_own_tasks_correctly() {
     let settings = [MISLED[0], "knowledge.misleading={ share = '100 %', on_purpose = true, confidence = 1 }"];
     let planes = format!("{FREE_HUB}\nlearning.broadcast = {{}}");
     let run = |agent_count| {
@@ -62,7 +63,7 @@ fn who_deceives_others_decides_rightly() {
 }
 
 #[test]
-fn who_needs_several_reports_solves_until_they_are_there() {
+fn agents_solve_from_scratch_until_they_have_a_quorum_of_reports() {
     let rows = "0,5,7\n100,5,7\n200,5,7\n300,5,7";
     for aggregate in ["confidence", "majority", "median"] {
         let aggregate = format!("knowledge.aggregate={aggregate}");
@@ -74,9 +75,9 @@ fn who_needs_several_reports_solves_until_they_are_there() {
     }
 }
 
-/// A third of the agents tell what never works.
+/// A third of the agents publish outcomes that never work.
 #[test]
-fn under_every_plane_feedback_makes_what_does_not_work_fade() {
+fn feedback_reduces_failed_reuses_under_every_strategy() {
     for planes in PLANES {
         let text = format!(
             r#"
@@ -93,17 +94,20 @@ fn under_every_plane_feedback_makes_what_does_not_work_fade() {
             {planes}
             "#
         );
-        let failures = |settings: &[&str]| figure(&run_of(&text, settings), FailedReuse);
-        let alone = failures(&[]);
-        let told = failures(&["knowledge.feedback=true"]);
+        let failures = |settings: &[&str]| metric_value(&run_of(&text, settings), FailedReuse);
+        let baseline = failures(&[]);
+        let with_feedback = failures(&["knowledge.feedback=true"]);
         let by_reputation = failures(&["knowledge.feedback=true", "knowledge.aggregate=reputation"]);
-        assert!(told < 0.7 * alone, "{planes}: {told} instead of {alone}");
-        assert!(by_reputation < alone, "{planes}: {by_reputation} instead of {alone}");
+        assert!(
+            with_feedback < 0.7 * baseline,
+            "{planes}: {with_feedback} with feedback, {baseline} without"
+        );
+        assert!(by_reputation < baseline, "{planes}: {by_reputation} with reputation, {baseline} without");
     }
 }
 
 #[test]
-fn a_problem_is_mastered_when_it_is_reused_often_enough() {
+fn a_problem_is_mastered_after_enough_reuses() {
     let rows = "0,5,7\n100,5,7\n200,5,7\n300,5,8";
     let settings = ["knowledge.mastery=2"];
     let planes = format!("{FREE_HUB}\nlearning.broadcast = {{}}");

@@ -1,4 +1,4 @@
-//! Spine: workflows through an ordered log, worked out on paper.
+//! Workflows on an event spine, calculated by hand.
 
 use ceiling_core::metrics::MetricKey;
 
@@ -29,7 +29,7 @@ const CHAIN: &str = r#"
     solve = "1 s"
 "#;
 
-fn swept(partitions: u32, topology: &str) -> Sweep {
+fn simulate(partitions: u32, topology: &str) -> Sweep {
     let spine = format!(
         "partitions = {partitions}, append = \"3 ms\", send = \"2 ms\", handle = \"1 ms\", replication = \"10 ms\""
     );
@@ -44,12 +44,13 @@ fn swept(partitions: u32, topology: &str) -> Sweep {
 fn every_step_passes_through_the_log() {
     for (assignment, ready_s) in [("any_idle", 0.004), ("fixed", 0.0)] {
         for partitions in [1, 2] {
-            let sweep = swept(partitions, &format!("assignment = {assignment:?}"));
-            // To be appended 3 ms, with the sending of the delivery 2 ms; replicated 10 ms; over the wire twice.
-            let through = 0.003 + 0.002 + 0.010 + 0.200;
-            // The agent handles 5 ms and sends what it has done 4 ms, with a ready 4 ms more.
+            let sweep = simulate(partitions, &format!("assignment = {assignment:?}"));
+            // Each event takes 3 ms to append, 2 ms to send, 10 ms to replicate and two network trips.
+            let through_log = 0.003 + 0.002 + 0.010 + 0.200;
+            // The agent handles the delivery (5 ms) and publishes its result (4 ms). With `any_idle`, it also sends a
+            // ready message (4 ms).
             let at_agent = 0.005 + 0.004 + ready_s;
-            let expected = 2.0 + 3.0 * through + 2.0 * at_agent;
+            let expected = 2.0 + 3.0 * through_log + 2.0 * at_agent;
             assert_close(sweep.mean("log", 4, MetricKey::TaskLatencyP50), expected);
             assert_close(sweep.mean("log", 4, MetricKey::ReplicationMean), 0.030);
             assert_close(sweep.mean("log", 4, MetricKey::Messages), if ready_s > 0.0 { 8.0 } else { 6.0 });
@@ -58,8 +59,8 @@ fn every_step_passes_through_the_log() {
 }
 
 #[test]
-fn an_event_that_nobody_is_ready_for_leaves_with_the_next_ready() {
-    // One agent and two clients that think for 7 s: the second workflow waits until the agent is ready.
+fn a_waiting_event_is_delivered_with_the_next_ready_message() {
+    // Two clients think for 7 s and share one agent, so the second workflow waits until the agent is ready.
     let text = r#"
         agents = [1]
         replicates = 1
@@ -77,18 +78,20 @@ fn an_event_that_nobody_is_ready_for_leaves_with_the_next_ready() {
         coordination.event_spine = { append = "30 ms", send = "20 ms", handle = "10 ms", replication = "0 s" }
     "#;
     let sweep = Sweep::of_text(text, &[]);
-    // Both are published at 7.1 s: the first is appended and sent by 7.15 s and done at 9.25 s; the second is
-    // appended by 7.18 s and waits. What the agent has done comes at 9.35 s together with its being ready: whose
-    // append and send to the client take 50 ms, and whose handling and sending of the second 30 ms.
+    // Both events reach the log at 7.1 s. The first is appended and sent by 7.15 s, and its step ends at 9.25 s. The
+    // second is appended by 7.18 s and waits. The agent's result and its ready message arrive at 9.35 s. Appending the
+    // result and notifying the client takes 50 ms. Handling the ready message and delivering the second event takes 30
+    // ms.
     let first_s = 9.25 + 0.1 + 0.05 + 0.1 - 7.0;
     let second_s = 9.35 + 0.05 + 0.03 + 0.1 + 2.0 + 0.1 + 0.05 + 0.1 - 7.0;
     assert_close(sweep.mean("log", 1, MetricKey::TaskLatencyMean), f64::midpoint(first_s, second_s));
-    // Of its wait the agent was deciding 2 s; before, what it decided was on the wire.
+    // Only the 2 s in which the agent runs the first step count as the second workflow's wait for an agent. The time
+    // before that is network time.
     assert_close(sweep.mean("log", 1, MetricKey::WaitForAgentMean), 2.0 / 2.0);
 }
 
 #[test]
-fn an_event_about_two_steps_is_appended_once_on_each_partition() {
+fn an_event_that_starts_two_steps_is_appended_once_per_partition() {
     let text = r#"
         agents = [4]
         replicates = 1
@@ -128,16 +131,16 @@ fn an_event_about_two_steps_is_appended_once_on_each_partition() {
         coordination.event_spine = { partitions = 2 }
     "#;
     let sweep = Sweep::of_text(text, &[]);
-    // Published by the client, and by each of four steps; delivered four times, each followed by a ready; and the
+    // The client and each of the four steps publish an event. There are four deliveries, four ready messages and the
     // final message.
     assert_close(sweep.mean("one", 4, MetricKey::Messages), 5.0 + 4.0 + 4.0 + 1.0);
     assert_close(sweep.mean("two", 4, MetricKey::Messages), 6.0 + 4.0 + 4.0 + 1.0);
 }
 
 #[test]
-fn every_event_is_replicated_in_a_time_of_its_own() {
-    // A task alone is two events: the sum of two exponential delays of mean 1 s has its median at 1.678 s and its
-    // 99th percentile at 6.638 s (Erlang's distribution with two stages).
+fn each_event_draws_its_own_replication_delay() {
+    // A single task has two events. The sum of two exponential delays with mean 1 s is Erlang-2, with a median of 1.678
+    // s and a 99th percentile of 6.638 s.
     let text = r#"
         agents = [40]
         replicates = 1
@@ -152,23 +155,23 @@ fn every_event_is_replicated_in_a_time_of_its_own() {
         coordination.event_spine = { partitions = 40, replication = { exponential = { mean = "1 s" } } }
     "#;
     let sweep = Sweep::of_text(text, &[]);
-    let figure = |metric| sweep.mean("log", 40, metric);
+    let mean = |metric| sweep.mean("log", 40, metric);
     for (metric, theory_s) in [
         (MetricKey::ReplicationMean, 2.0),
         (MetricKey::TaskLatencyP50, 1.678 + 0.001),
         (MetricKey::TaskLatencyP99, 6.638 + 0.001),
     ] {
-        let found_s = figure(metric);
+        let found_s = mean(metric);
         assert!(
             (found_s / theory_s - 1.0).abs() < 0.02,
-            "{}: {found_s} s, and not {theory_s} s",
+            "{}: expected {theory_s} s, found {found_s} s",
             metric.name()
         );
     }
 }
 
 #[test]
-fn a_delivery_brings_the_envelopes_of_all_that_come_together() {
+fn a_delivery_to_a_join_contains_the_envelopes_of_all_its_predecessors() {
     let step = |name: &str, after: &str| {
         format!("[[workload.workflow.step]]\nname = {name:?}\nafter = [{after}]\nsolve = \"1 s\"\n")
     };
@@ -183,8 +186,8 @@ fn a_delivery_brings_the_envelopes_of_all_that_come_together() {
         step("end", "\"left\", \"right\"")
     );
     let sweep = Sweep::of_text(&text, &["workload.workflow.context_bytes=1000 B"]);
-    // Published: 0 by the client, 1,000 of `plan`, twice 2,000, and 4,000 at the end. Delivered: 0 to `plan`, 1,000 to
-    // each of two, and all 3,000 to `end`.
+    // Published bytes: 0 by the client, 1,000 by `plan`, 2,000 by each branch and 4,000 by `end`. Delivered bytes: 0 to
+    // `plan`, 1,000 to each branch and 3,000 to `end`.
     let bytes = sweep.mean("log", 4, MetricKey::Bytes);
     assert!((bytes - (9_000.0 + 5_000.0)).abs() < 1.0, "{bytes} bytes");
 }

@@ -1,4 +1,4 @@
-//! Deliveries: what becomes of packets that the wire loses.
+//! Delivery of outcome packets over a lossy network.
 
 use ceiling_core::metrics::MetricKey::{Coverage, Messages, RetryMean, RoutingHops};
 use ceiling_core::metrics::{MetricKey, RunSummary};
@@ -9,9 +9,9 @@ use crate::sweep::Sweep;
 const AGENTS: f64 = 200.0;
 const LOSS: f64 = 0.3;
 
-/// Every agent is interested in one of 20 families, solves one problem of it, at 100 s, and tells the others that
-/// are interested. At the end of the run nothing is under way any more.
-const TOLD: &str = r#"
+/// Each agent is interested in one of 20 families. At 100 s it solves one problem of that family and publishes the
+/// outcome to the other interested agents. No message is in flight at the end of the run.
+const SCENARIO: &str = r#"
     agents = [200]
     replicates = 20
     duration = "190 s"
@@ -31,39 +31,43 @@ const TOLD: &str = r#"
 const LOSSY: &str = "topology.transport.loss=0.3";
 const REPEATED: &str = "topology.learning.outcome_routing.delivery=repeated";
 
-fn told(settings: &[&str]) -> Sweep {
-    let sweep = Sweep::of_text(TOLD, settings);
+fn publish_once(settings: &[&str]) -> Sweep {
+    let sweep = Sweep::of_text(SCENARIO, settings);
     for summary in sweep.summaries() {
         let counts = summary.counts;
         assert_eq!(counts.sent, counts.delivered + counts.dropped + counts.in_flight);
-        assert_eq!((counts.completed, counts.in_flight), (200, 0), "nothing is under way");
+        assert_eq!(
+            (counts.completed, counts.in_flight),
+            (200, 0),
+            "all tasks should be complete, with no message in flight"
+        );
     }
     sweep
 }
 
 fn estimate(sweep: &Sweep, metric: MetricKey) -> Estimate {
-    let figures = sweep.cells[0].values_of(metric);
-    Estimate::with_confidence(&figures, 0.999).unwrap_or_else(|| panic!("no {}", metric.name()))
+    let values = sweep.cells[0].values_of(metric);
+    Estimate::with_confidence(&values, 0.999).unwrap_or_else(|| panic!("no {}", metric.name()))
 }
 
 fn per_task(summary: &RunSummary, kind: &str) -> f64 {
     let traffic = summary.traffic.iter().find(|traffic| traffic.kind == kind);
-    traffic.and_then(|traffic| traffic.messages_per_task).expect("it is sent")
+    traffic.and_then(|traffic| traffic.messages_per_task).expect("messages of this kind were sent")
 }
 
 #[test]
-fn on_a_wire_that_loses_nothing_everybody_is_told() {
-    let sweep = told(&[]);
+fn a_lossless_network_reaches_every_interested_agent() {
+    let sweep = publish_once(&[]);
     assert_eq!(estimate(&sweep, Coverage).mean, 1.0);
     assert!(sweep.summaries().all(|summary| summary.counts.dropped == 0));
 }
 
-/// An outcome reaches an interested agent if it gets to the rendezvous agent, one of the two subscriptions did
-/// (at the start, and as the problem was met), and the push arrives. Who is the rendezvous agent itself, one of
-/// 200 on average, has the first or the second for free.
+/// An outcome reaches an interested agent if three things arrive: the publish message, at least one of the agent's two
+/// subscriptions (sent at the start and when it meets the problem), and the push. One agent in 200 is the rendezvous
+/// agent, which needs no message for its own outcome or subscription.
 #[test]
-fn what_is_sent_once_is_lost_once_and_for_all() {
-    let sweep = told(&[LOSSY]);
+fn at_most_once_delivery_does_not_recover_lost_packets() {
+    let sweep = publish_once(&[LOSSY]);
     let arrives = 1.0 - LOSS;
     let is_subscribed = 1.0 - LOSS * LOSS;
     let by_others = (1.0 - 2.0 / AGENTS) * arrives * is_subscribed * arrives;
@@ -71,9 +75,12 @@ fn what_is_sent_once_is_lost_once_and_for_all() {
     let found = estimate(&sweep, Coverage);
     println!("coverage: theory {theory:.4}, found {found:?}");
     assert!((found.mean / theory - 1.0).abs() < 0.03, "{found:?}");
-    assert!((found.mean - theory).abs() <= found.half_width.expect("there are several"), "{found:?}");
-    // As many are sent as if all arrived, but for the pushes of what has not.
-    for (lossy, lossless) in sweep.summaries().zip(told(&[]).summaries()) {
+    assert!(
+        (found.mean - theory).abs() <= found.half_width.expect("the cell has several replicates"),
+        "{found:?}"
+    );
+    // Loss reduces only the number of pushes. The same number of publishes and subscriptions is sent.
+    for (lossy, lossless) in sweep.summaries().zip(publish_once(&[]).summaries()) {
         for kind in ["publish", "subscribe"] {
             assert_eq!(per_task(lossy, kind), per_task(lossless, kind), "{kind}");
         }
@@ -83,8 +90,8 @@ fn what_is_sent_once_is_lost_once_and_for_all() {
 }
 
 #[test]
-fn what_is_sent_until_it_arrives_arrives() {
-    let (sweep, lossless) = (told(&[LOSSY, REPEATED]), told(&[]));
+fn repeated_delivery_reaches_every_interested_agent() {
+    let (sweep, lossless) = (publish_once(&[LOSSY, REPEATED]), publish_once(&[]));
     assert_eq!(estimate(&sweep, Coverage).mean, 1.0);
     let sent = estimate(&sweep, Messages).mean / estimate(&lossless, Messages).mean;
     let theory = 1.0 / (1.0 - LOSS);
@@ -93,22 +100,22 @@ fn what_is_sent_until_it_arrives_arrives() {
     assert!(sweep.summaries().all(|summary| summary.counts.dropped > 0));
 }
 
-/// Of a way of many hops, all that lies behind a lost one is spared.
+/// When a message is lost on a multi-hop route, its remaining hops are never sent.
 #[test]
-fn a_forwarder_whose_message_is_lost_forwards_it_no_more() {
+fn a_lost_message_is_not_forwarded_further() {
     const DHT: &str = "topology.learning.outcome_routing.route=dht";
-    let (lossy, lossless) = (told(&[DHT, LOSSY]), told(&[DHT]));
+    let (lossy, lossless) = (publish_once(&[DHT, LOSSY]), publish_once(&[DHT]));
     assert!(estimate(&lossy, Coverage).mean < 0.3);
     assert_eq!(estimate(&lossless, Coverage).mean, 1.0);
-    // Those that arrive are those with the shorter ways.
+    // Messages with shorter routes are more likely to arrive.
     let hops = [&lossy, &lossless].map(|sweep| estimate(sweep, RoutingHops).mean);
-    println!("hops of those that arrive: {hops:?}");
+    println!("mean hops of delivered messages, lossy and lossless: {hops:?}");
     assert!(hops[0] < 0.95 * hops[1], "{hops:?}");
     for (lossy, lossless) in lossy.summaries().zip(lossless.summaries()) {
         for kind in ["publish", "subscribe"] {
             assert!(per_task(lossy, kind) < per_task(lossless, kind), "{kind}");
         }
     }
-    let repeated = told(&[DHT, LOSSY, REPEATED]);
+    let repeated = publish_once(&[DHT, LOSSY, REPEATED]);
     assert_eq!(estimate(&repeated, Coverage).mean, 1.0);
 }

@@ -1,4 +1,4 @@
-//! Bounds: each plane saturates where it says, and no sooner.
+//! Checks that each strategy saturates at the capacity that its closed form predicts.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::swarm::Source;
@@ -6,12 +6,15 @@ use ceiling_scenario::Model;
 use ceiling_sim::replicate_seed;
 use ceiling_study::analysis::saturation;
 
-use super::particulars::PARTICULARS;
+use super::options::COORDINATION_OPTIONS;
 use super::{Pair, loaded, pairs_without_problems};
 use crate::sweep::{Sweep, load};
 
-/// How many times the bound N(D ÷ (Z + D) + b) = c closed clients drive a plane's busiest station to, in each of
-/// the runs; `None` if it states none.
+/// Returns the offered load on the bottleneck in each replicate, as a multiple of its capacity, or `None` if the
+/// strategy reports no bottleneck.
+///
+/// N closed-loop clients saturate the bottleneck at N(D ÷ (Z + D) + b) = c, where D is the demand per task, Z the rest
+/// of the cycle, b the background load per agent and c the number of cores.
 fn loads_at(scenario: &Model, agent_count: u32) -> Option<Vec<f64>> {
     let plane = &scenario.topologies[0].coordination;
     let solve_s = scenario.workload.task.solve_s_mean();
@@ -34,14 +37,14 @@ fn mean(values: &[f64]) -> f64 {
     values.iter().sum::<f64>() / values.len() as f64
 }
 
-fn least(values: &[f64]) -> f64 {
+fn min(values: &[f64]) -> f64 {
     values.iter().copied().fold(f64::INFINITY, f64::min)
 }
 
-/// The smallest size at which closed clients drive a plane to a multiple of its bound, by what is made of its runs;
-/// loads grow with the size.
-fn size_at(scenario: &Model, multiple: f64, of_runs: fn(&[f64]) -> f64) -> Option<u32> {
-    let is_enough = |agent_count: u32| Some(of_runs(&loads_at(scenario, agent_count)?) >= multiple);
+/// Returns the smallest agent count at which the load reaches `multiple` times the capacity. `aggregate` combines the
+/// loads of the replicates. The search assumes that load grows with the agent count.
+fn agent_count_at(scenario: &Model, multiple: f64, aggregate: fn(&[f64]) -> f64) -> Option<u32> {
+    let is_enough = |agent_count: u32| Some(aggregate(&loads_at(scenario, agent_count)?) >= multiple);
     is_enough(1)?;
     let mut above = (0..17).map(|exponent| 1 << exponent).find(|size| is_enough(*size) == Some(true))?;
     let mut below = above / 2;
@@ -52,61 +55,69 @@ fn size_at(scenario: &Model, multiple: f64, of_runs: fn(&[f64]) -> f64) -> Optio
     Some(above)
 }
 
-/// How busy the busiest station of a plane is at a multiple of its bound, by what is made of its runs. A large swarm tells
-/// as much in less time.
-fn busy_at(text: &str, overrides: &[&str], multiple: f64, of_runs: fn(&[f64]) -> f64) -> Option<f64> {
-    let agent_count = size_at(&loaded(text, overrides).scenario, multiple, of_runs)?;
+/// Returns the simulated utilization of the bottleneck at `multiple` times its capacity, combined over the replicates
+/// by `aggregate`. Large swarms get shorter runs, because they produce enough samples sooner.
+fn utilization_at(
+    text: &str,
+    overrides: &[&str],
+    multiple: f64,
+    aggregate: fn(&[f64]) -> f64,
+) -> Option<f64> {
+    let agent_count = agent_count_at(&loaded(text, overrides).scenario, multiple, aggregate)?;
     let size = format!("agents=[{agent_count}]");
     let length: &[&str] = if agent_count > 2_000 { &["duration=16 s", "warm_up=8 s"] } else { &[] };
     let sweep = Sweep::of_text(text, &[overrides, length, &[size.as_str()]].concat());
-    Some(of_runs(&sweep.cells[0].values_of(MetricKey::HottestStation)))
+    Some(aggregate(&sweep.cells[0].values_of(MetricKey::HottestStation)))
 }
 
 #[test]
-fn every_plane_saturates_at_its_own_stated_bound() {
-    let instant =
+fn every_strategy_saturates_at_its_predicted_capacity() {
+    let low_overhead =
         ["topology.transport.latency=0 s", "agent.handle=50 us", "agent.send=50 us", "agent.step_cpu=0 s"];
     let mut tested_count = 0;
     for pair in pairs_without_problems() {
         let Pair { name, text, .. } = &pair;
-        for settings in std::iter::once([].as_slice()).chain(PARTICULARS) {
-            let settings = pair.of_coordination(settings);
-            let overrides: Vec<&str> = settings.iter().map(String::as_str).chain(instant).collect();
-            let is_known = settings.is_empty() || load(text, &overrides).is_ok();
-            // A queue that refuses leaves its station idle while the refused wait to come again.
-            if !is_known || settings.iter().any(|setting| setting.contains("queue_places")) {
+        for settings in std::iter::once([].as_slice()).chain(COORDINATION_OPTIONS) {
+            let settings = pair.coordination_overrides(settings);
+            let overrides: Vec<&str> = settings.iter().map(String::as_str).chain(low_overhead).collect();
+            let is_accepted = settings.is_empty() || load(text, &overrides).is_ok();
+            // A bounded queue leaves its station idle while rejected messages wait to be resent.
+            if !is_accepted || settings.iter().any(|setting| setting.contains("queue_capacity")) {
                 continue;
             }
-            // Where chance divides the agents, each run has a bound of its own.
-            let below = busy_at(text, &overrides, 0.7, mean);
-            let (Some(below), Some(beyond)) = (below, busy_at(text, &overrides, 1.3, least)) else {
+            // If agents are assigned to stations at random, each replicate has its own capacity.
+            let below = utilization_at(text, &overrides, 0.7, mean);
+            let (Some(below), Some(beyond)) = (below, utilization_at(text, &overrides, 1.3, min)) else {
                 continue;
             };
             tested_count += 1;
-            assert!(beyond > 0.98, "{name}, {settings:?}: {beyond} busy at 1.3 × its bound");
-            assert!((0.6..0.75).contains(&below), "{name}, {settings:?}: {below} busy at 0.7 × its bound");
+            assert!(beyond > 0.98, "{name}, {settings:?}: utilization {beyond} at 1.3 × capacity");
+            assert!(
+                (0.6..0.75).contains(&below),
+                "{name}, {settings:?}: utilization {below} at 0.7 × capacity"
+            );
         }
     }
-    assert!(tested_count >= 5, "the bounds were found");
+    assert!(tested_count >= 5, "too few strategies report a bottleneck");
 }
 
-/// What charts and tables say of a plane's saturation is what the plane states.
+/// `saturation` is the capacity that charts and tables show.
 #[test]
-fn the_predicted_saturation_is_the_stated_bound() {
-    let instant =
+fn the_reported_capacity_matches_the_bottleneck_of_the_strategy() {
+    let low_overhead =
         ["topology.transport.latency=0 s", "agent.handle=0 s", "agent.step_cpu=0 s", "agent.send=0 s"];
     for Pair { name: pair, text, .. } in pairs_without_problems() {
-        let scenario = loaded(&text, &instant).scenario;
+        let scenario = loaded(&text, &low_overhead).scenario;
         let predicted = saturation(&scenario, &scenario.topologies[0]);
-        let size = size_at(&scenario, 1.0, mean);
+        let size = agent_count_at(&scenario, 1.0, mean);
         assert_eq!(predicted.map(|size| size.ceil() as u32), size, "{pair}: {predicted:?}");
     }
 }
 
-/// With an open process the bound is a rate: the busiest station is full, and the run says that it has no
-/// steady state.
+/// With open arrivals, capacity is a rate. Above that rate, the bottleneck is saturated and the run reports no steady
+/// state.
 #[test]
-fn every_plane_is_without_a_steady_state_beyond_its_rate() {
+fn no_strategy_has_a_steady_state_above_its_maximum_rate() {
     for Pair { name: pair, text, .. } in pairs_without_problems() {
         let scenario = loaded(&text, &[]).scenario;
         let plane = &scenario.topologies[0].coordination;
@@ -117,7 +128,7 @@ fn every_plane_is_without_a_steady_state_beyond_its_rate() {
         let rate = format!("workload.arrivals.poisson.rate={rate_hz:.3} /s");
         let sweep = Sweep::of_text(&text, &[&rate, "agents=[2000]", "drain=10 s"]);
         let busy = sweep.mean("pair", 2_000, MetricKey::HottestStation);
-        assert!(busy > 0.98, "{pair}: {busy} busy at 1.3 × its rate");
+        assert!(busy > 0.98, "{pair}: utilization {busy} at 1.3 × the maximum rate");
         assert_eq!(sweep.cells[0].status(), RunStatus::NoSteadyState, "{pair}");
     }
 }

@@ -1,4 +1,4 @@
-//! Memories: how long an agent and a hub keep an outcome, and which.
+//! Which outcomes an agent or a hub remembers, and for how long.
 
 use ceiling_core::metrics::Manner::{self, Reused, Solved};
 use ceiling_core::metrics::MetricKey::{PathsRealised, RedundantByItself, Reuse};
@@ -8,21 +8,22 @@ use super::{
     FREE_HUB, HANDLE, MS, REUSE, S, SEND, Tiny, WIRE, assert_close, decided_at, decision, manners, run_of,
 };
 
-const ALONE: &str = "coordination.independent = {}";
+const INDEPENDENT: &str = "coordination.independent = {}";
 
-fn alone(rows: &str, settings: &[&str]) -> RunSummary {
-    Tiny { agent_count: 1, rows, planes: ALONE, settings }.run()
+fn single_agent(rows: &str, settings: &[&str]) -> RunSummary {
+    Tiny { agent_count: 1, rows, planes: INDEPENDENT, settings }.run()
 }
 
-/// The tasks of one agent about these problems, 100 s apart.
+/// Gives `problems` to one agent, 100 s apart, and returns whether each was solved or reused.
 fn in_turn(problems: &[u32], settings: &[&str]) -> Vec<Manner> {
-    let rows = problems.iter().enumerate().map(|(place, problem)| format!("{},1,{problem}", 100 * place));
-    manners(&alone(&rows.collect::<Vec<_>>().join("\n"), settings))
+    let rows = problems.iter().enumerate().map(|(index, problem)| format!("{},1,{problem}", 100 * index));
+    manners(&single_agent(&rows.collect::<Vec<_>>().join("\n"), settings))
 }
 
-/// Two are remembered: 1 and 2; 2 and 3; 3 and 1; then 3 is used, and is the first to go all the same.
+/// The memory holds two outcomes: first 1 and 2, then 2 and 3, then 3 and 1. Outcome 3 is then reused, but is still
+/// evicted next.
 #[test]
-fn what_was_first_in_a_memory_is_first_out_however_often_it_is_used() {
+fn memory_evicts_in_fifo_order_regardless_of_use() {
     let problems = [1, 2, 3, 1, 3, 2, 1, 3];
     let expected = [Solved, Solved, Solved, Solved, Reused, Solved, Reused, Solved];
     assert_eq!(in_turn(&problems, &["knowledge.memory=2"]), expected);
@@ -31,17 +32,17 @@ fn what_was_first_in_a_memory_is_first_out_however_often_it_is_used() {
 }
 
 #[test]
-fn an_outcome_is_used_until_its_time_is_over() {
-    // Emitted at 1 s, good for 10 s.
+fn an_outcome_is_reused_until_its_time_to_live_expires() {
+    // The outcome is published at 1 s and is valid for 10 s.
     for (second_s, manner) in [("10.999999999", Reused), ("11", Solved), ("500", Solved)] {
         let rows = format!("0,1,7\n{second_s},1,7");
-        assert_eq!(manners(&alone(&rows, &["knowledge.time_to_live=10 s"]))[1], manner, "{second_s}");
+        assert_eq!(manners(&single_agent(&rows, &["knowledge.time_to_live=10 s"]))[1], manner, "{second_s}");
     }
 }
 
-/// A reuse that is told as well begins a life of its own.
+/// With `emit = "always"`, a reuse is published as a new outcome with its own time to live.
 #[test]
-fn who_tells_everything_keeps_an_outcome_alive() {
+fn publishing_reuses_keeps_an_outcome_alive() {
     let emitted = |emit: &str| {
         let planes = format!("{FREE_HUB}\nlearning.hub_memory = {{ look_up = \"0 s\" }}");
         let settings = ["knowledge.time_to_live=8 s", emit];
@@ -56,7 +57,7 @@ fn who_tells_everything_keeps_an_outcome_alive() {
     assert_close(&always, PathsRealised, 2.0);
 }
 
-/// One agent that remembers nothing, and a hub that does; the only problem again and again.
+/// Runs one agent without memory and a hub with memory, on a single recurring problem.
 fn with_hub(settings: &[&str]) -> RunSummary {
     let text = "agents = [1]\nreplicates = 1\nduration = \"10 s\"\nwarm_up = \"0 s\"\n\
         agent = { send = \"1 ms\", handle = \"1 ms\" }\nworkload.task.solve = \"5 s\"\n\
@@ -67,47 +68,47 @@ fn with_hub(settings: &[&str]) -> RunSummary {
     run_of(text, settings)
 }
 
-/// The visit that files an outcome looks up what helps with the next task, and finds it.
+/// One hub job stores the outcome and then does the lookup for the next task, so the lookup finds it.
 #[test]
-fn a_hub_files_what_a_result_tells_before_it_makes_up_the_next_instruction() {
+fn a_hub_stores_an_outcome_before_it_builds_the_next_instruction() {
     let summary = with_hub(&["duration=5.5 s"]);
     let visit = |filing: u64| HANDLE + 40 * MS + filing + 800_000 + SEND;
     let back = |filing: u64| SEND + WIRE + visit(filing) + WIRE + HANDLE;
     let second = 5 * S + back(3 * MS) + REUSE;
-    // Only a solve is told, so there is nothing to file from then on.
+    // Reuses are not published, so later results have nothing to store.
     let third = second + back(0) + REUSE;
     assert_eq!([0, 1, 2].map(|number| decided_at(&summary, number)), [5 * S, second, third]);
     assert_eq!(manners(&summary)[..3], [Solved, Reused, Reused]);
 }
 
-/// The first result is longer by the packet that it brings; every instruction is, too.
+/// The first result and every later instruction grow by the size of the packet that they contain.
 #[test]
-fn packets_make_results_and_instructions_longer() {
-    // Three tasks are completed in the window: one solve and two reuses.
+fn packets_increase_the_size_of_results_and_instructions() {
+    // Three tasks complete in the window: one solve and two reuses.
     let summary = with_hub(&["duration=5.6 s"]);
     let bytes_of = |kind: &str| {
         let traffic = summary.traffic.iter().find(|traffic| traffic.kind == kind);
-        traffic.and_then(|traffic| traffic.bytes_per_task).expect("it is sent") - 512.0
+        traffic.and_then(|traffic| traffic.bytes_per_task).expect("messages of this kind were sent") - 512.0
     };
     let packet_bytes = bytes_of("instruction");
     assert!((400.0..=512.0).contains(&packet_bytes), "{packet_bytes}");
     assert!((3.0 * bytes_of("result") - packet_bytes).abs() < 1e-9);
 }
 
-/// A client thinks for 10 s between its tasks, and an outcome is good for 5 s. The instruction brings it while
-/// it is alive, and when the decision is made it no longer is.
+/// The client thinks for 10 s between tasks, and an outcome is valid for 5 s. The outcome is valid when the instruction
+/// delivers it, but has expired when the step starts.
 #[test]
-fn an_outcome_that_has_died_since_it_was_brought_is_not_used() {
+fn an_outcome_that_expires_after_delivery_is_not_reused() {
     let settings = ["duration=100 s", "workload.arrivals.closed.think=10 s", "knowledge.time_to_live=5 s"];
     let summary = with_hub(&settings);
     assert!(summary.decisions.len() > 5);
     assert!(summary.decisions.iter().all(|decision| decision.manner == Solved), "{:?}", manners(&summary));
 }
 
-/// Both tasks come to the same agent. It has the answer as it begins with the second.
+/// Both tasks go to the same agent, which has the outcome of the first when it starts the second.
 #[test]
-fn an_agent_knows_what_it_found_out_while_a_task_waited_for_it() {
-    let summary = alone("0,10,7\n1,10,7", &[]);
+fn a_queued_task_reuses_an_outcome_produced_while_it_waited() {
+    let summary = single_agent("0,10,7\n1,10,7", &[]);
     assert_eq!(manners(&summary), [Solved, Reused]);
     assert_eq!(decided_at(&summary, 1), 10 * S + REUSE);
     assert_close(&summary, RedundantByItself, 0.0);

@@ -1,4 +1,4 @@
-//! Traced: what a task is said to have gone through is all of its latency, under every plane.
+//! Checks that the entries of a task's trace add up to its latency under every strategy.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::MetricKey;
@@ -7,13 +7,13 @@ use ceiling_sim::{RunRequest, Trace, TraceRequest, run, trace};
 
 use super::cases;
 
-/// Every so many cases are traced: planes and circumstances alternate in them.
-const EVERY: usize = 7;
+/// Only every seventh case is traced. The sample still covers different strategies and variants.
+const STRIDE: usize = 7;
 
 #[test]
-fn the_entries_of_a_trace_are_its_latency() {
+fn the_entries_of_a_trace_cover_the_whole_latency() {
     let (mut traced_count, mut has_waited_for_another) = (0, false);
-    for (case, loaded) in cases().into_iter().step_by(EVERY) {
+    for (case, loaded) in cases().into_iter().step_by(STRIDE) {
         let scenario = &loaded.scenario;
         let request = RunRequest {
             scenario,
@@ -35,34 +35,38 @@ fn the_entries_of_a_trace_are_its_latency() {
                 until: None,
                 job_count_max: 10_000,
             };
-            trace(&request).expect("the work can be read")
+            trace(&request).expect("the workload is readable")
         };
-        let summary = run(&request).expect("the books close");
+        let summary = run(&request).expect("the conservation checks pass");
         let Some(slowest) = traced(None) else {
-            assert!(summary.counts.censored > 0, "{case}: some task is completed");
+            assert!(summary.counts.censored > 0, "{case}: no task was traced, although none was censored");
             continue;
         };
         traced_count += 1;
-        assert_is_whole(&slowest, &case);
+        assert_is_complete(&slowest, &case);
         has_waited_for_another |= slowest.entries.iter().any(|entry| entry.behind.is_some());
-        // Asked for by its address, it is the same.
+        // Requesting the same task by its address gives the same trace.
         assert_eq!(traced(Some(slowest.task.task)).as_ref(), Some(&slowest), "{case}");
-        // No other one took longer.
-        let longest_s = summary.figures.value(MetricKey::TaskLatencyMax).expect("tasks were completed");
-        let own_s = (slowest.task.completed_at - slowest.task.released_at).as_s();
-        assert!(summary.counts.censored > 0 || own_s == longest_s, "{case}: {own_s} s, and {longest_s} s");
+        // By default, the slowest task is traced.
+        let longest_s = summary.figures.value(MetricKey::TaskLatencyMax).expect("tasks completed");
+        let traced_s = (slowest.task.completed_at - slowest.task.released_at).as_s();
+        assert!(
+            summary.counts.censored > 0 || traced_s == longest_s,
+            "{case}: the traced task took {traced_s} s, the slowest {longest_s} s"
+        );
     }
     assert!(traced_count > 50 && has_waited_for_another, "{traced_count} were traced");
 }
 
-/// The entries follow each other from the release to the completion, and a decision is among them.
-fn assert_is_whole(trace: &Trace, case: &str) {
+/// Checks that the entries cover the time from arrival to completion in order, and that one of them is a step
+/// execution.
+fn assert_is_complete(trace: &Trace, case: &str) {
     let mut until = trace.task.released_at;
     for entry in &trace.entries {
         assert!(entry.until > until, "{case}: {trace:?}");
         until = entry.until;
     }
     assert_eq!(until, trace.task.completed_at, "{case}");
-    let decides = trace.entries.iter().any(|entry| matches!(entry.part, Part::Decide | Part::Human));
-    assert!(decides, "{case}: {:?}", trace.entries);
+    let has_execution = trace.entries.iter().any(|entry| matches!(entry.part, Part::Decide | Part::Human));
+    assert!(has_execution, "{case}: {:?}", trace.entries);
 }

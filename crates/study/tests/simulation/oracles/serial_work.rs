@@ -1,4 +1,4 @@
-//! Serial work: four cores of a hub that take turns for a third of their work bring less than three times one.
+//! Hubs whose cores share a lock for a third of their work, compared with the machine repairman model.
 
 use ceiling_core::metrics::MetricKey::{HubCpu, TaskLatencyMean, Throughput};
 use ceiling_study::experiment::Execution;
@@ -7,7 +7,7 @@ use super::assert_agrees;
 use super::theory::ClosedHub;
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// A hub that always has enough to do.
+/// A saturated hub.
 const HUB: &str = r#"
 agents = [60]
 replicates = 16
@@ -22,40 +22,41 @@ coordination.hub = { cores = 4, result = { exponential = { mean = "660 ms" } }, 
 transport.latency = "0 s"
 "#;
 
-fn swept(overrides: &[&str]) -> Sweep {
+fn simulate(overrides: &[&str]) -> Sweep {
     let loaded = load(HUB, overrides).unwrap_or_else(|report| panic!("{report}"));
     Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
 }
 
-/// A core that waits for its turn is taken: the cores are the clients of a machine repairman.
+/// A core stays occupied while it waits for the lock. The cores are the machines, and the lock is the repairman.
 #[test]
-fn cores_that_take_turns_are_a_machine_repairman() {
+fn cores_that_share_a_lock_match_the_machine_repairman_model() {
     for cores in [1, 4, 40] {
         let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(cores);
-        let sweep = swept(&[&format!("topology.coordination.hub.cores={cores}")]);
+        let sweep = simulate(&[&format!("topology.coordination.hub.cores={cores}")]);
         assert_agrees(&sweep, "only", 60, &[(Throughput, busy_ratio / 0.34), (HubCpu, 1.0)]);
     }
 }
 
 #[test]
-fn a_slow_hub_is_slow_under_its_lock() {
+fn a_slowdown_also_applies_to_serial_work() {
     let slow = "fault=[{ of = 'hub', speed = 0.5, at = '100 s' }]";
     let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.68, think_s: 1.32 }.solve(4);
-    assert_agrees(&swept(&[slow]), "only", 60, &[(Throughput, busy_ratio / 0.68)]);
+    assert_agrees(&simulate(&[slow]), "only", 60, &[(Throughput, busy_ratio / 0.68)]);
 }
 
-/// Nine tenths of the time it is up, and goes on where it was.
+/// The hub is up 90 % of the time, and resumes its work after each outage.
 #[test]
-fn turns_outlast_a_stop() {
+fn serial_work_resumes_after_an_outage() {
     let stops = "fault=[{ of = 'hub', keeps_work = true, mtbf = '18 s', mttr = '2 s' }]";
     let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(4);
-    assert_agrees(&swept(&[stops]), "only", 60, &[(Throughput, 0.9 * busy_ratio / 0.34)]);
+    assert_agrees(&simulate(&[stops]), "only", 60, &[(Throughput, 0.9 * busy_ratio / 0.34)]);
 }
 
-/// A result comes after 10 s, and takes 2 s and then 2 s under the lock at half speed. At 11 s the hub crashes for a second.
+/// A result arrives at 10 s. At half speed, it takes 2 s of parallel and 2 s of serial work. The hub crashes at 11 s,
+/// and restarts the job at 12 s.
 #[test]
 fn a_crash_repeats_the_work_of_a_slow_hub_once() {
-    let sweep = swept(&[
+    let sweep = simulate(&[
         "agents=[1]",
         "replicates=1",
         "duration='15 s'",
@@ -63,7 +64,7 @@ fn a_crash_repeats_the_work_of_a_slow_hub_once() {
         "workload.task.solve='10 s'",
         "topology.coordination.hub.result='1 s'",
         "topology.coordination.hub.serial='1 s'",
-        "fault=[{ of = 'hub', speed = 0.5, at = '1 s' }, { of = 'hub', at = '11 s', lasts = '1 s' }]",
+        "fault=[{ of = 'hub', speed = 0.5, at = '1 s' }, { of = 'hub', at = '11 s', duration = '1 s' }]",
     ]);
     let latency_s = sweep.mean("only", 1, TaskLatencyMean);
     assert!((latency_s - 16.0).abs() < 1e-6, "{latency_s}");

@@ -1,4 +1,4 @@
-//! Work: what tasks have in common, and what they cost.
+//! Properties of the generated workload: correlations between tasks, token counts, costs and kinds of work.
 
 use ceiling_core::metrics::MetricKey::{
     Cost, DecideMean, InputTokens, OutputTokens, RoundIcc, TaskLatencyMean, TaskLatencyP50, TaskLatencyP90,
@@ -19,24 +19,25 @@ const ROUNDS: &str = r#"
     coordination.independent = {}
 "#;
 
-/// Two uniform variables of a Gaussian copula with correlation r correlate by 6 ÷ π × asin(r ÷ 2).
+/// Under a Gaussian copula with correlation r, two uniform variables have the correlation 6 ÷ π × asin(r ÷ 2).
 #[test]
-fn uniform_rounds_correlate_as_a_gaussian_copula_says() {
+fn uniform_durations_in_a_round_correlate_as_in_a_gaussian_copula() {
     let theory = 6.0 / std::f64::consts::PI * libm::asin(0.25);
     assert_agrees(&Sweep::of_text(ROUNDS, &[]), "alone", 10, &[(RoundIcc, theory)]);
 }
 
-/// Two lognormal ones by (exp(rσ²) − 1) ÷ (exp(σ²) − 1).
+/// Under a Gaussian copula with correlation r, two lognormal variables have the correlation (exp(rσ²) − 1) ÷ (exp(σ²) −
+/// 1).
 #[test]
-fn lognormal_rounds_correlate_as_a_gaussian_copula_says() {
+fn lognormal_durations_in_a_round_correlate_as_in_a_gaussian_copula() {
     let overrides = ["workload.task.solve={ lognormal = { mean = '1 s', cv = 0.5 } }"];
     let theory = libm::expm1(0.5 * libm::log(1.25)) / 0.25;
     assert_agrees(&Sweep::of_text(ROUNDS, &overrides), "alone", 10, &[(RoundIcc, theory)]);
 }
 
-/// Decisions of a constant nominal time are as long as the environment makes them: lognormal, mean 1.
+/// Each epoch multiplies the constant step duration by a lognormal factor with mean 1.
 #[test]
-fn epochs_make_decisions_lognormal() {
+fn epochs_make_constant_step_durations_lognormal() {
     let scenario = r#"
         agents = [40]
         replicates = 20
@@ -62,7 +63,7 @@ fn epochs_make_decisions_lognormal() {
 }
 
 #[test]
-fn tokens_become_seconds_and_money() {
+fn token_counts_determine_step_duration_and_cost() {
     let scenario = r#"
         agents = [10]
         replicates = 10
@@ -90,9 +91,9 @@ fn tokens_become_seconds_and_money() {
     assert_agrees(&Sweep::of_text(scenario, &[]), "alone", 10, &claims);
 }
 
-/// Three quarters of the work takes 1 s at each step, the rest 5 s, but for a step that says for itself how long it takes.
+/// Steps take 1 s for three quarters of the workflows and 5 s for the rest, unless a step sets its own duration.
 #[test]
-fn a_kind_of_work_takes_its_own_time_at_every_step() {
+fn a_kind_of_work_sets_the_default_duration_of_every_step() {
     let sweep = Sweep::of_text(
         r#"
         agents = [100]

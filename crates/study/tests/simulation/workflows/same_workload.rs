@@ -1,4 +1,4 @@
-//! Same work: a step is what it is under every plane and assignment, and the books close.
+//! Checks that every strategy and assignment runs the same workflows, with the same steps, problems and durations.
 
 use std::collections::BTreeMap;
 
@@ -85,7 +85,7 @@ const SCENARIO: &str = r#"
     [[topology]]
     name = "loaded_tree"
     assignment = "least_loaded"
-    coordination.hierarchy = { fan_out = 3, hub = { result = "5 ms", queue_places = 1, cores = 1 } }
+    coordination.hierarchy = { fan_out = 3, hub = { result = "5 ms", queue_capacity = 1, cores = 1 } }
     transport = { loss = 0.02, retry.timeout = "100 ms" }
     [[topology]]
     name = "peer"
@@ -102,7 +102,7 @@ const SCENARIO: &str = r#"
     learning.gossip = {}
 "#;
 
-/// What was decided of each workflow, whoever did it: the problems and what it takes to solve them.
+/// For each workflow, its steps with their problems and solve times, regardless of which agent ran them.
 type Workflows = BTreeMap<(Option<u32>, u32), Vec<(Option<u16>, u64, u64)>>;
 
 fn workflows(decisions: &[DecisionRecord]) -> Workflows {
@@ -116,7 +116,7 @@ fn workflows(decisions: &[DecisionRecord]) -> Workflows {
 }
 
 #[test]
-fn every_plane_leads_workflows_of_the_same_steps() {
+fn every_strategy_runs_the_same_workflows() {
     for arrivals in
         ["workload.arrivals.closed={ think = '1 s' }", "workload.arrivals.poisson={ rate = '1.4 /s' }"]
     {
@@ -130,17 +130,22 @@ fn every_plane_leads_workflows_of_the_same_steps() {
         let reference = of("independent");
         for topology in &sweep.scenario.topologies {
             let found = of(&topology.name);
-            // A choice takes one of two steps, so that a whole workflow has five of the six.
-            let whole = found.iter().filter(|(_, steps)| steps.len() == 5);
-            let compared: Vec<bool> = whole
+            // The choice skips one step, so a complete workflow has five of the six.
+            let complete = found.iter().filter(|(_, steps)| steps.len() == 5);
+            let compared: Vec<bool> = complete
                 .filter_map(|(address, steps)| {
                     Some(reference.get(address).filter(|other| other.len() == 5)? == steps)
                 })
                 .collect();
             println!("{}: {} workflows, {} compared", topology.name, found.len(), compared.len());
-            assert!(compared.len() > 200, "{}: {} are too few", topology.name, compared.len());
+            assert!(
+                compared.len() > 200,
+                "{}: only {} workflows could be compared",
+                topology.name,
+                compared.len()
+            );
             assert!(compared.iter().all(|is_same| *is_same), "{}", topology.name);
-            assert!(found.values().all(|steps| steps.len() <= 5), "{}: a step was done twice", topology.name);
+            assert!(found.values().all(|steps| steps.len() <= 5), "{}: a step ran twice", topology.name);
         }
     }
 }

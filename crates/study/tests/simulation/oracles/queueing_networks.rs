@@ -1,18 +1,18 @@
-//! Networks: workflows whose steps follow each other from agent to agent.
+//! Sequential workflows, compared with open and closed queueing networks.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, TaskLatencyMean, Throughput};
 
-use super::{assert_agrees, assert_is_felt};
+use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
-/// A station of a closed network: mean demand of a visit in seconds, and visits.
+/// A station of a closed network: the mean demand per visit in seconds, and the number of visits.
 type Station = (f64, f64);
 
-/// Jain's example: the processor and two disks.
+/// Jain's example of a processor and two disks.
 const JAIN: [Station; 3] = [(0.125, 16.0), (0.3, 10.0), (0.2, 5.0)];
 
-/// Mean time of a visit at each station with `client_count` clients that think for `think_s`: exact mean value
-/// analysis.
+/// Returns the mean time per visit at each station, by exact mean value analysis for `client_count` clients with the
+/// think time `think_s`.
 fn visit_times(stations: &[Station], think_s: f64, client_count: u32) -> Vec<f64> {
     let mut levels = vec![0.0; stations.len()];
     let mut times = vec![0.0; stations.len()];
@@ -37,12 +37,15 @@ fn response_s(stations: &[Station], think_s: f64, client_count: u32) -> f64 {
 #[test]
 fn mean_value_analysis_gives_the_published_values() {
     for (found, published) in visit_times(&JAIN, 4.0, 20).into_iter().zip([0.373, 4.854, 0.300]) {
-        assert!((found - published).abs() < 5e-4, "{found} s where {published} s is published");
+        assert!(
+            (found - published).abs() < 5e-4,
+            "found {found} s, but the published value is {published} s"
+        );
     }
 }
 
 #[test]
-fn a_chain_is_a_row_of_m_m_1() {
+fn a_chain_of_steps_is_a_tandem_of_m_m_1_queues() {
     let sweep = Sweep::of_file("oracles/tandem.toml", &[]);
     let theory_s: f64 =
         [0.4, 0.8, 1.2].map(|demand_s: f64| demand_s / (1.0 - 0.5 * demand_s)).into_iter().sum();
@@ -50,7 +53,7 @@ fn a_chain_is_a_row_of_m_m_1() {
 }
 
 #[test]
-fn a_closed_network_is_as_mean_value_analysis_says() {
+fn a_closed_network_matches_mean_value_analysis() {
     let sweep = Sweep::of_file("oracles/closed_network.toml", &[]);
     let theory_s = response_s(&JAIN, 4.0, 20);
     assert_agrees(&sweep, "alone", 20, &[(TaskLatencyMean, theory_s), (Throughput, 20.0 / (4.0 + theory_s))]);
@@ -60,9 +63,9 @@ fn a_closed_network_is_as_mean_value_analysis_says() {
 }
 
 #[test]
-fn a_longer_think_time_is_felt() {
+fn the_comparison_detects_a_longer_think_time() {
     let longer = "workload.arrivals.closed.think={ exponential = { mean = '8 s' } }";
     let sweep = Sweep::of_file("oracles/closed_network.toml", &[longer, "agents=[5]"]);
     let theory_s = response_s(&JAIN, 4.0, 5);
-    assert_is_felt(&sweep, "alone", 5, &[(TaskLatencyMean, theory_s)]);
+    assert_disagrees(&sweep, "alone", 5, &[(TaskLatencyMean, theory_s)]);
 }

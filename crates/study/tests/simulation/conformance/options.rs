@@ -1,12 +1,12 @@
-//! Particulars: what only some planes know, each as overrides below its own table.
+//! Options that only some strategies accept, as overrides relative to the strategy's table.
 
-/// What only some coordination planes know, as overrides below their own table.
-pub(super) const PARTICULARS: [&[&str]; 34] = [
-    &["queue_places=1"],
-    &["queue_places=0", "cores=1"],
+/// Options of coordination strategies.
+pub(super) const COORDINATION_OPTIONS: [&[&str]; 34] = [
+    &["queue_capacity=1"],
+    &["queue_capacity=0", "cores=1"],
     &["dispatch=separate"],
     &["discipline=processor_sharing"],
-    &["discipline=processor_sharing", "queue_places=1", "cores=1"],
+    &["discipline=processor_sharing", "queue_capacity=1", "cores=1"],
     &["heartbeat_interval=1 s", "heartbeat=2 ms"],
     &["per_agent=1 ms"],
     &["result=0 s", "handle=0 s", "send=0 s"],
@@ -14,15 +14,16 @@ pub(super) const PARTICULARS: [&[&str]; 34] = [
     &["watch=ancestors"],
     &["watch=role", "poll_interval=10 s"],
     &["watch=role_standing", "poll_interval=1 s"],
-    // As often as it comes: but seldom, since the steps of an overloaded swarm wait long.
+    // Effectively no limit on outstanding polls. The interval is long, because steps wait a long time in an overloaded
+    // swarm.
     &["max_outstanding=1000000", "poll_interval=20 s"],
     &["shards=1"],
     &["shards=40", "points=1", "transfer_bytes=0 B"],
     &["shards=3", "transfer={ exponential = { mean = '3 ms' } }", "hub.dispatch=separate"],
-    &["hub.queue_places=1"],
-    &["hub.queue_places=0", "hub.cores=1"],
+    &["hub.queue_capacity=1"],
+    &["hub.queue_capacity=0", "hub.cores=1"],
     &["hub.discipline=processor_sharing"],
-    &["hub.discipline=processor_sharing", "hub.queue_places=1", "hub.cores=1"],
+    &["hub.discipline=processor_sharing", "hub.queue_capacity=1", "hub.cores=1"],
     &["hub.heartbeat_interval=1 s", "hub.heartbeat=2 ms"],
     &["hub.per_agent=1 ms"],
     &["hub.result=0 s", "hub.handle=0 s", "hub.send=0 s"],
@@ -32,15 +33,15 @@ pub(super) const PARTICULARS: [&[&str]; 34] = [
     &["quota=20", "low_water=15", "levels=3", "request={ exponential = { mean = '5 ms' } }"],
     &["hub.handle=0 s", "hub.send=0 s", "request=0 s", "summary=3 ms", "summary_interval=500 ms"],
     &["fetch=notified", "put=3 ms", "take={ exponential = { mean = '5 ms' } }", "done=1 ms"],
-    &["fetch={ poll = { interval = '300 ms', factor = 2, longest = '2 s', jitter = 0.5 } }"],
+    &["fetch={ poll = { interval = '300 ms', factor = 2, max_delay = '2 s', jitter = 0.5 } }"],
     &["batch=3", "fetch={ long_poll = { wait = '700 ms' } }"],
     &["claim_gap=400 ms", "fetch={ poll = { interval = '200 ms' } }"],
     &["lease=1500 ms", "batch=2"],
     &["scaling={ least = 2, every = '3 s', start = '2 s', stop_after = '6 s' }"],
 ];
 
-/// What only some learning planes know, as overrides below their own table.
-pub(super) const LEARNING_PARTICULARS: [&[&str]; 19] = [
+/// Options of learning strategies.
+pub(super) const LEARNING_OPTIONS: [&[&str]; 19] = [
     &["mode=push", "holders=3"],
     &["mode=pull", "route=index", "holders=3"],
     &["route=index", "churn=0.02 /s", "index_interval=3 s", "index_fanout=2"],
@@ -54,7 +55,7 @@ pub(super) const LEARNING_PARTICULARS: [&[&str]; 19] = [
     &["kind=cache", "handle=0 s", "send=0 s", "query=0 s"],
     &["kind=cache", "eviction=age", "capacity=3", "cores=1"],
     &["eviction=age", "capacity=5", "growth=2 %", "insert={ exponential = { mean = '9 ms' } }"],
-    &["cores=1", "query={ exponential = { mean = '30 ms' } }", "queue_places=1"],
+    &["cores=1", "query={ exponential = { mean = '30 ms' } }", "queue_capacity=1"],
     &["delivery=repeated"],
     &["interval=1 s", "synchronised=true", "forward=while_kept"],
     &["forward={ rounds = 1 }", "fanout=1", "packets=1"],

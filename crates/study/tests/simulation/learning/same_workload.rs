@@ -1,4 +1,4 @@
-//! Same work: whatever the topology, a task is what its address says.
+//! Checks that a task depends only on its address (client and number), so that all topologies get the same workload.
 
 use ceiling_core::metrics::{DecisionRecord, RunSummary};
 use ceiling_model::swarm::{Problem, Workload};
@@ -8,7 +8,7 @@ use ceiling_study::experiment::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
 
-/// Everything that may draw, in topologies that treat the work differently.
+/// A workload with many sources of randomness, and topologies that process it differently.
 const SWARM: &str = r#"
     agents = [12]
     replicates = 1
@@ -62,29 +62,30 @@ const OPEN: &str = "workload.arrivals={ gamma = { rate_per_agent = '0.5 /s', cv 
 const SEVERAL_CLIENTS: &str =
     "workload.arrivals.closed={ think = { exponential = { mean = '1 s' } }, clients_per_agent = 2 }";
 
-/// The decisions of a run by client and number: of an open process by number alone.
+/// Returns the decisions of a run, sorted by client and number. Open arrivals have no client.
 fn in_order(summary: &RunSummary) -> Vec<DecisionRecord> {
     let mut decisions = summary.decisions.clone();
     decisions.sort_by_key(|decision| (decision.client, decision.number));
     decisions
 }
 
-/// What may depend on nothing but the address.
+/// Returns the fields of a decision that must depend only on the task's address.
 fn work(decision: &DecisionRecord) -> (u64, u64, u64, u64) {
     let DecisionRecord { problem, signature, solve, confidence, .. } = decision;
     (*problem, *signature, solve.as_ns(), confidence.to_bits())
 }
 
-/// Holds each run's decisions to those of the first, as far as both have got. Returns how many were compared.
-fn compared(runs: &[Vec<DecisionRecord>]) -> usize {
+/// Checks each run's tasks against the first run's, where both completed the task. Returns the number of tasks
+/// compared.
+fn compare_runs(runs: &[Vec<DecisionRecord>]) -> usize {
     let mut count = 0;
     for other in &runs[1..] {
         for decision in other {
             let address = (decision.client, decision.number);
-            let place = runs[0].binary_search_by_key(&address, |first| (first.client, first.number));
-            let Ok(place) = place else { continue };
-            let first = &runs[0][place];
-            // An answer from scratch may be right here and wrong there only after a different consult.
+            let index = runs[0].binary_search_by_key(&address, |first| (first.client, first.number));
+            let Ok(index) = index else { continue };
+            let first = &runs[0][index];
+            // The correctness of the answer is not compared, because it depends on the outcomes that the agent found.
             assert_eq!(work(first), work(decision), "{address:?}");
             count += 1;
         }
@@ -99,34 +100,35 @@ fn runs(settings: &[&str]) -> Vec<Vec<DecisionRecord>> {
 }
 
 #[test]
-fn closed_clients_have_the_same_tasks_under_every_topology() {
+fn closed_loop_clients_get_the_same_tasks_under_every_topology() {
     for settings in [&[][..], &[PER_SWARM], &[SEVERAL_CLIENTS]] {
         let runs = runs(settings);
         assert_eq!(runs.len(), 5);
-        let count = compared(&runs);
+        let count = compare_runs(&runs);
         println!("{settings:?}: {count} decisions compared");
         assert!(count > 4_000, "{count}");
-        // It is not that they all do the same.
+        // The topologies do differ: they complete different numbers of tasks.
         assert!(runs[1..].iter().all(|run| run.len() != runs[0].len()));
     }
 }
 
 #[test]
-fn an_open_process_brings_the_same_tasks_under_every_topology() {
+fn open_arrivals_bring_the_same_tasks_under_every_topology() {
     for settings in [&[OPEN][..], &[OPEN, PER_SWARM]] {
-        let count = compared(&runs(settings));
+        let count = compare_runs(&runs(settings));
         println!("{settings:?}: {count} decisions compared");
         assert!(count > 4_000, "{count}");
     }
 }
 
-/// The generator of the library gives at an address what was decided there.
+/// For each address, the public `Generator` returns the task that the simulation ran.
 #[test]
 fn a_task_is_a_function_of_its_address() {
     let scenario = load(SWARM, &[]).unwrap_or_else(|report| panic!("{report}")).scenario;
-    let generator = Generator::new(&scenario.workload, replicate_seed(1, 0), 12).expect("no trace is read");
+    let generator = Generator::new(&scenario.workload, replicate_seed(1, 0), 12)
+        .expect("the workload has no trace to read");
     for decision in runs(&[]).iter().flatten() {
-        let client = decision.client.expect("they are closed clients");
+        let client = decision.client.expect("the clients are closed-loop");
         let work = generator.closed_task(client, decision.number).work;
         let Problem { id, signature } = work.problem;
         assert_eq!(
@@ -136,13 +138,13 @@ fn a_task_is_a_function_of_its_address() {
     }
 }
 
-/// Nor does the number of agents matter to a client, but where the catalogue changes with the swarm.
+/// This holds unless the set of problems changes with the swarm (`per = "swarm"`).
 #[test]
-fn a_larger_swarm_moves_no_clients_tasks() {
+fn adding_agents_does_not_change_the_tasks_of_existing_clients() {
     let of_size = |size: &str| {
         let mut runs = runs(&[size, "duration=60 s"]);
         runs.swap_remove(0)
     };
-    let count = compared(&[of_size("agents=[12]"), of_size("agents=[40]")]);
+    let count = compare_runs(&[of_size("agents=[12]"), of_size("agents=[40]")]);
     assert!(count > 400, "{count}");
 }
