@@ -1,16 +1,17 @@
-//! Bad axes: what is wrong with a range, a condition or the meeting of several axes is told once, at its place.
+//! Tests errors in sweep ranges, conditions and combinations of axes. Each error is reported once, at its source
+//! location.
 
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
 
-/// What `ceiling check` tells of a sweep.
-fn told_of(sweep: &str) -> String {
-    Sandbox::with(format!("{GOOD}{sweep}")).ceiling(&["check", "scenario.toml"]).refusal()
+/// Returns the error that `ceiling check` reports for [`GOOD`] with `sweep` appended.
+fn sweep_error(sweep: &str) -> String {
+    Sandbox::with(format!("{GOOD}{sweep}")).ceiling(&["check", "scenario.toml"]).failure()
 }
 
 #[test]
-fn conditions_that_compare_nothing_are_told_at_their_places() {
+fn each_invalid_condition_is_reported_at_its_location() {
     let sweep = r#"[sweep]
 skip = [
     "agnt.send > 1 ms",
@@ -22,7 +23,7 @@ skip = [
 key = "agent.send"
 values = ["1 ms", "2 ms"]
 "#;
-    assert_snapshot!(told_of(sweep), @r#"
+    assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
     error: no axis sweeps `agnt.send`
       --> scenario.toml:16:5
@@ -59,9 +60,9 @@ values = ["1 ms", "2 ms"]
 }
 
 #[test]
-fn a_sweep_without_cells_is_refused() {
+fn a_sweep_without_cells_is_rejected() {
     let sweep = "[sweep]\nonly = [\"agents > 100\"]\naxis = [{ key = \"agent.send\", values = [\"1 ms\", \"2 ms\"] }]\n";
-    assert_snapshot!(told_of(sweep), @r#"
+    assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
     error: every cell of the sweep is left out
       --> scenario.toml:15:8
@@ -71,7 +72,7 @@ fn a_sweep_without_cells_is_refused() {
        |
        = help: write conditions under which some are run; `=` compares with one value
     "#);
-    assert_snapshot!(told_of("[sweep]\naxis = []\n"), @"
+    assert_snapshot!(sweep_error("[sweep]\naxis = []\n"), @"
     exit code: 65
     error: a sweep without an axis
       --> scenario.toml:15:8
@@ -84,7 +85,7 @@ fn a_sweep_without_cells_is_refused() {
 }
 
 #[test]
-fn zipped_axes_are_equally_long() {
+fn zipped_axes_must_have_the_same_length() {
     let sweep = r#"[sweep]
 combine = "zipped"
 [[sweep.axis]]
@@ -94,7 +95,7 @@ values = ["1 ms", "2 ms"]
 key = "agent.handle"
 range = { from = "1 ms", to = "4 ms", count = 4 }
 "#;
-    assert_snapshot!(told_of(sweep), @r#"
+    assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
     error: an axis of 4 values beside one of 2
       --> scenario.toml:21:9
@@ -110,7 +111,7 @@ range = { from = "1 ms", to = "4 ms", count = 4 }
 }
 
 #[test]
-fn a_key_belongs_to_one_axis_and_values_are_told_once() {
+fn reversed_ranges_duplicate_keys_and_values_with_a_range_are_rejected() {
     let sweep = r#"[[sweep.axis]]
 key = "agent.send"
 range = { from = "5 ms", to = "1 ms", count = 3 }
@@ -119,7 +120,7 @@ key = ["agent.handle", "agent.send"]
 range = { from = "5 ms", to = "6 ms", count = 3 }
 values = []
 "#;
-    assert_snapshot!(told_of(sweep), @r#"
+    assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
     error: the range does not end above where it begins
       --> scenario.toml:16:31
@@ -155,9 +156,9 @@ values = []
 }
 
 #[test]
-fn a_value_of_a_range_is_told_at_the_range() {
+fn an_invalid_value_in_a_range_is_reported_at_the_range() {
     let sweep = "[[sweep.axis]]\nkey = \"topology.coordination.hub.cores\"\nrange = { from = 0, to = 2, count = 3 }\n";
-    assert_snapshot!(told_of(sweep), @"
+    assert_snapshot!(sweep_error(sweep), @"
     exit code: 65
     error: `cores` cannot be 0
       --> scenario.toml:16:9
@@ -168,7 +169,7 @@ fn a_value_of_a_range_is_told_at_the_range() {
 }
 
 #[test]
-fn a_mistake_is_blamed_on_the_axis_that_leads_to_it() {
+fn an_error_points_at_the_axis_that_causes_it() {
     let sweep = r#"[workload.problems]
 similar = 0.4
 [[sweep.axis]]
@@ -178,7 +179,7 @@ values = ["1 ms", "2 ms"]
 key = "workload.problems.new"
 range = { from = "20 %", to = "80 %", count = 2 }
 "#;
-    assert_snapshot!(told_of(sweep), @r#"
+    assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
     error: new and similar problems are more than all
       --> scenario.toml:15:11
@@ -191,14 +192,14 @@ range = { from = "20 %", to = "80 %", count = 2 }
        |
        = help: write at most 100 % less `new`
     "#);
-    let left_out =
+    let with_skip =
         sweep.replacen("[[sweep", "[sweep]\nskip = [\"workload.problems.new > 60 %\"]\n[[sweep", 1);
-    let told = Sandbox::with(format!("{GOOD}{left_out}")).ceiling(&["check", "scenario.toml"]);
-    assert!(told.data().contains("less 4 cells left out"), "what is left out need not be valid");
+    let output = Sandbox::with(format!("{GOOD}{with_skip}")).ceiling(&["check", "scenario.toml"]);
+    assert!(output.data().contains("less 4 cells left out"), "skipped cells need not be valid");
 }
 
 #[test]
-fn a_map_has_one_axis_beside_the_size() {
+fn a_map_with_two_axes_is_rejected() {
     let sweep = r#"[sweep]
 map = { metric = "throughput_hz" }
 [[sweep.axis]]
@@ -208,7 +209,7 @@ values = ["1 ms", "2 ms"]
 key = "agent.handle"
 values = ["1 ms", "2 ms"]
 "#;
-    assert_snapshot!(told_of(sweep), @r#"
+    assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
     error: a map has one axis beside the size
       --> scenario.toml:15:7

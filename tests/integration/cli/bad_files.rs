@@ -1,4 +1,4 @@
-//! Bad files: what can be wrong with a scenario before anybody reads it.
+//! Tests scenario files that are missing, empty, wrongly encoded or not TOML.
 
 use std::fs;
 
@@ -6,14 +6,14 @@ use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
 
-/// What is told of a file that holds `bytes`.
-fn told_of(bytes: impl AsRef<[u8]>) -> String {
-    Sandbox::with(bytes).ceiling(&["run", "scenario.toml"]).refusal()
+/// Returns the error that `ceiling run` reports for a scenario file that contains `bytes`.
+fn file_error(bytes: impl AsRef<[u8]>) -> String {
+    Sandbox::with(bytes).ceiling(&["run", "scenario.toml"]).failure()
 }
 
 #[test]
-fn a_missing_file_names_its_neighbour() {
-    assert_snapshot!(Sandbox::with(GOOD).ceiling(&["run", "scenari.toml"]).refusal(), @"
+fn a_missing_file_suggests_a_similar_name() {
+    assert_snapshot!(Sandbox::with(GOOD).ceiling(&["run", "scenari.toml"]).failure(), @"
     exit code: 74
     error: there is no such file
     --> scenari.toml
@@ -22,12 +22,12 @@ fn a_missing_file_names_its_neighbour() {
 }
 
 #[test]
-fn a_missing_file_like_no_other_lists_what_is_there() {
+fn a_missing_file_without_a_similar_name_lists_the_scenarios_in_the_directory() {
     let sandbox = Sandbox::with(GOOD);
     for index in 0..20 {
         sandbox.write(&format!("hub_{index:02}.toml"), GOOD);
     }
-    assert_snapshot!(sandbox.ceiling(&["show", "blackboard.toml"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["show", "blackboard.toml"]).failure(), @"
     exit code: 74
     error: there is no such file
     --> blackboard.toml
@@ -36,8 +36,8 @@ fn a_missing_file_like_no_other_lists_what_is_there() {
 }
 
 #[test]
-fn a_missing_folder_is_told() {
-    assert_snapshot!(Sandbox::with(GOOD).ceiling(&["check", "scenarios/hub.toml"]).refusal(), @"
+fn a_missing_parent_directory_is_reported() {
+    assert_snapshot!(Sandbox::with(GOOD).ceiling(&["check", "scenarios/hub.toml"]).failure(), @"
     exit code: 74
     error: there is no such file
     --> scenarios/hub.toml
@@ -46,11 +46,11 @@ fn a_missing_folder_is_told() {
 }
 
 #[test]
-fn a_folder_is_no_scenario() {
+fn a_directory_is_rejected_as_a_scenario() {
     let sandbox = Sandbox::with(GOOD);
-    fs::create_dir(sandbox.path("scenarios")).expect("the folder is ours");
+    fs::create_dir(sandbox.path("scenarios")).expect("the sandbox is writable");
     sandbox.write("scenarios/hub.toml", GOOD);
-    assert_snapshot!(sandbox.ceiling(&["verify", "scenarios"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["verify", "scenarios"]).failure(), @"
     exit code: 65
     error: this is a folder, not a file
     --> scenarios
@@ -59,8 +59,8 @@ fn a_folder_is_no_scenario() {
 }
 
 #[test]
-fn an_empty_file_is_no_scenario() {
-    assert_snapshot!(told_of(" \n\n"), @"
+fn an_empty_file_is_rejected() {
+    assert_snapshot!(file_error(" \n\n"), @"
     exit code: 65
     error: the file is empty
     --> scenario.toml
@@ -69,13 +69,13 @@ fn an_empty_file_is_no_scenario() {
 }
 
 #[test]
-fn a_byte_order_mark_alone_is_as_good_as_nothing() {
-    assert_eq!(told_of("\u{feff}\n"), told_of(""));
+fn a_file_with_only_a_byte_order_mark_counts_as_empty() {
+    assert_eq!(file_error("\u{feff}\n"), file_error(""));
 }
 
 #[test]
-fn a_file_in_latin_1_names_the_line() {
-    assert_snapshot!(told_of(b"seed = 1\nquestion = \"Caf\xe9?\"\n"), @"
+fn a_latin_1_file_is_rejected_with_the_line_number() {
+    assert_snapshot!(file_error(b"seed = 1\nquestion = \"Caf\xe9?\"\n"), @"
     exit code: 65
     error: the file is not UTF-8: byte E9 in line 2 would be `é` in Windows-1252
     --> scenario.toml
@@ -84,8 +84,8 @@ fn a_file_in_latin_1_names_the_line() {
 }
 
 #[test]
-fn a_file_in_utf_16_that_was_cut_is_told_by_its_name() {
-    assert_snapshot!(told_of(b"\xff\xfes\0e"), @"
+fn a_truncated_utf_16_file_is_reported_as_damaged() {
+    assert_snapshot!(file_error(b"\xff\xfes\0e"), @"
     exit code: 65
     error: the file is UTF-16, and damaged
     --> scenario.toml
@@ -94,8 +94,8 @@ fn a_file_in_utf_16_that_was_cut_is_told_by_its_name() {
 }
 
 #[test]
-fn a_file_of_another_kind_points_at_its_first_line() {
-    assert_snapshot!(told_of("<html>\n<body>404</body>\n"), @"
+fn an_html_file_is_rejected_at_its_first_line() {
+    assert_snapshot!(file_error("<html>\n<body>404</body>\n"), @"
     exit code: 65
     error: this is a web page, and a scenario is TOML
      --> scenario.toml:1:1
@@ -108,8 +108,8 @@ fn a_file_of_another_kind_points_at_its_first_line() {
 }
 
 #[test]
-fn windows_line_ends_and_byte_order_marks_are_fine() {
+fn windows_line_endings_and_byte_order_marks_are_accepted() {
     let sandbox = Sandbox::with(format!("\u{feff}{}", GOOD.replace('\n', "\r\n")));
-    let told = sandbox.ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(told.data(), @"scenario.toml: valid, 1 topology × 2 sizes × 2 replicates = 4 runs");
+    let output = sandbox.ceiling(&["check", "scenario.toml"]);
+    assert_snapshot!(output.data(), @"scenario.toml: valid, 1 topology × 2 sizes × 2 replicates = 4 runs");
 }

@@ -1,20 +1,20 @@
-//! Bad maps: what is wrong with the map of a sweep is told once, at its place.
+//! Tests errors in `[sweep.map]`. Each error is reported once, at its source location.
 
 use insta::assert_snapshot;
 
-use super::swept::SWEEP;
+use super::sweeps::SWEEP;
 use super::{GOOD, Sandbox};
 
-/// What `ceiling check` tells of a map of the sweep.
-fn told_of_map(values: &str, map: &str) -> String {
+/// Returns the error that `ceiling check` reports for a sweep over `values` with the keys `map` in `[sweep.map]`.
+fn map_error(values: &str, map: &str) -> String {
     let sweep = SWEEP.replacen("[1, 2, 4]", values, 1);
     let sandbox = Sandbox::with(format!("{GOOD}{sweep}\n[sweep.map]\n{map}\n"));
-    sandbox.ceiling(&["check", "scenario.toml"]).refusal()
+    sandbox.ceiling(&["check", "scenario.toml"]).failure()
 }
 
 #[test]
-fn a_map_of_an_unknown_metric_is_refused() {
-    assert_snapshot!(told_of_map("[1, 2, 4]", "metric = \"task_latency_s_meen\""), @r#"
+fn a_map_of_an_unknown_metric_is_rejected() {
+    assert_snapshot!(map_error("[1, 2, 4]", "metric = \"task_latency_s_meen\""), @r#"
     exit code: 65
     error: unknown metric `task_latency_s_meen`
       --> scenario.toml:21:10
@@ -24,14 +24,14 @@ fn a_map_of_an_unknown_metric_is_refused() {
        |
        = help: did you mean `task_latency_s_mean`?
     "#);
-    let told = told_of_map("[1, 2, 4]", "metric = \"slowness\"");
-    assert!(told.contains("= help: `ceiling list metrics` tells all of them"), "{told}");
+    let error = map_error("[1, 2, 4]", "metric = \"slowness\"");
+    assert!(error.contains("= help: `ceiling list metrics` tells all of them"), "{error}");
 }
 
 #[test]
-fn contours_are_levels_of_the_metric() {
+fn contours_must_be_distinct_positive_and_in_the_unit_of_the_metric() {
     let map = "metric = \"hub_wait_s_p99\"\ncontours = [\"1 s\", 2, \"80 %\", \"1000 ms\", \"0 s\", true]";
-    assert_snapshot!(told_of_map("[1, 2, 4]", map), @r#"
+    assert_snapshot!(map_error("[1, 2, 4]", map), @r#"
     exit code: 65
     error: `2` has no unit; a duration needs one
       --> scenario.toml:22:20
@@ -74,7 +74,7 @@ fn contours_are_levels_of_the_metric() {
        = help: write it as in "250 ms"
     "#);
     let map = "metric = \"messages_per_task\"\ncontours = [\"80 %\"]";
-    assert_snapshot!(told_of_map("[1, 2, 4]", map), @r#"
+    assert_snapshot!(map_error("[1, 2, 4]", map), @r#"
     exit code: 65
     error: `%` behind a number that takes no unit
       --> scenario.toml:22:13
@@ -87,8 +87,8 @@ fn contours_are_levels_of_the_metric() {
 }
 
 #[test]
-fn a_map_needs_values_between_which_something_lies() {
-    assert_snapshot!(told_of_map("[1, 2]", "metric = \"hub_cpu_ratio\""), @"
+fn a_map_needs_three_values_and_contours_need_numeric_values() {
+    assert_snapshot!(map_error("[1, 2]", "metric = \"hub_cpu_ratio\""), @"
     exit code: 65
     error: a map needs at least 3 values
       --> scenario.toml:20:1
@@ -103,6 +103,9 @@ fn a_map_needs_values_between_which_something_lies() {
     ");
     let map = "metric = \"hub_cpu_ratio\"\ncontours = [0.8]";
     let names = "[\"fifo\", \"processor_sharing\", \"fifo \"]";
-    let told = told_of_map(names, map);
-    assert!(told.contains("between values that are not numbers of one kind there are no contours"), "{told}");
+    let error = map_error(names, map);
+    assert!(
+        error.contains("between values that are not numbers of one kind there are no contours"),
+        "{error}"
+    );
 }

@@ -1,18 +1,18 @@
-//! Bad providers: limits that limit nothing, or that no call could ever meet; and supervisors that count
-//! twice.
+//! Tests errors in `[provider]` (limits that have no effect or that no call can meet) and in a hub's `supervisor`.
 
 use insta::assert_snapshot;
 
-use super::told_of;
+use super::check_error;
 
-/// What is said of a provider that `lines` describe, in a workload that says nothing of tokens.
-fn told_of_provider(lines: &str) -> String {
-    told_of("\n[[topology]]", &format!("[provider]\n{lines}\n[[topology]]"))
+/// Returns the error for a scenario with `lines` in `[provider]`. The workload has no token counts unless `lines` adds
+/// them.
+fn provider_error(lines: &str) -> String {
+    check_error("\n[[topology]]", &format!("[provider]\n{lines}\n[[topology]]"))
 }
 
 #[test]
-fn a_provider_has_a_limit() {
-    assert_snapshot!(told_of_provider("retry_after = \"2 s\""), @r#"
+fn a_provider_without_a_limit_is_rejected() {
+    assert_snapshot!(provider_error("retry_after = \"2 s\""), @r#"
     exit code: 65
     error: a provider without a limit changes nothing
      --> scenario.toml:6:1
@@ -25,8 +25,8 @@ fn a_provider_has_a_limit() {
 }
 
 #[test]
-fn nobody_waits_where_all_are_served() {
-    assert_snapshot!(told_of_provider("tokens_per_minute = 5000\nqueue_places = 3"), @r#"
+fn a_provider_queue_requires_a_concurrency_limit() {
+    assert_snapshot!(provider_error("tokens_per_minute = 5000\nqueue_places = 3"), @r#"
     exit code: 65
     error: nobody knows how many tokens a decision takes
      --> scenario.toml:7:21
@@ -47,8 +47,8 @@ fn nobody_waits_where_all_are_served() {
 }
 
 #[test]
-fn a_burst_is_one_of_tokens() {
-    assert_snapshot!(told_of_provider("concurrency = 5\nburst_tokens = 3"), @r#"
+fn burst_tokens_requires_a_token_rate_limit() {
+    assert_snapshot!(provider_error("concurrency = 5\nburst_tokens = 3"), @r#"
     exit code: 65
     error: tokens are not counted without `tokens_per_minute`
      --> scenario.toml:8:16
@@ -61,8 +61,8 @@ fn a_burst_is_one_of_tokens() {
 }
 
 #[test]
-fn tokens_that_are_counted_are_known() {
-    assert_snapshot!(told_of_provider("tokens_per_minute = 5000"), @r#"
+fn a_token_rate_limit_requires_token_counts_in_the_workload() {
+    assert_snapshot!(provider_error("tokens_per_minute = 5000"), @r#"
     exit code: 65
     error: nobody knows how many tokens a decision takes
      --> scenario.toml:7:21
@@ -75,9 +75,9 @@ fn tokens_that_are_counted_are_known() {
 }
 
 #[test]
-fn no_call_is_too_large_for_ever() {
+fn a_call_larger_than_the_token_burst_is_rejected() {
     let lines = "tokens_per_minute = 5000\n[workload.tokens]\ninput = 5000\noutput = 1";
-    assert_snapshot!(told_of_provider(lines), @r#"
+    assert_snapshot!(provider_error(lines), @r#"
     exit code: 65
     error: a decision takes 5001 tokens, and 5000 are the most there ever are
      --> scenario.toml:7:21
@@ -88,7 +88,7 @@ fn no_call_is_too_large_for_ever() {
       = help: raise `burst_tokens` to the tokens of a decision or more
     "#);
     let lines = "tokens_per_minute = 5000\nburst_tokens = 400\n[workload.tokens]\ninput = 300\noutput = 101";
-    assert_snapshot!(told_of_provider(lines), @r#"
+    assert_snapshot!(provider_error(lines), @r#"
     exit code: 65
     error: a decision takes 401 tokens, and 400 are the most there ever are
      --> scenario.toml:8:16
@@ -101,8 +101,8 @@ fn no_call_is_too_large_for_ever() {
 }
 
 #[test]
-fn a_refused_call_waits() {
-    assert_snapshot!(told_of_provider("concurrency = 5\nretry_after = \"0 s\""), @r#"
+fn retry_after_must_be_above_zero() {
+    assert_snapshot!(provider_error("concurrency = 5\nretry_after = \"0 s\""), @r#"
     exit code: 65
     error: a refused call cannot be made again at once
      --> scenario.toml:8:15
@@ -115,8 +115,8 @@ fn a_refused_call_waits() {
 }
 
 #[test]
-fn a_provider_is_not_too_large_for_the_clock() {
-    assert_snapshot!(told_of_provider("concurrency = 4000000000"), @r#"
+fn a_concurrency_that_overflows_the_busy_time_is_rejected() {
+    assert_snapshot!(provider_error("concurrency = 4000000000"), @r#"
     exit code: 65
     error: 4000000000 cores for 1 min are too much for the clock
      --> scenario.toml:7:15
@@ -129,8 +129,8 @@ fn a_provider_is_not_too_large_for_the_clock() {
 }
 
 #[test]
-fn a_supervisor_takes_the_place_of_a_demand() {
-    assert_snapshot!(told_of("cores = 2", "cores = 2\nsupervisor = {}"), @r#"
+fn a_supervisor_conflicts_with_result_and_per_agent() {
+    assert_snapshot!(check_error("cores = 2", "cores = 2\nsupervisor = {}"), @r#"
     exit code: 65
     error: what a result takes is said twice: the supervisor decides by its tokens
       --> scenario.toml:12:10
@@ -141,7 +141,7 @@ fn a_supervisor_takes_the_place_of_a_demand() {
        = help: leave it out, or `supervisor`
     "#);
     let written = "result = { exponential = { mean = \"150 ms\" } }";
-    assert_snapshot!(told_of(written, "supervisor = {}\nper_agent = \"1 ms\""), @r#"
+    assert_snapshot!(check_error(written, "supervisor = {}\nper_agent = \"1 ms\""), @r#"
     exit code: 65
     error: every agent counts twice: the supervisor rereads `tokens_per_agent`
       --> scenario.toml:12:13

@@ -1,12 +1,12 @@
-//! Bad scenarios: each mistake with its line, the place and a remedy.
+//! Tests errors in the structure and top-level keys of a scenario, including their source locations and help.
 
 use insta::assert_snapshot;
 
-use super::{GOOD, Sandbox, told_of};
+use super::{GOOD, Sandbox, check_error};
 
 #[test]
-fn an_unknown_key_names_the_one_that_was_meant() {
-    assert_snapshot!(told_of("seed = 1", "sede = 1"), @"
+fn an_unknown_key_suggests_a_similar_key() {
+    assert_snapshot!(check_error("seed = 1", "sede = 1"), @"
     exit code: 65
     error: unknown key `sede`
      --> scenario.toml:1:1
@@ -19,8 +19,8 @@ fn an_unknown_key_names_the_one_that_was_meant() {
 }
 
 #[test]
-fn an_unknown_plane_names_the_one_that_was_meant() {
-    assert_snapshot!(told_of("coordination.hub", "coordination.hubb"), @"
+fn an_unknown_coordination_strategy_suggests_a_similar_name() {
+    assert_snapshot!(check_error("coordination.hub", "coordination.hubb"), @"
     exit code: 65
     error: unknown coordination `hubb`
      --> scenario.toml:9:24
@@ -33,8 +33,8 @@ fn an_unknown_plane_names_the_one_that_was_meant() {
 }
 
 #[test]
-fn a_plane_like_no_other_lists_those_there_are() {
-    assert_snapshot!(told_of("coordination.hub", "coordination.kanban"), @"
+fn an_unknown_coordination_strategy_without_a_similar_name_lists_all_strategies() {
+    assert_snapshot!(check_error("coordination.hub", "coordination.kanban"), @"
     exit code: 65
     error: unknown coordination `kanban`
      --> scenario.toml:9:24
@@ -47,8 +47,8 @@ fn a_plane_like_no_other_lists_those_there_are() {
 }
 
 #[test]
-fn a_warm_up_leaves_something_to_measure() {
-    assert_snapshot!(told_of("\"10 s\"", "\"100 s\""), @r#"
+fn a_warm_up_longer_than_the_run_is_rejected() {
+    assert_snapshot!(check_error("\"10 s\"", "\"100 s\""), @r#"
     exit code: 65
     error: warm-up is longer than the run
      --> scenario.toml:5:11
@@ -63,8 +63,8 @@ fn a_warm_up_leaves_something_to_measure() {
 }
 
 #[test]
-fn a_warm_up_of_the_whole_run_leaves_nothing_either() {
-    assert_snapshot!(told_of("\"10 s\"", "\"1 min\""), @r#"
+fn a_warm_up_as_long_as_the_run_is_rejected() {
+    assert_snapshot!(check_error("\"10 s\"", "\"1 min\""), @r#"
     exit code: 65
     error: warm-up is as long as the run
      --> scenario.toml:5:11
@@ -79,8 +79,8 @@ fn a_warm_up_of_the_whole_run_leaves_nothing_either() {
 }
 
 #[test]
-fn a_run_has_a_length() {
-    assert_snapshot!(told_of("\"60 s\"", "\"0 s\""), @r#"
+fn a_zero_duration_is_rejected() {
+    assert_snapshot!(check_error("\"60 s\"", "\"0 s\""), @r#"
     exit code: 65
     error: a run of no length measures nothing
      --> scenario.toml:4:12
@@ -93,8 +93,8 @@ fn a_run_has_a_length() {
 }
 
 #[test]
-fn the_list_of_agents_is_not_empty() {
-    assert_snapshot!(told_of("[5, 10]", "[]"), @"
+fn an_empty_list_of_agent_counts_is_rejected() {
+    assert_snapshot!(check_error("[5, 10]", "[]"), @"
     exit code: 65
     error: the list of agents is empty
      --> scenario.toml:3:10
@@ -107,8 +107,8 @@ fn the_list_of_agents_is_not_empty() {
 }
 
 #[test]
-fn a_swarm_has_agents() {
-    assert_snapshot!(told_of("[5, 10]", "[0, 10]"), @"
+fn zero_agents_are_rejected() {
+    assert_snapshot!(check_error("[5, 10]", "[0, 10]"), @"
     exit code: 65
     error: `agents[0]` cannot be 0
      --> scenario.toml:3:11
@@ -119,8 +119,8 @@ fn a_swarm_has_agents() {
 }
 
 #[test]
-fn a_swarm_fits_into_memory() {
-    assert_snapshot!(told_of("[5, 10]", "[5, 5_000_000]"), @"
+fn an_agent_count_above_the_maximum_is_rejected() {
+    assert_snapshot!(check_error("[5, 10]", "[5, 5_000_000]"), @"
     exit code: 65
     error: a swarm of 5000000 agents is too large
      --> scenario.toml:3:14
@@ -133,10 +133,10 @@ fn a_swarm_fits_into_memory() {
 }
 
 #[test]
-fn the_clients_of_all_agents_fit_into_memory() {
+fn a_total_client_count_above_the_maximum_is_rejected() {
     let text =
         GOOD.replace("[5, 10]", "[5, 100_000]") + "[workload.arrivals.closed]\nclients_per_agent = 50\n";
-    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).refusal(), @"
+    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
     error: 50 clients at each of 100000 agents are too many
       --> scenario.toml:15:21
@@ -152,8 +152,8 @@ fn the_clients_of_all_agents_fit_into_memory() {
 }
 
 #[test]
-fn a_size_is_asked_for_once() {
-    assert_snapshot!(told_of("[5, 10]", "[5, 10, 5]"), @"
+fn a_duplicate_agent_count_is_rejected() {
+    assert_snapshot!(check_error("[5, 10]", "[5, 10, 5]"), @"
     exit code: 65
     error: 5 agents are asked for twice
      --> scenario.toml:3:18
@@ -168,8 +168,8 @@ fn a_size_is_asked_for_once() {
 }
 
 #[test]
-fn the_agents_are_not_left_out() {
-    assert_snapshot!(told_of("agents = [5, 10]\n", ""), @"
+fn the_agents_key_is_required() {
+    assert_snapshot!(check_error("agents = [5, 10]\n", ""), @"
     exit code: 65
     error: `agents` is missing
     --> scenario.toml
@@ -178,10 +178,10 @@ fn the_agents_are_not_left_out() {
 }
 
 #[test]
-fn two_topologies_have_two_names() {
-    let topology = GOOD.find("[[topology]]").expect("it has one");
+fn duplicate_topology_names_are_rejected() {
+    let topology = GOOD.find("[[topology]]").expect("the scenario has a topology");
     let text = format!("{GOOD}\n{}", &GOOD[topology..]);
-    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).refusal(), @r#"
+    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: two topologies are called `hub`
       --> scenario.toml:16:8
@@ -197,10 +197,10 @@ fn two_topologies_have_two_names() {
 }
 
 #[test]
-fn a_scenario_without_a_topology_shows_one() {
-    let topology = GOOD.find("[[topology]]").expect("it has one");
-    let told = Sandbox::with(&GOOD[..topology]).ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(told.refusal(), @r#"
+fn a_missing_topology_is_reported_with_an_example() {
+    let topology = GOOD.find("[[topology]]").expect("the scenario has a topology");
+    let output = Sandbox::with(&GOOD[..topology]).ceiling(&["check", "scenario.toml"]);
+    assert_snapshot!(output.failure(), @r#"
     exit code: 65
     error: the scenario has no topology
     --> scenario.toml
@@ -216,8 +216,8 @@ fn a_scenario_without_a_topology_shows_one() {
 }
 
 #[test]
-fn a_number_too_large_for_the_clock_says_where_it_ends() {
-    assert_snapshot!(told_of("\"60 s\"", "\"9999999999999 s\""), @r#"
+fn a_duration_that_overflows_the_clock_is_reported_with_the_maximum() {
+    assert_snapshot!(check_error("\"60 s\"", "\"9999999999999 s\""), @r#"
     exit code: 65
     error: `9999999999999 s` is too large for a duration
      --> scenario.toml:4:12
@@ -230,9 +230,9 @@ fn a_number_too_large_for_the_clock_says_where_it_ends() {
 }
 
 #[test]
-fn core_years_are_counted_by_the_clock_as_well() {
+fn a_core_count_that_overflows_the_busy_time_is_rejected() {
     let text = GOOD.replace("\"60 s\"", "\"200000 h\"").replace("cores = 2", "cores = 4_000_000_000");
-    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).refusal(), @"
+    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
     error: 4000000000 cores for 200000 h are too much for the clock
      --> scenario.toml:9:11
@@ -245,8 +245,8 @@ fn core_years_are_counted_by_the_clock_as_well() {
 }
 
 #[test]
-fn a_name_does_not_lead_out_of_the_folder_of_results() {
-    assert_snapshot!(told_of("seed = 1", "name = \"../../etc\""), @r#"
+fn a_scenario_name_cannot_escape_the_results_directory() {
+    assert_snapshot!(check_error("seed = 1", "name = \"../../etc\""), @r#"
     exit code: 65
     error: "../../etc" cannot be the name of a folder
      --> scenario.toml:1:8
@@ -259,8 +259,8 @@ fn a_name_does_not_lead_out_of_the_folder_of_results() {
 }
 
 #[test]
-fn a_name_is_not_empty() {
-    assert_snapshot!(told_of("seed = 1", "name = \"\""), @r#"
+fn an_empty_scenario_name_is_rejected() {
+    assert_snapshot!(check_error("seed = 1", "name = \"\""), @r#"
     exit code: 65
     error: the name of the scenario is empty
      --> scenario.toml:1:8
@@ -273,10 +273,10 @@ fn a_name_is_not_empty() {
 }
 
 #[test]
-fn all_mistakes_of_a_file_are_told_at_once() {
+fn all_errors_in_a_file_are_reported_at_once() {
     let text = GOOD.replace("seed = 1", "sede = 1").replace("\"10 s\"", "10");
     let text = text.replace("cores = 2", "cores = 0").replace("loss = 0.01", "loss = 7");
-    assert_snapshot!(Sandbox::with(text).ceiling(&["run", "scenario.toml"]).refusal(), @r#"
+    assert_snapshot!(Sandbox::with(text).ceiling(&["run", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: unknown key `sede`
      --> scenario.toml:1:1
@@ -311,11 +311,11 @@ fn all_mistakes_of_a_file_are_told_at_once() {
 }
 
 #[test]
-fn the_mistakes_of_all_files_are_told_at_once() {
+fn errors_in_all_files_are_reported_at_once() {
     let sandbox = Sandbox::with(GOOD.replace("cores = 2", "cores = 0"));
     sandbox.write("other.toml", GOOD.replace("seed = 1", "sede = 1"));
-    let told = sandbox.ceiling(&["run", "scenario.toml", "other.toml"]);
-    assert_snapshot!(told.refusal(), @"
+    let output = sandbox.ceiling(&["run", "scenario.toml", "other.toml"]);
+    assert_snapshot!(output.failure(), @"
     exit code: 65
     error: `cores` cannot be 0
       --> scenario.toml:10:9
@@ -331,16 +331,16 @@ fn the_mistakes_of_all_files_are_told_at_once() {
       |
       = help: did you mean `seed`?
     ");
-    assert_eq!(sandbox.names(""), ["other.toml", "scenario.toml"], "nothing was begun");
+    assert_eq!(sandbox.names(""), ["other.toml", "scenario.toml"], "no file may be written");
 }
 
 #[test]
-fn a_scenario_cut_anywhere_is_read_or_refused_but_never_a_panic() {
+fn a_truncated_scenario_never_causes_a_panic() {
     let starter = include_str!("../../../crates/report/src/session/starter.toml");
     for cut in (0..starter.len()).step_by(41).filter(|cut| starter.is_char_boundary(*cut)) {
-        let told = Sandbox::with(&starter[..cut]).ceiling(&["check", "scenario.toml"]);
-        let is_fine = told.code == Some(0) && told.stderr.is_empty();
-        let is_refused = told.code == Some(65) && told.stderr.starts_with("error: ");
-        assert!(is_fine || is_refused, "cut at {cut}: {told:?}");
+        let output = Sandbox::with(&starter[..cut]).ceiling(&["check", "scenario.toml"]);
+        let is_accepted = output.code == Some(0) && output.stderr.is_empty();
+        let is_rejected = output.code == Some(65) && output.stderr.starts_with("error: ");
+        assert!(is_accepted || is_rejected, "cut at {cut}: {output:?}");
     }
 }

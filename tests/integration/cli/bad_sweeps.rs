@@ -1,19 +1,19 @@
-//! Bad sweeps: what is wrong with a key or a value is told once, at its place.
+//! Tests errors in the keys and values of a sweep axis. Each error is reported once, at its source location.
 
 use insta::assert_snapshot;
 
-use super::swept::{SWEEP, swept};
-use super::{GOOD, Sandbox, Told};
+use super::sweeps::{SWEEP, swept};
+use super::{CommandOutput, GOOD, Sandbox};
 
-/// What `ceiling check` tells of the sweep with one part of it replaced.
-fn told_of(right: &str, wrong: &str) -> Told {
-    assert!(SWEEP.contains(right), "the sweep has no {right}");
-    Sandbox::with(format!("{GOOD}{}", SWEEP.replacen(right, wrong, 1))).ceiling(&["check", "scenario.toml"])
+/// Runs `ceiling check` on [`SWEEP`] with the first `from` replaced by `to`.
+fn check_sweep(from: &str, to: &str) -> CommandOutput {
+    assert!(SWEEP.contains(from), "the sweep does not contain {from}");
+    Sandbox::with(format!("{GOOD}{}", SWEEP.replacen(from, to, 1))).ceiling(&["check", "scenario.toml"])
 }
 
 #[test]
-fn a_mistyped_key_is_told_once() {
-    assert_snapshot!(told_of("hub.cores", "hub.coers").refusal(), @r#"
+fn a_misspelled_key_is_reported_once() {
+    assert_snapshot!(check_sweep("hub.cores", "hub.coers").failure(), @r#"
     exit code: 65
     error: unknown key `coers`
       --> scenario.toml:16:34
@@ -23,7 +23,7 @@ fn a_mistyped_key_is_told_once() {
        |
        = help: did you mean `cores`?
     "#);
-    assert_snapshot!(told_of("coordination.hub", "coordination.hbu").refusal(), @r#"
+    assert_snapshot!(check_sweep("coordination.hub", "coordination.hbu").failure(), @r#"
     exit code: 65
     error: no `topology` has `coordination.hbu`
       --> scenario.toml:16:30
@@ -33,7 +33,7 @@ fn a_mistyped_key_is_told_once() {
        |
        = help: did you mean `hub`?
     "#);
-    assert_snapshot!(told_of("topology.coordination.hub.cores", "topology.").refusal(), @r#"
+    assert_snapshot!(check_sweep("topology.coordination.hub.cores", "topology.").failure(), @r#"
     exit code: 65
     error: a key is missing in the path
       --> scenario.toml:16:17
@@ -46,8 +46,8 @@ fn a_mistyped_key_is_told_once() {
 }
 
 #[test]
-fn a_bad_value_is_told_at_its_place() {
-    assert_snapshot!(told_of("[1, 2, 4]", "[1, 0, \"two\", 4]").refusal(), @r#"
+fn an_invalid_value_is_reported_at_its_location() {
+    assert_snapshot!(check_sweep("[1, 2, 4]", "[1, 0, \"two\", 4]").failure(), @r#"
     exit code: 65
     error: `cores` cannot be 0
       --> scenario.toml:17:14
@@ -64,10 +64,10 @@ fn a_bad_value_is_told_at_its_place() {
 }
 
 #[test]
-fn what_only_a_value_makes_wrong_is_shown_with_it() {
+fn a_conflict_caused_by_a_swept_value_points_at_that_value() {
     let sandbox =
         Sandbox::with(GOOD.to_owned() + "[[sweep.axis]]\nkey = \"duration\"\nvalues = [\"5 s\", \"60 s\"]\n");
-    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).refusal(), @r#"
+    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: warm-up is longer than the run
       --> scenario.toml:5:11
@@ -83,7 +83,7 @@ fn what_only_a_value_makes_wrong_is_shown_with_it() {
     let both =
         "[[sweep.axis]]\nkey = \"workload.problems\"\nvalues = [{ new = 1 }, { new = 0.9, similar = 0.2 }]\n";
     let sandbox = Sandbox::with(GOOD.to_owned() + both);
-    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
     error: new and similar problems are more than all
       --> scenario.toml:16:47
@@ -96,11 +96,11 @@ fn what_only_a_value_makes_wrong_is_shown_with_it() {
 }
 
 #[test]
-fn what_is_wrong_elsewhere_is_shown_with_the_value_that_leads_to_it() {
+fn an_error_at_another_key_also_points_at_the_swept_value_that_causes_it() {
     let text = "[workload.problems]\nsimilar = 0.4\n[[sweep.axis]]\nkey = \"workload.problems.new\"\n\
                 values = [\"20 %\", \"80 %\", \"90 %\"]\n";
     let sandbox = Sandbox::with(GOOD.to_owned() + text);
-    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).refusal(), @r#"
+    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: new and similar problems are more than all
       --> scenario.toml:15:11
@@ -116,9 +116,9 @@ fn what_is_wrong_elsewhere_is_shown_with_the_value_that_leads_to_it() {
 }
 
 #[test]
-fn a_mistake_beside_the_sweep_is_told_once() {
+fn an_error_outside_the_sweep_is_reported_once() {
     let sandbox = Sandbox::with(swept().replacen("seed = 1", "sede = 1", 1));
-    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
     error: unknown key `sede`
      --> scenario.toml:1:1
@@ -131,8 +131,8 @@ fn a_mistake_beside_the_sweep_is_told_once() {
 }
 
 #[test]
-fn one_value_or_none_is_no_sweep() {
-    assert_snapshot!(told_of("[1, 2, 4]", "[]").refusal(), @"
+fn an_axis_needs_at_least_two_values() {
+    assert_snapshot!(check_sweep("[1, 2, 4]", "[]").failure(), @"
     exit code: 65
     error: the list of values is empty
       --> scenario.toml:17:10
@@ -142,7 +142,7 @@ fn one_value_or_none_is_no_sweep() {
        |
        = help: write at least two
     ");
-    assert_snapshot!(told_of("[1, 2, 4]", "[8]").refusal(), @r#"
+    assert_snapshot!(check_sweep("[1, 2, 4]", "[8]").failure(), @r#"
     exit code: 65
     error: a sweep of a single value compares nothing
       --> scenario.toml:17:10
@@ -152,7 +152,7 @@ fn one_value_or_none_is_no_sweep() {
        |
        = help: write at least two, or leave out the axis and set `topology.coordination.hub.cores` to "8"
     "#);
-    assert_snapshot!(told_of("values = [1, 2, 4]\n", "").refusal(), @"
+    assert_snapshot!(check_sweep("values = [1, 2, 4]\n", "").failure(), @"
     exit code: 65
     error: the axis has no values
       --> scenario.toml:15:1
@@ -165,8 +165,8 @@ fn one_value_or_none_is_no_sweep() {
 }
 
 #[test]
-fn the_same_value_twice_is_refused() {
-    assert_snapshot!(told_of("[1, 2, 4]", "[1, 2, 1]").refusal(), @r#"
+fn a_duplicate_value_is_rejected() {
+    assert_snapshot!(check_sweep("[1, 2, 4]", "[1, 2, 1]").failure(), @r#"
     exit code: 65
     error: the value "1" is asked for twice
       --> scenario.toml:17:17
@@ -183,10 +183,10 @@ fn the_same_value_twice_is_refused() {
 #[test]
 fn some_keys_cannot_be_swept() {
     let keys = ["agents", "seed", "replicates", "name", "sweep.values", "topology", "topology.name"];
-    let refusals = keys.map(|key| told_of("topology.coordination.hub.cores", key).refusal());
-    let told = refusals.iter().flat_map(|refusal| refusal.lines());
-    let told = told.filter(|line| line.starts_with("error") || line.contains("= help"));
-    assert_snapshot!(told.collect::<Vec<_>>().join("\n"), @"
+    let errors = keys.map(|key| check_sweep("topology.coordination.hub.cores", key).failure());
+    let lines = errors.iter().flat_map(|error| error.lines());
+    let lines = lines.filter(|line| line.starts_with("error") || line.contains("= help"));
+    assert_snapshot!(lines.collect::<Vec<_>>().join("\n"), @"
     error: `agents` is a list of sizes already, and every value is run with each of them
        = help: write the sizes into `agents`; its charts are drawn against N without a [sweep]
     error: every value is run with the same seed, so that only the values differ
@@ -205,9 +205,9 @@ fn some_keys_cannot_be_swept() {
 }
 
 #[test]
-fn what_is_swept_cannot_be_set_as_well() {
+fn a_swept_key_cannot_be_overridden_with_set() {
     let set = ["check", "scenario.toml", "--set", "topology.coordination.hub.cores=3"];
-    assert_snapshot!(Sandbox::with(swept()).ceiling(&set).refusal(), @r#"
+    assert_snapshot!(Sandbox::with(swept()).ceiling(&set).failure(), @r#"
     exit code: 65
     error: `topology.coordination.hub.cores` is given one value and several
        |
@@ -223,15 +223,15 @@ fn what_is_swept_cannot_be_set_as_well() {
     "#);
 }
 
-/// What `ceiling check` tells of a sweep of several keys at once.
-fn told_of_keys(keys: &str) -> Told {
+/// Runs `ceiling check` on an axis whose `key` is the TOML value `keys`.
+fn check_keys(keys: &str) -> CommandOutput {
     let sweep = format!("[[sweep.axis]]\nkey = {keys}\nvalues = [\"1 ms\", \"2 ms\"]\n");
     Sandbox::with(GOOD.to_owned() + &sweep).ceiling(&["check", "scenario.toml"])
 }
 
 #[test]
-fn every_mistyped_key_of_several_is_told_at_its_place() {
-    assert_snapshot!(told_of_keys("[\"agent.snd\", \"agent.handle\", \"agnet.send\"]").refusal(), @r#"
+fn each_misspelled_key_in_a_list_is_reported_at_its_location() {
+    assert_snapshot!(check_keys("[\"agent.snd\", \"agent.handle\", \"agnet.send\"]").failure(), @r#"
     exit code: 65
     error: unknown key `snd`
       --> scenario.toml:15:15
@@ -252,8 +252,8 @@ fn every_mistyped_key_of_several_is_told_at_its_place() {
 }
 
 #[test]
-fn a_key_that_is_swept_twice_is_refused() {
-    assert_snapshot!(told_of_keys("[\"agent.send\", \"agent.handle\", \"agent.send\"]").refusal(), @r#"
+fn a_duplicate_key_in_a_list_is_rejected() {
+    assert_snapshot!(check_keys("[\"agent.send\", \"agent.handle\", \"agent.send\"]").failure(), @r#"
     exit code: 65
     error: the key `agent.send` is swept twice
       --> scenario.toml:15:38
@@ -266,8 +266,8 @@ fn a_key_that_is_swept_twice_is_refused() {
 }
 
 #[test]
-fn several_keys_are_refused_for_what_one_is_refused_for() {
-    assert_snapshot!(told_of_keys("[\"agent.send\", \"seed\"]").refusal(), @r#"
+fn a_key_list_must_be_nonempty_and_contain_only_sweepable_keys() {
+    assert_snapshot!(check_keys("[\"agent.send\", \"seed\"]").failure(), @r#"
     exit code: 65
     error: every value is run with the same seed, so that only the values differ
       --> scenario.toml:15:22
@@ -277,7 +277,7 @@ fn several_keys_are_refused_for_what_one_is_refused_for() {
        |
        = help: for more independent runs of each raise `replicates`
     "#);
-    assert_snapshot!(told_of_keys("[]").refusal(), @"
+    assert_snapshot!(check_keys("[]").failure(), @"
     exit code: 65
     error: the list of keys is empty
       --> scenario.toml:15:7
@@ -287,7 +287,7 @@ fn several_keys_are_refused_for_what_one_is_refused_for() {
        |
        = help: name at least one, such as `workload.problems.new`
     ");
-    assert_snapshot!(told_of_keys("[\"agent.send\", 7]").refusal(), @r#"
+    assert_snapshot!(check_keys("[\"agent.send\", 7]").failure(), @r#"
     exit code: 65
     error: wrong type for `key[1]`
       --> scenario.toml:15:22
@@ -297,7 +297,7 @@ fn several_keys_are_refused_for_what_one_is_refused_for() {
        |
        = help: write it in quotes: `"7"`
     "#);
-    assert_snapshot!(told_of_keys("true").refusal(), @r#"
+    assert_snapshot!(check_keys("true").failure(), @r#"
     exit code: 65
     error: wrong type for `key`
       --> scenario.toml:15:7
@@ -308,10 +308,10 @@ fn several_keys_are_refused_for_what_one_is_refused_for() {
 }
 
 #[test]
-fn a_value_that_only_one_of_several_keys_takes_is_told_at_the_value() {
+fn a_value_that_is_invalid_for_one_of_several_keys_is_reported_at_the_value() {
     let sweep = "[[sweep.axis]]\nkey = [\"agent.send\", \"agent.mind_cpu_ratio\"]\nvalues = [\"1 ms\", 0]\n";
-    let told = Sandbox::with(GOOD.to_owned() + sweep).ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(told.refusal(), @r#"
+    let output = Sandbox::with(GOOD.to_owned() + sweep).ceiling(&["check", "scenario.toml"]);
+    assert_snapshot!(output.failure(), @r#"
     exit code: 65
     error: `1 ms` is a duration; a share is needed
       --> scenario.toml:16:11
@@ -332,10 +332,10 @@ fn a_value_that_only_one_of_several_keys_takes_is_told_at_the_value() {
 }
 
 #[test]
-fn what_is_swept_with_others_cannot_be_set_as_well() {
+fn a_key_in_a_swept_list_cannot_be_overridden_with_set() {
     let sweep = "[[sweep.axis]]\nkey = [\"agent.send\", \"agent.handle\"]\nvalues = [\"1 ms\", \"2 ms\"]\n";
     let set = ["check", "scenario.toml", "--set", "agent.handle=3 ms"];
-    assert_snapshot!(Sandbox::with(GOOD.to_owned() + sweep).ceiling(&set).refusal(), @r#"
+    assert_snapshot!(Sandbox::with(GOOD.to_owned() + sweep).ceiling(&set).failure(), @r#"
     exit code: 65
     error: `agent.handle` is given one value and several
        |
@@ -352,11 +352,11 @@ fn what_is_swept_with_others_cannot_be_set_as_well() {
 }
 
 #[test]
-fn a_file_that_a_value_names_and_is_not_there_is_told_at_the_value() {
+fn a_missing_file_in_a_swept_value_is_reported_at_the_value() {
     let text = "[[sweep.axis]]\nkey = \"workload.arrivals\"\nvalues = [\n    { closed = {} },\n    \
                 { trace = { file = \"none.csv\", format = \"azure_llm\" } },\n]\n";
     let sandbox = Sandbox::with(GOOD.to_owned() + text);
-    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).refusal(), @r#"
+    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--quiet"]).failure(), @r#"
     exit code: 65
     error: none.csv: there is no such file
       --> scenario.toml:18:24

@@ -1,10 +1,10 @@
-//! Bad traces: the line of the trace, and the place of the scenario that names it.
+//! Tests errors in trace files. An error gives the line in the trace and the scenario key that names the file.
 
 use std::fs;
 
 use insta::assert_snapshot;
 
-use super::{Sandbox, shipped};
+use super::{Sandbox, repo_path};
 
 const SCENARIO: &str = r#"agents = [5]
 warm_up = "1 s"
@@ -23,23 +23,23 @@ TIMESTAMP,ContextTokens,GeneratedTokens
 2024-02-28 23:59:00.8345446,1793,82
 ";
 
-/// What is told of a trace that holds `bytes`.
-fn told_of(bytes: impl AsRef<[u8]>) -> String {
+/// Returns the error that `ceiling check` reports for a trace that contains `bytes`.
+fn trace_error(bytes: impl AsRef<[u8]>) -> String {
     let sandbox = Sandbox::with(SCENARIO);
     sandbox.write("trace.csv", bytes);
-    sandbox.ceiling(&["check", "scenario.toml"]).refusal()
+    sandbox.ceiling(&["check", "scenario.toml"]).failure()
 }
 
 #[test]
-fn a_good_trace_is_fine() {
+fn a_valid_trace_is_accepted() {
     let sandbox = Sandbox::with(SCENARIO);
     sandbox.write("trace.csv", ROWS);
     assert_eq!(sandbox.ceiling(&["check", "scenario.toml"]).code, Some(0));
 }
 
 #[test]
-fn a_trace_that_is_not_there_says_from_where_it_is_sought() {
-    assert_snapshot!(Sandbox::with(SCENARIO).ceiling(&["check", "scenario.toml"]).refusal(), @r#"
+fn a_missing_trace_explains_how_paths_are_resolved() {
+    assert_snapshot!(Sandbox::with(SCENARIO).ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: trace.csv: there is no such file
      --> scenario.toml:4:8
@@ -52,9 +52,9 @@ fn a_trace_that_is_not_there_says_from_where_it_is_sought() {
 }
 
 #[test]
-fn a_trace_of_the_command_line_is_shown_there() {
+fn a_missing_trace_from_the_command_line_is_reported_at_the_flag() {
     let sandbox = Sandbox::with(SCENARIO);
-    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--trace", "gone.csv"]).refusal(), @r#"
+    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--trace", "gone.csv"]).failure(), @r#"
     exit code: 65
     error: [FOLDER]/gone.csv: there is no such file
      |
@@ -66,9 +66,9 @@ fn a_trace_of_the_command_line_is_shown_there() {
 }
 
 #[test]
-fn a_scenario_whose_trace_is_left_open_asks_for_it() {
+fn a_scenario_without_a_trace_file_suggests_the_trace_flag() {
     let sandbox = Sandbox::with(SCENARIO.replace("file = \"trace.csv\"\n", ""));
-    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml"]).failure(), @"
     exit code: 65
     error: the scenario replays a trace, but none is given
      --> scenario.toml:3:1
@@ -81,10 +81,10 @@ fn a_scenario_whose_trace_is_left_open_asks_for_it() {
 }
 
 #[test]
-fn a_folder_is_no_trace() {
+fn a_directory_is_rejected_as_a_trace() {
     let sandbox = Sandbox::with(SCENARIO);
-    fs::create_dir(sandbox.path("trace.csv")).expect("the folder is ours");
-    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).refusal(), @r#"
+    fs::create_dir(sandbox.path("trace.csv")).expect("the sandbox is writable");
+    assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: trace.csv: is a directory, not a file
      --> scenario.toml:4:8
@@ -97,9 +97,11 @@ fn a_folder_is_no_trace() {
 }
 
 #[test]
-fn a_cut_gzip_stream_is_noticed() {
-    let whole = gzip(&fs::read(shipped("tests/data/azure_llm_synthetic.csv")).expect("it is shipped"));
-    assert_snapshot!(told_of(&whole[..whole.len() / 2]), @r#"
+fn a_truncated_gzip_stream_is_rejected() {
+    let compressed = gzip(
+        &fs::read(repo_path("tests/data/azure_llm_synthetic.csv")).expect("the file is in the repository"),
+    );
+    assert_snapshot!(trace_error(&compressed[..compressed.len() / 2]), @r#"
     exit code: 65
     error: trace.csv, line 148: the file ends in the middle of its gzip stream
      --> scenario.toml:4:8
@@ -112,8 +114,8 @@ fn a_cut_gzip_stream_is_noticed() {
 }
 
 #[test]
-fn a_cut_line_is_noticed() {
-    assert_snapshot!(told_of(&ROWS[..ROWS.len() - 10]), @r#"
+fn a_truncated_line_is_rejected() {
+    assert_snapshot!(trace_error(&ROWS[..ROWS.len() - 10]), @r#"
     exit code: 65
     error: trace.csv, line 4: the trace ends in the middle of this line: 1 field where 3 belong
      --> scenario.toml:4:8
@@ -126,8 +128,8 @@ fn a_cut_line_is_noticed() {
 }
 
 #[test]
-fn a_row_before_the_one_above_is_named() {
-    assert_snapshot!(told_of(format!("{ROWS}2024-02-28 23:59:00.5000000,3,4\n")), @r#"
+fn an_out_of_order_row_is_reported_with_its_line() {
+    assert_snapshot!(trace_error(format!("{ROWS}2024-02-28 23:59:00.5000000,3,4\n")), @r#"
     exit code: 65
     error: trace.csv, line 5: `2024-02-28 23:59:00.5000000` is before `2024-02-28 23:59:00.8345446` of line 4
      --> scenario.toml:4:8
@@ -140,8 +142,8 @@ fn a_row_before_the_one_above_is_named() {
 }
 
 #[test]
-fn a_field_that_is_no_number_is_named() {
-    assert_snapshot!(told_of(format!("{ROWS}2024-02-28 23:59:01.0000000,many,4\n")), @r#"
+fn a_non_numeric_field_is_reported_with_its_line_and_column() {
+    assert_snapshot!(trace_error(format!("{ROWS}2024-02-28 23:59:01.0000000,many,4\n")), @r#"
     exit code: 65
     error: trace.csv, line 5: `many` in column `ContextTokens` is not a whole number such as 4808
      --> scenario.toml:4:8
@@ -154,8 +156,8 @@ fn a_field_that_is_no_number_is_named() {
 }
 
 #[test]
-fn an_empty_trace_holds_nothing_to_replay() {
-    assert_snapshot!(told_of(""), @r#"
+fn an_empty_trace_is_rejected() {
+    assert_snapshot!(trace_error(""), @r#"
     exit code: 65
     error: trace.csv: the trace is empty
      --> scenario.toml:4:8
@@ -168,9 +170,9 @@ fn an_empty_trace_holds_nothing_to_replay() {
 }
 
 #[test]
-fn a_trace_of_another_format_names_it() {
-    let own = fs::read(shipped("tests/data/own_trace.csv")).expect("it is shipped");
-    assert_snapshot!(told_of(own), @r#"
+fn a_trace_in_another_format_suggests_that_format() {
+    let csv_trace = fs::read(repo_path("tests/data/own_trace.csv")).expect("the file is in the repository");
+    assert_snapshot!(trace_error(csv_trace), @r#"
     exit code: 65
     error: trace.csv, line 1: expected a trace that begins `TIMESTAMP,ContextTokens,GeneratedTokens`, found `arrival_s,problem,work_s`
      --> scenario.toml:4:8
@@ -185,6 +187,6 @@ fn a_trace_of_another_format_names_it() {
 fn gzip(bytes: &[u8]) -> Vec<u8> {
     use std::io::Write;
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
-    encoder.write_all(bytes).expect("into memory");
-    encoder.finish().expect("into memory")
+    encoder.write_all(bytes).expect("writing to memory cannot fail");
+    encoder.finish().expect("writing to memory cannot fail")
 }

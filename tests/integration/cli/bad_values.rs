@@ -1,12 +1,12 @@
-//! Bad values: each with its line, the place and a remedy.
+//! Tests errors in quantities and numbers, including their source locations and help.
 
 use insta::assert_snapshot;
 
-use super::told_of;
+use super::check_error;
 
 #[test]
-fn a_duration_without_a_unit_shows_what_to_write() {
-    assert_snapshot!(told_of("\"60 s\"", "60"), @r#"
+fn a_duration_without_a_unit_suggests_units() {
+    assert_snapshot!(check_error("\"60 s\"", "60"), @r#"
     exit code: 65
     error: `60` has no unit; a duration needs one
      --> scenario.toml:4:12
@@ -19,8 +19,8 @@ fn a_duration_without_a_unit_shows_what_to_write() {
 }
 
 #[test]
-fn a_size_is_not_a_duration() {
-    assert_snapshot!(told_of("\"60 s\"", "\"60 MB\""), @r#"
+fn a_byte_size_is_rejected_as_a_duration() {
+    assert_snapshot!(check_error("\"60 s\"", "\"60 MB\""), @r#"
     exit code: 65
     error: `60 MB` is a size; a duration is needed
      --> scenario.toml:4:12
@@ -33,8 +33,8 @@ fn a_size_is_not_a_duration() {
 }
 
 #[test]
-fn an_unknown_unit_lists_those_there_are() {
-    assert_snapshot!(told_of("\"60 s\"", "\"60 years\""), @r#"
+fn an_unknown_unit_lists_the_valid_units() {
+    assert_snapshot!(check_error("\"60 s\"", "\"60 years\""), @r#"
     exit code: 65
     error: `years` is not a unit of a duration
      --> scenario.toml:4:12
@@ -47,8 +47,8 @@ fn an_unknown_unit_lists_those_there_are() {
 }
 
 #[test]
-fn time_does_not_run_backwards() {
-    assert_snapshot!(told_of("\"60 s\"", "\"-60 s\""), @r#"
+fn a_negative_duration_is_rejected() {
+    assert_snapshot!(check_error("\"60 s\"", "\"-60 s\""), @r#"
     exit code: 65
     error: `-60 s` is negative; a duration cannot be
      --> scenario.toml:4:12
@@ -62,7 +62,7 @@ fn time_does_not_run_backwards() {
 
 #[test]
 fn a_quantity_needs_quotes() {
-    assert_snapshot!(told_of("\"60 s\"", "60 s"), @r#"
+    assert_snapshot!(check_error("\"60 s\"", "60 s"), @r#"
     exit code: 65
     error: the quotes are missing
      --> scenario.toml:4:12
@@ -75,8 +75,8 @@ fn a_quantity_needs_quotes() {
 }
 
 #[test]
-fn a_hub_without_cores_does_nothing() {
-    assert_snapshot!(told_of("cores = 2", "cores = 0"), @"
+fn a_hub_with_zero_cores_is_rejected() {
+    assert_snapshot!(check_error("cores = 2", "cores = 0"), @"
     exit code: 65
     error: `cores` cannot be 0
       --> scenario.toml:10:9
@@ -87,8 +87,8 @@ fn a_hub_without_cores_does_nothing() {
 }
 
 #[test]
-fn a_probability_is_one_at_most() {
-    assert_snapshot!(told_of("loss = 0.01", "loss = 1.5"), @r#"
+fn a_probability_above_one_is_rejected() {
+    assert_snapshot!(check_error("loss = 0.01", "loss = 1.5"), @r#"
     exit code: 65
     error: `1.5` is above one; a share is from 0 to 1
       --> scenario.toml:13:8
@@ -101,8 +101,8 @@ fn a_probability_is_one_at_most() {
 }
 
 #[test]
-fn a_wire_that_loses_everything_is_none() {
-    assert_snapshot!(told_of("loss = 0.01", "loss = 1"), @"
+fn a_loss_probability_of_one_is_rejected() {
+    assert_snapshot!(check_error("loss = 0.01", "loss = 1"), @"
     exit code: 65
     error: a wire that loses every message carries none
       --> scenario.toml:13:8

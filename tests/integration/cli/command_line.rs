@@ -1,28 +1,28 @@
-//! Command line: flags that are wrong, and overrides that are.
+//! Tests invalid subcommands, flags and `--set` overrides.
 
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
 
-/// What `ceiling run scenario.toml` with more arguments tells.
-fn told_of(arguments: &[&str]) -> String {
+/// Returns the error of `ceiling run scenario.toml` with additional `arguments`. Asserts that no file was written.
+fn run_error(arguments: &[&str]) -> String {
     let sandbox = Sandbox::with(GOOD);
-    let told = sandbox.ceiling(&[&["run", "scenario.toml"], arguments].concat());
-    assert_eq!(sandbox.names(""), ["scenario.toml"], "nothing was begun");
-    told.refusal()
+    let output = sandbox.ceiling(&[&["run", "scenario.toml"], arguments].concat());
+    assert_eq!(sandbox.names(""), ["scenario.toml"], "no file may be written");
+    output.failure()
 }
 
 #[test]
-fn without_a_verb_the_verbs_are_shown() {
-    let told = Sandbox::with("").ceiling(&[]).refusal();
-    let is_shown = |verb| told.contains(&format!("\n  {verb} "));
-    assert!(["run", "check", "list", "show", "init", "verify"].into_iter().all(is_shown), "{told}");
-    assert!(told.starts_with("exit code: 2\n"), "{told}");
+fn running_without_a_subcommand_lists_the_subcommands() {
+    let error = Sandbox::with("").ceiling(&[]).failure();
+    let is_shown = |subcommand| error.contains(&format!("\n  {subcommand} "));
+    assert!(["run", "check", "list", "show", "init", "verify"].into_iter().all(is_shown), "{error}");
+    assert!(error.starts_with("exit code: 2\n"), "{error}");
 }
 
 #[test]
-fn an_unknown_verb_names_the_one_that_was_meant() {
-    assert_snapshot!(Sandbox::with("").ceiling(&["chekc"]).refusal(), @"
+fn an_unknown_subcommand_suggests_similar_ones() {
+    assert_snapshot!(Sandbox::with("").ceiling(&["chekc"]).failure(), @"
     exit code: 2
     error: unrecognized subcommand 'chekc'
 
@@ -35,8 +35,8 @@ fn an_unknown_verb_names_the_one_that_was_meant() {
 }
 
 #[test]
-fn an_unknown_flag_names_the_one_that_was_meant() {
-    assert_snapshot!(told_of(&["--jbos", "2"]), @"
+fn an_unknown_flag_suggests_a_similar_one() {
+    assert_snapshot!(run_error(&["--jbos", "2"]), @"
     exit code: 2
     error: unexpected argument '--jbos' found
 
@@ -50,7 +50,7 @@ fn an_unknown_flag_names_the_one_that_was_meant() {
 
 #[test]
 fn a_run_needs_a_scenario() {
-    assert_snapshot!(Sandbox::with("").ceiling(&["run"]).refusal(), @"
+    assert_snapshot!(Sandbox::with("").ceiling(&["run"]).failure(), @"
     exit code: 2
     error: the following required arguments were not provided:
       <SCENARIO>...
@@ -62,8 +62,8 @@ fn a_run_needs_a_scenario() {
 }
 
 #[test]
-fn an_unknown_format_lists_those_there_are() {
-    assert_snapshot!(told_of(&["--format", "xml"]), @"
+fn an_unknown_format_lists_the_valid_formats() {
+    assert_snapshot!(run_error(&["--format", "xml"]), @"
     exit code: 2
     error: invalid value 'xml' for '--format <FORMAT>'
       [possible values: table, csv, json]
@@ -73,8 +73,8 @@ fn an_unknown_format_lists_those_there_are() {
 }
 
 #[test]
-fn an_unknown_topology_names_the_one_that_was_meant() {
-    assert_snapshot!(told_of(&["--topology", "hbu"]), @"
+fn an_unknown_topology_suggests_a_similar_name() {
+    assert_snapshot!(run_error(&["--topology", "hbu"]), @"
     exit code: 2
     error: the scenario has no topology `hbu`
       = help: did you mean `hub`? known are `hub`
@@ -82,14 +82,14 @@ fn an_unknown_topology_names_the_one_that_was_meant() {
 }
 
 #[test]
-fn a_topology_before_the_scenario_does_not_swallow_it() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "--topology", "hub", "scenario.toml", "--quiet"]);
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
+fn the_topology_flag_does_not_consume_the_scenario_argument() {
+    let output = Sandbox::with(GOOD).ceiling(&["run", "--topology", "hub", "scenario.toml", "--quiet"]);
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
 }
 
 #[test]
-fn a_swarm_of_nobody_is_refused() {
-    assert_snapshot!(told_of(&["--agents", "10,0"]), @"
+fn zero_agents_are_rejected() {
+    assert_snapshot!(run_error(&["--agents", "10,0"]), @"
     exit code: 2
     error: invalid value '0' for '--agents <N,…>': a whole number, 1 or more, is needed
 
@@ -98,8 +98,8 @@ fn a_swarm_of_nobody_is_refused() {
 }
 
 #[test]
-fn a_size_with_a_comma_is_refused_where_it_can_be_no_list() {
-    assert_snapshot!(told_of(&["--agents", "12,000"]), @"
+fn an_agent_count_with_a_thousands_separator_is_rejected() {
+    assert_snapshot!(run_error(&["--agents", "12,000"]), @"
     exit code: 2
     error: `--agents 12,000` is a list, in which no size begins with 0
       = help: write `--agents 12000` for a single size
@@ -107,15 +107,15 @@ fn a_size_with_a_comma_is_refused_where_it_can_be_no_list() {
 }
 
 #[test]
-fn a_list_that_may_be_a_size_with_a_comma_is_told() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--agents=2,500", "--quiet"]);
+fn an_agent_list_that_looks_like_one_number_gives_a_warning() {
+    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--agents=2,500", "--quiet"]);
     let warning = "warning: `--agents 2,500` is a list of 2 sizes: 2 and 500; a single one is written 2500\n";
-    assert_eq!((told.code, told.stderr.as_str()), (Some(0), warning));
+    assert_eq!((output.code, output.stderr.as_str()), (Some(0), warning));
 }
 
 #[test]
-fn a_size_that_is_no_number_is_refused() {
-    assert_snapshot!(told_of(&["--agents", "ten"]), @"
+fn a_non_numeric_agent_count_is_rejected() {
+    assert_snapshot!(run_error(&["--agents", "ten"]), @"
     exit code: 2
     error: invalid value 'ten' for '--agents <N,…>': a whole number, 1 or more, is needed
 
@@ -124,8 +124,8 @@ fn a_size_that_is_no_number_is_refused() {
 }
 
 #[test]
-fn a_size_below_zero_is_refused() {
-    assert_snapshot!(told_of(&["--agents", "-5"]), @"
+fn a_negative_agent_count_is_rejected() {
+    assert_snapshot!(run_error(&["--agents", "-5"]), @"
     exit code: 2
     error: invalid value '-5' for '--agents <N,…>': a whole number, 1 or more, is needed
 
@@ -134,8 +134,8 @@ fn a_size_below_zero_is_refused() {
 }
 
 #[test]
-fn a_swarm_too_large_points_at_the_flag() {
-    assert_snapshot!(told_of(&["--agents", "10,5000000"]), @"
+fn an_agent_count_above_the_maximum_is_reported_at_the_flag() {
+    assert_snapshot!(run_error(&["--agents", "10,5000000"]), @"
     exit code: 65
     error: a swarm of 5000000 agents is too large
      |
@@ -147,8 +147,8 @@ fn a_swarm_too_large_points_at_the_flag() {
 }
 
 #[test]
-fn no_threads_do_no_work() {
-    assert_snapshot!(told_of(&["--jobs", "0"]), @"
+fn zero_jobs_are_rejected() {
+    assert_snapshot!(run_error(&["--jobs", "0"]), @"
     exit code: 2
     error: invalid value '0' for '--jobs <J>': a whole number, 1 or more, is needed
 
@@ -157,8 +157,8 @@ fn no_threads_do_no_work() {
 }
 
 #[test]
-fn more_threads_than_any_system_starts_are_refused() {
-    assert_snapshot!(told_of(&["--jobs", "1000000"]), @"
+fn a_job_count_above_the_maximum_is_rejected() {
+    assert_snapshot!(run_error(&["--jobs", "1000000"]), @"
     exit code: 2
     error: invalid value '1000000' for '--jobs <J>': 1024 threads are the most; more than there are cores gain nothing
 
@@ -167,8 +167,8 @@ fn more_threads_than_any_system_starts_are_refused() {
 }
 
 #[test]
-fn no_replicates_measure_nothing() {
-    assert_snapshot!(told_of(&["--replicates", "0"]), @"
+fn zero_replicates_are_rejected() {
+    assert_snapshot!(run_error(&["--replicates", "0"]), @"
     exit code: 2
     error: invalid value '0' for '--replicates <R>': a whole number, 1 or more, is needed
 
@@ -177,8 +177,8 @@ fn no_replicates_measure_nothing() {
 }
 
 #[test]
-fn a_seed_below_zero_is_refused() {
-    assert_snapshot!(told_of(&["--seed", "-1"]), @"
+fn a_negative_seed_is_rejected() {
+    assert_snapshot!(run_error(&["--seed", "-1"]), @"
     exit code: 2
     error: invalid value '-1' for '--seed <S>': a whole number, 0 or more, is needed
 
@@ -187,8 +187,8 @@ fn a_seed_below_zero_is_refused() {
 }
 
 #[test]
-fn a_seed_beyond_64_bits_is_refused() {
-    assert_snapshot!(told_of(&["--seed", "99999999999999999999"]), @"
+fn a_seed_beyond_64_bits_is_rejected() {
+    assert_snapshot!(run_error(&["--seed", "99999999999999999999"]), @"
     exit code: 2
     error: invalid value '99999999999999999999' for '--seed <S>': the largest is 18446744073709551615
 
@@ -197,8 +197,8 @@ fn a_seed_beyond_64_bits_is_refused() {
 }
 
 #[test]
-fn an_override_without_a_value_is_refused() {
-    assert_snapshot!(told_of(&["--set", "seed"]), @"
+fn an_override_without_a_value_is_rejected() {
+    assert_snapshot!(run_error(&["--set", "seed"]), @"
     exit code: 65
     error: an override without a value
      |
@@ -210,8 +210,8 @@ fn an_override_without_a_value_is_refused() {
 }
 
 #[test]
-fn an_override_of_an_unknown_key_names_the_one_that_was_meant() {
-    assert_snapshot!(told_of(&["--set", "topology.coordination.hub.core=3"]), @"
+fn an_override_of_an_unknown_key_suggests_a_similar_key() {
+    assert_snapshot!(run_error(&["--set", "topology.coordination.hub.core=3"]), @"
     exit code: 65
     error: unknown key `core`
      |
@@ -223,8 +223,8 @@ fn an_override_of_an_unknown_key_names_the_one_that_was_meant() {
 }
 
 #[test]
-fn an_override_of_a_plane_that_no_topology_has_names_the_one_that_was_meant() {
-    assert_snapshot!(told_of(&["--set", "topology.coordination.hbu.cores=3"]), @"
+fn an_override_of_a_misspelled_strategy_suggests_a_similar_name() {
+    assert_snapshot!(run_error(&["--set", "topology.coordination.hbu.cores=3"]), @"
     exit code: 65
     error: no `topology` has `coordination.hbu`
      |
@@ -236,8 +236,8 @@ fn an_override_of_a_plane_that_no_topology_has_names_the_one_that_was_meant() {
 }
 
 #[test]
-fn an_override_without_a_unit_shows_what_to_write() {
-    assert_snapshot!(told_of(&["--set", "duration=60"]), @r#"
+fn an_override_without_a_unit_suggests_units() {
+    assert_snapshot!(run_error(&["--set", "duration=60"]), @r#"
     exit code: 65
     error: `60` has no unit; a duration needs one
      |
@@ -249,9 +249,9 @@ fn an_override_without_a_unit_shows_what_to_write() {
 }
 
 #[test]
-fn all_mistakes_of_a_command_line_are_told_at_once() {
+fn all_errors_on_a_command_line_are_reported_at_once() {
     let arguments = ["--set", "sede=1", "--set", "topology.coordination.hub.cores=0", "--agents", "7,7"];
-    assert_snapshot!(told_of(&arguments), @"
+    assert_snapshot!(run_error(&arguments), @"
     exit code: 65
     error: 7 agents are asked for twice
      |
@@ -277,8 +277,8 @@ fn all_mistakes_of_a_command_line_are_told_at_once() {
 }
 
 #[test]
-fn a_scenario_is_run_once() {
-    assert_snapshot!(told_of(&["scenario.toml"]), @"
+fn the_same_scenario_given_twice_is_rejected() {
+    assert_snapshot!(run_error(&["scenario.toml"]), @"
     exit code: 2
     error: scenario.toml is given twice
       = help: leave one out
@@ -286,10 +286,10 @@ fn a_scenario_is_run_once() {
 }
 
 #[test]
-fn two_scenarios_of_one_name_would_overwrite_each_other() {
+fn two_scenarios_with_the_same_name_are_rejected() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.write("other.toml", format!("name = \"scenario\"\n{GOOD}"));
-    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "other.toml"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "other.toml"]).failure(), @"
     exit code: 2
     error: the results of scenario.toml and other.toml would both go to results/scenario
       = help: give one of them another `name`

@@ -1,4 +1,4 @@
-//! Defaults: they give way to values that a scenario sets, and `--set` reaches tables that are not written.
+//! Tests that defaults adapt to the values that a scenario sets, and that `--set` creates missing tables.
 
 use super::Sandbox;
 
@@ -14,11 +14,11 @@ fn scenario(keys: &str, topologies: &[&str]) -> Sandbox {
 }
 
 #[test]
-fn a_default_does_not_contradict_a_written_value() {
+fn a_default_does_not_contradict_an_explicit_value() {
     let hub = "coordination.hub = {}";
     let cases = [
         ("", "coordination.work_queue.fetch.poll.interval = '5 min'", "longest = \"5 min\""),
-        ("", "coordination.work_queue.fetch.poll.longest = '100 ms'", "interval = \"100 ms\""),
+        ("", "coordination.work_queue.fetch.poll.max_delay = '100 ms'", "interval = \"100 ms\""),
         ("", "coordination.hierarchy.quota = 1", "low_water = 0"),
         ("", "coordination.hierarchy.low_water = 20", "quota = 21"),
         ("workload.problems.count = 50", hub, "families = 50"),
@@ -32,10 +32,10 @@ fn a_default_does_not_contradict_a_written_value() {
 }
 
 #[test]
-fn two_written_values_can_still_contradict_each_other() {
-    let poll = "coordination.work_queue.fetch.poll = { interval = '5 min', longest = '1 min' }";
-    let told = scenario("", &[poll]).ceiling(&["check", "scenario.toml"]);
-    assert!(told.refusal().contains("the longest wait is shorter than the first"), "{told:?}");
+fn two_explicit_values_can_still_contradict_each_other() {
+    let poll = "coordination.work_queue.fetch.poll = { interval = '5 min', max_delay = '1 min' }";
+    let output = scenario("", &[poll]).ceiling(&["check", "scenario.toml"]);
+    assert!(output.failure().contains("the longest wait is shorter than the first"), "{output:?}");
 }
 
 #[test]
@@ -63,10 +63,10 @@ fn set_creates_missing_tables_in_the_topologies_that_can_have_them() {
 }
 
 #[test]
-fn set_does_not_give_a_control_the_plane_of_another_topology() {
+fn set_does_not_add_a_strategy_to_a_control_topology() {
     let topologies = ["coordination.hub = {}", "coordination.hub = {}\nlearning.gossip = {}"];
     let sandbox = scenario("workload.problems.count = 5000", &topologies);
     let show = |assignment| sandbox.ceiling(&["show", "scenario.toml", "--set", assignment]);
     assert_eq!(show("topology.learning.gossip.fanout=7").data().matches("fanout = 7").count(), 1);
-    assert!(show("topology.learning.hub_memory.capacity=7").refusal().contains("no `topology` has"));
+    assert!(show("topology.learning.hub_memory.capacity=7").failure().contains("no `topology` has"));
 }

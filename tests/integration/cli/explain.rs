@@ -1,4 +1,4 @@
-//! Explain: where a task's time goes, and what moves a ceiling.
+//! Tests `ceiling explain`: the latency breakdown, and the sensitivity of the ceiling to each parameter.
 
 use std::fs;
 
@@ -7,9 +7,9 @@ use insta::assert_snapshot;
 use super::{GOOD, Sandbox};
 
 #[test]
-fn the_parts_add_up_to_the_latency() {
+fn the_components_add_up_to_the_latency() {
     let sandbox = Sandbox::with(GOOD);
-    let told = sandbox.ceiling(&[
+    let output = sandbox.ceiling(&[
         "explain",
         "scenario.toml",
         "--agents",
@@ -20,33 +20,37 @@ fn the_parts_add_up_to_the_latency() {
         "--no-sensitivity",
     ]);
     let mean_of = |row: &str| row.split(',').nth(5).and_then(|mean| mean.parse::<f64>().ok());
-    let rows: Vec<(&str, f64)> = told.data().lines().filter_map(|row| Some((row, mean_of(row)?))).collect();
-    let is_part = |row: &str| !row.contains("latency") && !row.contains("join_barrier");
-    let parts: f64 = rows.iter().filter(|(row, _)| is_part(row)).map(|(_, mean)| mean).sum();
-    let whole = rows.iter().find(|(row, _)| row.contains("task_latency_s_mean")).map(|(_, mean)| *mean);
-    assert!(whole.is_some_and(|whole| whole > 1.0 && (parts / whole - 1.0).abs() < 1e-9), "{}", told.stdout);
+    let rows: Vec<(&str, f64)> = output.data().lines().filter_map(|row| Some((row, mean_of(row)?))).collect();
+    let is_component = |row: &str| !row.contains("latency") && !row.contains("join_barrier");
+    let component_sum: f64 = rows.iter().filter(|(row, _)| is_component(row)).map(|(_, mean)| mean).sum();
+    let latency = rows.iter().find(|(row, _)| row.contains("task_latency_s_mean")).map(|(_, mean)| *mean);
+    assert!(
+        latency.is_some_and(|latency| latency > 1.0 && (component_sum / latency - 1.0).abs() < 1e-9),
+        "{}",
+        output.stdout
+    );
 }
 
 #[test]
-fn a_chart_and_records_are_left_behind() {
+fn explain_writes_a_chart_a_table_and_a_manifest() {
     let sandbox = Sandbox::with(GOOD);
-    let told =
+    let output =
         sandbox.ceiling(&["explain", "scenario.toml", "--agents", "10", "--quiet", "--no-sensitivity"]);
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
     let expected = ["explain.csv", "manifest.json", "time_parts.png", "time_parts.svg"];
     let names = sandbox.names("results/scenario_explain");
     assert!(expected.iter().all(|name| names.contains(&(*name).to_owned())), "{names:?}");
 }
 
-/// A tenth more of the hub's demand takes about a tenth of its ceiling away; what the wire takes does not matter.
+/// Raising the hub's service time by 10 % lowers its ceiling by about 10 %, and vice versa.
 #[test]
-fn what_moves_the_ceiling_is_told_alike_for_any_number_of_threads() {
+fn sensitivity_matches_theory_and_does_not_depend_on_the_thread_count() {
     let sandbox = Sandbox::with(GOOD);
-    let roughly = ["--set", "ceiling.precision=20 %", "--quiet"];
+    let low_precision = ["--set", "ceiling.precision=20 %", "--quiet"];
     for jobs in ["1", "2"] {
-        let asked = ["explain", "scenario.toml", "--agents", "10", "--jobs", jobs, "--out", jobs];
-        let told = sandbox.ceiling(&[&asked[..], &roughly].concat());
-        assert_eq!(told.code, Some(0), "{}", told.stderr);
+        let arguments = ["explain", "scenario.toml", "--agents", "10", "--jobs", jobs, "--out", jobs];
+        let output = sandbox.ceiling(&[&arguments[..], &low_precision].concat());
+        assert_eq!(output.code, Some(0), "{}", output.stderr);
     }
     let contents = sandbox.contents("1");
     assert_eq!(contents, sandbox.contents("2"));
@@ -62,24 +66,24 @@ fn what_moves_the_ceiling_is_told_alike_for_any_number_of_threads() {
 }
 
 #[test]
-fn one_size_is_asked_for() {
-    let told = |arguments: &[&str]| {
+fn explain_requires_exactly_one_agent_count() {
+    let explain = |arguments: &[&str]| {
         Sandbox::with(GOOD).ceiling(&[&["explain", "scenario.toml"], arguments].concat())
     };
-    assert_snapshot!(told(&["--agents", "10,20"]).refusal(), @"
+    assert_snapshot!(explain(&["--agents", "10,20"]).failure(), @"
     exit code: 2
     error: one size is explained at a time
       = help: give one number, such as `--agents 200`
     ");
-    assert!(told(&["--agents", "0"]).refusal().contains("a whole number, 1 or more, is needed"));
-    assert!(told(&[]).refusal().contains("--agents"));
+    assert!(explain(&["--agents", "0"]).failure().contains("a whole number, 1 or more, is needed"));
+    assert!(explain(&[]).failure().contains("--agents"));
 }
 
 #[test]
-fn a_topology_that_is_not_there_is_named() {
-    let told =
+fn an_unknown_topology_is_rejected() {
+    let output =
         Sandbox::with(GOOD).ceiling(&["explain", "scenario.toml", "--agents", "10", "--topology", "hbu"]);
-    assert_snapshot!(told.refusal(), @"
+    assert_snapshot!(output.failure(), @"
     exit code: 2
     error: the scenario has no topology `hbu`
       = help: did you mean `hub`? known are `hub`
@@ -87,26 +91,26 @@ fn a_topology_that_is_not_there_is_named() {
 }
 
 #[test]
-fn a_folder_that_cannot_be_made_is_found_before_anything_is_run() {
+fn an_output_directory_that_cannot_be_created_is_rejected_before_the_run() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.write("taken", "");
-    let told = sandbox.ceiling(&["explain", "scenario.toml", "--agents", "10", "--out", "taken"]);
-    assert_snapshot!(told.refusal(), @"
+    let output = sandbox.ceiling(&["explain", "scenario.toml", "--agents", "10", "--out", "taken"]);
+    assert_snapshot!(output.failure(), @"
     exit code: 74
     error: taken: cannot make the folder: not a directory
       = help: a file stands where a folder is needed: choose another with `--out DIR`
     ");
-    assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("it is kept"), "");
+    assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("the file still exists"), "");
 }
 
 #[test]
-fn statements_about_other_sizes_keep_no_parameter_from_being_varied() {
+fn an_expectation_for_another_agent_count_does_not_change_the_output() {
     let expectation =
         "\n[[expect]]\nmetric = \"hub CPU\"\ntopology = \"hub\"\nagents = 5\nat_most = \"99 %\"\n";
-    let explained = |text: String| {
+    let explain = |text: String| {
         let arguments =
             ["explain", "scenario.toml", "--agents", "10", "--set", "ceiling.precision=10 %", "--quiet"];
         Sandbox::with(text).ceiling(&arguments).data().to_owned()
     };
-    assert_eq!(explained(format!("{}{expectation}", super::GOOD)), explained(super::GOOD.to_owned()));
+    assert_eq!(explain(format!("{}{expectation}", super::GOOD)), explain(super::GOOD.to_owned()));
 }

@@ -1,24 +1,25 @@
-//! Failed work: no answer passes work that is lost, given up or piling up for work that is done.
+//! Tests that answers never count lost, abandoned or accumulating work as completed.
 
 use super::Sandbox;
 
-/// Four calls of 2 s at a time, and no second try: at 1 /s Erlang's B formula gives up 9.5 %.
+/// A provider that serves four 2 s calls at a time, without a queue or retries. At 1 /s, the Erlang B formula predicts
+/// that 9.5 % of the calls are rejected.
 const SHEDDING: &str = r#"
     agents = [100]
     duration = "2000 s"
     topology = [{ name = "hub", coordination.hub = { result = "1 ms" } }]
     workload.arrivals.poisson.rate = "1 /s"
     workload.task.solve = "2 s"
-    provider = { concurrency = 4, queue_places = 0, retry.tries = 1 }
+    provider = { concurrency = 4, queue_capacity = 0, retry.max_attempts = 1 }
 "#;
 
 fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
-    let told = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet"], options].concat());
-    told.data().lines().next().unwrap_or_default().to_owned()
+    let output = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet"], options].concat());
+    output.data().lines().next().unwrap_or_default().to_owned()
 }
 
 #[test]
-fn work_that_is_given_up_is_part_of_the_answer() {
+fn the_answer_reports_abandoned_work() {
     let sandbox = Sandbox::with(SHEDDING);
     let over = ["--over", "workload.arrivals.rate", "--precision", "5%"];
     for answer in [answer(&sandbox, "run", &[]), answer(&sandbox, "find", &over)] {
@@ -26,22 +27,25 @@ fn work_that_is_given_up_is_part_of_the_answer() {
     }
 }
 
-/// Four agents end four jobs before the hub fails, and the four that they have then.
+/// Four agents complete four jobs before the hub fails, and then the four jobs in progress. The other 92 are lost.
 #[test]
-fn a_backlog_that_is_lost_is_not_done_in_time() {
+fn lost_backlog_jobs_count_as_late() {
     let sandbox = Sandbox::with(
         r#"
         agents = [4]
         topology = [{ name = "hub", coordination.hub = { result = "1 ms" } }]
         workload.task.solve = "10 s"
         workload.backlog = { jobs = 100, deadline = "200 s" }
-        fault = [{ of = "hub", at = "15 s", lasts = "1 s" }]
+        fault = [{ of = "hub", at = "15 s", duration = "1 s" }]
         "#,
     );
     let answer = answer(&sandbox, "run", &["--out", "out"]);
     assert!(answer.contains("does not succeed") && answer.contains("92 % of the work is lost"), "{answer}");
     let summary = String::from_utf8_lossy(&sandbox.contents("out")["summary.csv"]).into_owned();
-    let late = summary.lines().find(|row| row.contains("backlog_late_ratio")).expect("it has a deadline");
+    let late = summary
+        .lines()
+        .find(|row| row.contains("backlog_late_ratio"))
+        .expect("the summary has the late ratio, because the backlog has a deadline");
     assert!(
         late.split(',')
             .filter_map(|field| field.parse::<f64>().ok())
@@ -50,9 +54,9 @@ fn a_backlog_that_is_lost_is_not_done_in_time() {
     );
 }
 
-/// 0.45 /s × 10 s keep 4.5 agents busy, and half of all are down.
+/// The load of 0.45 /s × 10 s keeps 4.5 agents busy, and on average half of the agents are down.
 #[test]
-fn agents_that_are_often_down_are_not_enough() {
+fn agent_downtime_raises_the_required_agent_count() {
     let sandbox = Sandbox::with(
         r#"
         agents = [8, 14]
@@ -71,19 +75,19 @@ fn agents_that_are_often_down_are_not_enough() {
 }
 
 #[test]
-fn more_work_given_up_is_a_regression() {
+fn more_abandoned_work_is_a_regression() {
     let sandbox = Sandbox::with(SHEDDING);
     answer(&sandbox, "run", &["--out", "base"]);
     answer(&sandbox, "run", &["--out", "new", "--set", "provider.concurrency=3"]);
     assert_eq!(sandbox.ceiling(&["compare", "base", "new", "--metric", "given up"]).code, Some(98));
     assert_eq!(sandbox.ceiling(&["compare", "new", "base", "--metric", "given up"]).code, Some(0));
-    let usual = sandbox.ceiling(&["compare", "base", "new"]).stdout;
-    assert!(usual.contains("given up"), "{usual}");
+    let by_default = sandbox.ceiling(&["compare", "base", "new"]).stdout;
+    assert!(by_default.contains("given up"), "{by_default}");
 }
 
-/// 50 calls of 1,000 tokens are less than the burst of 60,000.
+/// 50 calls of 1,000 tokens fit within the burst of 60,000 tokens.
 #[test]
-fn a_backlog_within_the_burst_does_not_fill_the_provider() {
+fn a_backlog_within_the_burst_does_not_saturate_the_provider() {
     let sandbox = Sandbox::with(
         r#"
         agents = [50]
@@ -92,8 +96,8 @@ fn a_backlog_within_the_burst_does_not_fill_the_provider() {
         provider.tokens_per_minute = 60000
         "#,
     );
-    let usual = answer(&sandbox, "run", &[]);
-    assert!(usual.contains("are done after") && !usual.contains("Bottleneck"), "{usual}");
+    let by_default = answer(&sandbox, "run", &[]);
+    assert!(by_default.contains("are done after") && !by_default.contains("Bottleneck"), "{by_default}");
     let limited = answer(&sandbox, "run", &["--set", "ceiling.limits=['late starts <= 5 %']"]);
     assert!(limited.contains("are enough (late starts"), "{limited}");
 }

@@ -1,6 +1,6 @@
-//! Find: ceilings from the command line: what is left behind, and what is refused.
+//! Tests `ceiling find` and `ceiling coverage`: their answers, output files and errors.
 
-use super::{GOOD, Sandbox, told_of};
+use super::{GOOD, Sandbox, check_error};
 
 #[test]
 fn the_files_are_the_same_for_any_number_of_threads() {
@@ -19,44 +19,44 @@ fn the_files_are_the_same_for_any_number_of_threads() {
 }
 
 #[test]
-fn the_table_says_how_many_and_why() {
+fn the_answer_and_table_give_the_ceiling_and_the_bottleneck() {
     let sandbox = Sandbox::with(GOOD);
-    let told = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--quiet"]);
-    let table = told.data();
+    let output = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--quiet"]);
+    let table = output.data();
     let answer = table.lines().next().unwrap_or_default();
     assert!(answer.starts_with("hub: supports ") && answer.contains("hub CPU (80 % utilization"), "{table}");
     let row = table.lines().skip_while(|line| !line.starts_with("topology ")).nth(1).unwrap_or_default();
     assert!(row.starts_with("hub ") && row.contains(" ±"), "{table}");
     assert!(row.contains("busiest resource <= 80 %  hub ") && row.ends_with("precise"), "{table}");
     assert!(table.contains("contention α"), "{table}");
-    assert_eq!(told.stderr, "");
+    assert_eq!(output.stderr, "");
     assert_eq!(sandbox.names("results"), ["scenario_ceilings", "scenario_ceilings.cells"]);
 }
 
 /// The ceiling is about 92 agents.
 #[test]
-fn the_size_that_is_asked_for_is_carried_or_not() {
+fn the_answer_says_whether_the_given_agent_count_is_supported() {
     let sandbox = Sandbox::with(GOOD);
     for (agents, verdict) in [("1", " 1 agent is within the limits."), ("500", " 500 agents are too many.")] {
-        let told = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--agents", agents]);
-        let answer = told.data().lines().next().unwrap_or_default();
-        assert!(answer.contains(verdict), "{}", told.stdout);
-        assert!(told.stderr.contains("hub: searching, topology 1 of 1"), "{}", told.stderr);
+        let output = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--agents", agents]);
+        let answer = output.data().lines().next().unwrap_or_default();
+        assert!(answer.contains(verdict), "{}", output.stdout);
+        assert!(output.stderr.contains("hub: searching, topology 1 of 1"), "{}", output.stderr);
     }
 }
 
 #[test]
-fn work_that_one_agent_can_do_needs_one() {
+fn a_light_load_needs_only_one_agent() {
     let rate = "workload.arrivals.poisson.rate=0.001 /s";
     let search =
         ["find", "scenario.toml", "--agents", "8", "--set", rate, "--set", "duration=600 s", "--quiet"];
-    let told = Sandbox::with(GOOD).ceiling(&search);
-    assert!(told.data().starts_with("hub: 1 agent is enough for this work."), "{}", told.stdout);
-    assert!(told.stdout.contains("  1 at most"), "{}", told.stdout);
+    let output = Sandbox::with(GOOD).ceiling(&search);
+    assert!(output.data().starts_with("hub: 1 agent is enough for this work."), "{}", output.stdout);
+    assert!(output.stdout.contains("  1 at most"), "{}", output.stdout);
 }
 
 #[test]
-fn a_value_is_searched_beside_the_results_of_a_size() {
+fn knob_and_ceiling_searches_write_to_separate_directories() {
     let sandbox = Sandbox::with(GOOD);
     let search = ["find", "scenario.toml", "--agents", "20", "--quiet", "--precision", "10%"];
     for option in [&[][..], &["--knob", "topology.coordination.hub.cores=1..8"]] {
@@ -67,34 +67,34 @@ fn a_value_is_searched_beside_the_results_of_a_size() {
 }
 
 #[test]
-fn a_search_that_finds_nothing_says_up_to_where_it_looked() {
+fn a_search_without_a_result_reports_the_limit_that_stopped_it() {
     let sandbox = Sandbox::with(GOOD);
-    let told = sandbox.ceiling(&["find", "scenario.toml", "--agents-max", "8"]);
-    assert!(told.data().contains("none up to 8"), "{}", told.stdout);
-    let told = sandbox.ceiling(&["find", "scenario.toml", "--events-max", "1000"]);
-    assert!(told.data().contains("events spent: 1000 for each topology"), "{}", told.stdout);
+    let output = sandbox.ceiling(&["find", "scenario.toml", "--agents-max", "8"]);
+    assert!(output.data().contains("none up to 8"), "{}", output.stdout);
+    let output = sandbox.ceiling(&["find", "scenario.toml", "--events-max", "1000"]);
+    assert!(output.data().contains("events spent: 1000 for each topology"), "{}", output.stdout);
 }
 
 #[test]
-fn a_limit_that_is_mistyped_is_shown_where_it_stands() {
+fn an_invalid_limit_is_reported_at_its_location() {
     let sandbox = Sandbox::with(GOOD);
-    let told =
-        sandbox.ceiling(&["find", "scenario.toml", "--limit", "p99 coordnation latency < 30 s"]).refusal();
-    assert!(told.starts_with("exit code: 65\nerror: unknown metric `p99 coordnation latency`"), "{told}");
-    assert!(told.contains("ceiling.limits=[\"p99 coordnation latency < 30 s\"]"), "{told}");
+    let error =
+        sandbox.ceiling(&["find", "scenario.toml", "--limit", "p99 coordnation latency < 30 s"]).failure();
+    assert!(error.starts_with("exit code: 65\nerror: unknown metric `p99 coordnation latency`"), "{error}");
+    assert!(error.contains("ceiling.limits=[\"p99 coordnation latency < 30 s\"]"), "{error}");
     let table =
         "[ceiling]\nlimits = [\"hub CPU 80 %\", \"hub CPU < 80 ms\"]\nprecision = \"0 %\"\n[[topology]]";
-    let told = told_of("[[topology]]", table);
-    for mistake in
+    let error = check_error("[[topology]]", table);
+    for message in
         ["\"hub CPU 80 %\" compares nothing", "the limit of hub CPU: ", "no interval is of no width"]
     {
-        assert!(told.contains(mistake), "{told}");
+        assert!(error.contains(message), "{error}");
     }
-    assert!(told.contains("^^^^^^^^^^^^^^"), "{told}");
+    assert!(error.contains("^^^^^^^^^^^^^^"), "{error}");
 }
 
 #[test]
-fn what_cannot_be_searched_is_refused_with_a_remedy() {
+fn an_invalid_search_is_rejected_with_help() {
     let cases = [
         (&["--over", "topology.name"][..], "no number above zero at `topology.name`"),
         (&["--over", "workload.arrivals.rate"], "no number above zero at `workload.arrivals.rate`"),
@@ -107,51 +107,51 @@ fn what_cannot_be_searched_is_refused_with_a_remedy() {
         (&["--topology", "hbu"], "no topology `hbu`"),
     ];
     let sandbox = Sandbox::with(GOOD);
-    for (arguments, words) in cases {
-        let told = sandbox.ceiling(&[&["find", "scenario.toml"], arguments].concat()).refusal();
-        assert!(told.starts_with("exit code: 2\n") && told.contains(words), "{arguments:?}: {told}");
-        assert!(told.contains("help: "), "{told}");
+    for (arguments, message) in cases {
+        let error = sandbox.ceiling(&[&["find", "scenario.toml"], arguments].concat()).failure();
+        assert!(error.starts_with("exit code: 2\n") && error.contains(message), "{arguments:?}: {error}");
+        assert!(error.contains("help: "), "{error}");
     }
-    assert_eq!(sandbox.names(""), ["scenario.toml"], "nothing was begun");
+    assert_eq!(sandbox.names(""), ["scenario.toml"], "no file may be written");
 }
 
 #[test]
-fn a_knob_that_leads_nowhere_is_shown_where_it_stands() {
+fn a_knob_with_an_unknown_key_suggests_a_similar_key() {
     let sandbox = Sandbox::with(GOOD);
     let knob = "topology.coordination.hub.coers=1..8";
-    let told = sandbox.ceiling(&["find", "scenario.toml", "--agents", "20", "--knob", knob]).refusal();
-    assert!(told.starts_with("exit code: 65\n") && told.contains("cores"), "{told}");
+    let error = sandbox.ceiling(&["find", "scenario.toml", "--agents", "20", "--knob", knob]).failure();
+    assert!(error.starts_with("exit code: 65\n") && error.contains("cores"), "{error}");
 }
 
 #[test]
-fn topologies_change_places_at_a_size_with_an_interval() {
+fn a_crossover_between_two_topologies_is_found() {
     let far = "name = \"far\"\ntransport.latency = \"400 ms\"\ncoordination.hub = { cores = 8, result = \"150 ms\" }\n";
     let sandbox = Sandbox::with(format!("{GOOD}[[topology]]\n{far}"));
     let search =
         ["find", "scenario.toml", "--precision", "5%", "--crossover", "mean task latency", "--quiet"];
-    let told = sandbox.ceiling(&search);
-    assert!(told.data().contains("task_latency_s_mean  hub"), "{}", told.stdout);
+    let output = sandbox.ceiling(&search);
+    assert!(output.data().contains("task_latency_s_mean  hub"), "{}", output.stdout);
     assert!(sandbox.names("results/scenario_ceilings").contains(&"crossovers.csv".to_owned()));
 }
 
 #[test]
-fn of_topologies_that_nothing_tells_apart_none_is_smaller() {
+fn neither_of_two_identical_topologies_is_reported_as_better() {
     let twin = "name = \"twin\"\ntransport.loss = 0.01\ncoordination.hub = { cores = 2, result = { exponential = { mean = \"150 ms\" } } }\n";
     let sandbox = Sandbox::with(format!("{GOOD}[[topology]]\n{twin}"));
     let crossover = ["--crossover", "mean task latency", "--agents-max", "8", "--quiet"];
-    let told = sandbox.ceiling(&[&["find", "scenario.toml"], &crossover[..]].concat());
-    let row = told.data().lines().find(|line| line.starts_with("task_latency_s_mean"));
-    let words: Vec<&str> = row.unwrap_or_default().split_whitespace().collect();
-    assert_eq!(words.get(1..3), Some(&["–", "–"][..]), "{}", told.stdout);
+    let output = sandbox.ceiling(&[&["find", "scenario.toml"], &crossover[..]].concat());
+    let row = output.data().lines().find(|line| line.starts_with("task_latency_s_mean"));
+    let fields: Vec<&str> = row.unwrap_or_default().split_whitespace().collect();
+    assert_eq!(fields.get(1..3), Some(&["–", "–"][..]), "{}", output.stdout);
 }
 
 #[test]
-fn coverage_needs_a_closed_form_and_tells_how_often_it_is_covered() {
+fn coverage_reports_a_percentage_and_requires_a_closed_form_ceiling() {
     let sandbox = Sandbox::with(GOOD.replacen("loss = 0.01", "loss = 0", 1));
-    let told =
+    let output =
         sandbox.ceiling(&["coverage", "scenario.toml", "--seeds", "3", "--precision", "10%", "--quiet"]);
-    assert!(told.data().contains(" %)"), "{}", told.stdout);
+    assert!(output.data().contains(" %)"), "{}", output.stdout);
     assert_eq!(sandbox.names("results/scenario_coverage"), ["coverage.csv", "manifest.json"]);
-    let told = Sandbox::with(GOOD).ceiling(&["coverage", "scenario.toml"]).refusal();
-    assert!(told.contains("theory has no ceiling of topology `hub`"), "{told}");
+    let error = Sandbox::with(GOOD).ceiling(&["coverage", "scenario.toml"]).failure();
+    assert!(error.contains("theory has no ceiling of topology `hub`"), "{error}");
 }

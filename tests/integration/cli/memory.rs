@@ -1,25 +1,25 @@
-//! Memory: every command refuses work that does not fit under `ulimit -v`, and none aborts.
+//! Tests that every command rejects work that does not fit under `ulimit -v`, instead of aborting.
 
 use std::process::Command;
 
-use super::{GOOD, Sandbox, Told};
+use super::{CommandOutput, GOOD, Sandbox};
 
 const QUEUE: &str = "agents = [10]\nreplicates = 1\nduration = '2 s'\nwarm_up = '0 s'\n\
                      workload.arrivals.poisson.rate = '100 /s'\n\
                      topology = [{ name = 'q', coordination.work_queue = {} }]\n";
 
-fn capped(sandbox: &Sandbox, kib: u32, arguments: &str) -> Told {
+fn run_with_memory_limit(sandbox: &Sandbox, kib: u32, arguments: &str) -> CommandOutput {
     let mut command = Command::new("sh");
     command.args([
         "-c",
         &format!("ulimit -v {kib} && exec \"$0\" {arguments}"),
         env!("CARGO_BIN_EXE_ceiling"),
     ]);
-    sandbox.told(&sandbox.at_home(command).output().expect("a shell starts"))
+    sandbox.capture(&sandbox.isolate(command).output().expect("a shell starts"))
 }
 
 #[test]
-fn a_run_that_does_not_fit_is_refused_with_the_memory_that_it_needs() {
+fn a_run_that_does_not_fit_is_rejected_with_its_memory_estimate() {
     let sandbox = Sandbox::with(QUEUE);
     let commands = [
         "run scenario.toml --agents 4000000",
@@ -33,40 +33,43 @@ fn a_run_that_does_not_fit_is_refused_with_the_memory_that_it_needs() {
         "find scenario.toml --over workload.arrivals.rate --agents 4000000",
     ];
     for command in commands {
-        let refusal = capped(&sandbox, 2_000_000, command).refusal();
+        let error = run_with_memory_limit(&sandbox, 2_000_000, command).failure();
         assert!(
-            refusal.starts_with("exit code: 65\n") && refusal.contains("`q` needs about"),
-            "{command}: {refusal}"
+            error.starts_with("exit code: 65\n") && error.contains("`q` needs about"),
+            "{command}: {error}"
         );
     }
 }
 
 #[test]
-fn runs_that_fit_only_one_at_a_time_take_turns() {
-    let told =
-        capped(&Sandbox::with(QUEUE), 450_000, "run scenario.toml --agents 200000 --replicates 2 --jobs 4");
-    assert!(told.code == Some(0) && told.stderr.contains("using 1 of 4 threads"), "{told:?}");
+fn runs_that_fit_only_one_at_a_time_use_one_thread() {
+    let output = run_with_memory_limit(
+        &Sandbox::with(QUEUE),
+        450_000,
+        "run scenario.toml --agents 200000 --replicates 2 --jobs 4",
+    );
+    assert!(output.code == Some(0) && output.stderr.contains("using 1 of 4 threads"), "{output:?}");
 }
 
 #[test]
-fn a_search_stays_within_the_sizes_that_fit() {
+fn a_search_tries_only_agent_counts_that_fit() {
     let closed = "agents = [1]\nreplicates = 2\nduration = '2 s'\nwarm_up = '0 s'\n\
                   topology = [{ name = 'alone', coordination.independent = {} }]\n";
-    let told = capped(
+    let output = run_with_memory_limit(
         &Sandbox::with(closed),
         260_000,
         "find scenario.toml --agents-max 4000000 --events-max 2000000",
     );
-    assert!(told.code == Some(0) && told.stderr.contains("the search tries at most "), "{told:?}");
+    assert!(output.code == Some(0) && output.stderr.contains("the search tries at most "), "{output:?}");
 }
 
-/// No hub has 0 cores: validating the combinations first would report that instead.
+/// The axis includes the invalid value `cores = 0`. Validating the combinations first would report that error instead.
 #[test]
-fn a_sweep_with_too_many_results_is_refused_before_its_combinations_are_validated() {
+fn a_sweep_with_too_many_results_is_rejected_before_its_combinations_are_validated() {
     let axis = "[[sweep.axis]]\nkey = 'topology.coordination.hub.cores'\nrange = { from = 0, to = 99999, step = 1 }\n";
     let sandbox = Sandbox::with(format!("{GOOD}{axis}"));
     for command in ["run", "check", "verify"] {
-        let refusal = capped(&sandbox, 2_000_000, &format!("{command} scenario.toml")).refusal();
-        assert!(refusal.starts_with("exit code: 65\nerror: the results of 400000 runs take "), "{refusal}");
+        let error = run_with_memory_limit(&sandbox, 2_000_000, &format!("{command} scenario.toml")).failure();
+        assert!(error.starts_with("exit code: 65\nerror: the results of 400000 runs take "), "{error}");
     }
 }

@@ -1,49 +1,49 @@
-//! CLI: the program as its users meet it: the real binary, in a folder of its own.
+//! End-to-end tests of the `ceiling` binary. Each test runs it in a temporary directory.
 //!
-//! Messages are pinned: they are what a user has when something is wrong.
+//! Snapshots pin the error messages, because users depend on them to fix their input.
 
-mod axes;
 mod bad_axes;
-mod bad_elections;
+mod bad_expectations;
 mod bad_files;
+mod bad_knowledge;
 mod bad_maps;
 mod bad_providers;
 mod bad_scenarios;
-mod bad_statements;
 mod bad_sweeps;
 mod bad_traces;
 mod bad_values;
-mod build_servers;
+mod ceiling_expectations;
+mod cell_and_merge;
+mod ci_output;
 mod command_line;
-mod compared;
+mod compare;
 mod defaults;
 mod dry_run;
+mod expectations;
 mod explain;
 mod failed_work;
 mod find;
-mod first_command;
 mod fuzz;
-mod interrupted;
+mod help_and_schema;
 #[cfg(target_os = "linux")]
-mod large;
+mod large_scenarios;
 #[cfg(target_os = "linux")]
 mod memory;
-mod out_folder;
+mod output_directory;
 mod overwriting;
-mod parts;
 mod percentiles;
 mod pipes;
-mod precise;
-mod reproduced;
-mod results;
-mod resumed;
-mod searched_statements;
-mod self_description;
+mod precision;
+mod readme_command;
+mod reproduce;
+mod run;
+mod run_cache;
+mod signals;
 mod spellings;
-mod statements;
-mod swept;
-mod trace;
-mod traces;
+mod sweep_axes;
+mod sweeps;
+mod trace_command;
+mod trace_formats;
 mod verdicts;
 
 use std::collections::BTreeMap;
@@ -53,7 +53,7 @@ use std::process::{Command, Output};
 
 use tempfile::TempDir;
 
-/// A small valid scenario, into which tests put their mistakes.
+/// A small valid scenario. Tests of invalid input replace a piece of it.
 const GOOD: &str = r#"seed = 1
 replicates = 2
 agents = [5, 10]
@@ -69,113 +69,124 @@ result = { exponential = { mean = "150 ms" } }
 loss = 0.01
 "#;
 
-/// A folder of its own, in which the program is started.
+/// A temporary working directory for the program.
 struct Sandbox {
-    folder: TempDir,
+    directory: TempDir,
 }
 
-/// What came of it.
+/// The exit code and output of a command. `code` is `None` if a signal killed the process.
 #[derive(Debug)]
-struct Told {
+struct CommandOutput {
     code: Option<i32>,
     stdout: String,
     stderr: String,
 }
 
 impl Sandbox {
-    /// A folder with `scenario.toml`, which holds `text`.
+    /// Creates a directory with `text` in `scenario.toml`.
     fn with(text: impl AsRef<[u8]>) -> Self {
-        let sandbox = Sandbox { folder: tempfile::tempdir().expect("a temporary folder") };
+        let sandbox =
+            Sandbox { directory: tempfile::tempdir().expect("a temporary directory can be created") };
         sandbox.write("scenario.toml", text);
         sandbox
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.directory.path().join(name)
     }
 
     fn write(&self, name: &str, bytes: impl AsRef<[u8]>) {
-        fs::write(self.path(name), bytes).expect("the folder is ours");
+        fs::write(self.path(name), bytes).expect("the sandbox is writable");
     }
 
-    /// The program, about to be started. Nothing of the surroundings decides about colours and places.
+    /// Builds a `ceiling` command that runs in the sandbox.
     fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
         command.args(arguments);
-        self.at_home(command)
+        self.isolate(command)
     }
 
-    /// Any program, about to be started as ours would be.
-    fn at_home(&self, mut command: Command) -> Command {
-        command.current_dir(self.folder.path());
-        let of_terminals = ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS", "RUST_BACKTRACE"];
-        let of_builds = ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"];
-        for variable in of_terminals.into_iter().chain(of_builds) {
+    /// Makes `command` run in the sandbox, without the environment variables that affect color, line width, backtraces
+    /// and CI output.
+    fn isolate(&self, mut command: Command) -> Command {
+        command.current_dir(self.directory.path());
+        let terminal_variables = ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS", "RUST_BACKTRACE"];
+        let ci_variables = ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"];
+        for variable in terminal_variables.into_iter().chain(ci_variables) {
             command.env_remove(variable);
         }
         command
     }
 
-    fn ceiling(&self, arguments: &[&str]) -> Told {
-        self.told(&self.command(arguments).output().expect("the program starts"))
+    fn ceiling(&self, arguments: &[&str]) -> CommandOutput {
+        self.capture(&self.command(arguments).output().expect("the program starts"))
     }
 
-    fn told(&self, output: &Output) -> Told {
+    /// Decodes a process's output, and replaces the sandbox's path with `[FOLDER]`.
+    fn capture(&self, output: &Output) -> CommandOutput {
         let text = |bytes: &[u8]| {
-            let text = String::from_utf8(bytes.to_vec()).expect("it speaks UTF-8");
-            text.replace(&*self.folder.path().to_string_lossy(), "[FOLDER]")
+            let text = String::from_utf8(bytes.to_vec()).expect("the output is UTF-8");
+            text.replace(&*self.directory.path().to_string_lossy(), "[FOLDER]")
         };
-        Told { code: output.status.code(), stdout: text(&output.stdout), stderr: text(&output.stderr) }
+        CommandOutput {
+            code: output.status.code(),
+            stdout: text(&output.stdout),
+            stderr: text(&output.stderr),
+        }
     }
 
-    /// Every file below `name`, by its path from there.
+    /// Reads all files in the directory `name`, and returns their contents by file name.
     fn contents(&self, name: &str) -> BTreeMap<String, Vec<u8>> {
         let names = self.names(name).into_iter();
-        names.map(|file| (file.clone(), fs::read(self.path(name).join(file)).expect("a file"))).collect()
+        names
+            .map(|file| {
+                (file.clone(), fs::read(self.path(name).join(file)).expect("the entry is a readable file"))
+            })
+            .collect()
     }
 
-    /// The names in the folder `name`, hidden ones, too.
+    /// Lists the directory `name` in sorted order, including hidden entries.
     fn names(&self, name: &str) -> Vec<String> {
         names_in(&self.path(name))
     }
 }
 
-fn names_in(folder: &Path) -> Vec<String> {
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+fn names_in(directory: &Path) -> Vec<String> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     let mut names: Vec<String> =
         entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
     names.sort();
     names
 }
 
-impl Told {
-    /// What a refusal looks like: its exit code and the message. Nothing may be on stdout.
-    fn refusal(&self) -> String {
-        assert_eq!(self.stdout, "", "no data where there is none");
-        assert!(!self.stderr.contains('\x1b'), "no colours off a terminal");
-        self.on_stderr()
+impl CommandOutput {
+    /// Formats the exit code and stderr of a failed command. Asserts that stdout is empty and that stderr has no color.
+    fn failure(&self) -> String {
+        assert_eq!(self.stdout, "", "a failed command must not write to stdout");
+        assert!(!self.stderr.contains('\x1b'), "stderr must have no color when it is not a terminal");
+        self.code_and_stderr()
     }
 
-    fn on_stderr(&self) -> String {
+    fn code_and_stderr(&self) -> String {
         let code = self.code.map_or_else(|| "a signal".to_owned(), |code| code.to_string());
         format!("exit code: {code}\n{}", self.stderr)
     }
 
-    /// The data of a command that must succeed.
+    /// Asserts that the command succeeded, and returns its stdout.
     fn data(&self) -> &str {
         assert_eq!(self.code, Some(0), "{}", self.stderr);
         &self.stdout
     }
 }
 
-/// What `ceiling check` tells of the good scenario with one part of it replaced.
-fn told_of(right: &str, wrong: &str) -> String {
-    assert!(GOOD.contains(right), "the good scenario has no {right}");
-    Sandbox::with(GOOD.replacen(right, wrong, 1)).ceiling(&["check", "scenario.toml"]).refusal()
+/// Returns the error that `ceiling check` reports for [`GOOD`] with the first `from` replaced by `to`.
+fn check_error(from: &str, to: &str) -> String {
+    assert!(GOOD.contains(from), "the scenario does not contain {from}");
+    Sandbox::with(GOOD.replacen(from, to, 1)).ceiling(&["check", "scenario.toml"]).failure()
 }
 
-/// Where the sources are: tests start in the folder of the crate.
-fn shipped(path: &str) -> PathBuf {
+/// Resolves a path relative to the repository root.
+fn repo_path(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 

@@ -1,4 +1,4 @@
-//! Percentiles of latency in expectations and limits.
+//! Tests latency percentiles in expectations and limits.
 
 use std::fs;
 
@@ -48,7 +48,7 @@ below = "0.5 s"
 
 /// p95 reaches 0.75 s at λ = 10 − ln 20 ÷ 0.75 = 6.0 /s, which is 60 agents.
 #[test]
-fn a_limit_on_p95_gives_the_ceiling_of_theory() {
+fn a_limit_on_p95_gives_the_theoretical_ceiling() {
     let sandbox = Sandbox::with(QUEUE);
     let limit = "p95 latency <= 0.75 s";
     let output = sandbox.ceiling(&["find", "scenario.toml", "--limit", limit, "--quiet", "--out", "out"]);

@@ -1,6 +1,6 @@
-//! Verdicts: no answer calls a size supported at which the work does not succeed, and all commands agree.
+//! Tests that no answer calls an agent count supported if the work fails at that count, and that all commands agree.
 //!
-//! The comment at the top of each scenario in `tests/data/troubled` says what happens in it, worked out by hand.
+//! Each scenario in `tests/data/troubled` starts with a comment that derives its expected behavior by hand.
 
 use std::fs;
 
@@ -10,36 +10,37 @@ use crate::sweep::of_package;
 const SEARCH: [&str; 4] = ["--agents-max", "300", "--precision", "5%"];
 
 fn sandbox(case: &str) -> Sandbox {
-    Sandbox::with(fs::read(of_package(&format!("tests/data/{case}.toml"))).expect("the case is there"))
+    Sandbox::with(fs::read(of_package(&format!("tests/data/{case}.toml"))).expect("the test scenario exists"))
 }
 
-/// The answer that a command prints above its table. Its results are in the folder of the command's name.
+/// Returns the answer that `command` prints above its table. The results go to a directory named after the command.
 fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
-    let told = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet", "--out", command], options].concat());
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
-    told.stdout.split("\n\n").next().unwrap_or_default().to_owned()
+    let output =
+        sandbox.ceiling(&[&[command, "scenario.toml", "--quiet", "--out", command], options].concat());
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
+    output.stdout.split("\n\n").next().unwrap_or_default().to_owned()
 }
 
 fn first_sentence(answer: &str) -> &str {
     answer.split_once(". ").map_or(answer, |(first, _)| first)
 }
 
-/// The rows of a table, each as pairs of column and field.
+/// Reads a CSV file, and returns each row as pairs of column name and value.
 fn rows(sandbox: &Sandbox, file: &str) -> Vec<Vec<(String, String)>> {
-    let mut reader = csv::Reader::from_path(sandbox.path(file)).expect("the table is there");
-    let headers = reader.headers().expect("it has a header").clone();
+    let mut reader = csv::Reader::from_path(sandbox.path(file)).expect("the CSV file exists");
+    let headers = reader.headers().expect("the file has a header").clone();
     let row = |record: csv::StringRecord| {
         headers.iter().zip(&record).map(|(name, field)| (name.to_owned(), field.to_owned())).collect()
     };
     reader.records().map(|record| row(record.expect("a row"))).collect()
 }
 
-/// A column of the summary of `run`, in the row of a metric.
+/// Returns the value of `column` in the row for `metric` in `run/summary.csv`.
 fn summary(sandbox: &Sandbox, metric: &str, column: &str) -> String {
     let row =
         rows(sandbox, "run/summary.csv").into_iter().find(|row| row.iter().any(|(_, field)| field == metric));
-    let field = row.expect("the metric is there").into_iter().find(|(name, _)| name == column);
-    field.expect("the column is there").1
+    let field = row.expect("the summary has the metric").into_iter().find(|(name, _)| name == column);
+    field.expect("the summary has the column").1
 }
 
 fn mean(sandbox: &Sandbox, metric: &str) -> f64 {
@@ -75,16 +76,17 @@ fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
                 "{case}, {command}: {answer}"
             );
         }
-        let (column, field) = rows(&sandbox, "find/ceilings.csv").remove(0).pop().expect("it has columns");
+        let (column, field) =
+            rows(&sandbox, "find/ceilings.csv").remove(0).pop().expect("the row has columns");
         assert!(column == "violation" && field.contains(violation), "{case}: {column} = {field}");
     }
 }
 
 #[test]
-fn a_limit_on_the_metric_of_a_demand_sizes_for_it() {
+fn a_limit_on_late_starts_makes_find_size_for_start_within() {
     let sandbox = sandbox("answers/start_within");
     assert!(answer(&sandbox, "find", &SEARCH).contains("with 7 agents: 93 %"));
-    // 100 jobs arrive at once, and each that waits is a minute late.
+    // 100 jobs arrive at once, and each job that has to wait starts a minute late.
     let sized = answer(&sandbox, "find", &[&SEARCH[..], &["--limit", "late starts <= 1 %"]].concat());
     assert!(sized.contains("this work needs 9") || sized.contains("this work needs 100"), "{sized}");
 }
@@ -114,7 +116,7 @@ fn overload_has_no_steady_state_whatever_the_work_waits_for() {
     }
 }
 
-/// For ten minutes, twice as much arrives as the agents can do.
+/// For ten minutes, work arrives at twice the rate that the agents can process.
 #[test]
 fn overload_in_a_phase_is_not_averaged_away() {
     let answer = answer(&sandbox("answers/peak_overload"), "run", &[]);
@@ -145,22 +147,22 @@ fn slow_work_is_not_stuck() {
 }
 
 #[test]
-fn stuck_work_is_unstable_long_before_the_budget_is_spent() {
+fn stuck_work_is_marked_unstable_long_before_the_event_budget_runs_out() {
     let sandbox = sandbox("answers/backlog_dead_hub");
     answer(&sandbox, "run", &[]);
     for run in rows(&sandbox, "run/runs.csv") {
-        let field = |column: &str| &run.iter().find(|(name, _)| name == column).expect("a column").1;
+        let field = |column: &str| &run.iter().find(|(name, _)| name == column).expect("the column exists").1;
         assert_eq!(field("status"), "unstable");
         assert!(field("events_count").parse::<u64>().expect("a count") < 2_000_000, "{run:?}");
     }
 }
 
 #[test]
-fn rare_long_tasks_and_a_repaired_outage_are_no_violations() {
+fn rare_long_tasks_and_a_repaired_outage_are_not_violations() {
     let hub = "agents = [20]\nduration = '600 s'\nwarm_up = '0 s'\ntopology = [{ name = 'hub', coordination.hub = {} }]\n";
     let healthy = [
         "workload.kind = [{ name = 'a', share = 99, solve = '1 s' }, { name = 'b', share = 1, solve = '1000 s' }]",
-        "workload.task.solve = '5 s'\nfault = [{ of = 'hub', at = '500 s', lasts = '100 s', keeps_work = true }]",
+        "workload.task.solve = '5 s'\nfault = [{ of = 'hub', at = '500 s', duration = '100 s', keeps_work = true }]",
     ];
     for rest in healthy {
         let answer = answer(&Sandbox::with(format!("{hub}{rest}")), "run", &[]);
@@ -174,18 +176,18 @@ fn a_run_that_is_too_short_gives_no_verdict() {
 }
 
 #[test]
-fn work_that_completes_after_the_window_is_done() {
+fn work_that_completes_after_the_measurement_window_counts_as_done() {
     let scenario = of_package("scenarios/questions/02_jobs_that_hang.toml");
-    let told = Sandbox::with("").ceiling(&["run", &scenario.to_string_lossy(), "--quiet"]);
+    let output = Sandbox::with("").ceiling(&["run", &scenario.to_string_lossy(), "--quiet"]);
     assert!(
-        told.stdout.starts_with("reviews: with 8 agents, the work is done after 7.06 h"),
+        output.stdout.starts_with("reviews: with 8 agents, the work is done after 7.06 h"),
         "{}",
-        told.stdout
+        output.stdout
     );
 }
 
 #[test]
-fn a_utilization_that_does_not_follow_from_the_mean_is_unknown() {
+fn the_verdict_is_unknown_if_peak_utilization_cannot_be_derived_from_the_mean() {
     for case in ["peak_with_heartbeats", "spike_before_long_step", "calls_fail_late"] {
         let answer = answer(&sandbox(&format!("troubled/{case}")), "run", &[]);
         assert!(answer.contains(": unknown for") && answer.contains("only a mean"), "{case}: {answer}");
@@ -201,7 +203,7 @@ fn the_serial_part_of_a_hub_is_a_bottleneck_although_cores_are_idle() {
 }
 
 #[test]
-fn defaults_that_decide_are_named_until_they_are_set() {
+fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
     let sandbox = sandbox("answers/all_defaults");
     let named = ["hub.cores` (8)", "hub.result` (40 ms)", "`workload.task.solve` (9.75 s)"];
     let set = [

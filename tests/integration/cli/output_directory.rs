@@ -1,31 +1,32 @@
-//! Out folder: results are left behind whole, or those of before are kept.
+//! Tests the output directory of `ceiling run` and the files of `ceiling init`. A failed write keeps the previous
+//! results.
 
 use std::fs;
 use std::process::Command;
 
 use insta::assert_snapshot;
 
-use super::{GOOD, Sandbox, Told};
+use super::{CommandOutput, GOOD, Sandbox};
 
 const OLD: &str = "the results of before\n";
 
 #[test]
-fn a_file_in_the_place_of_the_folder_is_found_before_the_run() {
+fn an_output_path_that_is_a_file_is_rejected_before_the_run() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.write("taken", OLD);
-    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "taken"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "taken"]).failure(), @"
     exit code: 74
     error: taken: cannot make the folder: not a directory
       = help: a file stands where a folder is needed: choose another with `--out DIR`
     ");
-    assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("it is kept"), OLD);
+    assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("the file still exists"), OLD);
 }
 
 #[test]
-fn a_file_on_the_way_to_the_folder_is_found_before_the_run() {
+fn an_output_path_below_a_file_is_rejected_before_the_run() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.write("taken", OLD);
-    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "taken/deep/results"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "taken/deep/results"]).failure(), @"
     exit code: 74
     error: taken/deep/results: cannot make the folder: not a directory
       = help: a file stands where a folder is needed: choose another with `--out DIR`
@@ -34,45 +35,45 @@ fn a_file_on_the_way_to_the_folder_is_found_before_the_run() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_folder_that_no_one_can_make_is_found_before_the_run() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--out", "/proc/results"]);
-    assert_eq!(told.code, Some(74));
-    assert!(told.stderr.starts_with("error: /proc/results: cannot make the folder: "), "{}", told.stderr);
-    assert!(told.stderr.contains("  = help: choose "), "{}", told.stderr);
+fn an_output_directory_that_cannot_be_created_is_rejected_before_the_run() {
+    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--out", "/proc/results"]);
+    assert_eq!(output.code, Some(74));
+    assert!(output.stderr.starts_with("error: /proc/results: cannot make the folder: "), "{}", output.stderr);
+    assert!(output.stderr.contains("  = help: choose "), "{}", output.stderr);
 }
 
 #[test]
-fn a_run_that_is_refused_leaves_no_folder() {
+fn a_rejected_run_creates_no_directory() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.ceiling(&["run", "scenario.toml", "--out", "deep/results", "--topology", "hbu"]);
     assert_eq!(sandbox.names(""), ["scenario.toml"]);
 }
 
 #[test]
-fn what_is_nobody_elses_stays_in_the_folder() {
+fn unrelated_files_in_the_output_directory_are_preserved() {
     let sandbox = Sandbox::with(GOOD);
-    fs::create_dir_all(sandbox.path("results/mine")).expect("the folder is ours");
+    fs::create_dir_all(sandbox.path("results/mine")).expect("the sandbox is writable");
     sandbox.write("results/notes.txt", "mine");
-    let told = sandbox.ceiling(&["run", "scenario.toml", "--out", "results", "--quiet"]);
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--out", "results", "--quiet"]);
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
     let names = sandbox.names("results");
     assert!(["mine", "notes.txt", "runs.csv"].iter().all(|name| names.contains(&(*name).to_owned())));
     assert!(!names.iter().any(|name| name.starts_with('.')), "{names:?}");
 }
 
 #[test]
-fn init_does_not_replace_a_file_unasked() {
+fn init_does_not_overwrite_a_file_without_force() {
     let sandbox = Sandbox::with(OLD);
-    assert_snapshot!(sandbox.ceiling(&["init"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["init"]).failure(), @"
     exit code: 74
     error: scenario.toml is there already
       = help: give another name, or replace it with `--force`
     ");
-    assert_eq!(fs::read_to_string(sandbox.path("scenario.toml")).expect("it is kept"), OLD);
+    assert_eq!(fs::read_to_string(sandbox.path("scenario.toml")).expect("the file still exists"), OLD);
 }
 
 #[test]
-fn init_replaces_a_file_when_told_to_and_leaves_nothing_else() {
+fn init_with_force_overwrites_the_file_and_leaves_no_temporary_files() {
     let sandbox = Sandbox::with(OLD);
     assert_eq!(sandbox.ceiling(&["init", "--force"]).code, Some(0));
     assert_eq!(sandbox.ceiling(&["check", "scenario.toml"]).code, Some(0));
@@ -80,8 +81,8 @@ fn init_replaces_a_file_when_told_to_and_leaves_nothing_else() {
 }
 
 #[test]
-fn init_tells_of_the_example_that_may_have_been_meant() {
-    assert_snapshot!(Sandbox::with("").ceiling(&["init", "hub_ceiling.toml"]).on_stderr(), @"
+fn init_suggests_the_example_that_matches_the_file_name() {
+    assert_snapshot!(Sandbox::with("").ceiling(&["init", "hub_ceiling.toml"]).code_and_stderr(), @"
     exit code: 0
     wrote hub_ceiling.toml; now: ceiling run hub_ceiling.toml
     note: it is the scenario to start from, whatever it is called
@@ -90,10 +91,10 @@ fn init_tells_of_the_example_that_may_have_been_meant() {
 }
 
 #[test]
-fn init_does_not_write_over_a_folder() {
+fn init_does_not_overwrite_a_directory() {
     let sandbox = Sandbox::with(OLD);
-    fs::create_dir(sandbox.path("scenarios")).expect("the folder is ours");
-    assert_snapshot!(sandbox.ceiling(&["init", "scenarios", "--force"]).refusal(), @"
+    fs::create_dir(sandbox.path("scenarios")).expect("the sandbox is writable");
+    assert_snapshot!(sandbox.ceiling(&["init", "scenarios", "--force"]).failure(), @"
     exit code: 74
     error: scenarios is a folder
       = help: name a file in it: `ceiling init scenarios/scenario.toml`
@@ -101,19 +102,19 @@ fn init_does_not_write_over_a_folder() {
 }
 
 #[test]
-fn init_needs_a_folder_that_is_there() {
-    assert_snapshot!(Sandbox::with(OLD).ceiling(&["init", "gone/scenario.toml"]).refusal(), @"
+fn init_fails_if_the_parent_directory_is_missing() {
+    assert_snapshot!(Sandbox::with(OLD).ceiling(&["init", "gone/scenario.toml"]).failure(), @"
     exit code: 74
     error: cannot write gone/scenario.toml: no such file or directory
       = help: choose a place that you may write to: `ceiling init FILE`
     ");
 }
 
-/// Runs the good scenario with its results on a disk of its own, mounted with `options`, on which
-/// there are results of before; then shows what is there, on stderr.
-fn on_a_disk(options: &str, remount: &str) -> Told {
+/// Mounts a tmpfs with `options`, puts previous results on it, runs the shell command `remount`, and runs the scenario
+/// with its output there. Appends a listing of the tmpfs and the contents of `runs.csv` to stderr.
+fn run_on_tmpfs(options: &str, remount: &str) -> CommandOutput {
     let sandbox = Sandbox::with(GOOD);
-    fs::create_dir(sandbox.path("disk")).expect("the folder is ours");
+    fs::create_dir(sandbox.path("disk")).expect("the sandbox is writable");
     let script = format!(
         "mount -t tmpfs -o {options} tmpfs disk || exit 125
         mkdir disk/results && printf '{OLD}' > disk/results/runs.csv
@@ -125,19 +126,19 @@ fn on_a_disk(options: &str, remount: &str) -> Told {
     );
     let mut command = Command::new("unshare");
     command.args(["--mount", "sh", "-c", &script, "sh", env!("CARGO_BIN_EXE_ceiling")]);
-    let output = sandbox.at_home(command).output().expect("unshare is installed");
-    let told = sandbox.told(&output);
-    let is_permitted = matches!(told.code, Some(0..125)) && !told.stderr.contains("unshare");
-    assert!(is_permitted, "no file system can be mounted here: {}", told.stderr.trim());
-    told
+    let output = sandbox.isolate(command).output().expect("unshare is installed");
+    let output = sandbox.capture(&output);
+    let is_permitted = matches!(output.code, Some(0..125)) && !output.stderr.contains("unshare");
+    assert!(is_permitted, "cannot mount a file system in this environment: {}", output.stderr.trim());
+    output
 }
 
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "needs unshare, mount, and the right to create namespaces"]
-fn a_full_disk_keeps_the_results_of_before_with_namespaces() {
-    let told = on_a_disk("size=64k", "");
-    assert_snapshot!(told.refusal(), @"
+fn a_full_disk_preserves_the_previous_results_with_namespaces() {
+    let output = run_on_tmpfs("size=64k", "");
+    assert_snapshot!(output.failure(), @"
     exit code: 74
     error: disk/results: cannot write the results: no space left on device
       = help: make room, or choose a folder on another disk with `--out DIR`; the files from before are kept
@@ -155,9 +156,9 @@ fn a_full_disk_keeps_the_results_of_before_with_namespaces() {
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "needs unshare, mount, and the right to create namespaces"]
-fn a_disk_that_may_only_be_read_is_found_before_the_run_with_namespaces() {
-    let told = on_a_disk("size=64k", "mount -o remount,ro disk");
-    assert_snapshot!(told.refusal(), @"
+fn a_read_only_disk_is_detected_before_the_run_with_namespaces() {
+    let output = run_on_tmpfs("size=64k", "mount -o remount,ro disk");
+    assert_snapshot!(output.failure(), @"
     exit code: 74
     error: disk/results: cannot write to the folder: read-only file system
       = help: choose a folder that you may write to with `--out DIR`
@@ -174,15 +175,15 @@ fn a_disk_that_may_only_be_read_is_found_before_the_run_with_namespaces() {
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "needs unshare, mount, and the right to create namespaces"]
-fn a_folder_that_is_a_disk_of_its_own_is_written_to_with_namespaces() {
-    let told = on_a_disk("size=16m", "mount -t tmpfs -o size=16m tmpfs disk/results");
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
-    assert!(!told.stderr.contains(".ceiling-"), "{}", told.stderr);
-    assert!(told.stderr.contains("scenario,") || told.stderr.contains("topology,"), "{}", told.stderr);
+fn the_output_directory_can_be_a_mount_point_with_namespaces() {
+    let output = run_on_tmpfs("size=16m", "mount -t tmpfs -o size=16m tmpfs disk/results");
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
+    assert!(!output.stderr.contains(".ceiling-"), "{}", output.stderr);
+    assert!(output.stderr.contains("scenario,") || output.stderr.contains("topology,"), "{}", output.stderr);
 }
 
 #[test]
-fn what_a_changed_scenario_does_not_make_any_more_is_gone() {
+fn a_rerun_removes_result_files_that_the_scenario_no_longer_produces() {
     let expectation = "\n[[expect]]\nmetric = \"hub CPU\"\ntopology = \"hub\"\nat_most = \"99 %\"\n";
     let sandbox = Sandbox::with(format!("{GOOD}{expectation}"));
     let run = ["run", "scenario.toml", "--out", "out", "--quiet"];
@@ -196,22 +197,22 @@ fn what_a_changed_scenario_does_not_make_any_more_is_gone() {
 }
 
 #[test]
-fn what_memory_cannot_hold_is_refused_before_it_begins() {
+fn a_run_whose_results_exceed_memory_is_rejected_before_it_starts() {
     let sandbox = Sandbox::with(GOOD);
-    let told = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1000000000"]);
-    assert_eq!(told.code, Some(65));
-    assert!(told.stderr.starts_with("error: the results of 2000000000 runs take "), "{}", told.stderr);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1000000000"]);
+    assert_eq!(output.code, Some(65));
+    assert!(output.stderr.starts_with("error: the results of 2000000000 runs take "), "{}", output.stderr);
     assert_eq!(sandbox.names(""), ["scenario.toml"]);
 }
 
 #[test]
-fn an_example_is_written_with_the_table_that_it_reads() {
+fn init_writes_an_example_together_with_its_data_file() {
     let sandbox = Sandbox::with("");
     let listed = sandbox.ceiling(&["init", "--example"]);
     assert!(listed.data().contains("identical_problem "), "{}", listed.stdout);
     assert_eq!(sandbox.ceiling(&["init", "--example", "identical_problem"]).code, Some(0));
     assert_eq!(sandbox.ceiling(&["check", "identical_problem.toml"]).code, Some(0));
-    assert_snapshot!(sandbox.ceiling(&["init", "--example", "hub_celing"]).refusal(), @"
+    assert_snapshot!(sandbox.ceiling(&["init", "--example", "hub_celing"]).failure(), @"
     exit code: 2
     error: there is no example `hub_celing`
       = help: did you mean `hub_ceiling`?
@@ -219,32 +220,32 @@ fn an_example_is_written_with_the_table_that_it_reads() {
 }
 
 #[test]
-fn runs_keep_their_manifest_when_a_search_writes_beside_them() {
+fn find_preserves_the_manifest_of_a_run_in_the_same_directory() {
     let sandbox = Sandbox::with(GOOD);
     for out in ["before", "out"] {
         sandbox.ceiling(&["run", "scenario.toml", "--out", out, "--quiet"]).data();
     }
-    let compared = || sandbox.ceiling(&["compare", "before", "out", "--json"]).stdout;
-    let alone = compared();
+    let compare = || sandbox.ceiling(&["compare", "before", "out", "--json"]).stdout;
+    let before_find = compare();
     sandbox
         .ceiling(&["find", "scenario.toml", "--seed", "7", "--agents-max", "20", "--out", "out", "--quiet"])
         .data();
-    assert!(alone.contains("seed"), "{alone}");
-    assert_eq!(compared(), alone);
+    assert!(before_find.contains("seed"), "{before_find}");
+    assert_eq!(compare(), before_find);
 }
 
 #[test]
-fn a_swarm_beyond_a_cap_on_memory_is_refused() {
+fn a_run_that_exceeds_the_memory_limit_is_rejected() {
     let sandbox = Sandbox::with(GOOD);
-    let mut capped = sandbox.at_home(Command::new("sh"));
+    let mut capped = sandbox.isolate(Command::new("sh"));
     capped.args([
         "-c",
         "ulimit -v 300000 && exec \"$0\" run scenario.toml --agents 1000000",
         env!("CARGO_BIN_EXE_ceiling"),
     ]);
-    let told = sandbox.told(&capped.output().expect("a shell starts"));
+    let output = sandbox.capture(&capped.output().expect("a shell starts"));
     assert!(
-        told.code == Some(65) && told.stderr.contains("a run of 1000000 agents takes more than"),
-        "{told:?}"
+        output.code == Some(65) && output.stderr.contains("a run of 1000000 agents takes more than"),
+        "{output:?}"
     );
 }

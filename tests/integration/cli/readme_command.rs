@@ -1,18 +1,20 @@
-//! First command: the figure and the short table of a comparison, and what happens when its values are changed.
+//! Tests the README's first command: the summary and overview chart of a comparison, and reruns with overrides.
 
 use std::fs;
 
 use super::Sandbox;
 use crate::sweep::of_package;
 
-/// The shipped comparison at sizes around the ceilings of its hubs.
+/// Runs the bundled comparison at agent counts around the ceilings of its hubs.
 const RUN: [&str; 7] = ["run", "scenario.toml", "--out", "out", "--agents", "10,100,150,200,300", "--quiet"];
 
 fn comparison() -> Sandbox {
-    Sandbox::with(fs::read(of_package("scenarios/coordination_ceiling.toml")).expect("it is shipped"))
+    Sandbox::with(
+        fs::read(of_package("scenarios/coordination_ceiling.toml")).expect("the file is in the repository"),
+    )
 }
 
-fn text(sandbox: &Sandbox, file: &str) -> String {
+fn read_file(sandbox: &Sandbox, file: &str) -> String {
     fs::read_to_string(sandbox.path(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
 }
 
@@ -22,13 +24,16 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     let short = sandbox.ceiling(&RUN).stdout;
     assert!(short.lines().count() <= 24 && short.lines().all(|line| line.chars().count() <= 120), "{short}");
     assert!(short.starts_with("central hub: supports about 200 agents. Bottleneck: hub CPU"), "{short}");
-    let readme = fs::read_to_string(of_package("README.md")).expect("there is one");
-    assert!(short.lines().take(2).all(|verdict| readme.contains(verdict)), "README.md shows\n{short}");
-    let figure = text(&sandbox, "out/ceiling.svg");
-    for words in
+    let readme = fs::read_to_string(of_package("README.md")).expect("README.md exists");
+    assert!(
+        short.lines().take(2).all(|verdict| readme.contains(verdict)),
+        "README.md must show the first two lines of:\n{short}"
+    );
+    let chart = read_file(&sandbox, "out/ceiling.svg");
+    for label in
         ["Latency", "CPU", "Redundant work", "Synthesis paths", "central hub: ceiling ≈ 200", "300 or more"]
     {
-        assert!(figure.contains(words), "{words}");
+        assert!(chart.contains(label), "{label}");
     }
     assert!(sandbox.path("out/ceiling.png").is_file());
     let long = sandbox.ceiling(&[&RUN[..], &["--verbose"]].concat()).stdout;
@@ -36,7 +41,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
 }
 
 #[test]
-fn the_figure_has_the_panels_that_apply() {
+fn the_overview_chart_has_only_the_panels_that_apply() {
     let sandbox = Sandbox::with(
         r#"
         agents = [5, 20]
@@ -45,14 +50,14 @@ fn the_figure_has_the_panels_that_apply() {
         "#,
     );
     sandbox.ceiling(&["run", "scenario.toml", "--out", "two"]);
-    let figure = text(&sandbox, "two/ceiling.svg");
-    assert!(figure.contains("Latency") && !figure.contains("Redundant work"));
+    let chart = read_file(&sandbox, "two/ceiling.svg");
+    assert!(chart.contains("Latency") && !chart.contains("Redundant work"));
     sandbox.ceiling(&["run", "scenario.toml", "--out", "one", "--topology", "hub"]);
     assert!(sandbox.path("one/latency.svg").is_file() && !sandbox.path("one/ceiling.svg").exists());
 }
 
 #[test]
-fn results_of_other_values_are_not_replaced_in_silence() {
+fn replacing_results_that_have_different_overrides_gives_a_warning() {
     let sandbox = Sandbox::with(
         r#"
         agents = [5, 20]
@@ -67,11 +72,12 @@ fn results_of_other_values_are_not_replaced_in_silence() {
             |arguments: &[&str]| sandbox.ceiling(arguments).stderr.contains("this replaces the results");
         assert_eq!([warns(&plain), warns(&plain), warns(&changed)], [false, false, true], "{command}");
         assert!(
-            text(&sandbox, &format!("{command}/answer.svg")).contains("--set agent.send=1ms"),
+            read_file(&sandbox, &format!("{command}/answer.svg")).contains("--set agent.send=1ms"),
             "{command}"
         );
         assert!(
-            text(&sandbox, &format!("{command}/manifest.json")).contains(r#""overrides": "agent.send=1ms""#)
+            read_file(&sandbox, &format!("{command}/manifest.json"))
+                .contains(r#""overrides": "agent.send=1ms""#)
         );
     }
 }

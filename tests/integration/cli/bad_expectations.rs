@@ -1,17 +1,17 @@
-//! Bad statements: what is wrong with expectations and claims is told at its place, with a remedy.
+//! Tests errors in `[[expect]]` and `[[claim]]`, including their source locations and help.
 
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
 
-/// What `ceiling check` tells of the good scenario with these statements.
-fn told_of(statements: &str) -> String {
-    Sandbox::with(format!("{GOOD}{statements}")).ceiling(&["check", "scenario.toml"]).refusal()
+/// Returns the error that `ceiling check` reports for [`GOOD`] with `tables` appended.
+fn error_with(tables: &str) -> String {
+    Sandbox::with(format!("{GOOD}{tables}")).ceiling(&["check", "scenario.toml"]).failure()
 }
 
 #[test]
-fn unknown_metrics_topologies_and_sizes_are_refused() {
-    let statements = r#"[[expect]]
+fn unknown_metrics_topologies_and_agent_counts_are_rejected() {
+    let tables = r#"[[expect]]
 metric = "task latensy"
 topology = "hubb"
 agents = 7
@@ -21,7 +21,7 @@ metric = "task_latency_s_meen"
 topology = "hub"
 agents = [5, 6]
 at_most = "1 s""#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: unknown metric `task latensy`
       --> scenario.toml:15:10
@@ -66,8 +66,8 @@ at_most = "1 s""#;
 }
 
 #[test]
-fn an_aggregation_is_one_that_the_metric_has() {
-    let statements = r#"[[expect]]
+fn an_aggregation_that_the_metric_lacks_is_rejected() {
+    let tables = r#"[[expect]]
 metric = "hub CPU"
 aggregation = "p99"
 topology = "hub"
@@ -77,7 +77,7 @@ metric = "propagation"
 aggregation = "max"
 topology = "hub"
 at_most = "1 s""#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: there is no p99 of `hub CPU`
       --> scenario.toml:16:15
@@ -98,8 +98,8 @@ at_most = "1 s""#;
 }
 
 #[test]
-fn bounds_are_there_in_the_unit_of_the_metric_and_leave_something() {
-    let statements = r#"[[expect]]
+fn missing_or_contradictory_bounds_and_wrong_units_are_rejected() {
+    let tables = r#"[[expect]]
 metric = "task latency"
 topology = "hub"
 [[expect]]
@@ -116,7 +116,7 @@ metric = "task latency"
 aggregation = "slope"
 topology = "hub"
 at_most = "1 s""#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: nothing is stated: there is no bound
       --> scenario.toml:14:1
@@ -155,8 +155,8 @@ at_most = "1 s""#;
 }
 
 #[test]
-fn a_statement_is_of_one_topology_or_of_two() {
-    let statements = r#"[[expect]]
+fn a_check_needs_one_topology_or_a_pair_of_different_ones() {
+    let tables = r#"[[expect]]
 metric = "task latency"
 ratio = ["hub"]
 at_most = 2
@@ -172,7 +172,7 @@ below = 1
 [[expect]]
 metric = "task latency"
 above = "2 s""#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: a ratio is of two topologies, not of 1
       --> scenario.toml:16:9
@@ -209,8 +209,8 @@ above = "2 s""#;
 }
 
 #[test]
-fn a_claim_has_a_source() {
-    let statements = r#"[[claim]]
+fn a_claim_requires_a_source() {
+    let tables = r#"[[claim]]
 metric = "hub CPU"
 topology = "hub"
 at_least = 0.8
@@ -220,7 +220,7 @@ says = " "
 metric = "hub CPU"
 topology = "hub"
 at_least = 0.8"#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: a claim without a source
       --> scenario.toml:14:1
@@ -249,8 +249,8 @@ at_least = 0.8"#;
 }
 
 #[test]
-fn sizes_are_some_that_are_run_and_two_for_a_slope() {
-    let statements = r#"[[expect]]
+fn agent_counts_must_be_in_the_scenario_and_a_slope_needs_two() {
+    let tables = r#"[[expect]]
 metric = "hub CPU"
 topology = "hub"
 agents = 10
@@ -271,7 +271,7 @@ metric = "hub CPU"
 topology = "hub"
 agents = 0
 at_least = "80 %""#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: a slope needs at least two sizes
       --> scenario.toml:17:10
@@ -312,8 +312,8 @@ at_least = "80 %""#;
 }
 
 #[test]
-fn a_value_of_a_sweep_is_one_that_is_swept() {
-    let statements = r#"[[sweep.axis]]
+fn at_must_name_a_swept_key_and_value() {
+    let tables = r#"[[sweep.axis]]
 key = "topology.coordination.hub.cores"
 values = [1, 2]
 [[expect]]
@@ -321,7 +321,7 @@ metric = "hub CPU"
 topology = "hub"
 at_most = "80 %"
 at = { "agent.send" = "5 ms", "topology.coordination.hub.cores" = 3 }"#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: `agent.send` is not swept
       --> scenario.toml:21:23
@@ -342,13 +342,13 @@ at = { "agent.send" = "5 ms", "topology.coordination.hub.cores" = 3 }"#;
 }
 
 #[test]
-fn without_a_sweep_there_are_no_values_of_it() {
-    let statements = r#"[[expect]]
+fn at_is_rejected_without_a_sweep() {
+    let tables = r#"[[expect]]
 metric = "hub CPU"
 topology = "hub"
 at_most = "80 %"
 at = { "agent.send" = "5 ms" }"#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: nothing is swept
       --> scenario.toml:18:23
@@ -361,15 +361,15 @@ at = { "agent.send" = "5 ms" }"#;
 }
 
 #[test]
-fn what_follows_from_another_mistake_is_not_told() {
-    let statements = r#"[[topology]]
+fn errors_caused_by_an_earlier_error_are_suppressed() {
+    let tables = r#"[[topology]]
 name = "peers"
 [topology.coordination.pier]
 [[expect]]
 metric = "hub CPU"
 topology = "nobody"
 at_most = "80 %""#;
-    assert_snapshot!(told_of(statements), @r#"
+    assert_snapshot!(error_with(tables), @r#"
     exit code: 65
     error: unknown coordination `pier`
       --> scenario.toml:16:24
@@ -382,9 +382,9 @@ at_most = "80 %""#;
 }
 
 #[test]
-fn sizes_of_the_command_line_replace_those_that_statements_may_name() {
-    let statement = "[[expect]]\nmetric = \"hub CPU\"\ntopology = \"hub\"\nagents = 10\nat_most = 1\n";
-    let sandbox = Sandbox::with(format!("{GOOD}{statement}"));
-    let told = sandbox.ceiling(&["check", "scenario.toml", "--agents", "5"]);
-    assert!(told.data().contains("1 expectation"), "{}", told.stdout);
+fn a_check_stays_valid_when_the_agents_flag_omits_its_agent_count() {
+    let expectation = "[[expect]]\nmetric = \"hub CPU\"\ntopology = \"hub\"\nagents = 10\nat_most = 1\n";
+    let sandbox = Sandbox::with(format!("{GOOD}{expectation}"));
+    let output = sandbox.ceiling(&["check", "scenario.toml", "--agents", "5"]);
+    assert!(output.data().contains("1 expectation"), "{}", output.stdout);
 }

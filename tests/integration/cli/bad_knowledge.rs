@@ -1,18 +1,18 @@
-//! Bad elections: where agents would have nothing to choose between, or never enough to choose from.
+//! Tests errors in `[knowledge]`: too few alternatives to choose from, an unreachable quorum, and missing problems.
 
 use insta::assert_snapshot;
 
-use super::{GOOD, Sandbox, Told};
+use super::{CommandOutput, GOOD, Sandbox};
 
-/// What `ceiling check` tells of these keys of `knowledge`.
-fn told_of(knowledge: &str) -> Told {
+/// Runs `ceiling check` on a scenario with the given keys in `[knowledge]`.
+fn check_knowledge(knowledge: &str) -> CommandOutput {
     let text = format!("{GOOD}[workload.problems]\n[knowledge]\n{knowledge}\n");
     Sandbox::with(text).ceiling(&["check", "scenario.toml"])
 }
 
 #[test]
-fn one_is_no_choice() {
-    assert_snapshot!(told_of("similarity.definition = [{ noise = \"60 %\" }]").refusal(), @r#"
+fn a_single_similarity_definition_or_network_is_rejected() {
+    assert_snapshot!(check_knowledge("similarity.definition = [{ noise = \"60 %\" }]").failure(), @r#"
     exit code: 65
     error: there is no choice between 1 of them
       --> scenario.toml:16:25
@@ -30,7 +30,7 @@ fn one_is_no_choice() {
        |
        = help: write a probability of at most 50 %
     "#);
-    assert_snapshot!(told_of("networks = { interval = \"0 s\", network = [{}] }").refusal(), @r#"
+    assert_snapshot!(check_knowledge("networks = { interval = \"0 s\", network = [{}] }").failure(), @r#"
     exit code: 65
     error: agents would compare without end
       --> scenario.toml:16:25
@@ -51,8 +51,8 @@ fn one_is_no_choice() {
 }
 
 #[test]
-fn a_quorum_can_be_reached() {
-    assert_snapshot!(told_of("quorum = 9\ntop_k = 5").refusal(), @r#"
+fn a_quorum_above_top_k_is_rejected() {
+    assert_snapshot!(check_knowledge("quorum = 9\ntop_k = 5").failure(), @r#"
     exit code: 65
     error: an agent that takes 5 outcomes into account never has 9
       --> scenario.toml:16:10
@@ -62,13 +62,13 @@ fn a_quorum_can_be_reached() {
        |
        = help: write `top_k = 9` or more
     "#);
-    assert!(told_of("quorum = 5").code == Some(0));
+    assert!(check_knowledge("quorum = 5").code == Some(0));
 }
 
 #[test]
-fn who_has_nothing_to_tell_misleads_nobody() {
+fn misleading_agents_require_workload_problems() {
     let text = format!("{GOOD}[knowledge.misleading]\nshare = \"10 %\"\n");
-    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).refusal(), @r#"
+    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
     error: `misleading` is about outcomes, and tasks have no problems
       --> scenario.toml:14:1

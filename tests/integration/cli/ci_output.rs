@@ -1,17 +1,17 @@
-//! Build servers: what `ceiling compare` tells GitHub, and those that read JUnit.
+//! Tests the output for CI systems: GitHub annotations, step summaries and JUnit XML.
 
 use std::fs;
 use std::process::Command;
 
-use super::compared::{HIGHER_DEMAND, HUB, compare, run, with_baseline};
-use super::{Sandbox, Told, shipped};
+use super::compare::{HIGHER_DEMAND, HUB, compare, run, with_baseline};
+use super::{CommandOutput, Sandbox, repo_path};
 
-/// What GitHub Actions sets, and the summary that it has so far.
-fn on_github(sandbox: &Sandbox, new: &str, options: &[&str], summary: &[u8]) -> Told {
+/// Runs `ceiling compare` with the environment of GitHub Actions. `summary` is the initial content of the step summary.
+fn compare_on_github(sandbox: &Sandbox, new: &str, options: &[&str], summary: &[u8]) -> CommandOutput {
     sandbox.write("summary.md", summary);
     let mut command = sandbox.command(&[&["compare", "base", new], options].concat());
     command.env("GITHUB_ACTIONS", "true").env("GITHUB_STEP_SUMMARY", sandbox.path("summary.md"));
-    sandbox.told(&command.output().expect("the program starts"))
+    sandbox.capture(&command.output().expect("the program starts"))
 }
 
 #[test]
@@ -19,14 +19,14 @@ fn github_gets_annotations_at_the_topology_and_a_summary() {
     let sandbox = with_baseline();
     run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let options = ["--metric", "hub CPU", "--max-increase", "3%", "--scenario", "scenario.toml"];
-    let told = on_github(&sandbox, "slower", &options, b"before\n");
-    assert_eq!(told.code, Some(98), "{}", told.stderr);
-    let annotations: Vec<&str> = told.stdout.lines().filter(|line| line.starts_with("::")).collect();
+    let output = compare_on_github(&sandbox, "slower", &options, b"before\n");
+    assert_eq!(output.code, Some(98), "{}", output.stderr);
+    let annotations: Vec<&str> = output.stdout.lines().filter(|line| line.starts_with("::")).collect();
     insta::assert_snapshot!(annotations.join("\n"), @"
     ::error file=scenario.toml,line=9,title=ceiling%3A hub with 20 agents regressed::hub CPU: 15.32 %25 → 16.06 %25 (+4.80 %25 ± 0.52 %25)
     ::error file=scenario.toml,line=9,title=ceiling%3A hub with 80 agents regressed::hub CPU: 60.60 %25 → 63.46 %25 (+4.73 %25 ± 0.22 %25)
     ");
-    let summary = fs::read_to_string(sandbox.path("summary.md")).expect("it is there");
+    let summary = fs::read_to_string(sandbox.path("summary.md")).expect("the file exists");
     insta::assert_snapshot!(summary, @"
     before
     ### ❌ ceiling: regressed: 2 changes for the worse beyond 3 % in 4 cells (20 pairs of runs)
@@ -38,30 +38,31 @@ fn github_gets_annotations_at_the_topology_and_a_summary() {
 
     - ±: 95 % interval of the paired difference; a regression has to hold over all 2 tests together
     ");
-    // Beside JSON, stdout is for that alone.
-    let told = on_github(&sandbox, "slower", &[&options[..], &["--json"]].concat(), b"");
+    // With `--json`, annotations go to stderr, so that stdout is valid JSON.
+    let output = compare_on_github(&sandbox, "slower", &[&options[..], &["--json"]].concat(), b"");
     assert!(
-        serde_json::from_str::<serde_json::Value>(&told.stdout).is_ok() && told.stderr.contains("::error ")
+        serde_json::from_str::<serde_json::Value>(&output.stdout).is_ok()
+            && output.stderr.contains("::error ")
     );
 }
 
 #[test]
-fn a_summary_stays_below_the_limit_of_a_step() {
+fn a_step_summary_stays_within_the_size_limit_of_github() {
     let sandbox = with_baseline();
     run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let limit = 1024 * 1024;
-    let told = on_github(&sandbox, "slower", &[], &vec![b'x'; limit - 1500]);
-    assert_eq!(told.code, Some(98), "{}", told.stderr);
-    let summary = fs::read(sandbox.path("summary.md")).expect("it is there");
+    let output = compare_on_github(&sandbox, "slower", &[], &vec![b'x'; limit - 1500]);
+    assert_eq!(output.code, Some(98), "{}", output.stderr);
+    let summary = fs::read(sandbox.path("summary.md")).expect("the file exists");
     let added = String::from_utf8_lossy(&summary[limit - 1500..]);
     assert!(summary.len() <= limit && added.contains(" left out: no room"), "{}: {added}", summary.len());
-    let told = on_github(&sandbox, "slower", &[], &vec![b'x'; limit - 100]);
-    assert!(told.stderr.contains("the summary of the step is full"), "{}", told.stderr);
+    let output = compare_on_github(&sandbox, "slower", &[], &vec![b'x'; limit - 100]);
+    assert!(output.stderr.contains("the summary of the step is full"), "{}", output.stderr);
 }
 
 #[test]
 #[ignore = "needs xmllint"]
-fn test_results_follow_the_schema_of_build_servers_with_tools() {
+fn junit_output_is_valid_against_the_schemas_with_tools() {
     let sandbox =
         Sandbox::with(HUB.replace("name = \"hub\"\n[", "name = \"<hub> & \\u001B \\\"it's\\\"\"\n["));
     run(&sandbox, "base", &["--agents", "20,40"]);
@@ -69,14 +70,14 @@ fn test_results_follow_the_schema_of_build_servers_with_tools() {
     run(&sandbox, "slower", &["--agents", "20,80", "--set", demand]);
     run(&sandbox, "seed", &["--seed", "2"]);
     for (new, code) in [("base", 0), ("slower", 98), ("seed", 97)] {
-        let told = compare(&sandbox, new, &["--junit", "junit.xml", "--max-increase", "3%"]);
-        assert_eq!(told.code, Some(code), "{}", told.stderr);
+        let output = compare(&sandbox, new, &["--junit", "junit.xml", "--max-increase", "3%"]);
+        assert_eq!(output.code, Some(code), "{}", output.stderr);
         for schema in ["junit-10-14c6e39.xsd", "junit-10-ae25da5.xsd"] {
             validate(&sandbox, schema);
         }
     }
     compare(&sandbox, "slower", &["--junit", "junit.xml", "--max-increase", "3%", "--metric", "hub CPU"]);
-    insta::assert_snapshot!(fs::read_to_string(sandbox.path("junit.xml")).expect("it is there"), @r#"
+    insta::assert_snapshot!(fs::read_to_string(sandbox.path("junit.xml")).expect("the file exists"), @r#"
     <?xml version="1.0" encoding="UTF-8"?>
     <testsuites name="ceiling compare: regressed: 1 change for the worse beyond 3 % in 2 cells (10 pairs of runs); the new results lack 2 cells of the baseline" tests="6" failures="3" errors="0" time="0">
       <testsuite name="hub: &lt;hub&gt; &amp; � &quot;it&apos;s&quot;" tests="3" failures="2" errors="0" skipped="1" time="0">
@@ -103,17 +104,17 @@ fn test_results_follow_the_schema_of_build_servers_with_tools() {
     "#);
 }
 
-/// By the program of libxml2, which `.ci/run` installs.
+/// Validates `junit.xml` against `schema` with `xmllint`, which `.ci/run` installs.
 fn validate(sandbox: &Sandbox, schema: &str) {
     let mut command = Command::new("xmllint");
-    command.arg("--noout").arg("--schema").arg(shipped("tests/data/junit").join(schema)).arg("junit.xml");
-    let output = sandbox.at_home(command).output();
+    command.arg("--noout").arg("--schema").arg(repo_path("tests/data/junit").join(schema)).arg("junit.xml");
+    let output = sandbox.isolate(command).output();
     let output = output.unwrap_or_else(|error| panic!("xmllint: {error}; install libxml2-utils"));
     assert!(output.status.success(), "{schema}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
 #[test]
-fn only_annotations_are_workflow_commands() {
+fn scenario_text_cannot_inject_github_workflow_commands() {
     let scenario = super::GOOD.replace("\"hub\"", "\"::error::x ##[error]y\"");
     let expectation = "[[expect]]\nmetric = 'hub CPU'\ntopology = '::error::x ##[error]y'\nat_most = '1 %'\n";
     let sandbox = Sandbox::with(format!("question = ' ::warning::q'\n{scenario}{expectation}"));
@@ -128,8 +129,8 @@ fn only_annotations_are_workflow_commands() {
     let mut annotation_count = 0;
     for arguments in commands {
         let output = sandbox.command(arguments).env("GITHUB_ACTIONS", "true").output();
-        let told = sandbox.told(&output.expect("the program starts"));
-        let text = told.stdout + &told.stderr;
+        let output = sandbox.capture(&output.expect("the program starts"));
+        let text = output.stdout + &output.stderr;
         assert!(text.contains("error::x #♯["), "{arguments:?} prints the name: {text}");
         for line in text.lines().filter(|line| line.trim_start().starts_with("::") || line.contains("##[")) {
             let properties = line.strip_prefix("::error ").or(line.strip_prefix("::warning "));

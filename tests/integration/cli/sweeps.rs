@@ -1,10 +1,10 @@
-//! Swept: one value of a scenario takes several in turn, as if each were a run with `--set`.
+//! Tests sweeps with one axis. Each value must give the same results as a separate run with `--set`.
 
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
 
-/// What a small scenario sweeps.
+/// An axis to append to [`GOOD`].
 pub(super) const SWEEP: &str = r#"
 [[sweep.axis]]
 key = "topology.coordination.hub.cores"
@@ -16,17 +16,18 @@ pub(super) fn swept() -> String {
     format!("{GOOD}{SWEEP}")
 }
 
-fn file(sandbox: &Sandbox, folder: &str, name: &str) -> String {
-    String::from_utf8(sandbox.contents(folder).remove(name).expect("it is written")).expect("it is text")
+fn read_file(sandbox: &Sandbox, directory: &str, name: &str) -> String {
+    String::from_utf8(sandbox.contents(directory).remove(name).expect("the file was written"))
+        .expect("the file is UTF-8")
 }
 
-/// The rows below the header.
+/// Returns the rows of a CSV file without the header.
 fn rows(text: &str) -> Vec<&str> {
     text.lines().skip(1).collect()
 }
 
 #[test]
-fn every_value_is_run_as_if_it_had_been_set() {
+fn each_value_matches_a_separate_run_with_that_value_set() {
     let sandbox = Sandbox::with(swept());
     sandbox.write("plain.toml", GOOD);
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "swept"]).data();
@@ -35,64 +36,64 @@ fn every_value_is_run_as_if_it_had_been_set() {
         for value in ["1", "2", "4"] {
             let set = format!("topology.coordination.hub.cores={value}");
             sandbox.ceiling(&["run", "plain.toml", "--quiet", "--out", value, "--set", &set]).data();
-            let alone = file(&sandbox, value, name);
-            expected.extend(rows(&alone).iter().map(|row| format!("{value},{row}")));
+            let separate = read_file(&sandbox, value, name);
+            expected.extend(rows(&separate).iter().map(|row| format!("{value},{row}")));
         }
-        let together = file(&sandbox, "swept", name);
+        let together = read_file(&sandbox, "swept", name);
         assert!(together.starts_with("topology.coordination.hub.cores,topology,agents,"), "{name}");
         assert_eq!(rows(&together), expected, "{name}");
     }
 }
 
 #[test]
-fn what_is_set_concerns_all_values() {
+fn overrides_apply_to_all_swept_values() {
     let sandbox = Sandbox::with(swept());
     let changes = ["--agents", "5", "--replicates", "1", "--seed", "7", "--set", "topology.transport.loss=0"];
     let arguments = [&["run", "scenario.toml", "--quiet", "--out", "out"], &changes as &[&str]].concat();
     sandbox.ceiling(&arguments).data();
-    let runs = file(&sandbox, "out", "runs.csv");
-    let begins: Vec<String> =
+    let runs = read_file(&sandbox, "out", "runs.csv");
+    let prefixes: Vec<String> =
         rows(&runs).iter().map(|row| row.split(',').take(4).collect::<Vec<_>>().join(",")).collect();
-    assert_eq!(begins, ["1,hub,5,0", "2,hub,5,0", "4,hub,5,0"]);
+    assert_eq!(prefixes, ["1,hub,5,0", "2,hub,5,0", "4,hub,5,0"]);
 }
 
 #[test]
-fn the_same_bytes_come_of_any_number_of_threads() {
+fn the_results_do_not_depend_on_the_thread_count() {
     let sandbox = Sandbox::with(swept());
     for jobs in ["1", "2"] {
         sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", jobs, "--jobs", jobs]).data();
     }
-    let but_for_timing = |folder| {
-        let mut contents = sandbox.contents(folder);
+    let without_timing = |directory| {
+        let mut contents = sandbox.contents(directory);
         assert!(contents.remove("timing.csv").is_some());
         contents
     };
-    assert!(but_for_timing("1") == but_for_timing("2"));
+    assert!(without_timing("1") == without_timing("2"));
 }
 
 #[test]
-fn verify_covers_every_value_and_finds_what_run_writes() {
+fn verify_covers_every_value_and_matches_the_output_of_run() {
     let sandbox = Sandbox::with(swept());
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
     let hash = blake3::hash(&sandbox.contents("out")["runs.csv"]).to_hex().to_string();
-    let told = sandbox.ceiling(&["verify", "scenario.toml", "--quiet"]);
-    assert_snapshot!(told.data().replace(&hash, "[HASH of runs.csv]"), @"12 runs, twice the same: blake3 [HASH of runs.csv]");
+    let output = sandbox.ceiling(&["verify", "scenario.toml", "--quiet"]);
+    assert_snapshot!(output.data().replace(&hash, "[HASH of runs.csv]"), @"12 runs, twice the same: blake3 [HASH of runs.csv]");
 }
 
 #[test]
 fn check_counts_every_value() {
-    let told = Sandbox::with(swept()).ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(told.data(), @"scenario.toml: valid, 3 values × 1 topology × 2 sizes × 2 replicates = 12 runs");
+    let output = Sandbox::with(swept()).ceiling(&["check", "scenario.toml"]);
+    assert_snapshot!(output.data(), @"scenario.toml: valid, 3 values × 1 topology × 2 sizes × 2 replicates = 12 runs");
 }
 
 #[test]
-fn progress_counts_all_runs_from_the_beginning() {
-    let told = Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--jobs", "1"]);
-    assert!(told.stderr.contains("6 of 12 runs done, "), "{}", told.stderr);
+fn progress_counts_the_runs_of_all_values() {
+    let output = Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--jobs", "1"]);
+    assert!(output.stderr.contains("6 of 12 runs done, "), "{}", output.stderr);
 }
 
 #[test]
-fn what_is_shown_sweeps_as_well() {
+fn a_sweep_round_trips_through_show() {
     let sandbox = Sandbox::with(swept());
     let shown = sandbox.ceiling(&["show", "scenario.toml"]).data().to_owned();
     assert!(
@@ -104,28 +105,28 @@ fn what_is_shown_sweeps_as_well() {
 }
 
 #[test]
-fn the_manifest_holds_the_sweep() {
+fn the_manifest_contains_the_sweep() {
     let sandbox = Sandbox::with(swept());
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
     let manifest: serde_json::Value =
-        serde_json::from_slice(&sandbox.contents("out")["manifest.json"]).expect("it is JSON");
+        serde_json::from_slice(&sandbox.contents("out")["manifest.json"]).expect("valid JSON");
     let shown = sandbox.ceiling(&["show", "scenario.toml"]);
     assert_eq!(manifest["resolved_scenario"].as_str(), Some(shown.data()));
 }
 
 #[test]
-fn a_sweep_leaves_charts_against_its_value() {
+fn a_sweep_draws_charts_against_the_swept_value() {
     let sandbox = Sandbox::with(swept());
-    let told = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out", "--agents", "10"]);
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out", "--agents", "10"]);
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
     let names = sandbox.names("out");
     let charts: Vec<&String> = names.iter().filter(|name| name.ends_with(".svg")).collect();
     assert_eq!(charts, ["answer.svg", "coordination.svg", "latency.svg", "throughput.svg"]);
-    assert!(file(&sandbox, "out", "latency.svg").contains("cores of the hub"));
+    assert!(read_file(&sandbox, "out", "latency.svg").contains("cores of the hub"));
 }
 
 #[test]
-fn with_a_few_sizes_every_measure_is_a_chart_with_a_panel_for_each() {
+fn a_sweep_with_several_agent_counts_draws_one_chart_per_metric() {
     let sandbox = Sandbox::with(swept());
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
     let charts = sandbox.names("out").into_iter().filter(|name| name.ends_with(".svg"));
@@ -141,11 +142,11 @@ fn with_a_few_sizes_every_measure_is_a_chart_with_a_panel_for_each() {
 }
 
 #[test]
-fn a_map_is_drawn_where_the_scenario_asks_for_one_and_there_are_two_sizes() {
+fn a_requested_map_is_drawn_only_with_at_least_two_agent_counts() {
     let map = "[sweep.map]\nmetric = \"hub_cpu_ratio\"\ncontours = [\"80 %\", 0.95]\n";
     let sandbox = Sandbox::with(format!("{GOOD}{SWEEP}{map}"));
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
-    assert!(file(&sandbox, "out", "map.svg").contains("Where does hub CPU pass 80 % and 0.95?"));
+    assert!(read_file(&sandbox, "out", "map.svg").contains("Where does hub CPU pass 80 % and 0.95?"));
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "one", "--agents", "5"]).data();
     assert!(!sandbox.names("one").contains(&"map.svg".to_owned()));
     let shown = sandbox.ceiling(&["show", "scenario.toml"]).data().to_owned();
@@ -154,10 +155,10 @@ fn a_map_is_drawn_where_the_scenario_asks_for_one_and_there_are_two_sizes() {
 }
 
 #[test]
-fn the_table_is_told_below_each_value() {
-    let told = Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--quiet", "--agents", "5"]);
-    let begins = told.data().lines().map(|line| line.split("  ").next().unwrap_or_default());
-    assert_snapshot!(begins.collect::<Vec<_>>().join("\n"), @"
+fn a_table_is_printed_for_each_value() {
+    let output = Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--quiet", "--agents", "5"]);
+    let prefixes = output.data().lines().map(|line| line.split("  ").next().unwrap_or_default());
+    assert_snapshot!(prefixes.collect::<Vec<_>>().join("\n"), @"
     hub: busiest resource 5.95 % at topology.coordination.hub.cores = 1; 1.49 % at topology.coordination.hub.cores = 4.
 
     topology.coordination.hub.cores = 1
@@ -184,27 +185,28 @@ fn the_table_is_told_below_each_value() {
 }
 
 #[test]
-fn csv_is_one_table_and_json_one_list() {
+fn csv_output_is_one_table_and_json_output_is_one_list() {
     let sandbox = Sandbox::with(swept());
     let run = |format| {
-        let told = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out", "--format", format]);
-        told.data().to_owned()
+        let output =
+            sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out", "--format", format]);
+        output.data().to_owned()
     };
-    assert_eq!(run("csv"), file(&sandbox, "out", "summary.csv"));
-    let json: serde_json::Value = serde_json::from_str(&run("json")).expect("it is JSON");
-    let list = json.as_array().expect("it is a list").iter();
-    let told = list.map(|one| {
+    assert_eq!(run("csv"), read_file(&sandbox, "out", "summary.csv"));
+    let json: serde_json::Value = serde_json::from_str(&run("json")).expect("valid JSON");
+    let list = json.as_array().expect("a JSON array").iter();
+    let summaries = list.map(|entry| {
         format!(
             "{} {}",
-            one["axes"]["topology.coordination.hub.cores"],
-            one["cells"].as_array().map_or(0, Vec::len)
+            entry["axes"]["topology.coordination.hub.cores"],
+            entry["cells"].as_array().map_or(0, Vec::len)
         )
     });
-    assert_eq!(told.collect::<Vec<String>>(), ["\"1\" 2", "\"2\" 2", "\"4\" 2"]);
+    assert_eq!(summaries.collect::<Vec<String>>(), ["\"1\" 2", "\"2\" 2", "\"4\" 2"]);
 }
 
-/// What a small scenario sweeps of several keys.
-const SWEEP_OF_SEVERAL: &str = r#"
+/// An axis that sets two keys to the same value.
+const MULTI_KEY_SWEEP: &str = r#"
 [[sweep.axis]]
 key = ["agent.send", "agent.handle"]
 values = ["1 ms", "2 ms"]
@@ -212,7 +214,7 @@ values = ["1 ms", "2 ms"]
 
 #[test]
 fn several_keys_take_each_value_together() {
-    let sandbox = Sandbox::with(format!("{GOOD}{SWEEP_OF_SEVERAL}"));
+    let sandbox = Sandbox::with(format!("{GOOD}{MULTI_KEY_SWEEP}"));
     sandbox.write("plain.toml", GOOD);
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "swept"]).data();
     let mut expected = Vec::new();
@@ -220,23 +222,23 @@ fn several_keys_take_each_value_together() {
         let set = ["agent.send", "agent.handle"].map(|key| format!("{key}={value}"));
         let changes = ["--out", value, "--set", &set[0], "--set", &set[1]];
         sandbox.ceiling(&[&["run", "plain.toml", "--quiet"], &changes as &[&str]].concat()).data();
-        let alone = file(&sandbox, value, "runs.csv");
-        expected.extend(rows(&alone).iter().map(|row| format!("{value},{row}")));
+        let separate = read_file(&sandbox, value, "runs.csv");
+        expected.extend(rows(&separate).iter().map(|row| format!("{value},{row}")));
     }
-    assert_eq!(rows(&file(&sandbox, "swept", "runs.csv")), expected);
-    assert!(file(&sandbox, "swept", "latency_mean.svg").contains("agent.send = agent.handle"));
+    assert_eq!(rows(&read_file(&sandbox, "swept", "runs.csv")), expected);
+    assert!(read_file(&sandbox, "swept", "latency_mean.svg").contains("agent.send = agent.handle"));
 }
 
 #[test]
-fn several_keys_are_shown_and_told_as_they_are_written() {
-    let sandbox = Sandbox::with(format!("{GOOD}{SWEEP_OF_SEVERAL}"));
+fn an_axis_with_several_keys_names_all_of_them_in_the_output() {
+    let sandbox = Sandbox::with(format!("{GOOD}{MULTI_KEY_SWEEP}"));
     let shown = sandbox.ceiling(&["show", "scenario.toml"]).data().to_owned();
     assert!(shown.contains("key = [\"agent.send\", \"agent.handle\"]\n"), "{shown}");
     let run = ["run", "scenario.toml", "--quiet", "--agents", "5"];
-    let told = sandbox.ceiling(&run);
-    assert!(told.data().contains("\n\nagent.send = agent.handle = 1 ms\n"), "{}", told.data());
+    let output = sandbox.ceiling(&run);
+    assert!(output.data().contains("\n\nagent.send = agent.handle = 1 ms\n"), "{}", output.data());
     let json = sandbox.ceiling(&[&run, &["--format", "json"] as &[&str]].concat());
-    let json: serde_json::Value = serde_json::from_str(json.data()).expect("it is JSON");
+    let json: serde_json::Value = serde_json::from_str(json.data()).expect("valid JSON");
     assert_eq!(json[0]["axes"], serde_json::json!({ "agent.send = agent.handle": "1 ms" }));
 }
 
@@ -244,11 +246,11 @@ fn several_keys_are_shown_and_told_as_they_are_written() {
 fn a_sweep_can_be_given_on_the_command_line() {
     let sandbox = Sandbox::with(GOOD);
     let sweep = ["--set", "sweep.axis=[{ key = 'duration', values = ['30 s', '60 s'] }]"];
-    let told = sandbox.ceiling(&[&["check", "scenario.toml"], &sweep as &[&str]].concat());
-    assert_snapshot!(told.data(), @"scenario.toml: valid, 2 values × 1 topology × 2 sizes × 2 replicates = 8 runs");
+    let output = sandbox.ceiling(&[&["check", "scenario.toml"], &sweep as &[&str]].concat());
+    assert_snapshot!(output.data(), @"scenario.toml: valid, 2 values × 1 topology × 2 sizes × 2 replicates = 8 runs");
     let mistyped = ["--set", "sweep.axis=[{ key = 'duratoin', values = ['30 s', '60 s'] }]"];
-    let told = sandbox.ceiling(&[&["check", "scenario.toml"], &mistyped as &[&str]].concat());
-    assert_snapshot!(told.refusal(), @"
+    let output = sandbox.ceiling(&[&["check", "scenario.toml"], &mistyped as &[&str]].concat());
+    assert_snapshot!(output.failure(), @"
     exit code: 65
     error: unknown key `duratoin`
      |

@@ -1,4 +1,4 @@
-//! Results: what is printed and left behind, and that it is the same however it was made.
+//! Tests the output and result files of `ceiling run`, and that they are deterministic.
 
 use insta::assert_snapshot;
 
@@ -22,7 +22,7 @@ name = "independent"
 [topology.coordination.independent]
 "#;
 
-/// Agents that learn, and agents that do not.
+/// Two topologies with a learning strategy, and one without.
 const LEARNING: &str = r#"replicates = 2
 agents = [5, 10]
 duration = "100 s"
@@ -46,60 +46,60 @@ name = "alone"
 "#;
 
 #[test]
-fn the_table_is_data_and_the_progress_is_for_people() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--jobs", "1"]);
-    assert!(told.data().starts_with("hub: supports 10 agents"), "{}", told.stdout);
-    assert!(told.data().contains("\n\ntopology "), "{}", told.stdout);
-    let lines: Vec<&str> = told.stderr.lines().collect();
-    assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", told.stderr);
+fn the_table_goes_to_stdout_and_progress_to_stderr() {
+    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--jobs", "1"]);
+    assert!(output.data().starts_with("hub: supports 10 agents"), "{}", output.stdout);
+    assert!(output.data().contains("\n\ntopology "), "{}", output.stdout);
+    let lines: Vec<&str> = output.stderr.lines().collect();
+    assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", output.stderr);
     assert_eq!(lines.last(), Some(&"21 files in results/scenario; now: ceiling find scenario.toml"));
 }
 
 #[test]
-fn quiet_is_quiet() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--quiet"]);
-    assert_eq!((told.code, told.stderr.as_str()), (Some(0), ""));
+fn quiet_prints_nothing_to_stderr() {
+    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--quiet"]);
+    assert_eq!((output.code, output.stderr.as_str()), (Some(0), ""));
 }
 
 #[test]
-fn csv_is_what_the_summary_holds() {
+fn csv_output_equals_the_summary_file() {
     let sandbox = Sandbox::with(GOOD);
-    let told = sandbox.ceiling(&["run", "scenario.toml", "--format", "csv", "--out", "out"]);
-    assert_eq!(told.data().as_bytes(), sandbox.contents("out")["summary.csv"]);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--format", "csv", "--out", "out"]);
+    assert_eq!(output.data().as_bytes(), sandbox.contents("out")["summary.csv"]);
 }
 
 #[test]
 fn json_has_every_cell() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--format", "json"]);
-    let json: serde_json::Value = serde_json::from_str(told.data()).expect("it is JSON");
-    let cells = json["cells"].as_array().expect("it is a list").iter();
+    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--format", "json"]);
+    let json: serde_json::Value = serde_json::from_str(output.data()).expect("valid JSON");
+    let cells = json["cells"].as_array().expect("a JSON array").iter();
     assert_eq!(cells.map(|cell| cell["agents"].as_u64()).collect::<Vec<_>>(), [Some(5), Some(10)]);
 }
 
 #[test]
-fn a_swarm_of_one_agent_is_simulated() {
-    let told = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--agents", "1", "--quiet"]);
-    assert!(told.data().lines().any(|line| line.starts_with("hub")), "{}", told.stdout);
+fn a_single_agent_can_be_simulated() {
+    let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--agents", "1", "--quiet"]);
+    assert!(output.data().lines().any(|line| line.starts_with("hub")), "{}", output.stdout);
 }
 
 #[test]
-fn a_swarm_of_a_million_agents_is_simulated() {
+fn a_million_agents_can_be_simulated() {
     let changes = ["--agents", "1000000", "--replicates", "1", "--topology", "independent"];
     let short = ["--set", "duration=3 s", "--set", "warm_up=1 s", "--set", "drain=1 s"];
     let arguments = [&["run", "scenario.toml", "--quiet"], &changes as &[&str], &short].concat();
-    let told = Sandbox::with(TWO_HUNDRED_RUNS).ceiling(&arguments);
-    assert!(told.data().contains("independent  1000000"), "{}", told.stdout);
+    let output = Sandbox::with(TWO_HUNDRED_RUNS).ceiling(&arguments);
+    assert!(output.data().contains("independent  1000000"), "{}", output.stdout);
 }
 
 #[test]
-fn the_same_bytes_come_of_any_number_of_threads_and_any_processor() {
+fn the_results_do_not_depend_on_the_thread_count_or_cpu_features() {
     let sandbox = Sandbox::with(TWO_HUNDRED_RUNS);
     let without_avx = "glibc.cpu.hwcaps=-AVX2_Usable,-AVX2,-FMA,-FMA_Usable,-AVX512F";
     let runs_csv = |jobs, tunables| {
         let arguments = ["run", "scenario.toml", "--quiet", "--out", "out", "--jobs", jobs];
         let output = sandbox.command(&arguments).env("GLIBC_TUNABLES", tunables).output();
-        sandbox.told(&output.expect("the program starts")).data();
-        sandbox.contents("out").remove("runs.csv").expect("it is written")
+        sandbox.capture(&output.expect("the program starts")).data();
+        sandbox.contents("out").remove("runs.csv").expect("the file was written")
     };
     let one = runs_csv("1", "");
     assert_eq!(one.iter().filter(|byte| **byte == b'\n').count(), 201);
@@ -109,17 +109,17 @@ fn the_same_bytes_come_of_any_number_of_threads_and_any_processor() {
 }
 
 #[test]
-fn verify_finds_twice_the_same_and_that_is_what_run_writes() {
+fn verify_prints_the_hash_of_the_runs_file_that_run_writes() {
     let sandbox = Sandbox::with(TWO_HUNDRED_RUNS);
-    let told = sandbox.ceiling(&["verify", "scenario.toml", "--quiet", "--agents", "5,10"]);
+    let output = sandbox.ceiling(&["verify", "scenario.toml", "--quiet", "--agents", "5,10"]);
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--agents", "5,10", "--out", "out"]).data();
     let hash = blake3::hash(&sandbox.contents("out")["runs.csv"]).to_hex().to_string();
-    assert_snapshot!(told.data().replace(&hash, "[HASH of runs.csv]"), @"80 runs, twice the same: blake3 [HASH of runs.csv]");
-    assert_eq!(told.stderr, "");
+    assert_snapshot!(output.data().replace(&hash, "[HASH of runs.csv]"), @"80 runs, twice the same: blake3 [HASH of runs.csv]");
+    assert_eq!(output.stderr, "");
 }
 
 #[test]
-fn valid_scenarios_are_counted_out() {
+fn check_prints_the_run_count_of_each_valid_scenario() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.write("one.toml", GOOD.replace("[5, 10]", "[5]").replace("replicates = 2", "replicates = 1"));
     assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml", "one.toml"]).data(), @"
@@ -129,25 +129,25 @@ fn valid_scenarios_are_counted_out() {
 }
 
 #[test]
-fn the_first_steps_lead_to_results() {
+fn init_followed_by_run_produces_results() {
     let sandbox = Sandbox::with("");
-    assert_snapshot!(sandbox.ceiling(&["init", "first.toml"]).on_stderr(), @"
+    assert_snapshot!(sandbox.ceiling(&["init", "first.toml"]).code_and_stderr(), @"
     exit code: 0
     wrote first.toml; now: ceiling run first.toml
     ");
-    let told = sandbox.ceiling(&["run", "first.toml", "--agents", "10", "--replicates", "1", "--quiet"]);
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    let output = sandbox.ceiling(&["run", "first.toml", "--agents", "10", "--replicates", "1", "--quiet"]);
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
     assert!(sandbox.names("results/first").contains(&"latency.svg".to_owned()));
 }
 
 #[test]
-fn what_agents_learned_is_left_beside_the_rest() {
+fn learning_scenarios_write_additional_tables_and_charts() {
     let sandbox = Sandbox::with(LEARNING);
-    let told = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);
-    assert!(told.data().contains("\n\ntopology "), "{}", told.stdout);
-    assert!(told.stdout.lines().all(|line| line.chars().count() <= 150), "{}", told.stdout);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);
+    assert!(output.data().contains("\n\ntopology "), "{}", output.stdout);
+    assert!(output.stdout.lines().all(|line| line.chars().count() <= 150), "{}", output.stdout);
     let files = sandbox.contents("out");
-    let manifest: serde_json::Value = serde_json::from_slice(&files["manifest.json"]).expect("it is JSON");
+    let manifest: serde_json::Value = serde_json::from_slice(&files["manifest.json"]).expect("valid JSON");
     for name in ["propagation.csv", "synthesis_paths.csv"] {
         let hash = blake3::hash(&files[name]).to_hex().to_string();
         assert_eq!(manifest["files_blake3"][name], hash, "{name}");
@@ -159,7 +159,7 @@ fn what_agents_learned_is_left_beside_the_rest() {
 }
 
 #[test]
-fn nothing_is_said_of_learning_where_tasks_have_no_problems() {
+fn a_workload_without_problems_writes_no_learning_results() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);
     let names = sandbox.names("out");
@@ -169,26 +169,26 @@ fn nothing_is_said_of_learning_where_tasks_have_no_problems() {
 }
 
 #[test]
-fn charts_of_many_topologies_find_room() {
+fn charts_are_drawn_for_16_topologies() {
     let mut text = String::from("agents = [1]\nreplicates = 1\nduration = \"10 s\"\nwarm_up = \"0 s\"\n");
     for number in 0..16 {
         text += &format!("[[topology]]\nname = \"t{number}\"\ncoordination.independent = {{}}\n");
     }
     let sandbox = Sandbox::with(&text);
-    let told = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);
-    assert_eq!(told.code, Some(0), "{}", told.stderr);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
     assert!(sandbox.names("out").contains(&"time_parts.svg".to_owned()));
 }
 
 #[test]
-fn a_backlog_that_is_never_done_is_told() {
+fn a_backlog_that_never_completes_is_reported() {
     let text = "agents = [1]\nworkload.backlog.jobs = 4\nfault = [{ of = 'hub', at = '0 s' }]\nbudget.events = 10000\n\
                 topology = [{ name = 'hub', coordination.hub = {} }]";
-    let told = Sandbox::with(text).ceiling(&["run", "scenario.toml", "--quiet"]);
-    assert!(told.data().starts_with("hub: unknown for 1 agent: a run takes more events"), "{told:?}");
-    let told = Sandbox::with(text.replace("budget.events = 10000", "")).ceiling(&["run", "scenario.toml"]);
+    let output = Sandbox::with(text).ceiling(&["run", "scenario.toml", "--quiet"]);
+    assert!(output.data().starts_with("hub: unknown for 1 agent: a run takes more events"), "{output:?}");
+    let output = Sandbox::with(text.replace("budget.events = 10000", "")).ceiling(&["run", "scenario.toml"]);
     assert!(
-        told.data().starts_with("hub: the work does not succeed with 1 agent: work is stuck"),
-        "{told:?}"
+        output.data().starts_with("hub: the work does not succeed with 1 agent: work is stuck"),
+        "{output:?}"
     );
 }
