@@ -31,7 +31,7 @@ values = ["1 ms", "2 ms"]
     16 |     "agnt.send > 1 ms",
        |     ^^^^^^^^^^^^^^^^^^
        |
-       = help: did you mean `agent.send`? known are `agent.send` and `agents`
+       = help: did you mean `agent.send`? valid names: `agent.send` and `agents`
 
     error: `3` cannot be compared with the values of `agent.send`
       --> scenario.toml:17:5
@@ -39,23 +39,23 @@ values = ["1 ms", "2 ms"]
     17 |     "agent.send > 3",
        |     ^^^^^^^^^^^^^^^^
        |
-       = help: write it as they are written, such as "1 ms"
+       = help: use the same form as the axis's values, such as "1 ms"
 
-    error: `agents` is compared with `many`
+    error: `agents` cannot be compared with `many`
       --> scenario.toml:18:5
        |
     18 |     "agents > many",
        |     ^^^^^^^^^^^^^^^
        |
-       = help: write a number, as in `agents < 100`
+       = help: use a number, as in `agents < 100`
 
-    error: `agent.send` compares nothing
+    error: `agent.send` is not a comparison
       --> scenario.toml:19:5
        |
     19 |     "agent.send",
        |     ^^^^^^^^^^^^
        |
-       = help: write a key, `<`, `<=`, `=`, `!=`, `>=` or `>`, and a value: `agent.send >= 1 ms`
+       = help: write a key, an operator (`<`, `<=`, `=`, `!=`, `>=` or `>`) and a value, such as `agent.send >= 1 ms`
     "#);
 }
 
@@ -64,23 +64,23 @@ fn a_sweep_without_cells_is_rejected() {
     let sweep = "[sweep]\nonly = [\"agents > 100\"]\naxis = [{ key = \"agent.send\", values = [\"1 ms\", \"2 ms\"] }]\n";
     assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
-    error: every cell of the sweep is left out
+    error: the conditions exclude every cell of the sweep
       --> scenario.toml:15:8
        |
     15 | only = ["agents > 100"]
        |        ^^^^^^^^^^^^^^^^
        |
-       = help: write conditions under which some are run; `=` compares with one value
+       = help: change the conditions so that at least one cell runs; use `=` to match a single value
     "#);
     assert_snapshot!(sweep_error("[sweep]\naxis = []\n"), @"
     exit code: 65
-    error: a sweep without an axis
+    error: the sweep has no axis
       --> scenario.toml:15:8
        |
     15 | axis = []
        |        ^^
        |
-       = help: write `[[sweep.axis]]` with a `key` and `values`
+       = help: add a `[[sweep.axis]]` table with `key` and `values`
     ");
 }
 
@@ -97,7 +97,7 @@ range = { from = "1 ms", to = "4 ms", count = 4 }
 "#;
     assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
-    error: an axis of 4 values beside one of 2
+    error: zipped axes differ in length: this one has 4 values, but the first has 2
       --> scenario.toml:21:9
        |
     18 | values = ["1 ms", "2 ms"]
@@ -106,7 +106,7 @@ range = { from = "1 ms", to = "4 ms", count = 4 }
     21 | range = { from = "1 ms", to = "4 ms", count = 4 }
        |         ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
        |
-       = help: zipped axes are equally long; `combine = "cartesian"` combines each with each
+       = help: give all axes the same number of values, or set `combine = "cartesian"` to run every combination
     "#);
 }
 
@@ -122,26 +122,26 @@ values = []
 "#;
     assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
-    error: the range does not end above where it begins
+    error: `to` must be greater than `from`
       --> scenario.toml:16:31
        |
     16 | range = { from = "5 ms", to = "1 ms", count = 3 }
        |                  ------       ^^^^^^
        |                  |
-       |                  it begins here
+       |                  the range starts here
        |
-       = help: write the lower end as `from`
+       = help: put the lower end in `from`
 
     error: two axes sweep the key `agent.send`
       --> scenario.toml:18:24
        |
     15 | key = "agent.send"
-       |       ------------ first here
+       |       ------------ first listed here
     ...
     18 | key = ["agent.handle", "agent.send"]
        |                        ^^^^^^^^^^^^
        |
-       = help: leave one out
+       = help: remove the duplicate
 
     error: the axis has both `values` and a `range`
       --> scenario.toml:19:9
@@ -151,7 +151,7 @@ values = []
     20 | values = []
        |          -- the values
        |
-       = help: leave one of the two out
+       = help: remove one of them
     "#);
 }
 
@@ -181,7 +181,7 @@ range = { from = "20 %", to = "80 %", count = 2 }
 "#;
     assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
-    error: new and similar problems are more than all
+    error: `new` and `similar` add up to more than 100 %
       --> scenario.toml:15:11
        |
     15 | similar = 0.4
@@ -190,7 +190,7 @@ range = { from = "20 %", to = "80 %", count = 2 }
     21 | range = { from = "20 %", to = "80 %", count = 2 }
        |         ----------------------------------------- with "80 %"
        |
-       = help: write at most 100 % less `new`
+       = help: lower one of them
     "#);
     let with_skip =
         sweep.replacen("[[sweep", "[sweep]\nskip = [\"workload.problems.new > 60 %\"]\n[[sweep", 1);
@@ -211,12 +211,12 @@ values = ["1 ms", "2 ms"]
 "#;
     assert_snapshot!(sweep_error(sweep), @r#"
     exit code: 65
-    error: a map has one axis beside the size
+    error: [sweep.map] requires exactly one axis
       --> scenario.toml:15:7
        |
     15 | map = { metric = "throughput_hz" }
        |       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^
        |
-       = help: leave out [sweep.map], or all axes but one
+       = help: remove [sweep.map], or all axes but one
     "#);
 }

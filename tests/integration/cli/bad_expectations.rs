@@ -39,13 +39,13 @@ at_most = "1 s""#;
        |
        = help: did you mean `hub`?
 
-    error: 7 agents are not run
+    error: the scenario does not run with 7 agents
       --> scenario.toml:17:10
        |
     17 | agents = 7
        |          ^
        |
-       = help: the scenario runs `5` and `10`
+       = help: use the scenario's agent counts: `5` and `10`
 
     error: unknown metric `task_latency_s_meen`
       --> scenario.toml:20:10
@@ -55,13 +55,13 @@ at_most = "1 s""#;
        |
        = help: did you mean `task_latency_s_mean`?
 
-    error: 6 agents are not run
+    error: the scenario does not run with 6 agents
       --> scenario.toml:22:14
        |
     22 | agents = [5, 6]
        |              ^
        |
-       = help: the scenario runs `5` and `10`
+       = help: use the scenario's agent counts: `5` and `10`
     "#);
 }
 
@@ -79,21 +79,21 @@ topology = "hub"
 at_most = "1 s""#;
     assert_snapshot!(error_with(tables), @r#"
     exit code: 65
-    error: there is no p99 of `hub CPU`
+    error: the statistic `p99` is not available for `hub CPU`
       --> scenario.toml:16:15
        |
     16 | aggregation = "p99"
        |               ^^^^^
        |
-       = help: leave `aggregation` out: the metric says itself what it is
+       = help: remove `aggregation`: this metric has no choice of statistic
 
-    error: there is no max of `propagation`
+    error: the statistic `max` is not available for `propagation`
       --> scenario.toml:21:15
        |
     21 | aggregation = "max"
        |               ^^^^^
        |
-       = help: there is its `mean`, `p50`, `p90` and `p99`
+       = help: use `mean`, `p50`, `p90` or `p99`
     "#);
 }
 
@@ -118,15 +118,15 @@ topology = "hub"
 at_most = "1 s""#;
     assert_snapshot!(error_with(tables), @r#"
     exit code: 65
-    error: nothing is stated: there is no bound
+    error: no bound is set
       --> scenario.toml:14:1
        |
     14 | [[expect]]
        | ^^^^^^^^^^
        |
-       = help: write `at_least`, `above`, `at_most` or `below`, such as `at_most = "30 s"`
+       = help: set `at_least`, `above`, `at_most` or `below`, such as `at_most = "30 s"`
 
-    error: `80 %` is a share; a duration is needed
+    error: expected a duration, but `80 %` is a fraction
       --> scenario.toml:20:11
        |
     20 | at_most = "80 %"
@@ -134,23 +134,23 @@ at_most = "1 s""#;
        |
        = help: write "80 s", "80 ms" or "80 us"
 
-    error: nothing lies between these bounds
+    error: no value can meet both bounds
       --> scenario.toml:25:9
        |
     24 | above = "2 s"
-       |         ----- nothing is so much and
+       |         ----- lower bound
     25 | below = "1 s"
-       |         ^^^^^ below the other
+       |         ^^^^^ upper bound
        |
-       = help: exchange them, or leave one out
+       = help: swap the bounds, or remove one
 
-    error: `s` behind a number that takes no unit
+    error: unexpected unit `s`: this number takes no unit
       --> scenario.toml:30:11
        |
     30 | at_most = "1 s"
        |           ^^^^^
        |
-       = help: write the number alone, as in 1.5
+       = help: write only the number, such as 1.5
     "#);
 }
 
@@ -174,37 +174,37 @@ metric = "task latency"
 above = "2 s""#;
     assert_snapshot!(error_with(tables), @r#"
     exit code: 65
-    error: a ratio is of two topologies, not of 1
+    error: `ratio` needs exactly two topologies, but has 1
       --> scenario.toml:16:9
        |
     16 | ratio = ["hub"]
        |         ^^^^^^^
        |
-       = help: write `ratio = ["hub", "independent"]`
+       = help: list two names, such as `ratio = ["hub", "independent"]`
 
-    error: a difference of a topology and itself says nothing
+    error: `difference` compares a topology with itself
       --> scenario.toml:20:14
        |
     20 | difference = ["hub", "hub"]
        |              ^^^^^^^^^^^^^^
        |
-       = help: name two topologies
+       = help: name two different topologies
 
-    error: `topology`, `ratio` and `difference` exclude each other
+    error: only one of `topology`, `ratio` and `difference` can be set
       --> scenario.toml:22:1
        |
     22 | [[expect]]
        | ^^^^^^^^^^
        |
-       = help: leave all but one out
+       = help: remove all but one
 
-    error: it is not said of which topology
+    error: no topology is selected
       --> scenario.toml:27:1
        |
     27 | [[expect]]
        | ^^^^^^^^^^
        |
-       = help: write `topology = "hub"`, or `ratio` or `difference` with two names
+       = help: set `topology = "hub"`, or compare two topologies with `ratio` or `difference`
     "#);
 }
 
@@ -222,29 +222,29 @@ topology = "hub"
 at_least = 0.8"#;
     assert_snapshot!(error_with(tables), @r#"
     exit code: 65
-    error: a claim without a source
+    error: the claim has no `source`
       --> scenario.toml:14:1
        |
     14 | [[claim]]
        | ^^^^^^^^^
        |
-       = help: say who claims it, and where: `source = "The Coordination Ceiling, dev.to, 2026"`; what is your own is an [[expect]]
+       = help: name the author or publication, such as `source = "The Coordination Ceiling, dev.to, 2026"`; for a check of your own, use [[expect]]
 
-    error: the source is empty
+    error: `source` is empty
       --> scenario.toml:19:10
        |
     19 | source = ""
        |          ^^
        |
-       = help: say who claims it, and where: `source = "The Coordination Ceiling, dev.to, 2026"`
+       = help: name the author or publication, such as `source = "The Coordination Ceiling, dev.to, 2026"`
 
-    error: this says nothing
+    error: `says` is empty
       --> scenario.toml:20:8
        |
     20 | says = " "
        |        ^^^
        |
-       = help: leave it out, and it is made of the rest
+       = help: remove it to get a generated description
     "#);
 }
 
@@ -273,21 +273,21 @@ agents = 0
 at_least = "80 %""#;
     assert_snapshot!(error_with(tables), @r#"
     exit code: 65
-    error: a slope needs at least two sizes
+    error: a slope needs at least two agent counts
       --> scenario.toml:17:10
        |
     17 | agents = 10
        |          ^^
        |
-       = help: the scenario runs `5` and `10`
+       = help: use the scenario's agent counts: `5` and `10`
 
-    error: no size that is run lies here
+    error: none of the scenario's agent counts is selected
       --> scenario.toml:23:10
        |
     23 | agents = { from = 20 }
        |          ^^^^^^^^^^^^^
        |
-       = help: the scenario runs `5` and `10`
+       = help: use the scenario's agent counts: `5` and `10`
 
     error: wrong type for `from`
       --> scenario.toml:28:19
@@ -301,7 +301,7 @@ at_least = "80 %""#;
     28 | agents = { from = "x", until = 0 }
        |                        ^^^^^
        |
-       = help: what fits here: `from` and `to`
+       = help: expected one of `from` or `to`
 
     error: `agents` cannot be 0
       --> scenario.toml:33:10
@@ -329,15 +329,15 @@ at = { "agent.send" = "5 ms", "topology.coordination.hub.cores" = 3 }"#;
     21 | at = { "agent.send" = "5 ms", "topology.coordination.hub.cores" = 3 }
        |                       ^^^^^^
        |
-       = help: only `topology.coordination.hub.cores` fits here
+       = help: expected `topology.coordination.hub.cores`
 
-    error: `topology.coordination.hub.cores` is never 3
+    error: the sweep of `topology.coordination.hub.cores` does not include the value 3
       --> scenario.toml:21:67
        |
     21 | at = { "agent.send" = "5 ms", "topology.coordination.hub.cores" = 3 }
        |                                                                   ^
        |
-       = help: what fits here: `1` and `2`
+       = help: expected one of `1` or `2`
     "#);
 }
 
@@ -350,13 +350,13 @@ at_most = "80 %"
 at = { "agent.send" = "5 ms" }"#;
     assert_snapshot!(error_with(tables), @r#"
     exit code: 65
-    error: nothing is swept
+    error: `at` has no effect: the scenario has no sweep
       --> scenario.toml:18:23
        |
     18 | at = { "agent.send" = "5 ms" }
        |                       ^^^^^^
        |
-       = help: leave `at` out, or add a [[sweep.axis]]
+       = help: remove `at`, or add a [[sweep.axis]]
     "#);
 }
 

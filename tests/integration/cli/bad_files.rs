@@ -31,7 +31,7 @@ fn a_missing_file_without_a_similar_name_lists_the_scenarios_in_the_directory() 
     exit code: 74
     error: there is no such file
     --> blackboard.toml
-     = help: what is there: `hub_00.toml`, `hub_01.toml`, `hub_02.toml`, `hub_03.toml`, `hub_04.toml`, `hub_05.toml`, `hub_06.toml`, `hub_07.toml` and 13 more
+     = help: the directory contains `hub_00.toml`, `hub_01.toml`, `hub_02.toml`, `hub_03.toml`, `hub_04.toml`, `hub_05.toml`, `hub_06.toml`, `hub_07.toml` and 13 more
     ");
 }
 
@@ -41,7 +41,7 @@ fn a_missing_parent_directory_is_reported() {
     exit code: 74
     error: there is no such file
     --> scenarios/hub.toml
-     = help: there is no folder `scenarios` either
+     = help: the directory `scenarios` does not exist
     ");
 }
 
@@ -52,9 +52,9 @@ fn a_directory_is_rejected_as_a_scenario() {
     sandbox.write("scenarios/hub.toml", GOOD);
     assert_snapshot!(sandbox.ceiling(&["verify", "scenarios"]).failure(), @"
     exit code: 65
-    error: this is a folder, not a file
+    error: this is a directory, not a file
     --> scenarios
-     = help: name a file in it, such as `scenarios/hub.toml`
+     = help: pass a file in it, such as `scenarios/hub.toml`
     ");
 }
 
@@ -64,7 +64,7 @@ fn an_empty_file_is_rejected() {
     exit code: 65
     error: the file is empty
     --> scenario.toml
-     = help: the files in `scenarios/` show what belongs into one
+     = help: see the files in `scenarios/` for examples
     ");
 }
 
@@ -79,7 +79,7 @@ fn a_latin_1_file_is_rejected_with_the_line_number() {
     exit code: 65
     error: the file is not UTF-8: byte E9 in line 2 would be `é` in Windows-1252
     --> scenario.toml
-     = help: save it as UTF-8; if that letter is right, `iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW_FILE` does it
+     = help: save it as UTF-8; if that character is correct, run `iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW_FILE`
     ");
 }
 
@@ -87,9 +87,9 @@ fn a_latin_1_file_is_rejected_with_the_line_number() {
 fn a_truncated_utf_16_file_is_reported_as_damaged() {
     assert_snapshot!(file_error(b"\xff\xfes\0e"), @"
     exit code: 65
-    error: the file is UTF-16, and damaged
+    error: the file contains invalid UTF-16
     --> scenario.toml
-     = help: save it again, as UTF-8
+     = help: save it as UTF-8
     ");
 }
 
@@ -97,13 +97,13 @@ fn a_truncated_utf_16_file_is_reported_as_damaged() {
 fn an_html_file_is_rejected_at_its_first_line() {
     assert_snapshot!(file_error("<html>\n<body>404</body>\n"), @"
     exit code: 65
-    error: this is a web page, and a scenario is TOML
+    error: expected TOML, but the file is a web page
      --> scenario.toml:1:1
       |
     1 | <html>
       | ^^^^^^
       |
-      = help: save the file itself and not the page that shows it
+      = help: download the raw file instead of the page that displays it
     ");
 }
 
@@ -111,5 +111,5 @@ fn an_html_file_is_rejected_at_its_first_line() {
 fn windows_line_endings_and_byte_order_marks_are_accepted() {
     let sandbox = Sandbox::with(format!("\u{feff}{}", GOOD.replace('\n', "\r\n")));
     let output = sandbox.ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(output.data(), @"scenario.toml: valid, 1 topology × 2 sizes × 2 replicates = 4 runs");
+    assert_snapshot!(output.data(), @"scenario.toml: valid, 1 topology × 2 agent counts × 2 replicates = 4 runs");
 }

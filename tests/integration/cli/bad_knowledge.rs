@@ -14,68 +14,68 @@ fn check_knowledge(knowledge: &str) -> CommandOutput {
 fn a_single_similarity_definition_or_network_is_rejected() {
     assert_snapshot!(check_knowledge("similarity.definition = [{ noise = \"60 %\" }]").failure(), @r#"
     exit code: 65
-    error: there is no choice between 1 of them
+    error: `similarity.definition` needs at least 2 entries, but has 1
       --> scenario.toml:16:25
        |
     16 | similarity.definition = [{ noise = "60 %" }]
        |                         ^^^^^^^^^^^^^^^^^^^^
        |
-       = help: write 2 to 64, or leave the table out
+       = help: list 2 to 64 entries, or remove the table
 
-    error: what is alike would look less alike than what is not
+    error: `noise` is above 50 %, so similar problems would look less alike than unrelated ones
       --> scenario.toml:16:36
        |
     16 | similarity.definition = [{ noise = "60 %" }]
        |                                    ^^^^^^
        |
-       = help: write a probability of at most 50 %
+       = help: use a probability of at most 50 %
     "#);
     assert_snapshot!(check_knowledge("networks = { interval = \"0 s\", network = [{}] }").failure(), @r#"
     exit code: 65
-    error: agents would compare without end
+    error: `interval` must be above zero, or simulated time would never advance
       --> scenario.toml:16:25
        |
     16 | networks = { interval = "0 s", network = [{}] }
        |                         ^^^^^
        |
-       = help: write a duration above zero, such as "1 min"
+       = help: use a duration such as "1 min"
 
-    error: there is no choice between 1 of them
+    error: `networks.network` needs at least 2 entries, but has 1
       --> scenario.toml:16:42
        |
     16 | networks = { interval = "0 s", network = [{}] }
        |                                          ^^^^
        |
-       = help: write 2 to 64, or leave the table out
+       = help: list 2 to 64 entries, or remove the table
     "#);
 }
 
 #[test]
 fn a_quorum_above_top_k_is_rejected() {
-    assert_snapshot!(check_knowledge("quorum = 9\ntop_k = 5").failure(), @r#"
+    assert_snapshot!(check_knowledge("quorum = 9\ntop_k = 5").failure(), @"
     exit code: 65
-    error: an agent that takes 5 outcomes into account never has 9
+    error: a quorum of 9 can never be reached with `top_k = 5`
       --> scenario.toml:16:10
        |
     16 | quorum = 9
        |          ^
        |
-       = help: write `top_k = 9` or more
-    "#);
+       = help: set `top_k = 9` or more
+    ");
     assert!(check_knowledge("quorum = 5").code == Some(0));
 }
 
 #[test]
 fn misleading_agents_require_workload_problems() {
     let text = format!("{GOOD}[knowledge.misleading]\nshare = \"10 %\"\n");
-    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @r#"
+    assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
-    error: `misleading` is about outcomes, and tasks have no problems
+    error: `misleading` has no effect: the workload defines no problems
       --> scenario.toml:14:1
        |
     14 | [knowledge.misleading]
        | ^^^^^^^^^^^^^^^^^^^^^^
        |
        = help: add `[workload.problems]`
-    "#);
+    ");
 }

@@ -33,7 +33,7 @@ fn contours_must_be_distinct_positive_and_in_the_unit_of_the_metric() {
     let map = "metric = \"hub_wait_s_p99\"\ncontours = [\"1 s\", 2, \"80 %\", \"1000 ms\", \"0 s\", true]";
     assert_snapshot!(map_error("[1, 2, 4]", map), @r#"
     exit code: 65
-    error: `2` has no unit; a duration needs one
+    error: `2` has no unit, but a duration needs one
       --> scenario.toml:22:20
        |
     22 | contours = ["1 s", 2, "80 %", "1000 ms", "0 s", true]
@@ -41,7 +41,7 @@ fn contours_must_be_distinct_positive_and_in_the_unit_of_the_metric() {
        |
        = help: write "2 s", "2 ms" or "2 us"
 
-    error: `80 %` is a share; a duration is needed
+    error: expected a duration, but `80 %` is a fraction
       --> scenario.toml:22:23
        |
     22 | contours = ["1 s", 2, "80 %", "1000 ms", "0 s", true]
@@ -49,40 +49,42 @@ fn contours_must_be_distinct_positive_and_in_the_unit_of_the_metric() {
        |
        = help: write "80 s", "80 ms" or "80 us"
 
-    error: this contour is asked for twice
+    error: this contour is listed twice
       --> scenario.toml:22:31
        |
     22 | contours = ["1 s", 2, "80 %", "1000 ms", "0 s", true]
-       |             ----- first here  ^^^^^^^^^
+       |             -----             ^^^^^^^^^
+       |             |
+       |             first listed here
        |
-       = help: leave one out
+       = help: remove the duplicate
 
-    error: a contour at zero leads nowhere
+    error: a contour must be above zero
       --> scenario.toml:22:42
        |
     22 | contours = ["1 s", 2, "80 %", "1000 ms", "0 s", true]
        |                                          ^^^^^
        |
-       = help: write a level above zero: figures are compared by their ratios
+       = help: use a positive value, because the map compares values by their ratios
 
-    error: true or false where a duration is needed
+    error: expected a duration, found true or false
       --> scenario.toml:22:49
        |
     22 | contours = ["1 s", 2, "80 %", "1000 ms", "0 s", true]
        |                                                 ^^^^
        |
-       = help: write it as in "250 ms"
+       = help: write a value such as "250 ms"
     "#);
     let map = "metric = \"messages_per_task\"\ncontours = [\"80 %\"]";
     assert_snapshot!(map_error("[1, 2, 4]", map), @r#"
     exit code: 65
-    error: `%` behind a number that takes no unit
+    error: unexpected unit `%`: this number takes no unit
       --> scenario.toml:22:13
        |
     22 | contours = ["80 %"]
        |             ^^^^^^
        |
-       = help: write the number alone, as in 1.5
+       = help: write only the number, such as 1.5
     "#);
 }
 
@@ -90,7 +92,7 @@ fn contours_must_be_distinct_positive_and_in_the_unit_of_the_metric() {
 fn a_map_needs_three_values_and_contours_need_numeric_values() {
     assert_snapshot!(map_error("[1, 2]", "metric = \"hub_cpu_ratio\""), @"
     exit code: 65
-    error: a map needs at least 3 values
+    error: [sweep.map] needs an axis with at least 3 values
       --> scenario.toml:20:1
        |
     17 | values = [1, 2]
@@ -99,7 +101,7 @@ fn a_map_needs_three_values_and_contours_need_numeric_values() {
     20 | [sweep.map]
        | ^^^^^^^^^^^
        |
-       = help: add a value, or leave out [sweep.map]
+       = help: add a value, or remove [sweep.map]
     ");
     let map = "metric = \"hub_cpu_ratio\"\ncontours = [0.8]";
     let names = "[\"fifo\", \"processor_sharing\", \"fifo \"]";

@@ -42,7 +42,7 @@ fn an_unknown_coordination_strategy_without_a_similar_name_lists_all_strategies(
     9 | [topology.coordination.kanban]
       |                        ^^^^^^
       |
-      = help: what fits here: `independent`, `hub`, `sharded_hub`, `hierarchy`, `point_to_point`, `peer`, `event_spine` and `work_queue`
+      = help: expected one of `independent`, `hub`, `sharded_hub`, `hierarchy`, `point_to_point`, `peer`, `event_spine` or `work_queue`
     ");
 }
 
@@ -50,7 +50,7 @@ fn an_unknown_coordination_strategy_without_a_similar_name_lists_all_strategies(
 fn a_warm_up_longer_than_the_run_is_rejected() {
     assert_snapshot!(check_error("\"10 s\"", "\"100 s\""), @r#"
     exit code: 65
-    error: warm-up is longer than the run
+    error: the warm-up is longer than the run
      --> scenario.toml:5:11
       |
     4 | duration = "60 s"
@@ -58,7 +58,7 @@ fn a_warm_up_longer_than_the_run_is_rejected() {
     5 | warm_up = "100 s"
       |           ^^^^^^^ must be below `duration`
       |
-      = help: leave the line out to detect warm-up
+      = help: shorten `warm_up`, or remove it to detect the warm-up automatically
     "#);
 }
 
@@ -66,7 +66,7 @@ fn a_warm_up_longer_than_the_run_is_rejected() {
 fn a_warm_up_as_long_as_the_run_is_rejected() {
     assert_snapshot!(check_error("\"10 s\"", "\"1 min\""), @r#"
     exit code: 65
-    error: warm-up is as long as the run
+    error: the warm-up is as long as the run
      --> scenario.toml:5:11
       |
     4 | duration = "60 s"
@@ -74,7 +74,7 @@ fn a_warm_up_as_long_as_the_run_is_rejected() {
     5 | warm_up = "1 min"
       |           ^^^^^^^ must be below `duration`
       |
-      = help: leave the line out to detect warm-up
+      = help: shorten `warm_up`, or remove it to detect the warm-up automatically
     "#);
 }
 
@@ -82,13 +82,13 @@ fn a_warm_up_as_long_as_the_run_is_rejected() {
 fn a_zero_duration_is_rejected() {
     assert_snapshot!(check_error("\"60 s\"", "\"0 s\""), @r#"
     exit code: 65
-    error: a run of no length measures nothing
+    error: `duration` must be above zero
      --> scenario.toml:4:12
       |
     4 | duration = "0 s"
       |            ^^^^^
       |
-      = help: write a longer one, such as "600 s"
+      = help: use a value such as "600 s"
     "#);
 }
 
@@ -96,13 +96,13 @@ fn a_zero_duration_is_rejected() {
 fn an_empty_list_of_agent_counts_is_rejected() {
     assert_snapshot!(check_error("[5, 10]", "[]"), @"
     exit code: 65
-    error: the list of agents is empty
+    error: the `agents` list is empty
      --> scenario.toml:3:10
       |
     3 | agents = []
       |          ^^
       |
-      = help: write the sizes of the swarm, such as `agents = [10, 100, 1000]`
+      = help: list the agent counts to simulate, such as `agents = [10, 100, 1000]`
     ");
 }
 
@@ -122,13 +122,13 @@ fn zero_agents_are_rejected() {
 fn an_agent_count_above_the_maximum_is_rejected() {
     assert_snapshot!(check_error("[5, 10]", "[5, 5_000_000]"), @"
     exit code: 65
-    error: a swarm of 5000000 agents is too large
+    error: 5000000 agents are too many
      --> scenario.toml:3:14
       |
     3 | agents = [5, 5_000_000]
       |              ^^^^^^^^^
       |
-      = help: 4000000 agents is the most that one run can hold
+      = help: a run supports at most 4000000 agents
     ");
 }
 
@@ -138,16 +138,16 @@ fn a_total_client_count_above_the_maximum_is_rejected() {
         GOOD.replace("[5, 10]", "[5, 100_000]") + "[workload.arrivals.closed]\nclients_per_agent = 50\n";
     assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
-    error: 50 clients at each of 100000 agents are too many
+    error: too many clients: 50 for each of 100000 agents
       --> scenario.toml:15:21
        |
      3 | agents = [5, 100_000]
-       |          ------------ the largest swarm
+       |          ------------ the agent counts
     ...
     15 | clients_per_agent = 50
        |                     ^^
        |
-       = help: 4000000 clients is the most that one run can hold
+       = help: a run supports at most 4000000 clients
     ");
 }
 
@@ -155,15 +155,15 @@ fn a_total_client_count_above_the_maximum_is_rejected() {
 fn a_duplicate_agent_count_is_rejected() {
     assert_snapshot!(check_error("[5, 10]", "[5, 10, 5]"), @"
     exit code: 65
-    error: 5 agents are asked for twice
+    error: the agent count 5 is listed twice
      --> scenario.toml:3:18
       |
     3 | agents = [5, 10, 5]
       |           -      ^
       |           |
-      |           first here
+      |           first listed here
       |
-      = help: leave one out
+      = help: remove the duplicate
     ");
 }
 
@@ -183,16 +183,16 @@ fn duplicate_topology_names_are_rejected() {
     let text = format!("{GOOD}\n{}", &GOOD[topology..]);
     assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
-    error: two topologies are called `hub`
+    error: two topologies are named `hub`
       --> scenario.toml:16:8
        |
      8 | name = "hub"
-       |        ----- first here
+       |        ----- first defined here
     ...
     16 | name = "hub"
        |        ^^^^^
        |
-       = help: give each a name of its own
+       = help: give each topology a unique name
     "#);
 }
 
@@ -211,7 +211,7 @@ fn a_missing_topology_is_reported_with_an_example() {
              cores = 8
              dispatch = "with_result"
              result = { exponential = { mean = "40 ms" } }
-             planes: independent, hub, sharded_hub, hierarchy, point_to_point, peer, event_spine, work_queue
+             coordination strategies: independent, hub, sharded_hub, hierarchy, point_to_point, peer, event_spine, work_queue
     "#);
 }
 
@@ -225,7 +225,7 @@ fn a_duration_that_overflows_the_clock_is_reported_with_the_maximum() {
     4 | duration = "9999999999999 s"
       |            ^^^^^^^^^^^^^^^^^
       |
-      = help: the clock ends after 2^63 ns, about 292 years
+      = help: the maximum is 2^63 ns, about 292 years
     "#);
 }
 
@@ -234,13 +234,13 @@ fn a_core_count_that_overflows_the_busy_time_is_rejected() {
     let text = GOOD.replace("\"60 s\"", "\"200000 h\"").replace("cores = 2", "cores = 4_000_000_000");
     assert_snapshot!(Sandbox::with(text).ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
-    error: 4000000000 cores for 200000 h are too much for the clock
+    error: 4000000000 cores for 200000 h would overflow the CPU time counter
      --> scenario.toml:9:11
       |
     9 | [topology.coordination.hub]
       |           ^^^^^^^^^^^^
       |
-      = help: cores × duration is counted in 64 bits of nanoseconds: 584 core-years
+      = help: reduce the cores or `duration`: their product can be at most 584 core-years
     ");
 }
 
@@ -248,13 +248,13 @@ fn a_core_count_that_overflows_the_busy_time_is_rejected() {
 fn a_scenario_name_cannot_escape_the_results_directory() {
     assert_snapshot!(check_error("seed = 1", "name = \"../../etc\""), @r#"
     exit code: 65
-    error: "../../etc" cannot be the name of a folder
+    error: "../../etc" is not a valid directory name
      --> scenario.toml:1:8
       |
     1 | name = "../../etc"
       |        ^^^^^^^^^^^
       |
-      = help: write a short word, such as "hub_ceiling": the results go to a folder of that name
+      = help: use a short name such as "hub_ceiling"; it becomes the name of the result directory
     "#);
 }
 
@@ -262,13 +262,13 @@ fn a_scenario_name_cannot_escape_the_results_directory() {
 fn an_empty_scenario_name_is_rejected() {
     assert_snapshot!(check_error("seed = 1", "name = \"\""), @r#"
     exit code: 65
-    error: the name of the scenario is empty
+    error: the scenario name is empty
      --> scenario.toml:1:8
       |
     1 | name = ""
       |        ^^
       |
-      = help: write a short word, such as "hub_ceiling": the results go to a folder of that name
+      = help: use a short name such as "hub_ceiling"; it becomes the name of the result directory
     "#);
 }
 
@@ -286,7 +286,7 @@ fn all_errors_in_a_file_are_reported_at_once() {
       |
       = help: did you mean `seed`?
 
-    error: `10` has no unit; a duration needs one
+    error: `10` has no unit, but a duration needs one
      --> scenario.toml:5:11
       |
     5 | warm_up = 10
@@ -300,7 +300,7 @@ fn all_errors_in_a_file_are_reported_at_once() {
     10 | cores = 0
        |         ^ expected a whole number, 1 or more
 
-    error: `7` is above one; a share is from 0 to 1
+    error: `7` is out of range: a fraction must be between 0 and 1
       --> scenario.toml:13:8
        |
     13 | loss = 7

@@ -69,7 +69,7 @@ fn a_conflict_caused_by_a_swept_value_points_at_that_value() {
         Sandbox::with(GOOD.to_owned() + "[[sweep.axis]]\nkey = \"duration\"\nvalues = [\"5 s\", \"60 s\"]\n");
     assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
-    error: warm-up is longer than the run
+    error: the warm-up is longer than the run
       --> scenario.toml:5:11
        |
      5 | warm_up = "10 s"
@@ -78,20 +78,20 @@ fn a_conflict_caused_by_a_swept_value_points_at_that_value() {
     16 | values = ["5 s", "60 s"]
        |           ----- the run ends here
        |
-       = help: leave the line out to detect warm-up
+       = help: shorten `warm_up`, or remove it to detect the warm-up automatically
     "#);
     let both =
         "[[sweep.axis]]\nkey = \"workload.problems\"\nvalues = [{ new = 1 }, { new = 0.9, similar = 0.2 }]\n";
     let sandbox = Sandbox::with(GOOD.to_owned() + both);
     assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @"
     exit code: 65
-    error: new and similar problems are more than all
+    error: `new` and `similar` add up to more than 100 %
       --> scenario.toml:16:47
        |
     16 | values = [{ new = 1 }, { new = 0.9, similar = 0.2 }]
        |                                               ^^^
        |
-       = help: write at most 100 % less `new`
+       = help: lower one of them
     ");
 }
 
@@ -102,7 +102,7 @@ fn an_error_at_another_key_also_points_at_the_swept_value_that_causes_it() {
     let sandbox = Sandbox::with(GOOD.to_owned() + text);
     assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml"]).failure(), @r#"
     exit code: 65
-    error: new and similar problems are more than all
+    error: `new` and `similar` add up to more than 100 %
       --> scenario.toml:15:11
        |
     15 | similar = 0.4
@@ -111,7 +111,7 @@ fn an_error_at_another_key_also_points_at_the_swept_value_that_causes_it() {
     18 | values = ["20 %", "80 %", "90 %"]
        |                   ------ with this value
        |
-       = help: write at most 100 % less `new`
+       = help: lower one of them
     "#);
 }
 
@@ -140,17 +140,17 @@ fn an_axis_needs_at_least_two_values() {
     17 | values = []
        |          ^^
        |
-       = help: write at least two
+       = help: list at least two values
     ");
     assert_snapshot!(check_sweep("[1, 2, 4]", "[8]").failure(), @r#"
     exit code: 65
-    error: a sweep of a single value compares nothing
+    error: a sweep axis needs at least two values
       --> scenario.toml:17:10
        |
     17 | values = [8]
        |          ^^^
        |
-       = help: write at least two, or leave out the axis and set `topology.coordination.hub.cores` to "8"
+       = help: add another value, or remove the axis and set `topology.coordination.hub.cores` to "8"
     "#);
     assert_snapshot!(check_sweep("values = [1, 2, 4]\n", "").failure(), @"
     exit code: 65
@@ -168,15 +168,15 @@ fn an_axis_needs_at_least_two_values() {
 fn a_duplicate_value_is_rejected() {
     assert_snapshot!(check_sweep("[1, 2, 4]", "[1, 2, 1]").failure(), @r#"
     exit code: 65
-    error: the value "1" is asked for twice
+    error: the value "1" is listed twice
       --> scenario.toml:17:17
        |
     17 | values = [1, 2, 1]
        |           -     ^
        |           |
-       |           first here
+       |           first listed here
        |
-       = help: leave one out
+       = help: remove the duplicate
     "#);
 }
 
@@ -187,20 +187,20 @@ fn some_keys_cannot_be_swept() {
     let lines = errors.iter().flat_map(|error| error.lines());
     let lines = lines.filter(|line| line.starts_with("error") || line.contains("= help"));
     assert_snapshot!(lines.collect::<Vec<_>>().join("\n"), @"
-    error: `agents` is a list of sizes already, and every value is run with each of them
-       = help: write the sizes into `agents`; its charts are drawn against N without a [sweep]
-    error: every value is run with the same seed, so that only the values differ
-       = help: for more independent runs of each raise `replicates`
-    error: `replicates` says how often every value is run: it is no part of what is simulated
-       = help: sweep a value such as `workload.problems.new`
-    error: all values share one name, which is that of their folder
-       = help: leave it; the results of each value carry the value
-    error: a sweep cannot sweep itself
-       = help: name a value such as `workload.problems.new`
-    error: topologies are compared with each other already
-       = help: write each as a [[topology]], and sweep a value in them, such as `topology.transport.latency`
-    error: topologies are told apart by their names
-       = help: sweep a value in them, such as `topology.transport.latency`
+    error: `agents` cannot be swept: it is already a list, and every sweep value runs with each agent count
+       = help: list the agent counts in `agents`; charts plot them without a [sweep]
+    error: `seed` cannot be swept: all sweep values use the same seed so that they are comparable
+       = help: for more independent runs, raise `replicates`
+    error: `replicates` cannot be swept: it sets the number of runs and is not a model parameter
+       = help: sweep another key, such as `workload.problems.new`
+    error: `name` cannot be swept: all sweep values share one result directory
+       = help: remove this key; the results are already labeled with each sweep value
+    error: the `sweep` table cannot be swept
+       = help: sweep another key, such as `workload.problems.new`
+    error: `topology` cannot be swept: every run of a scenario already compares its topologies
+       = help: add a [[topology]] table for each one, or sweep a key inside them, such as `topology.transport.latency`
+    error: topology names cannot be swept: they identify the topologies in the results
+       = help: sweep another key, such as `topology.transport.latency`
     ");
 }
 
@@ -209,17 +209,17 @@ fn a_swept_key_cannot_be_overridden_with_set() {
     let set = ["check", "scenario.toml", "--set", "topology.coordination.hub.cores=3"];
     assert_snapshot!(Sandbox::with(swept()).ceiling(&set).failure(), @r#"
     exit code: 65
-    error: `topology.coordination.hub.cores` is given one value and several
+    error: `topology.coordination.hub.cores` is both swept and set on the command line
        |
        | --set topology.coordination.hub.cores=3
-       |       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ one here
+       |       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ set here
        |
       ::: scenario.toml:16:7
        |
     16 | key = "topology.coordination.hub.cores"
-       |       --------------------------------- several here
+       |       --------------------------------- swept here
        |
-       = help: leave one of the two out
+       = help: remove either the override or the sweep axis
     "#);
 }
 
@@ -259,9 +259,11 @@ fn a_duplicate_key_in_a_list_is_rejected() {
       --> scenario.toml:15:38
        |
     15 | key = ["agent.send", "agent.handle", "agent.send"]
-       |        ------------ first here       ^^^^^^^^^^^^
+       |        ------------                  ^^^^^^^^^^^^
+       |        |
+       |        first listed here
        |
-       = help: leave one out
+       = help: remove the duplicate
     "#);
 }
 
@@ -269,13 +271,13 @@ fn a_duplicate_key_in_a_list_is_rejected() {
 fn a_key_list_must_be_nonempty_and_contain_only_sweepable_keys() {
     assert_snapshot!(check_keys("[\"agent.send\", \"seed\"]").failure(), @r#"
     exit code: 65
-    error: every value is run with the same seed, so that only the values differ
+    error: `seed` cannot be swept: all sweep values use the same seed so that they are comparable
       --> scenario.toml:15:22
        |
     15 | key = ["agent.send", "seed"]
        |                      ^^^^^^
        |
-       = help: for more independent runs of each raise `replicates`
+       = help: for more independent runs, raise `replicates`
     "#);
     assert_snapshot!(check_keys("[]").failure(), @"
     exit code: 65
@@ -285,7 +287,7 @@ fn a_key_list_must_be_nonempty_and_contain_only_sweepable_keys() {
     15 | key = []
        |       ^^
        |
-       = help: name at least one, such as `workload.problems.new`
+       = help: list at least one key, such as `workload.problems.new`
     ");
     assert_snapshot!(check_keys("[\"agent.send\", 7]").failure(), @r#"
     exit code: 65
@@ -303,7 +305,7 @@ fn a_key_list_must_be_nonempty_and_contain_only_sweepable_keys() {
       --> scenario.toml:15:7
        |
     15 | key = true
-       |       ^^^^ expected a key such as "agent.send", or a list of keys, found a truth value
+       |       ^^^^ expected a key such as "agent.send", or a list of keys, found a boolean
     "#);
 }
 
@@ -313,7 +315,7 @@ fn a_value_that_is_invalid_for_one_of_several_keys_is_reported_at_the_value() {
     let output = Sandbox::with(GOOD.to_owned() + sweep).ceiling(&["check", "scenario.toml"]);
     assert_snapshot!(output.failure(), @r#"
     exit code: 65
-    error: `1 ms` is a duration; a share is needed
+    error: expected a fraction, but `1 ms` is a duration
       --> scenario.toml:16:11
        |
     16 | values = ["1 ms", 0]
@@ -321,7 +323,7 @@ fn a_value_that_is_invalid_for_one_of_several_keys_is_reported_at_the_value() {
        |
        = help: write 0.18 or "18 %"
 
-    error: `0` has no unit; a duration needs one
+    error: `0` has no unit, but a duration needs one
       --> scenario.toml:16:19
        |
     16 | values = ["1 ms", 0]
@@ -337,17 +339,17 @@ fn a_key_in_a_swept_list_cannot_be_overridden_with_set() {
     let set = ["check", "scenario.toml", "--set", "agent.handle=3 ms"];
     assert_snapshot!(Sandbox::with(GOOD.to_owned() + sweep).ceiling(&set).failure(), @r#"
     exit code: 65
-    error: `agent.handle` is given one value and several
+    error: `agent.handle` is both swept and set on the command line
        |
        | --set agent.handle=3 ms
-       |       ^^^^^^^^^^^^ one here
+       |       ^^^^^^^^^^^^ set here
        |
       ::: scenario.toml:15:22
        |
     15 | key = ["agent.send", "agent.handle"]
-       |                      -------------- several here
+       |                      -------------- swept here
        |
-       = help: leave one of the two out
+       = help: remove either the override or the sweep axis
     "#);
 }
 
@@ -364,6 +366,6 @@ fn a_missing_file_in_a_swept_value_is_reported_at_the_value() {
     18 |     { trace = { file = "none.csv", format = "azure_llm" } },
        |                        ^^^^^^^^^^
        |
-       = help: check the path: a scenario names files from its own folder, the command line from where you are
+       = help: check the path: it is relative to the scenario's directory in a scenario file, and to the current directory on the command line
     "#);
 }

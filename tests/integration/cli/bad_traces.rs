@@ -47,7 +47,7 @@ fn a_missing_trace_explains_how_paths_are_resolved() {
     4 | file = "trace.csv"
       |        ^^^^^^^^^^^
       |
-      = help: check the path: a scenario names files from its own folder, the command line from where you are
+      = help: check the path: it is relative to the scenario's directory in a scenario file, and to the current directory on the command line
     "#);
 }
 
@@ -61,7 +61,7 @@ fn a_missing_trace_from_the_command_line_is_reported_at_the_flag() {
      | --set workload.arrivals.trace.file="[FOLDER]/gone.csv"
      |                                    ^^^^^^^^^^^^^^^^^^^^^^^^^^
      |
-     = help: check the path: a scenario names files from its own folder, the command line from where you are
+     = help: check the path: it is relative to the scenario's directory in a scenario file, and to the current directory on the command line
     "#);
 }
 
@@ -70,13 +70,13 @@ fn a_scenario_without_a_trace_file_suggests_the_trace_flag() {
     let sandbox = Sandbox::with(SCENARIO.replace("file = \"trace.csv\"\n", ""));
     assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml"]).failure(), @"
     exit code: 65
-    error: the scenario replays a trace, but none is given
+    error: the scenario replays a trace, but no trace file is set
      --> scenario.toml:3:1
       |
     3 | [workload.arrivals.trace]
       | ^^^^^^^^^^^^^^^^^^^^^^^^^
       |
-      = help: give one with `--trace FILE`
+      = help: pass one with `--trace FILE`
     ");
 }
 
@@ -92,7 +92,7 @@ fn a_directory_is_rejected_as_a_trace() {
     4 | file = "trace.csv"
       |        ^^^^^^^^^^^
       |
-      = help: name one file inside it
+      = help: give the path of a file inside it
     "#);
 }
 
@@ -109,7 +109,7 @@ fn a_truncated_gzip_stream_is_rejected() {
     4 | file = "trace.csv"
       |        ^^^^^^^^^^^
       |
-      = help: fetch the file again: a download that stopped early looks like this
+      = help: the file looks truncated: download it again
     "#);
 }
 
@@ -117,13 +117,13 @@ fn a_truncated_gzip_stream_is_rejected() {
 fn a_truncated_line_is_rejected() {
     assert_snapshot!(trace_error(&ROWS[..ROWS.len() - 10]), @r#"
     exit code: 65
-    error: trace.csv, line 4: the trace ends in the middle of this line: 1 field where 3 belong
+    error: trace.csv, line 4: the trace ends in the middle of this line: expected 3 fields, found 1
      --> scenario.toml:4:8
       |
     4 | file = "trace.csv"
       |        ^^^^^^^^^^^
       |
-      = help: fetch the file again: a download that stopped early looks like this
+      = help: the file looks truncated: download it again
     "#);
 }
 
@@ -131,7 +131,7 @@ fn a_truncated_line_is_rejected() {
 fn an_out_of_order_row_is_reported_with_its_line() {
     assert_snapshot!(trace_error(format!("{ROWS}2024-02-28 23:59:00.5000000,3,4\n")), @r#"
     exit code: 65
-    error: trace.csv, line 5: `2024-02-28 23:59:00.5000000` is before `2024-02-28 23:59:00.8345446` of line 4
+    error: trace.csv, line 5: the arrival `2024-02-28 23:59:00.5000000` is earlier than `2024-02-28 23:59:00.8345446` on line 4
      --> scenario.toml:4:8
       |
     4 | file = "trace.csv"
@@ -174,13 +174,13 @@ fn a_trace_in_another_format_suggests_that_format() {
     let csv_trace = fs::read(repo_path("tests/data/own_trace.csv")).expect("the file is in the repository");
     assert_snapshot!(trace_error(csv_trace), @r#"
     exit code: 65
-    error: trace.csv, line 1: expected a trace that begins `TIMESTAMP,ContextTokens,GeneratedTokens`, found `arrival_s,problem,work_s`
+    error: trace.csv, line 1: expected a trace that begins with `TIMESTAMP,ContextTokens,GeneratedTokens`, found `arrival_s,problem,work_s`
      --> scenario.toml:4:8
       |
     4 | file = "trace.csv"
       |        ^^^^^^^^^^^
       |
-      = help: this is how the format `csv` begins: did you mean format = "csv"?
+      = help: the file looks like the `csv` format: did you mean format = "csv"?
     "#);
 }
 

@@ -8,7 +8,7 @@ use super::check_error;
 fn a_duration_without_a_unit_suggests_units() {
     assert_snapshot!(check_error("\"60 s\"", "60"), @r#"
     exit code: 65
-    error: `60` has no unit; a duration needs one
+    error: `60` has no unit, but a duration needs one
      --> scenario.toml:4:12
       |
     4 | duration = 60
@@ -22,7 +22,7 @@ fn a_duration_without_a_unit_suggests_units() {
 fn a_byte_size_is_rejected_as_a_duration() {
     assert_snapshot!(check_error("\"60 s\"", "\"60 MB\""), @r#"
     exit code: 65
-    error: `60 MB` is a size; a duration is needed
+    error: expected a duration, but `60 MB` is a size
      --> scenario.toml:4:12
       |
     4 | duration = "60 MB"
@@ -36,7 +36,7 @@ fn a_byte_size_is_rejected_as_a_duration() {
 fn an_unknown_unit_lists_the_valid_units() {
     assert_snapshot!(check_error("\"60 s\"", "\"60 years\""), @r#"
     exit code: 65
-    error: `years` is not a unit of a duration
+    error: `years` is not a valid unit for a duration
      --> scenario.toml:4:12
       |
     4 | duration = "60 years"
@@ -50,13 +50,13 @@ fn an_unknown_unit_lists_the_valid_units() {
 fn a_negative_duration_is_rejected() {
     assert_snapshot!(check_error("\"60 s\"", "\"-60 s\""), @r#"
     exit code: 65
-    error: `-60 s` is negative; a duration cannot be
+    error: `-60 s` is out of range: a duration cannot be negative
      --> scenario.toml:4:12
       |
     4 | duration = "-60 s"
       |            ^^^^^^^
       |
-      = help: write it as in "250 ms"
+      = help: write a value such as "250 ms"
     "#);
 }
 
@@ -90,7 +90,7 @@ fn a_hub_with_zero_cores_is_rejected() {
 fn a_probability_above_one_is_rejected() {
     assert_snapshot!(check_error("loss = 0.01", "loss = 1.5"), @r#"
     exit code: 65
-    error: `1.5` is above one; a share is from 0 to 1
+    error: `1.5` is out of range: a fraction must be between 0 and 1
       --> scenario.toml:13:8
        |
     13 | loss = 1.5
@@ -104,12 +104,12 @@ fn a_probability_above_one_is_rejected() {
 fn a_loss_probability_of_one_is_rejected() {
     assert_snapshot!(check_error("loss = 0.01", "loss = 1"), @"
     exit code: 65
-    error: a wire that loses every message carries none
+    error: `loss` must be below 100 %, or no message would ever arrive
       --> scenario.toml:13:8
        |
     13 | loss = 1
        |        ^
        |
-       = help: write a probability below 1
+       = help: use a probability below 1
     ");
 }

@@ -107,21 +107,21 @@ fn a_ceiling_check_rejects_a_metric_and_a_single_agent_count() {
     let check = "[[expect]]\nmetric = \"hub CPU\"\naggregation = \"ceiling\"\ntopology = \"hub\"\nagents = 10\nat_least = 5";
     assert_snapshot!(check_error(check), @r#"
     exit code: 65
-    error: a ceiling is of no metric
+    error: `metric` cannot be combined with `aggregation = "ceiling"`
       --> scenario.toml:25:10
        |
     25 | metric = "hub CPU"
        |          ^^^^^^^^^
        |
-       = help: leave it out: what a ceiling is held to stands in [ceiling]
+       = help: remove `metric`, and set the limits of the ceiling in [ceiling]
 
-    error: it is searched for between two sizes
+    error: a search needs a range of agent counts
       --> scenario.toml:28:10
        |
     28 | agents = 10
        |          ^^
        |
-       = help: write `agents = { to = 1000 }`, or leave it out
+       = help: use a range such as `agents = { to = 1000 }`, or remove `agents`
     "#);
 }
 
@@ -131,20 +131,20 @@ fn a_crossover_needs_two_topologies_and_a_check_needs_a_metric() {
                       [[expect]]\ntopology = \"hub\"\nat_least = 5";
     assert_snapshot!(check_error(checks), @r#"
     exit code: 65
-    error: it is not said which two topologies cross over
+    error: a crossover requires two topologies in `difference`
       --> scenario.toml:24:1
        |
     24 | [[expect]]
        | ^^^^^^^^^^
        |
-       = help: write `difference = ["hub", "independent"]`
+       = help: name them, such as `difference = ["hub", "independent"]`
 
-    error: it is not said what is measured
+    error: `metric` is missing
       --> scenario.toml:29:1
        |
     29 | [[expect]]
        | ^^^^^^^^^^
        |
-       = help: write `metric = "p99 coordination latency"`, or `aggregation = "ceiling"`
+       = help: set a metric, such as `metric = "p99 coordination latency"`, or set `aggregation = "ceiling"`
     "#);
 }

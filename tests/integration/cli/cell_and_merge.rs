@@ -85,7 +85,7 @@ fn missing_cells_are_listed_with_the_command_that_computes_them() {
     assert_snapshot!(merge_error(&with_cells(&eight_cell_scenario(), 5), &[]), @"
     exit code: 65
     error: 3 of 8 cells are missing: 5, 6, 7
-      = help: compute each: `ceiling cell --plan scenario.toml --index 5 --out parts`
+      = help: compute each one, starting with `ceiling cell --plan scenario.toml --index 5 --out parts`
     ");
 }
 
@@ -101,7 +101,7 @@ fn merging_an_empty_or_missing_directory_fails() {
     assert_snapshot!(sandbox.ceiling(&["merge", "gone"]).failure(), @"
     exit code: 74
     error: gone: finished runs cannot be read: no such file or directory
-      = help: name the folder that `ceiling cell --out DIR` has written to
+      = help: pass the directory that `ceiling cell --out DIR` wrote to
     ");
 }
 
@@ -112,7 +112,7 @@ fn a_cell_index_outside_the_plan_is_rejected() {
     assert_snapshot!(sandbox.ceiling(&arguments).failure(), @"
     exit code: 2
     error: there is no cell 2
-      = help: the plan has 2 cells, counted from 0 to 1
+      = help: the plan has 2 cells, numbered from 0 to 1
     ");
     assert_eq!(sandbox.names(""), ["scenario.toml"], "no file may be written");
 }
@@ -219,8 +219,8 @@ fn a_damaged_shard_is_rejected() {
     corrupt_shard(&sandbox, 200);
     assert_snapshot!(merge_error(&sandbox, &[]), @"
     exit code: 65
-    error: parts/cell-0-0001.segment is damaged: cells in it cannot be read
-      = help: remove it and merge again: what is missing then is told, with the command that computes it
+    error: parts/cell-0-0001.segment is corrupt, and its cells cannot be read
+      = help: delete it and merge again to see the missing cells and the command that computes them
     ");
 }
 
@@ -239,8 +239,8 @@ fn a_plan_that_changed_after_its_cells_were_computed_is_rejected() {
     sandbox.write("scenario.toml", GOOD.replace("seed = 1", "seed = 2"));
     assert_snapshot!(merge_error(&sandbox, &["--plan", "scenario.toml"]), @"
     exit code: 65
-    error: the cells are not of scenario.toml as it is now
-      = help: put back what they were computed from, or compute them again
+    error: the cells do not match the current contents of scenario.toml
+      = help: restore the original file, or recompute the cells
     ");
     let output = sandbox.ceiling(&["merge", "parts", "--out", "merged", "--quiet"]);
     assert_eq!(output.code, Some(0), "the shards contain their own copy of the scenario: {}", output.stderr);
@@ -264,7 +264,7 @@ fn shards_computed_before_a_trace_changed_are_rejected() {
     assert_snapshot!(merge_error(&sandbox, &[]), @"
     exit code: 65
     error: calls.csv has changed since the cells were computed
-      = help: put back what they were computed from, or compute them again
+      = help: restore the original file, or recompute the cells
     ");
 }
 
@@ -275,9 +275,9 @@ fn a_trace_change_between_two_shards_invalidates_the_older_shard() {
     assert!(spawn_cell(&sandbox, 1, "parts").wait().expect("the process exits").success());
     assert_snapshot!(sandbox.ceiling(&["merge", "parts", "--out", "merged"]).failure(), @"
     exit code: 65
-    note: parts has cells from before calls.csv was changed: they are left out
+    note: skipping the cells in parts that were computed before calls.csv changed
     error: 1 of 2 cells is missing: 0
-      = help: compute each: `ceiling cell --plan scenario.toml --index 0 --out parts`
+      = help: compute each one, starting with `ceiling cell --plan scenario.toml --index 0 --out parts`
     ");
     assert!(spawn_cell(&sandbox, 0, "parts").wait().expect("the process exits").success());
     let run = sandbox.ceiling(&["run", "scenario.toml", "--out", "whole", "--quiet"]);

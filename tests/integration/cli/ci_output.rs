@@ -23,20 +23,20 @@ fn github_gets_annotations_at_the_topology_and_a_summary() {
     assert_eq!(output.code, Some(98), "{}", output.stderr);
     let annotations: Vec<&str> = output.stdout.lines().filter(|line| line.starts_with("::")).collect();
     insta::assert_snapshot!(annotations.join("\n"), @"
-    ::error file=scenario.toml,line=9,title=ceiling%3A hub with 20 agents regressed::hub CPU: 15.32 %25 → 16.06 %25 (+4.80 %25 ± 0.52 %25)
-    ::error file=scenario.toml,line=9,title=ceiling%3A hub with 80 agents regressed::hub CPU: 60.60 %25 → 63.46 %25 (+4.73 %25 ± 0.22 %25)
+    ::error file=scenario.toml,line=9,title=ceiling%3A hub (20 agents) regressed::hub CPU: 15.32 %25 → 16.06 %25 (+4.80 %25 ± 0.52 %25)
+    ::error file=scenario.toml,line=9,title=ceiling%3A hub (80 agents) regressed::hub CPU: 60.60 %25 → 63.46 %25 (+4.73 %25 ± 0.22 %25)
     ");
     let summary = fs::read_to_string(sandbox.path("summary.md")).expect("the file exists");
     insta::assert_snapshot!(summary, @"
     before
-    ### ❌ ceiling: regressed: 2 changes for the worse beyond 3 % in 4 cells (20 pairs of runs)
+    ### ❌ ceiling: regressed: 2 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)
 
-    | | cell | metric | baseline | now | change | |
+    | | cell | metric | baseline | new | change | |
     |---|---|---|---:|---:|---:|---|
-    | ❌ | hub with 20 agents | hub CPU | 15.32 % | 16.06 % | +4.80 % ± 0.52 % | regressed |
-    | ❌ | hub with 80 agents | hub CPU | 60.60 % | 63.46 % | +4.73 % ± 0.22 % | regressed |
+    | ❌ | hub (20 agents) | hub CPU | 15.32 % | 16.06 % | +4.80 % ± 0.52 % | regressed |
+    | ❌ | hub (80 agents) | hub CPU | 60.60 % | 63.46 % | +4.73 % ± 0.22 % | regressed |
 
-    - ±: 95 % interval of the paired difference; a regression has to hold over all 2 tests together
+    - ± is the 95 % confidence interval of the paired difference; significance is corrected for 2 tests
     ");
     // With `--json`, annotations go to stderr, so that stdout is valid JSON.
     let output = compare_on_github(&sandbox, "slower", &[&options[..], &["--json"]].concat(), b"");

@@ -42,7 +42,7 @@ fn an_unknown_flag_suggests_a_similar_one() {
 
       tip: a similar argument exists: '--jobs'
 
-    Usage: ceiling run --jobs <J> <SCENARIO>...
+    Usage: ceiling run --jobs <N> <SCENARIO>...
 
     For more information, try '--help'.
     ");
@@ -77,7 +77,7 @@ fn an_unknown_topology_suggests_a_similar_name() {
     assert_snapshot!(run_error(&["--topology", "hbu"]), @"
     exit code: 2
     error: the scenario has no topology `hbu`
-      = help: did you mean `hub`? known are `hub`
+      = help: did you mean `hub`? valid names: `hub`
     ");
 }
 
@@ -91,7 +91,7 @@ fn the_topology_flag_does_not_consume_the_scenario_argument() {
 fn zero_agents_are_rejected() {
     assert_snapshot!(run_error(&["--agents", "10,0"]), @"
     exit code: 2
-    error: invalid value '0' for '--agents <N,…>': a whole number, 1 or more, is needed
+    error: invalid value '0' for '--agents <N,…>': expected a whole number, 1 or more
 
     For more information, try '--help'.
     ");
@@ -101,8 +101,8 @@ fn zero_agents_are_rejected() {
 fn an_agent_count_with_a_thousands_separator_is_rejected() {
     assert_snapshot!(run_error(&["--agents", "12,000"]), @"
     exit code: 2
-    error: `--agents 12,000` is a list, in which no size begins with 0
-      = help: write `--agents 12000` for a single size
+    error: `--agents 12,000` looks like one number, but commas separate agent counts
+      = help: write `--agents 12000` for a single count
     ");
 }
 
@@ -117,7 +117,7 @@ fn an_agent_list_that_looks_like_one_number_gives_a_warning() {
 fn a_non_numeric_agent_count_is_rejected() {
     assert_snapshot!(run_error(&["--agents", "ten"]), @"
     exit code: 2
-    error: invalid value 'ten' for '--agents <N,…>': a whole number, 1 or more, is needed
+    error: invalid value 'ten' for '--agents <N,…>': expected a whole number, 1 or more
 
     For more information, try '--help'.
     ");
@@ -127,7 +127,7 @@ fn a_non_numeric_agent_count_is_rejected() {
 fn a_negative_agent_count_is_rejected() {
     assert_snapshot!(run_error(&["--agents", "-5"]), @"
     exit code: 2
-    error: invalid value '-5' for '--agents <N,…>': a whole number, 1 or more, is needed
+    error: invalid value '-5' for '--agents <N,…>': expected a whole number, 1 or more
 
     For more information, try '--help'.
     ");
@@ -137,12 +137,12 @@ fn a_negative_agent_count_is_rejected() {
 fn an_agent_count_above_the_maximum_is_reported_at_the_flag() {
     assert_snapshot!(run_error(&["--agents", "10,5000000"]), @"
     exit code: 65
-    error: a swarm of 5000000 agents is too large
+    error: 5000000 agents are too many
      |
      | --agents=[10, 5000000]
      |               ^^^^^^^
      |
-     = help: 4000000 agents is the most that one run can hold
+     = help: a run supports at most 4000000 agents
     ");
 }
 
@@ -150,7 +150,7 @@ fn an_agent_count_above_the_maximum_is_reported_at_the_flag() {
 fn zero_jobs_are_rejected() {
     assert_snapshot!(run_error(&["--jobs", "0"]), @"
     exit code: 2
-    error: invalid value '0' for '--jobs <J>': a whole number, 1 or more, is needed
+    error: invalid value '0' for '--jobs <N>': expected a whole number, 1 or more
 
     For more information, try '--help'.
     ");
@@ -160,7 +160,7 @@ fn zero_jobs_are_rejected() {
 fn a_job_count_above_the_maximum_is_rejected() {
     assert_snapshot!(run_error(&["--jobs", "1000000"]), @"
     exit code: 2
-    error: invalid value '1000000' for '--jobs <J>': 1024 threads are the most; more than there are cores gain nothing
+    error: invalid value '1000000' for '--jobs <N>': the maximum is 1024 threads; more than one per core does not help
 
     For more information, try '--help'.
     ");
@@ -170,7 +170,7 @@ fn a_job_count_above_the_maximum_is_rejected() {
 fn zero_replicates_are_rejected() {
     assert_snapshot!(run_error(&["--replicates", "0"]), @"
     exit code: 2
-    error: invalid value '0' for '--replicates <R>': a whole number, 1 or more, is needed
+    error: invalid value '0' for '--replicates <N>': expected a whole number, 1 or more
 
     For more information, try '--help'.
     ");
@@ -180,7 +180,7 @@ fn zero_replicates_are_rejected() {
 fn a_negative_seed_is_rejected() {
     assert_snapshot!(run_error(&["--seed", "-1"]), @"
     exit code: 2
-    error: invalid value '-1' for '--seed <S>': a whole number, 0 or more, is needed
+    error: invalid value '-1' for '--seed <SEED>': expected a whole number, 0 or more
 
     For more information, try '--help'.
     ");
@@ -190,7 +190,7 @@ fn a_negative_seed_is_rejected() {
 fn a_seed_beyond_64_bits_is_rejected() {
     assert_snapshot!(run_error(&["--seed", "99999999999999999999"]), @"
     exit code: 2
-    error: invalid value '99999999999999999999' for '--seed <S>': the largest is 18446744073709551615
+    error: invalid value '99999999999999999999' for '--seed <SEED>': the maximum is 18446744073709551615
 
     For more information, try '--help'.
     ");
@@ -200,7 +200,7 @@ fn a_seed_beyond_64_bits_is_rejected() {
 fn an_override_without_a_value_is_rejected() {
     assert_snapshot!(run_error(&["--set", "seed"]), @"
     exit code: 65
-    error: an override without a value
+    error: the override has no value
      |
      | --set seed
      |       ^^^^ expected `=`
@@ -239,7 +239,7 @@ fn an_override_of_a_misspelled_strategy_suggests_a_similar_name() {
 fn an_override_without_a_unit_suggests_units() {
     assert_snapshot!(run_error(&["--set", "duration=60"]), @r#"
     exit code: 65
-    error: `60` has no unit; a duration needs one
+    error: `60` has no unit, but a duration needs one
      |
      | --set duration=60
      |                ^^
@@ -253,14 +253,14 @@ fn all_errors_on_a_command_line_are_reported_at_once() {
     let arguments = ["--set", "sede=1", "--set", "topology.coordination.hub.cores=0", "--agents", "7,7"];
     assert_snapshot!(run_error(&arguments), @"
     exit code: 65
-    error: 7 agents are asked for twice
+    error: the agent count 7 is listed twice
      |
      | --agents=[7, 7]
      |           -  ^
      |           |
-     |           first here
+     |           first listed here
      |
-     = help: leave one out
+     = help: remove the duplicate
 
     error: unknown key `sede`
      |
@@ -280,8 +280,8 @@ fn all_errors_on_a_command_line_are_reported_at_once() {
 fn the_same_scenario_given_twice_is_rejected() {
     assert_snapshot!(run_error(&["scenario.toml"]), @"
     exit code: 2
-    error: scenario.toml is given twice
-      = help: leave one out
+    error: scenario.toml is listed twice
+      = help: remove the duplicate
     ");
 }
 
@@ -292,6 +292,6 @@ fn two_scenarios_with_the_same_name_are_rejected() {
     assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "other.toml"]).failure(), @"
     exit code: 2
     error: the results of scenario.toml and other.toml would both go to results/scenario
-      = help: give one of them another `name`
+      = help: give one of the scenarios a different `name`
     ");
 }

@@ -115,24 +115,24 @@ fn an_unusable_baseline_is_reported_with_the_reason_and_a_fix() {
     let output = compare(&sandbox, "seed", &[]);
     insta::assert_snapshot!(output.code_and_stderr(), @"
     exit code: 97
-    error: base is no baseline for seed: the baseline has seed 1, the new results have seed 2
-      = help: only runs with the same random numbers can be paired: run one of them again with the other's `--seed`
+    error: base is not a comparable baseline for seed: the baseline has seed 1, but the new results have seed 2
+      = help: runs can only be paired if they use the same random numbers; rerun one side with the `--seed` of the other
     ");
     run(&sandbox, "sizes", &["--agents", "10"]);
     insta::assert_snapshot!(compare(&sandbox, "sizes", &[]).code_and_stderr(), @"
     exit code: 97
-    error: base is no baseline for sizes: no topology has runs of the same size and replicate on both sides
+    error: base is not a comparable baseline for sizes: the baseline and the new results have no run with the same topology, agent count and replicate
       = help: run the same `--topology`, `--agents` and `--replicates` on both sides, or make a new baseline
     ");
     insta::assert_snapshot!(sandbox.ceiling(&["compare", "nothing", "base"]).code_and_stderr(), @"
     exit code: 97
-    error: nothing is no baseline for base: the baseline has no results of it
-      = help: keep these results as its baseline
+    error: nothing is not a comparable baseline for base: the baseline has no results for this study
+      = help: save these results as the study's baseline
     ");
     insta::assert_snapshot!(compare(&sandbox, "nothing", &[]).failure(), @"
     exit code: 74
-    error: nothing holds no results of `ceiling run`
-      = help: give the folder that `ceiling run … --out nothing` leaves
+    error: nothing contains no results of `ceiling run`
+      = help: pass the directory that `ceiling run … --out nothing` writes
     ");
 }
 
@@ -142,18 +142,18 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
     run(&sandbox, "sizes", &["--agents", "20,40"]);
     let output = compare(&sandbox, "sizes", &[]);
     insta::assert_snapshot!(output.stdout, @"
-    incomplete: the new results lack 2 cells of the baseline; no change for the worse beyond 5 % in 2 cells (10 pairs of runs)
+    incomplete: the new results are missing 2 cells of the baseline; no metric worsened by more than 5 % in 2 cells (10 pairs of runs)
 
-    missing: hub: hub with 80 agents
-    missing: hub: independent with 80 agents
+    missing: hub: hub (80 agents)
+    missing: hub: independent (80 agents)
 
-    not compared: hub: hub with 40 agents has runs only in the new results
-    not compared: hub: independent with 40 agents has runs only in the new results
+    not compared: hub: hub (40 agents) exists only in the new results
+    not compared: hub: independent (40 agents) exists only in the new results
     ");
     insta::assert_snapshot!(output.code_and_stderr(), @"
     exit code: 97
-    error: the new results lack 2 cells of the baseline
-      = help: if they are not wanted any more, make these results the new baseline, or give `--allow-missing`
+    error: the new results are missing 2 cells of the baseline
+      = help: if you removed them on purpose, make these results the new baseline, or pass `--allow-missing`
     ");
     let output = compare(&sandbox, "sizes", &["--allow-missing"]);
     let verdict = "changed within the gate: no change for the worse beyond 5 % in 2 cells (10 pairs of runs)";
@@ -197,13 +197,13 @@ fn a_worse_status_is_a_regression() {
     let output = compare(&sandbox, "short", &["--metric", "p99 task latency"]);
     assert_eq!(output.code, Some(98), "{}", output.stderr);
     insta::assert_snapshot!(output.stdout, @"
-    regressed: 2 cells with a worse status and 2 metrics with figures gone in 2 cells (2 pairs of runs)
+    regressed: 2 cells with a worse status and 2 metrics with missing values in 2 cells (2 pairs of runs)
 
-    cell                        metric            baseline        now  change
-    hub with 20 agents          status            complete   unstable          regressed
-    hub with 20 agents          p99 task latency   60.27 s  no figure          regressed: no figure any more
-    independent with 20 agents  status            complete   unstable          regressed
-    independent with 20 agents  p99 task latency   59.78 s  no figure          regressed: no figure any more
+    cell                     metric            baseline       new  change
+    hub (20 agents)          status            complete  unstable          regressed
+    hub (20 agents)          p99 task latency   60.27 s  no value          regressed: no longer has a value
+    independent (20 agents)  status            complete  unstable          regressed
+    independent (20 agents)  p99 task latency   59.78 s  no value          regressed: no longer has a value
     ");
 }
 
@@ -217,11 +217,11 @@ fn result_directories_are_matched_by_name() {
     let output = compare(&sandbox, "new", &[]);
     assert_eq!(output.code, Some(97), "{}", output.stdout);
     insta::assert_snapshot!(output.stdout, @"
-    incomplete: the new results lack 2 cells of the baseline; no change for the worse beyond 5 % in 2 cells (4 pairs of runs)
+    incomplete: the new results are missing 2 cells of the baseline; no metric worsened by more than 5 % in 2 cells (4 pairs of runs)
 
-    missing: one: 2 cells: only the baseline has results of it; run it again, or drop it from the baseline
+    missing: one: 2 cells: only the baseline has results for this study; run the study again, or remove it from the baseline
 
-    not compared: three: the baseline has no results of it; keep these results as its baseline
+    not compared: three: the baseline has no results for this study; save these results as the study's baseline
     ");
 }
 
@@ -249,8 +249,8 @@ fn an_invalid_value_in_the_results_is_reported_with_its_line() {
     replace_runs(&sandbox, "base", &runs.replacen(",complete,", ",asleep,", 1));
     insta::assert_snapshot!(compare(&sandbox, "base", &[]).failure(), @"
     exit code: 65
-    error: base/runs.csv: line 2: `asleep` is no value of column `status`
-      = help: give the folder that `ceiling run … --out base` leaves
+    error: base/runs.csv: line 2: invalid value `asleep` in column `status`
+      = help: pass the directory that `ceiling run … --out base` writes
     ");
 }
 
@@ -263,19 +263,19 @@ fn invalid_options_are_rejected() {
     };
     insta::assert_snapshot!(error(&["--metric", "p99 task latncy"]), @"
     exit code: 2
-    error: invalid value 'p99 task latncy' for '--metric <METRIC>': there is no such metric; did you mean `p99 task latency`?
+    error: invalid value 'p99 task latncy' for '--metric <METRIC>': unknown metric; did you mean `p99 task latency`?
     ");
     insta::assert_snapshot!(error(&["--min-delta", "p99 task latency=1 kg"]), @"
     exit code: 2
-    error: invalid value 'p99 task latency=1 kg' for '--min-delta <[METRIC=]CHANGE>': `kg` is not a unit of a duration; the units are `ns`, `us`, `ms`, `s`, `min`, `h` and `d`
+    error: invalid value 'p99 task latency=1 kg' for '--min-delta <[METRIC=]CHANGE>': `kg` is not a valid unit for a duration; the units are `ns`, `us`, `ms`, `s`, `min`, `h` and `d`
     ");
     insta::assert_snapshot!(error(&["--min-delta", "much"]), @r#"
     exit code: 2
-    error: invalid value 'much' for '--min-delta <[METRIC=]CHANGE>': no metric has such a unit: write it like "1 ms"
+    error: invalid value 'much' for '--min-delta <[METRIC=]CHANGE>': no metric has this unit; expected a value such as "1 ms"
     "#);
     insta::assert_snapshot!(error(&["--max-increase", "3"]), @r#"
     exit code: 2
-    error: invalid value '3' for '--max-increase <SHARE>': `3` is above one; a share is from 0 to 1; write 0.03 or "3 %"
+    error: invalid value '3' for '--max-increase <FRACTION>': `3` is out of range: a fraction must be between 0 and 1; write 0.03 or "3 %"
     "#);
     insta::assert_snapshot!(error(&["--scenario", "nowhere.toml"]), @"
     exit code: 74
@@ -291,13 +291,13 @@ fn unwritable_report_files_are_reported() {
     insta::assert_snapshot!(output.code_and_stderr(), @"
     exit code: 74
     error: cannot write nowhere/compare.md: no such file or directory
-      = help: choose a place that you may write to with `--markdown FILE`
+      = help: choose a writable path with `--markdown FILE`
     ");
     let output = compare(&sandbox, "base", &["--junit", "base"]);
     insta::assert_snapshot!(output.code_and_stderr(), @"
     exit code: 74
     error: cannot write base: is a directory
-      = help: choose a place that you may write to with `--junit FILE`
+      = help: choose a writable path with `--junit FILE`
     ");
 }
 

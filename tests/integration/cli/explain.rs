@@ -72,8 +72,8 @@ fn explain_requires_exactly_one_agent_count() {
     };
     assert_snapshot!(explain(&["--agents", "10,20"]).failure(), @"
     exit code: 2
-    error: one size is explained at a time
-      = help: give one number, such as `--agents 200`
+    error: `explain` takes a single agent count
+      = help: pass one number, such as `--agents 200`
     ");
     assert!(explain(&["--agents", "0"]).failure().contains("a whole number, 1 or more, is needed"));
     assert!(explain(&[]).failure().contains("--agents"));
@@ -86,7 +86,7 @@ fn an_unknown_topology_is_rejected() {
     assert_snapshot!(output.failure(), @"
     exit code: 2
     error: the scenario has no topology `hbu`
-      = help: did you mean `hub`? known are `hub`
+      = help: did you mean `hub`? valid names: `hub`
     ");
 }
 
@@ -97,8 +97,8 @@ fn an_output_directory_that_cannot_be_created_is_rejected_before_the_run() {
     let output = sandbox.ceiling(&["explain", "scenario.toml", "--agents", "10", "--out", "taken"]);
     assert_snapshot!(output.failure(), @"
     exit code: 74
-    error: taken: cannot make the folder: not a directory
-      = help: a file stands where a folder is needed: choose another with `--out DIR`
+    error: taken: cannot create the directory: not a directory
+      = help: part of the path is a file, not a directory; choose another path with `--out DIR`
     ");
     assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("the file still exists"), "");
 }

@@ -34,17 +34,17 @@ const SUBCOMMANDS: [&str; 17] = [
 #[test]
 fn exit_codes_lists_the_documented_codes() {
     assert_snapshot!(Sandbox::with("").ceiling(&["exit-codes"]).data(), @"
-      0  fine
-      1  `ceiling fuzz` has found a scenario in which a property does not hold: a bug of ceiling
-      2  the command line is wrong
-     65  a scenario or its data is invalid
-     70  not reproducible, or books that do not close
-     74  input or output failed
-     75  interrupted while finished runs are kept: running again resumes
-     97  no comparable baseline, or cells of it that the new results lack
-     98  a regression against a baseline
-     99  an expectation of a scenario does not hold, or has no data
-    130  interrupted by Ctrl-C when nothing is kept; 143 by SIGTERM
+      0  success
+      1  `ceiling fuzz` found a scenario that violates a property (a bug in ceiling)
+      2  invalid command line
+     65  invalid scenario or data
+     70  results are not reproducible, or an internal check failed
+     74  I/O error
+     75  interrupted with finished runs cached; repeat the command to resume
+     97  no comparable baseline, or the new results lack some of its cells
+     98  regression against the baseline
+     99  an expectation in the scenario failed or has no data
+    130  interrupted by Ctrl-C with no runs cached (143 for SIGTERM)
     ");
 }
 

@@ -16,8 +16,8 @@ fn an_output_path_that_is_a_file_is_rejected_before_the_run() {
     sandbox.write("taken", OLD);
     assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "taken"]).failure(), @"
     exit code: 74
-    error: taken: cannot make the folder: not a directory
-      = help: a file stands where a folder is needed: choose another with `--out DIR`
+    error: taken: cannot create the directory: not a directory
+      = help: part of the path is a file, not a directory; choose another path with `--out DIR`
     ");
     assert_eq!(fs::read_to_string(sandbox.path("taken")).expect("the file still exists"), OLD);
 }
@@ -28,8 +28,8 @@ fn an_output_path_below_a_file_is_rejected_before_the_run() {
     sandbox.write("taken", OLD);
     assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "taken/deep/results"]).failure(), @"
     exit code: 74
-    error: taken/deep/results: cannot make the folder: not a directory
-      = help: a file stands where a folder is needed: choose another with `--out DIR`
+    error: taken/deep/results: cannot create the directory: not a directory
+      = help: part of the path is a file, not a directory; choose another path with `--out DIR`
     ");
 }
 
@@ -66,8 +66,8 @@ fn init_does_not_overwrite_a_file_without_force() {
     let sandbox = Sandbox::with(OLD);
     assert_snapshot!(sandbox.ceiling(&["init"]).failure(), @"
     exit code: 74
-    error: scenario.toml is there already
-      = help: give another name, or replace it with `--force`
+    error: scenario.toml already exists
+      = help: choose another name, or overwrite it with `--force`
     ");
     assert_eq!(fs::read_to_string(sandbox.path("scenario.toml")).expect("the file still exists"), OLD);
 }
@@ -84,9 +84,9 @@ fn init_with_force_overwrites_the_file_and_leaves_no_temporary_files() {
 fn init_suggests_the_example_that_matches_the_file_name() {
     assert_snapshot!(Sandbox::with("").ceiling(&["init", "hub_ceiling.toml"]).code_and_stderr(), @"
     exit code: 0
-    wrote hub_ceiling.toml; now: ceiling run hub_ceiling.toml
-    note: it is the scenario to start from, whatever it is called
-      = help: `ceiling init --example hub_ceiling --force` writes the example of that name
+    wrote hub_ceiling.toml; next: ceiling run hub_ceiling.toml
+    note: this is the starter scenario; the file name does not select an example
+      = help: run `ceiling init --example hub_ceiling --force` to write the example
     ");
 }
 
@@ -96,8 +96,8 @@ fn init_does_not_overwrite_a_directory() {
     fs::create_dir(sandbox.path("scenarios")).expect("the sandbox is writable");
     assert_snapshot!(sandbox.ceiling(&["init", "scenarios", "--force"]).failure(), @"
     exit code: 74
-    error: scenarios is a folder
-      = help: name a file in it: `ceiling init scenarios/scenario.toml`
+    error: scenarios is a directory
+      = help: pass a file name, as in `ceiling init scenarios/scenario.toml`
     ");
 }
 
@@ -106,7 +106,7 @@ fn init_fails_if_the_parent_directory_is_missing() {
     assert_snapshot!(Sandbox::with(OLD).ceiling(&["init", "gone/scenario.toml"]).failure(), @"
     exit code: 74
     error: cannot write gone/scenario.toml: no such file or directory
-      = help: choose a place that you may write to: `ceiling init FILE`
+      = help: choose a writable path with `ceiling init FILE`
     ");
 }
 
@@ -214,7 +214,7 @@ fn init_writes_an_example_together_with_its_data_file() {
     assert_eq!(sandbox.ceiling(&["check", "identical_problem.toml"]).code, Some(0));
     assert_snapshot!(sandbox.ceiling(&["init", "--example", "hub_celing"]).failure(), @"
     exit code: 2
-    error: there is no example `hub_celing`
+    error: unknown example `hub_celing`
       = help: did you mean `hub_ceiling`?
     ");
 }

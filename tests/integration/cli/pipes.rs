@@ -91,7 +91,7 @@ fn a_full_disk_on_stdout_is_an_error() {
     insta::assert_snapshot!(output.failure(), @"
     exit code: 74
     error: cannot write to stdout: no space left on device
-      = help: check where stdout leads to: `ceiling … > FILE` on a disk with room
+      = help: check that stdout is redirected to a writable file on a disk with free space
     ");
 }
 

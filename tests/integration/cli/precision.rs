@@ -57,9 +57,10 @@ fn the_results_do_not_depend_on_the_thread_count_or_the_cache() {
 fn cells_that_miss_the_precision_are_reported() {
     let notes = run(&Sandbox::with(GOOD), "out", &["--precision", "0.1%", "--replicates-max", "3"]);
     insta::assert_snapshot!(notes, @"
-    note: hub with 5 agents is not within 0.1 % after 3 replicates
-    note: hub with 10 agents is not within 0.1 % after 3 replicates
-      = help: allow more with `--replicates-max R`; what is finished is kept
+    note: topology `hub` with 5 agents did not reach ± 0.1 % in 3 replicates
+    note: topology `hub` with 10 agents did not reach ± 0.1 % in 3 replicates
+      = help: allow more replicates with `--replicates-max N`; finished runs are cached
+    wrote 21 files to out; next: ceiling find scenario.toml
     ");
 }
 
@@ -68,7 +69,7 @@ fn a_precision_of_zero_is_rejected() {
     let sandbox = Sandbox::with(GOOD);
     insta::assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--precision", "0"]).failure(), @"
     exit code: 2
-    error: invalid value '0' for '--precision <SHARE>': a share above 0 and up to 1 is needed, such as 2%
+    error: invalid value '0' for '--precision <FRACTION>': expected a fraction above 0 and at most 1, such as 2%
 
     For more information, try '--help'.
     ");

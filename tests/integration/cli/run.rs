@@ -114,7 +114,7 @@ fn verify_prints_the_hash_of_the_runs_file_that_run_writes() {
     let output = sandbox.ceiling(&["verify", "scenario.toml", "--quiet", "--agents", "5,10"]);
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--agents", "5,10", "--out", "out"]).data();
     let hash = blake3::hash(&sandbox.contents("out")["runs.csv"]).to_hex().to_string();
-    assert_snapshot!(output.data().replace(&hash, "[HASH of runs.csv]"), @"80 runs, twice the same: blake3 [HASH of runs.csv]");
+    assert_snapshot!(output.data().replace(&hash, "[HASH of runs.csv]"), @"both passes gave identical results for 80 runs: blake3 [HASH of runs.csv]");
     assert_eq!(output.stderr, "");
 }
 
@@ -123,8 +123,8 @@ fn check_prints_the_run_count_of_each_valid_scenario() {
     let sandbox = Sandbox::with(GOOD);
     sandbox.write("one.toml", GOOD.replace("[5, 10]", "[5]").replace("replicates = 2", "replicates = 1"));
     assert_snapshot!(sandbox.ceiling(&["check", "scenario.toml", "one.toml"]).data(), @"
-    scenario.toml: valid, 1 topology × 2 sizes × 2 replicates = 4 runs
-    one.toml: valid, 1 topology × 1 size × 1 replicate = 1 run
+    scenario.toml: valid, 1 topology × 2 agent counts × 2 replicates = 4 runs
+    one.toml: valid, 1 topology × 1 agent count × 1 replicate = 1 run
     ");
 }
 
@@ -133,7 +133,7 @@ fn init_followed_by_run_produces_results() {
     let sandbox = Sandbox::with("");
     assert_snapshot!(sandbox.ceiling(&["init", "first.toml"]).code_and_stderr(), @"
     exit code: 0
-    wrote first.toml; now: ceiling run first.toml
+    wrote first.toml; next: ceiling run first.toml
     ");
     let output = sandbox.ceiling(&["run", "first.toml", "--agents", "10", "--replicates", "1", "--quiet"]);
     assert_eq!(output.code, Some(0), "{}", output.stderr);

@@ -129,8 +129,8 @@ fn a_file_at_the_cache_path_is_detected_before_the_run() {
     sandbox.write("out.cells", "mine");
     insta::assert_snapshot!(sandbox.ceiling(&["run", "scenario.toml", "--out", "out"]).failure(), @"
     exit code: 74
-    error: out.cells: finished runs cannot be kept: file exists
-      = help: a file stands where a folder is needed: move it, or choose another place with `--out DIR`
+    error: out.cells: finished runs cannot be cached: file exists
+      = help: part of the path is a file, not a directory; move it, or choose another path with `--out DIR`
     ");
     assert_eq!(sandbox.names(""), ["out.cells", "scenario.toml"]);
 }

@@ -56,8 +56,8 @@ fn ctrl_c_preserves_the_previous_results_and_reports_progress() {
     let (code, stderr) = interrupt(&sandbox, &run, " runs done", "-INT");
     assert_eq!(code, Some(75), "{stderr}");
     insta::assert_snapshot!(without_counts(&stderr), @"
-    interrupted: N of N runs were done; out is as it was before
-      = help: finished runs are kept: the same command again goes on from here
+    interrupted after N of N runs; out is unchanged
+      = help: finished runs are cached; repeat the command to resume
     ");
     assert_eq!(sandbox.contents("out"), before);
     assert_eq!(sandbox.names(""), ["out", "out.cells", "scenario.toml"], "no temporary files may remain");
@@ -78,7 +78,7 @@ fn sigterm_before_the_first_run_finishes_leaves_no_files() {
     let output = sandbox.capture(&child.wait_with_output().expect("the process exits"));
     insta::assert_snapshot!(without_counts(&output.code_and_stderr()), @"
     exit code: 143
-    interrupted: N of N runs were done; out was not made
+    interrupted after N of N runs; out was not created
     ");
     assert_eq!(output.code, Some(143));
     assert_eq!(sandbox.names(""), ["scenario.toml"]);
@@ -93,9 +93,9 @@ fn an_interrupt_preserves_the_results_of_completed_scenarios() {
     let (code, stderr) = interrupt(&sandbox, &run, "10 of 100 runs done", "-INT");
     assert_eq!(code, Some(75), "{stderr}");
     insta::assert_snapshot!(without_counts(&stderr), @"
-    kept: results/scenario is complete
-    interrupted: N of N runs were done; results/long was not made
-      = help: finished runs are kept: the same command again goes on from here
+    the results in results/scenario are complete
+    interrupted after N of N runs; results/long was not created
+      = help: finished runs are cached; repeat the command to resume
     ");
     assert!(!sandbox.names("results").contains(&"long".to_owned()));
 }

@@ -77,7 +77,7 @@ fn list_cells_prints_csv_and_json_and_writes_no_files() {
 #[test]
 fn check_counts_combinations_and_skipped_cells() {
     let output = with_axes(AXES).ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(output.data(), @"scenario.toml: valid, (12 combinations × 1 topology × 2 sizes less 7 cells left out) × 2 replicates = 34 runs");
+    assert_snapshot!(output.data(), @"scenario.toml: valid, (12 combinations × 1 topology × 2 agent counts − 7 skipped cells) × 2 replicates = 34 runs");
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn charts_with_too_many_panels_are_skipped_with_a_note() {
     let output = sandbox.ceiling(&run);
     assert_eq!(output.code, Some(0), "{}", output.stderr);
     let note = output.stderr.lines().find(|line| line.starts_with("no charts"));
-    assert_snapshot!(note.unwrap_or_default(), @"no charts: beside `topology.coordination.hub.cores`, the other axes have more combinations than a chart has room for (6)");
+    assert_snapshot!(note.unwrap_or_default(), @"no charts: the axes other than `topology.coordination.hub.cores` have more than 6 combinations, and each needs a panel");
     assert!(!sandbox.names("out").iter().any(|name| name.ends_with(".svg")));
 }
 

@@ -77,13 +77,13 @@ fn verify_covers_every_value_and_matches_the_output_of_run() {
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
     let hash = blake3::hash(&sandbox.contents("out")["runs.csv"]).to_hex().to_string();
     let output = sandbox.ceiling(&["verify", "scenario.toml", "--quiet"]);
-    assert_snapshot!(output.data().replace(&hash, "[HASH of runs.csv]"), @"12 runs, twice the same: blake3 [HASH of runs.csv]");
+    assert_snapshot!(output.data().replace(&hash, "[HASH of runs.csv]"), @"both passes gave identical results for 12 runs: blake3 [HASH of runs.csv]");
 }
 
 #[test]
 fn check_counts_every_value() {
     let output = Sandbox::with(swept()).ceiling(&["check", "scenario.toml"]);
-    assert_snapshot!(output.data(), @"scenario.toml: valid, 3 values × 1 topology × 2 sizes × 2 replicates = 12 runs");
+    assert_snapshot!(output.data(), @"scenario.toml: valid, 3 values × 1 topology × 2 agent counts × 2 replicates = 12 runs");
 }
 
 #[test]
@@ -159,28 +159,28 @@ fn a_table_is_printed_for_each_value() {
     let output = Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--quiet", "--agents", "5"]);
     let prefixes = output.data().lines().map(|line| line.split("  ").next().unwrap_or_default());
     assert_snapshot!(prefixes.collect::<Vec<_>>().join("\n"), @"
-    hub: busiest resource 5.95 % at topology.coordination.hub.cores = 1; 1.49 % at topology.coordination.hub.cores = 4.
+    hub: peak utilization is 5.95 % at topology.coordination.hub.cores = 1, and 1.49 % at topology.coordination.hub.cores = 4.
 
     topology.coordination.hub.cores = 1
 
     topology
     hub
 
-    censored: tasks were not done at the end of the drain: latencies are lower bounds
+    censored: some tasks were unfinished at the end of the drain period, so latencies are lower bounds
 
     topology.coordination.hub.cores = 2
 
     topology
     hub
 
-    censored: tasks were not done at the end of the drain: latencies are lower bounds
+    censored: some tasks were unfinished at the end of the drain period, so latencies are lower bounds
 
     topology.coordination.hub.cores = 4
 
     topology
     hub
 
-    censored: tasks were not done at the end of the drain: latencies are lower bounds
+    censored: some tasks were unfinished at the end of the drain period, so latencies are lower bounds
     ");
 }
 
@@ -247,7 +247,7 @@ fn a_sweep_can_be_given_on_the_command_line() {
     let sandbox = Sandbox::with(GOOD);
     let sweep = ["--set", "sweep.axis=[{ key = 'duration', values = ['30 s', '60 s'] }]"];
     let output = sandbox.ceiling(&[&["check", "scenario.toml"], &sweep as &[&str]].concat());
-    assert_snapshot!(output.data(), @"scenario.toml: valid, 2 values × 1 topology × 2 sizes × 2 replicates = 8 runs");
+    assert_snapshot!(output.data(), @"scenario.toml: valid, 2 values × 1 topology × 2 agent counts × 2 replicates = 8 runs");
     let mistyped = ["--set", "sweep.axis=[{ key = 'duratoin', values = ['30 s', '60 s'] }]"];
     let output = sandbox.ceiling(&[&["check", "scenario.toml"], &mistyped as &[&str]].concat());
     assert_snapshot!(output.failure(), @"

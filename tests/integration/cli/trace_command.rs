@@ -15,16 +15,16 @@ fn a_task_is_traced_from_arrival_to_completion() {
     let sandbox = Sandbox::with(GOOD);
     let output = sandbox.ceiling(&[&TRACE_COMMAND[..], &["--task", "3/5"]].concat());
     assert_snapshot!(output.data(), @"
-    task 5 of client 3, released at 50.358 s, took 5.14 s
+    task 5 of client 3 arrived at 50.358 s, took 5.14 s
 
-           at    takes  part             where    what         waits for
-    0.00000 s   250 µs  wire             inbox 3  instruction
-    0.00025 s  50.0 µs  station service  inbox 3  instruction
-    0.00030 s   5.02 s  decide           mind 3   decision
-    5.02013 s  50.0 µs  station service  inbox 3  send result
-    5.02018 s   250 µs  wire             hub      result
-    5.02043 s   115 ms  station service  hub      result
-                5.14 s  in all
+        start  duration  component        station  job          waiting for
+    0.00000 s    250 µs  network          inbox 3  instruction
+    0.00025 s   50.0 µs  station service  inbox 3  instruction
+    0.00030 s    5.02 s  execution        mind 3   decision
+    5.02013 s   50.0 µs  station service  inbox 3  send result
+    5.02018 s    250 µs  network          hub      result
+    5.02043 s    115 ms  station service  hub      result
+                 5.14 s  total
     ");
 }
 
@@ -34,13 +34,13 @@ fn invalid_trace_arguments_are_rejected() {
     let error = |arguments: &[&str]| sandbox.ceiling(&[&TRACE_COMMAND[..], arguments].concat()).failure();
     assert_snapshot!(error(&["--task", "3/4000"]), @"
     exit code: 65
-    error: task 4000 of client 3 is not completed in this run, or there is none
-      = help: clients, their tasks and arrivals are numbered from zero; without `--task` it is the slowest one
+    error: task 4000 of client 3 does not exist or did not complete in this run
+      = help: clients, tasks and arrivals are numbered from 0; omit `--task` to trace the slowest task
     ");
     let first_line = |arguments: &[&str]| error(arguments).lines().nth(1).unwrap_or_default().to_owned();
-    assert_snapshot!(first_line(&["--task", "three"]), @"error: invalid value 'three' for '--task <TASK>': `three` is no whole number from zero");
+    assert_snapshot!(first_line(&["--task", "three"]), @"error: invalid value 'three' for '--task <TASK>': `three` is not a whole number, 0 or more");
     assert_snapshot!(first_line(&["--topology", "hbu"]), @"error: the scenario has no topology `hbu`");
-    assert_snapshot!(first_line(&["--agents", "30"]), @"error: a task of one size is traced at a time");
+    assert_snapshot!(first_line(&["--agents", "30"]), @"error: `trace` takes a single agent count");
 }
 
 /// Returns the numeric field `key` of a trace event.
