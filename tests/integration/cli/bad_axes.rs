@@ -195,7 +195,7 @@ range = { from = "20 %", to = "80 %", count = 2 }
     let with_skip =
         sweep.replacen("[[sweep", "[sweep]\nskip = [\"workload.problems.new > 60 %\"]\n[[sweep", 1);
     let output = Sandbox::with(format!("{GOOD}{with_skip}")).ceiling(&["check", "scenario.toml"]);
-    assert!(output.data().contains("less 4 cells left out"), "skipped cells need not be valid");
+    assert!(output.data().contains("− 4 skipped cells"), "skipped cells need not be valid");
 }
 
 #[test]

@@ -25,7 +25,7 @@ fn a_map_of_an_unknown_metric_is_rejected() {
        = help: did you mean `task_latency_s_mean`?
     "#);
     let error = map_error("[1, 2, 4]", "metric = \"slowness\"");
-    assert!(error.contains("= help: `ceiling list metrics` tells all of them"), "{error}");
+    assert!(error.contains("= help: run `ceiling list metrics` to see all metrics"), "{error}");
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn a_map_needs_three_values_and_contours_need_numeric_values() {
     let names = "[\"fifo\", \"processor_sharing\", \"fifo \"]";
     let error = map_error(names, map);
     assert!(
-        error.contains("between values that are not numbers of one kind there are no contours"),
+        error.contains("contours need an axis whose values are numbers with the same type of unit"),
         "{error}"
     );
 }

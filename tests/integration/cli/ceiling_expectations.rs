@@ -97,7 +97,7 @@ fn searches_are_skipped_when_flags_select_agent_counts_or_topologies() {
     let (sandbox, _) = run(CEILINGS, &["--agents", "5"]);
     assert_eq!(verdicts(&sandbox), ["not_run"; 3]);
     let output = sandbox.ceiling(&["run", "scenario.toml", "--out", "out", "--agents", "5"]);
-    assert!(output.stderr.contains(" not judged: `--agents` and "), "{}", output.stderr);
+    assert!(output.stderr.contains(" not evaluated, because `--agents` or "), "{}", output.stderr);
     let (sandbox, _) = run(CEILINGS, &["--topology", "larger hub"]);
     assert_eq!(verdicts(&sandbox), ["not_run"; 3]);
 }

@@ -57,7 +57,7 @@ fn cells_computed_concurrently_in_any_order_merge_to_the_output_of_run() {
     let run = sandbox.ceiling(&["run", "scenario.toml", "--out", "whole", "--quiet"]);
     let merge = sandbox.ceiling(&["merge", "parts", "--out", "merged"]);
     assert_eq!(merge.data(), run.data());
-    assert!(!merge.stderr.contains("computed here"), "{}", merge.stderr);
+    assert!(!merge.stderr.contains("note: recomputed "), "{}", merge.stderr);
     assert!(read_results(&sandbox, "merged") == read_results(&sandbox, "whole"));
 }
 
@@ -66,7 +66,7 @@ fn a_cached_cell_is_not_recomputed() {
     let sandbox = with_cells(GOOD, 1);
     let before = sandbox.contents("parts");
     let output = sandbox.ceiling(&["cell", "--plan", "scenario.toml", "--index", "0", "--out", "parts"]);
-    assert_eq!(output.stderr, "cell 0 of 2, hub with 5 agents: 2 runs are in parts\n");
+    assert_eq!(output.stderr, "cell 0 of 2 (hub, 5 agents): 2 runs saved in parts\n");
     assert!(sandbox.contents("parts") == before);
 }
 
@@ -125,7 +125,7 @@ fn a_shard_from_another_version_is_recomputed() {
     let run = sandbox.ceiling(&["run", "scenario.toml", "--out", "whole", "--quiet"]);
     assert_eq!(merge.data(), run.data());
     let note =
-        "note: parts/cell-0-0001.segment was made by another version of the program: its runs are done again";
+        "note: parts/cell-0-0001.segment is from another version of ceiling, so its runs will be recomputed";
     assert_eq!(merge.stderr.lines().next(), Some(note));
     assert!(read_results(&sandbox, "merged") == read_results(&sandbox, "whole"));
 }
@@ -149,7 +149,7 @@ fn many_concurrent_processes_lose_no_cells() {
     let run = [&["run", "scenario.toml", "--out", "whole", "--quiet"], &arguments[..]].concat();
     let merge = sandbox.ceiling(&["merge", "parts", "--out", "merged"]);
     assert_eq!(merge.data(), sandbox.ceiling(&run).data());
-    assert!(!merge.stderr.contains("computed here"), "{}", merge.stderr);
+    assert!(!merge.stderr.contains("note: recomputed "), "{}", merge.stderr);
 }
 
 #[test]
@@ -200,7 +200,7 @@ fn sigterm_stops_the_program_as_pid_1_with_namespaces() {
     let first = fs::read_to_string(children).expect("/proc lists the child processes");
     super::kill("-TERM", first.trim());
     let output = sandbox.capture(&child.wait_with_output().expect("the process exits"));
-    assert!(output.stderr.contains("interrupted: 0 of 2 runs were done"), "{}", output.stderr);
+    assert!(output.stderr.contains("interrupted after 0 of 2 runs"), "{}", output.stderr);
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn a_shard_from_a_machine_with_different_arithmetic_is_rejected() {
     corrupt_shard(&sandbox, 16 + 32);
     let error = merge_error(&sandbox, &[]);
     let expected =
-        "exit code: 65\nerror: parts/cell-0-0001.segment was made on a machine that computes other figures: ";
+        "exit code: 65\nerror: parts/cell-0-0001.segment is from a machine that computes different results: ";
     assert!(error.starts_with(expected), "{error}");
 }
 
@@ -230,7 +230,7 @@ fn cells_from_different_plans_are_rejected() {
     sandbox.write("other.toml", GOOD.replace("seed = 1", "seed = 2"));
     sandbox.ceiling(&["cell", "--plan", "other.toml", "--index", "1", "--out", "parts"]).data();
     let error = merge_error(&sandbox, &[]);
-    assert!(error.starts_with("exit code: 65\nerror: there are cells of two plans: of "), "{error}");
+    assert!(error.starts_with("exit code: 65\nerror: the cells belong to two different plans: "), "{error}");
 }
 
 #[test]

@@ -55,9 +55,13 @@ fn a_step_summary_stays_within_the_size_limit_of_github() {
     assert_eq!(output.code, Some(98), "{}", output.stderr);
     let summary = fs::read(sandbox.path("summary.md")).expect("the file exists");
     let added = String::from_utf8_lossy(&summary[limit - 1500..]);
-    assert!(summary.len() <= limit && added.contains(" left out: no room"), "{}: {added}", summary.len());
+    assert!(
+        summary.len() <= limit && added.contains(" omitted to fit the size limit"),
+        "{}: {added}",
+        summary.len()
+    );
     let output = compare_on_github(&sandbox, "slower", &[], &vec![b'x'; limit - 100]);
-    assert!(output.stderr.contains("the summary of the step is full"), "{}", output.stderr);
+    assert!(output.stderr.contains("the step summary has reached GitHub's size limit"), "{}", output.stderr);
 }
 
 #[test]

@@ -109,7 +109,8 @@ fn an_agent_count_with_a_thousands_separator_is_rejected() {
 #[test]
 fn an_agent_list_that_looks_like_one_number_gives_a_warning() {
     let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--agents=2,500", "--quiet"]);
-    let warning = "warning: `--agents 2,500` is a list of 2 sizes: 2 and 500; a single one is written 2500\n";
+    let warning =
+        "warning: `--agents 2,500` means 2 agent counts, 2 and 500; for a single count, write 2500\n";
     assert_eq!((output.code, output.stderr.as_str()), (Some(0), warning));
 }
 

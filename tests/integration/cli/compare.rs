@@ -62,7 +62,7 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     let sandbox = with_baseline();
     run(&sandbox, "threads", &["--jobs", "2"]);
     let output = compare(&sandbox, "threads", &["--max-increase", "3%"]);
-    assert_eq!(output.data(), "identical: every figure of 4 cells (20 pairs of runs) is the same\n");
+    assert_eq!(output.data(), "identical: no metric changed in 4 cells (20 pairs of runs)\n");
     run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--max-increase", "3%"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
@@ -156,12 +156,15 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
       = help: if you removed them on purpose, make these results the new baseline, or pass `--allow-missing`
     ");
     let output = compare(&sandbox, "sizes", &["--allow-missing"]);
-    let verdict = "changed within the gate: no change for the worse beyond 5 % in 2 cells (10 pairs of runs)";
+    let verdict =
+        "no regression: no metric worsened significantly by more than 5 % in 2 cells (10 pairs of runs)";
     assert_eq!((output.code, first_line(&output)), (Some(0), verdict));
-    assert!(output.stdout.contains("missing: hub: hub with 80 agents"), "{}", output.stdout);
+    assert!(output.stdout.contains("missing: hub: hub (80 agents)"), "{}", output.stdout);
     // Cells that exist only in the new results do not fail the comparison.
     run(&sandbox, "more", &["--agents", "20,40,80", "--jobs", "2"]);
-    assert!(first_line(&compare(&sandbox, "more", &[])).starts_with("identical: every figure of 4 cells"));
+    assert!(
+        first_line(&compare(&sandbox, "more", &[])).starts_with("identical: no metric changed in 4 cells")
+    );
 }
 
 #[test]
@@ -179,14 +182,14 @@ fn a_metric_that_loses_its_value_is_a_regression() {
     let output = compare(&sandbox, "new", &["--metric", "hub CPU"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
     assert!(
-        output.stdout.contains("no figure  ") && output.stdout.contains("regressed: no figure any more"),
+        output.stdout.contains("no value  ") && output.stdout.contains("regressed: no longer has a value"),
         "{}",
         output.stdout
     );
     // A metric that gains a value is listed, but is not a regression.
     let output = sandbox.ceiling(&["compare", "new", "base", "--metric", "hub CPU"]);
     assert_eq!(output.code, Some(0), "{}", output.stdout);
-    assert!(output.stdout.contains("no figure"), "{}", output.stdout);
+    assert!(output.stdout.contains("no value"), "{}", output.stdout);
 }
 
 #[test]
@@ -320,7 +323,7 @@ fn a_baseline_may_have_different_line_endings_and_encoding() {
         assert!(compare(&sandbox, "new", &[]).data().starts_with("identical"));
     }
     sandbox.write("base/runs.csv", runs.replace(',', ";"));
-    assert!(compare(&sandbox, "new", &[]).stderr.contains("a spreadsheet has saved it"));
+    assert!(compare(&sandbox, "new", &[]).stderr.contains("was saved by a spreadsheet"));
 }
 
 /// Damages the baseline as a truncated copy, a careless edit or a bad disk would.

@@ -17,7 +17,11 @@ fn scenario(keys: &str, topologies: &[&str]) -> Sandbox {
 fn a_default_does_not_contradict_an_explicit_value() {
     let hub = "coordination.hub = {}";
     let cases = [
-        ("", "coordination.work_queue.fetch.poll.interval = '5 min'", "longest = \"5 min\""),
+        (
+            "",
+            "coordination.work_queue.fetch.poll.interval = '5 min'",
+            "longest = \"5 min\"  # same as `max_delay`",
+        ),
         ("", "coordination.work_queue.fetch.poll.max_delay = '100 ms'", "interval = \"100 ms\""),
         ("", "coordination.hierarchy.quota = 1", "low_water = 0"),
         ("", "coordination.hierarchy.low_water = 20", "quota = 21"),
@@ -35,7 +39,7 @@ fn a_default_does_not_contradict_an_explicit_value() {
 fn two_explicit_values_can_still_contradict_each_other() {
     let poll = "coordination.work_queue.fetch.poll = { interval = '5 min', max_delay = '1 min' }";
     let output = scenario("", &[poll]).ceiling(&["check", "scenario.toml"]);
-    assert!(output.failure().contains("the longest wait is shorter than the first"), "{output:?}");
+    assert!(output.failure().contains("`max_delay` is shorter than `interval`"), "{output:?}");
 }
 
 #[test]

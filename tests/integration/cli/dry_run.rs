@@ -10,10 +10,7 @@ fn a_dry_run_estimates_time_and_memory_and_writes_no_files() {
     assert!(text.starts_with("scenario: 2 cells × 2 replicates = 4 runs\n"), "{text}");
     assert!(text.contains("estimate: ") && text.contains("on 2 threads"), "{text}");
     assert!(text.contains(" of memory"), "{text}");
-    assert!(
-        text.contains("hub with 10 agents: "),
-        "the estimate must name the run that it is based on: {text}"
-    );
+    assert!(text.contains("hub, 10 agents: "), "the estimate must name the run that it is based on: {text}");
     assert!(!sandbox.path("out").exists() && !sandbox.path("out.cells").exists());
 }
 

@@ -44,7 +44,7 @@ fn check_counts_expectations_and_claims() {
     let output = sandbox.ceiling(&["check", "scenario.toml"]);
     assert_eq!(
         output.data(),
-        "scenario.toml: valid, 1 topology × 2 sizes × 2 replicates = 4 runs, 2 expectations, 1 claim\n"
+        "scenario.toml: valid, 1 topology × 2 agent counts × 2 replicates = 4 runs, 2 expectations, 1 claim\n"
     );
 }
 
@@ -84,7 +84,7 @@ fn a_failure_in_one_scenario_does_not_stop_the_others() {
 fn a_false_claim_is_printed_with_its_source_and_does_not_fail_the_run() {
     let claim = FAILS.replace("[[expect]]", "[[claim]]\nsource = \"somebody\"");
     let (_, output) = run(&claim, &[]);
-    assert!(output.data().contains("\nclaimed\n✗  hub CPU"), "{}", output.stdout);
+    assert!(output.data().contains("\nclaims\n✗  hub CPU"), "{}", output.stdout);
     assert!(output.data().contains("\n   — somebody\n"), "{}", output.stdout);
 }
 
@@ -93,8 +93,8 @@ fn an_undecided_expectation_passes_and_suggests_more_replicates() {
     let sandbox = Sandbox::with(format!("{GOOD}{FAILS}"));
     let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1"]);
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    assert!(output.stdout.contains("2 replicates would decide"), "{}", output.stdout);
-    let note = "1 of 1 expectation is undecided, which fails nothing: `--replicates 2` might decide";
+    assert!(output.stdout.contains("needs 2 replicates"), "{}", output.stdout);
+    let note = "1 of 1 expectation is undecided, which is not a failure; `--replicates 2` may give a verdict";
     assert!(output.stderr.contains(note), "{}", output.stderr);
 }
 
@@ -121,7 +121,7 @@ fn a_censored_latency_can_prove_a_lower_bound_but_not_an_upper_bound() {
     };
     let checks = [expectation("above = \"1 s\""), expectation("below = \"60 s\"")].concat();
     let (sandbox, output) = run_scenario(&format!("{censored}{checks}"), &[]);
-    assert!(output.data().contains("≥ a lower bound"), "{}", output.stdout);
+    assert!(output.data().contains("≥ lower bound"), "{}", output.stdout);
     let rows = verdicts(&sandbox);
     assert!(rows[0].contains(",> 1,holds,"), "{rows:?}");
     assert!(rows[1].contains(",< 60,undecided,") && rows[1].ends_with(",true,"), "{rows:?}");
@@ -171,7 +171,7 @@ fn an_expectation_reports_the_worst_swept_value_unless_at_selects_one() {
         "the fewest cores have the highest utilization: {rows:?}"
     );
     assert!(rows[1].contains(",10,topology.coordination.hub.cores = 4,"), "{rows:?}");
-    assert!(output.stdout.contains("topology.coordination.hub.cores = 4, N = 10"), "{}", output.stdout);
+    assert!(output.stdout.contains("topology.coordination.hub.cores = 4, 10 agents"), "{}", output.stdout);
 }
 
 #[test]

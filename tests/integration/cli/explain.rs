@@ -75,7 +75,7 @@ fn explain_requires_exactly_one_agent_count() {
     error: `explain` takes a single agent count
       = help: pass one number, such as `--agents 200`
     ");
-    assert!(explain(&["--agents", "0"]).failure().contains("a whole number, 1 or more, is needed"));
+    assert!(explain(&["--agents", "0"]).failure().contains("expected a whole number, 1 or more"));
     assert!(explain(&[]).failure().contains("--agents"));
 }
 

@@ -23,7 +23,10 @@ fn the_answer_reports_abandoned_work() {
     let sandbox = Sandbox::with(SHEDDING);
     let over = ["--over", "workload.arrivals.rate", "--precision", "5%"];
     for answer in [answer(&sandbox, "run", &[]), answer(&sandbox, "find", &over)] {
-        assert!(answer.contains("% of the work is given up") && !answer.contains("saturates at"), "{answer}");
+        assert!(
+            answer.contains("% of the work is abandoned") && !answer.contains("saturates at"),
+            "{answer}"
+        );
     }
 }
 
@@ -40,7 +43,7 @@ fn lost_backlog_jobs_count_as_late() {
         "#,
     );
     let answer = answer(&sandbox, "run", &["--out", "out"]);
-    assert!(answer.contains("does not succeed") && answer.contains("92 % of the work is lost"), "{answer}");
+    assert!(answer.contains("the work fails") && answer.contains("92 % of the work is lost"), "{answer}");
     let summary = String::from_utf8_lossy(&sandbox.contents("out")["summary.csv"]).into_owned();
     let late = summary
         .lines()
@@ -79,10 +82,11 @@ fn more_abandoned_work_is_a_regression() {
     let sandbox = Sandbox::with(SHEDDING);
     answer(&sandbox, "run", &["--out", "base"]);
     answer(&sandbox, "run", &["--out", "new", "--set", "provider.concurrency=3"]);
-    assert_eq!(sandbox.ceiling(&["compare", "base", "new", "--metric", "given up"]).code, Some(98));
+    assert_eq!(sandbox.ceiling(&["compare", "base", "new", "--metric", "abandoned"]).code, Some(98));
+    // `given up` is the released name of the same metric.
     assert_eq!(sandbox.ceiling(&["compare", "new", "base", "--metric", "given up"]).code, Some(0));
     let by_default = sandbox.ceiling(&["compare", "base", "new"]).stdout;
-    assert!(by_default.contains("given up"), "{by_default}");
+    assert!(by_default.contains("abandoned"), "{by_default}");
 }
 
 /// 50 calls of 1,000 tokens fit within the burst of 60,000 tokens.

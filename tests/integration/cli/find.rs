@@ -21,14 +21,17 @@ fn the_files_are_the_same_for_any_number_of_threads() {
 #[test]
 fn the_answer_and_table_give_the_ceiling_and_the_bottleneck() {
     let sandbox = Sandbox::with(GOOD);
-    let output = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--quiet"]);
+    let search = ["find", "scenario.toml", "--precision", "5%", "--quiet"];
+    let output = sandbox.ceiling(&search);
     let table = output.data();
     let answer = table.lines().next().unwrap_or_default();
     assert!(answer.starts_with("hub: supports ") && answer.contains("hub CPU (80 % utilization"), "{table}");
     let row = table.lines().skip_while(|line| !line.starts_with("topology ")).nth(1).unwrap_or_default();
     assert!(row.starts_with("hub ") && row.contains(" ±"), "{table}");
-    assert!(row.contains("busiest resource <= 80 %  hub ") && row.ends_with("precise"), "{table}");
-    assert!(table.contains("contention α"), "{table}");
+    assert!(row.contains("peak utilization <= 80 %  hub CPU "), "{table}");
+    let verbose = sandbox.ceiling(&[&search[..], &["--verbose"]].concat());
+    let details = verbose.data();
+    assert!(details.contains("precision reached\n") && details.contains("contention α"), "{details}");
     assert_eq!(output.stderr, "");
     assert_eq!(sandbox.names("results"), ["scenario_ceilings", "scenario_ceilings.cells"]);
 }
@@ -51,8 +54,8 @@ fn a_light_load_needs_only_one_agent() {
     let search =
         ["find", "scenario.toml", "--agents", "8", "--set", rate, "--set", "duration=600 s", "--quiet"];
     let output = Sandbox::with(GOOD).ceiling(&search);
-    assert!(output.data().starts_with("hub: 1 agent is enough for this work."), "{}", output.stdout);
-    assert!(output.stdout.contains("  1 at most"), "{}", output.stdout);
+    assert!(output.data().starts_with("hub: 1 agent is enough."), "{}", output.stdout);
+    assert!(output.stdout.contains("  at most 1"), "{}", output.stdout);
 }
 
 #[test]
@@ -70,9 +73,9 @@ fn knob_and_ceiling_searches_write_to_separate_directories() {
 fn a_search_without_a_result_reports_the_limit_that_stopped_it() {
     let sandbox = Sandbox::with(GOOD);
     let output = sandbox.ceiling(&["find", "scenario.toml", "--agents-max", "8"]);
-    assert!(output.data().contains("none up to 8"), "{}", output.stdout);
+    assert!(output.data().contains("no bottleneck up to the search limit of 8 agents"), "{}", output.stdout);
     let output = sandbox.ceiling(&["find", "scenario.toml", "--events-max", "1000"]);
-    assert!(output.data().contains("events spent: 1000 for each topology"), "{}", output.stdout);
+    assert!(output.data().contains("exhausted its event budget of 1,000 per topology"), "{}", output.stdout);
 }
 
 #[test]
@@ -85,9 +88,11 @@ fn an_invalid_limit_is_reported_at_its_location() {
     let table =
         "[ceiling]\nlimits = [\"hub CPU 80 %\", \"hub CPU < 80 ms\"]\nprecision = \"0 %\"\n[[topology]]";
     let error = check_error("[[topology]]", table);
-    for message in
-        ["\"hub CPU 80 %\" compares nothing", "the limit of hub CPU: ", "no interval is of no width"]
-    {
+    for message in [
+        "\"hub CPU 80 %\" has no comparison operator",
+        "invalid limit for hub CPU: ",
+        "`precision` must be above zero",
+    ] {
         assert!(error.contains(message), "{error}");
     }
     assert!(error.contains("^^^^^^^^^^^^^^"), "{error}");
@@ -96,12 +101,12 @@ fn an_invalid_limit_is_reported_at_its_location() {
 #[test]
 fn an_invalid_search_is_rejected_with_help() {
     let cases = [
-        (&["--over", "topology.name"][..], "no number above zero at `topology.name`"),
-        (&["--over", "workload.arrivals.rate"], "no number above zero at `workload.arrivals.rate`"),
+        (&["--over", "topology.name"][..], "`topology.name` is not a positive number"),
+        (&["--over", "workload.arrivals.rate"], "`workload.arrivals.rate` is not a positive number"),
         (&["--over", "topology.coordination.hub.cores"], "the scenario has 2"),
-        (&["--knob", "topology.coordination.hub.cores"], "says no values"),
-        (&["--knob", "topology.coordination.hub.cores=4"], "says no range"),
-        (&["--knob", "topology.coordination.hub.cores=4..4"], "from nowhere to nowhere"),
+        (&["--knob", "topology.coordination.hub.cores"], "has no `=` and range after the key"),
+        (&["--knob", "topology.coordination.hub.cores=4"], "has no `..` in its range"),
+        (&["--knob", "topology.coordination.hub.cores=4..4"], "has an invalid range"),
         (&["--knob", "topology.transport.latency=1 ms..2 s"], "different units"),
         (&["--crossover", "latancy"], "unknown metric `latancy`"),
         (&["--topology", "hbu"], "no topology `hbu`"),
@@ -130,7 +135,7 @@ fn a_crossover_between_two_topologies_is_found() {
     let search =
         ["find", "scenario.toml", "--precision", "5%", "--crossover", "mean task latency", "--quiet"];
     let output = sandbox.ceiling(&search);
-    assert!(output.data().contains("task_latency_s_mean  hub"), "{}", output.stdout);
+    assert!(output.data().contains("mean task latency  hub"), "{}", output.stdout);
     assert!(sandbox.names("results/scenario_ceilings").contains(&"crossovers.csv".to_owned()));
 }
 
@@ -140,9 +145,9 @@ fn neither_of_two_identical_topologies_is_reported_as_better() {
     let sandbox = Sandbox::with(format!("{GOOD}[[topology]]\n{twin}"));
     let crossover = ["--crossover", "mean task latency", "--agents-max", "8", "--quiet"];
     let output = sandbox.ceiling(&[&["find", "scenario.toml"], &crossover[..]].concat());
-    let row = output.data().lines().find(|line| line.starts_with("task_latency_s_mean"));
+    let row = output.data().lines().find(|line| line.starts_with("mean task latency"));
     let fields: Vec<&str> = row.unwrap_or_default().split_whitespace().collect();
-    assert_eq!(fields.get(1..3), Some(&["–", "–"][..]), "{}", output.stdout);
+    assert_eq!(fields.get(3..5), Some(&["–", "–"][..]), "{}", output.stdout);
 }
 
 #[test]
@@ -153,5 +158,5 @@ fn coverage_reports_a_percentage_and_requires_a_closed_form_ceiling() {
     assert!(output.data().contains(" %)"), "{}", output.stdout);
     assert_eq!(sandbox.names("results/scenario_coverage"), ["coverage.csv", "manifest.json"]);
     let error = Sandbox::with(GOOD).ceiling(&["coverage", "scenario.toml"]).failure();
-    assert!(error.contains("theory has no ceiling of topology `hub`"), "{error}");
+    assert!(error.contains("topology `hub` has no closed-form ceiling"), "{error}");
 }

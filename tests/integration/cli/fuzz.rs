@@ -8,7 +8,7 @@ fn the_output_does_not_depend_on_the_thread_count() {
     let fuzz =
         |jobs: &str| sandbox.ceiling(&["fuzz", "--seed", "2", "--count", "4", "--jobs", jobs, "--quiet"]);
     let (one, other) = (fuzz("1"), fuzz("3"));
-    assert!(one.data().starts_with("4 scenarios with "), "{one:?}");
+    assert!(one.data().starts_with("all properties hold in 4 scenarios ("), "{one:?}");
     assert_eq!(one.stdout, other.stdout);
 }
 
@@ -16,5 +16,5 @@ fn the_output_does_not_depend_on_the_thread_count() {
 fn short_runs_are_checked_too() {
     let output = Sandbox::with("")
         .ceiling(&["fuzz", "--seed", "1002", "--count", "300", "--events", "100", "--quiet"]);
-    assert!(output.data().ends_with("every property holds\n"), "{output:?}");
+    assert!(output.data().starts_with("all properties hold in 300 scenarios ("), "{output:?}");
 }

@@ -60,7 +60,7 @@ fn a_search_tries_only_agent_counts_that_fit() {
         260_000,
         "find scenario.toml --agents-max 4000000 --events-max 2000000",
     );
-    assert!(output.code == Some(0) && output.stderr.contains("the search tries at most "), "{output:?}");
+    assert!(output.code == Some(0) && output.stderr.contains("the search is limited to "), "{output:?}");
 }
 
 /// The axis includes the invalid value `cores = 0`. Validating the combinations first would report that error instead.
@@ -70,6 +70,6 @@ fn a_sweep_with_too_many_results_is_rejected_before_its_combinations_are_validat
     let sandbox = Sandbox::with(format!("{GOOD}{axis}"));
     for command in ["run", "check", "verify"] {
         let error = run_with_memory_limit(&sandbox, 2_000_000, &format!("{command} scenario.toml")).failure();
-        assert!(error.starts_with("exit code: 65\nerror: the results of 400000 runs take "), "{error}");
+        assert!(error.starts_with("exit code: 65\nerror: the results of 400000 runs need "), "{error}");
     }
 }

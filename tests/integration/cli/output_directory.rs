@@ -38,7 +38,11 @@ fn an_output_path_below_a_file_is_rejected_before_the_run() {
 fn an_output_directory_that_cannot_be_created_is_rejected_before_the_run() {
     let output = Sandbox::with(GOOD).ceiling(&["run", "scenario.toml", "--out", "/proc/results"]);
     assert_eq!(output.code, Some(74));
-    assert!(output.stderr.starts_with("error: /proc/results: cannot make the folder: "), "{}", output.stderr);
+    assert!(
+        output.stderr.starts_with("error: /proc/results: cannot create the directory: "),
+        "{}",
+        output.stderr
+    );
     assert!(output.stderr.contains("  = help: choose "), "{}", output.stderr);
 }
 
@@ -201,7 +205,7 @@ fn a_run_whose_results_exceed_memory_is_rejected_before_it_starts() {
     let sandbox = Sandbox::with(GOOD);
     let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1000000000"]);
     assert_eq!(output.code, Some(65));
-    assert!(output.stderr.starts_with("error: the results of 2000000000 runs take "), "{}", output.stderr);
+    assert!(output.stderr.starts_with("error: the results of 2000000000 runs need "), "{}", output.stderr);
     assert_eq!(sandbox.names(""), ["scenario.toml"]);
 }
 
@@ -245,7 +249,7 @@ fn a_run_that_exceeds_the_memory_limit_is_rejected() {
     ]);
     let output = sandbox.capture(&capped.output().expect("a shell starts"));
     assert!(
-        output.code == Some(65) && output.stderr.contains("a run of 1000000 agents takes more than"),
+        output.code == Some(65) && output.stderr.contains("a run with 1000000 agents exceeds the "),
         "{output:?}"
     );
 }

@@ -31,10 +31,12 @@ fn column(sandbox: &Sandbox, file: &str, name: &str) -> Vec<String> {
 fn an_expectation_on_p95_agrees_with_theory() {
     let expectations = r#"
 [[expect]]
+topology = "hub"
 metric = "p95 task latency"
 at_least = "0.55 s"
 at_most = "0.65 s"
 [[expect]]
+topology = "hub"
 metric = "task latency"
 aggregation = "p95"
 below = "0.5 s"
@@ -67,7 +69,7 @@ duration = "5 min"
 workload.task.solve = { exponential = { mean = "5 s" } }
 workload.kind = [{ name = "a", share = 1 }, { name = "b", share = 1, solve = "1 s" }]
 topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } }]
-expect = [{ of = "b", metric = "p95 latency", below = "2.75 s" }]
+expect = [{ topology = "hub", of = "b", metric = "p95 latency", below = "2.75 s" }]
 "#,
     );
     let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);

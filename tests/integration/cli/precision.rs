@@ -21,7 +21,7 @@ fn replicate_counts(sandbox: &Sandbox, directory: &str) -> Vec<(String, usize)> 
 fn run(sandbox: &Sandbox, out: &str, arguments: &[&str]) -> String {
     let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", out], arguments].concat());
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    let is_progress = |line: &&str| line.contains(" runs done") || line.contains(" files in ");
+    let is_progress = |line: &&str| line.contains(" runs done") || line.contains(" files to ");
     output.stderr.lines().filter(|line| !is_progress(line)).collect::<Vec<_>>().join("\n")
 }
 
@@ -60,7 +60,6 @@ fn cells_that_miss_the_precision_are_reported() {
     note: topology `hub` with 5 agents did not reach ± 0.1 % in 3 replicates
     note: topology `hub` with 10 agents did not reach ± 0.1 % in 3 replicates
       = help: allow more replicates with `--replicates-max N`; finished runs are cached
-    wrote 21 files to out; next: ceiling find scenario.toml
     ");
 }
 

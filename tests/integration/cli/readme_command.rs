@@ -37,7 +37,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     }
     assert!(sandbox.path("out/ceiling.png").is_file());
     let long = sandbox.ceiling(&[&RUN[..], &["--verbose"]].concat()).stdout;
-    assert!(long.contains("\nclaimed\n") && long.lines().count() > 24, "{long}");
+    assert!(long.contains("\nclaims\n") && long.lines().count() > 24, "{long}");
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn replacing_results_that_have_different_overrides_gives_a_warning() {
         let plain = [command, "scenario.toml", "--out", command];
         let changed = [&plain[..], &["--set", "agent.send=1ms"]].concat();
         let warns =
-            |arguments: &[&str]| sandbox.ceiling(arguments).stderr.contains("this replaces the results");
+            |arguments: &[&str]| sandbox.ceiling(arguments).stderr.contains("overwriting the results");
         assert_eq!([warns(&plain), warns(&plain), warns(&changed)], [false, false, true], "{command}");
         assert!(
             read_file(&sandbox, &format!("{command}/answer.svg")).contains("--set agent.send=1ms"),

@@ -6,9 +6,9 @@ use super::{GOOD, Sandbox};
 
 const CLAIM: &str = r#"
 [[claim]]
-says = "the hub is full with ten agents"
+says = "ten agents saturate the hub"
 source = "Somebody"
-why = "Ten agents bring one result a second."
+why = "Ten agents send one result per second."
 metric = "hub CPU"
 topology = "hub"
 agents = 10
@@ -32,7 +32,7 @@ fn check_accepts_intact_results_and_names_a_modified_file() {
     let check = ["reproduce", "results/small", "--check", "--quiet"];
     assert_eq!(
         sandbox.ceiling(&check).data(),
-        "compared 4 of 4 rows (100 %), runs of every topology among them\n"
+        "compared 4 of 4 rows (100 %), including runs of every topology\n"
     );
     let runs = fs::read_to_string(sandbox.path("results/small/runs.csv")).expect("the file was written");
     let edited = runs.replacen(",complete,", ",censored,", 1);
@@ -40,7 +40,7 @@ fn check_accepts_intact_results_and_names_a_modified_file() {
     sandbox.write("results/small/runs.csv", edited);
     let output = sandbox.ceiling(&check);
     assert_eq!(output.code, Some(70));
-    let difference = "results/small/runs.csv: it is damaged, or of another run";
+    let difference = "results/small/runs.csv: the file is corrupt, or comes from another run";
     assert!(output.stderr.contains(difference), "{}", output.stderr);
 }
 
@@ -48,13 +48,13 @@ fn check_accepts_intact_results_and_names_a_modified_file() {
 fn claims_are_listed_in_the_results_and_a_stale_list_fails_the_check() {
     let sandbox = with_results();
     let claims = fs::read_to_string(sandbox.path("results/claims.md")).expect("claims.md was written");
-    assert!(claims.contains("\n✓ 0 · ✗ 1 · ? 0\n"), "{claims}");
-    assert!(claims.contains("Ten agents bring one result a second."), "{claims}");
+    assert!(claims.contains("\nConfirmed (✓): 0 · Refuted (✗): 1 · Undecided (?): 0\n"), "{claims}");
+    assert!(claims.contains("Ten agents send one result per second."), "{claims}");
     sandbox.write("results/claims.md", claims.replace("one result", "two results"));
     let output = sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]);
     assert_eq!(output.code, Some(70));
     assert!(
-        output.stderr.contains("results/claims.md is not what the scenarios say today"),
+        output.stderr.contains("results/claims.md does not match the current scenarios"),
         "{}",
         output.stderr
     );
@@ -67,7 +67,7 @@ fn a_missing_scenario_is_reported() {
     let output = sandbox.ceiling(&["reproduce", "--check"]);
     assert_eq!(output.code, Some(74));
     assert!(
-        output.stderr.contains("results/small stays as it is: there is no scenario `small`"),
+        output.stderr.contains("skipping results/small: no scenario named `small` was found"),
         "{}",
         output.stderr
     );
@@ -100,9 +100,10 @@ fn results_made_with_options_and_handwritten_files_are_not_overwritten() {
     let output = sandbox.ceiling(&["reproduce"]);
     assert_eq!(output.code, Some(0), "{}", output.stderr);
     assert_eq!(sandbox.contents("results/other"), before);
-    for note in
-        ["results/other stays as it is: it was made with further options", "results/claims.md stays as it is"]
-    {
+    for note in [
+        "skipping results/other: it was created with non-default options",
+        "skipping results/claims.md: ceiling did not generate it",
+    ] {
         assert!(output.stderr.contains(note), "{}", output.stderr);
     }
     assert_eq!(fs::read(sandbox.path("results/claims.md")).expect("the file exists"), b"My own notes\n");
@@ -149,7 +150,11 @@ fn an_omitted_file_is_checked_by_its_hash() {
         sandbox.write("results/small/manifest.json", text.replace(hash, &"0".repeat(64)));
         let output = sandbox.ceiling(&check);
         assert_eq!(output.code, Some(70));
-        assert!(output.stderr.contains(&format!("{name}: it differs from its hash")), "{}", output.stderr);
+        assert!(
+            output.stderr.contains(&format!("{name}: the contents do not match the hash")),
+            "{}",
+            output.stderr
+        );
     }
 }
 
@@ -162,7 +167,7 @@ fn partial_results_with_a_wrong_file_or_without_verdicts_are_rejected() {
         sandbox.write(&path, bytes);
         let output = sandbox.ceiling(&check);
         assert_eq!(output.code, Some(70));
-        assert!(output.stderr.contains(&format!("{name}: it is damaged")), "{}", output.stderr);
+        assert!(output.stderr.contains(&format!("{name}: the file is corrupt")), "{}", output.stderr);
         fs::remove_file(sandbox.path(&path)).expect("the sandbox is writable");
     }
     fs::remove_file(sandbox.path("results/small/verdicts.csv")).expect("the sandbox is writable");
@@ -190,7 +195,7 @@ fn partial_results_can_be_compared_and_completed_and_report_names_the_missing_fi
     assert!(manifest() == before && sandbox.path("results/small/latency.svg").is_file());
     assert_eq!(sandbox.ceiling(&report).code, Some(0));
     sandbox.write("results/small/summary.csv", "topology\n");
-    assert!(sandbox.ceiling(&["report", "results"]).failure().contains("damaged"));
+    assert!(sandbox.ceiling(&["report", "results"]).failure().contains("corrupt"));
 }
 
 #[test]
@@ -200,7 +205,12 @@ fn report_omits_a_missing_chart_and_rejects_a_modified_one() {
     let sandbox = Sandbox::with(format!("agents = [2, 4]\nduration = \"60 s\"\ntopology = {topologies}\n"));
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
     sandbox.write("out/ceiling.svg", "<svg/>");
-    assert!(sandbox.ceiling(&["report", "out"]).failure().contains("ceiling.svg: it is not as the run"));
+    assert!(
+        sandbox
+            .ceiling(&["report", "out"])
+            .failure()
+            .contains("ceiling.svg: the file does not match its hash")
+    );
     fs::remove_file(sandbox.path("out/ceiling.svg")).expect("the sandbox is writable");
     let output = sandbox.ceiling(&["report", "out"]);
     assert_eq!(output.code, Some(0));

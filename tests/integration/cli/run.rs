@@ -52,7 +52,7 @@ fn the_table_goes_to_stdout_and_progress_to_stderr() {
     assert!(output.data().contains("\n\ntopology "), "{}", output.stdout);
     let lines: Vec<&str> = output.stderr.lines().collect();
     assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", output.stderr);
-    assert_eq!(lines.last(), Some(&"21 files in results/scenario; now: ceiling find scenario.toml"));
+    assert_eq!(lines.last(), Some(&"wrote 21 files to results/scenario; next: ceiling find scenario.toml"));
 }
 
 #[test]
@@ -185,10 +185,7 @@ fn a_backlog_that_never_completes_is_reported() {
     let text = "agents = [1]\nworkload.backlog.jobs = 4\nfault = [{ of = 'hub', at = '0 s' }]\nbudget.events = 10000\n\
                 topology = [{ name = 'hub', coordination.hub = {} }]";
     let output = Sandbox::with(text).ceiling(&["run", "scenario.toml", "--quiet"]);
-    assert!(output.data().starts_with("hub: unknown for 1 agent: a run takes more events"), "{output:?}");
+    assert!(output.data().starts_with("hub: undecided for 1 agent: a run needs more events"), "{output:?}");
     let output = Sandbox::with(text.replace("budget.events = 10000", "")).ceiling(&["run", "scenario.toml"]);
-    assert!(
-        output.data().starts_with("hub: the work does not succeed with 1 agent: work is stuck"),
-        "{output:?}"
-    );
+    assert!(output.data().starts_with("hub: the work fails with 1 agent: work is stuck"), "{output:?}");
 }

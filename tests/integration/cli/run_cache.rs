@@ -19,7 +19,7 @@ pub(super) fn read_results(sandbox: &Sandbox, directory: &str) -> BTreeMap<Strin
 fn run_notes(sandbox: &Sandbox, arguments: &[&str]) -> String {
     let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out"], arguments].concat());
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    let ignored = [" runs done, ", " files in ", "this replaces the results"];
+    let ignored = [" runs done, ", " files to ", "overwriting the results"];
     let lines = output.stderr.lines().filter(|line| !ignored.iter().any(|text| line.contains(text)));
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -29,7 +29,7 @@ fn a_rerun_uses_the_cache_and_gives_identical_results() {
     let sandbox = Sandbox::with(GOOD);
     assert_eq!(run_notes(&sandbox, &[]), "");
     let before = read_results(&sandbox, "out");
-    let cache_note = "4 of 4 runs were kept from before in out.cells; --fresh runs them again";
+    let cache_note = "reused 4 of 4 runs from the cache in out.cells; use --fresh to rerun them";
     assert_eq!(run_notes(&sandbox, &[]), cache_note);
     assert!(read_results(&sandbox, "out") == before);
     assert_eq!(run_notes(&sandbox, &["--fresh"]), "");
@@ -41,7 +41,7 @@ fn adding_replicates_and_agent_counts_reuses_cached_runs() {
     let sandbox = Sandbox::with(GOOD);
     run_notes(&sandbox, &[]);
     // Only the largest agent count records a timeline. The runs with 10 agents lose theirs, so they cannot be reused.
-    let cache_note = "2 of 9 runs were kept from before in out.cells; --fresh runs them again";
+    let cache_note = "reused 2 of 9 runs from the cache in out.cells; use --fresh to rerun them";
     assert_eq!(run_notes(&sandbox, &["--agents", "5,10,20", "--replicates", "3"]), cache_note);
     let resumed = read_results(&sandbox, "out");
     run_notes(&sandbox, &["--agents", "5,10,20", "--replicates", "3", "--fresh"]);
@@ -53,7 +53,7 @@ fn runs_with_a_detected_warm_up_are_cached_too() {
     let sandbox = Sandbox::with(GOOD.replace("warm_up = \"10 s\"\n", ""));
     run_notes(&sandbox, &[]);
     let before = read_results(&sandbox, "out");
-    assert!(run_notes(&sandbox, &[]).starts_with("4 of 4 runs were kept"));
+    assert!(run_notes(&sandbox, &[]).starts_with("reused 4 of 4 runs"));
     assert!(read_results(&sandbox, "out") == before);
 }
 
@@ -67,7 +67,7 @@ fn a_change_that_affects_results_invalidates_the_cache() {
         assert_eq!(run_notes(&sandbox, &["--set", change]), "", "{change}");
     }
     assert!(
-        run_notes(&sandbox, &["--set", "question=why?"]).starts_with("4 of 4"),
+        run_notes(&sandbox, &["--set", "question=why?"]).starts_with("reused 4 of 4"),
         "the question does not affect results"
     );
 }
@@ -79,7 +79,7 @@ fn changing_a_data_file_invalidates_the_cache() {
         Sandbox::with(GOOD.replace("result = { exponential = { mean = \"150 ms\" } }", distribution));
     sandbox.write("times.csv", "s\n0.1\n0.2\n");
     run_notes(&sandbox, &[]);
-    assert!(run_notes(&sandbox, &[]).starts_with("4 of 4"));
+    assert!(run_notes(&sandbox, &[]).starts_with("reused 4 of 4"));
     sandbox.write("times.csv", "s\n0.1\n0.3\n");
     assert_eq!(run_notes(&sandbox, &[]), "");
 }
@@ -92,7 +92,7 @@ fn a_truncated_cache_file_loses_only_its_last_run() {
     let file = sandbox.path("out.cells/0001.segment");
     let bytes = fs::read(&file).expect("the file exists");
     fs::write(&file, &bytes[..bytes.len() - 1]).expect("the sandbox is writable");
-    assert!(run_notes(&sandbox, &[]).starts_with("3 of 4 runs were kept"));
+    assert!(run_notes(&sandbox, &[]).starts_with("reused 3 of 4 runs"));
     assert!(read_results(&sandbox, "out") == before);
     assert_eq!(sandbox.names("out.cells"), ["0001.segment", "0002.segment"]);
 }
@@ -106,7 +106,7 @@ fn a_damaged_cache_file_is_reported_and_its_lost_runs_are_repeated() {
     let mut bytes = fs::read(&file).expect("the file exists");
     bytes[100] ^= 1;
     fs::write(&file, bytes).expect("the sandbox is writable");
-    let warning = "warning: out.cells/0001.segment is damaged: what it lost is run again";
+    let warning = "warning: out.cells/0001.segment is corrupt; the affected runs will be recomputed";
     assert_eq!(run_notes(&sandbox, &[]), warning);
     assert!(read_results(&sandbox, "out") == before);
 }
@@ -119,7 +119,7 @@ fn a_cache_from_another_version_is_removed_with_a_note() {
     let mut bytes = fs::read(&file).expect("the file exists");
     bytes[20] ^= 1;
     fs::write(&file, bytes).expect("the sandbox is writable");
-    let note = "note: out.cells: removed what another version of the program had left";
+    let note = "note: out.cells: removed runs that were cached by another version of ceiling";
     assert_eq!(run_notes(&sandbox, &[]), note);
 }
 

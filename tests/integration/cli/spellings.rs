@@ -2,14 +2,14 @@
 
 use super::Sandbox;
 
-/// A scenario with every such key, each written as `standard|old`.
-const BOTH: &str = r#"agents = 4
+/// A scenario with every such key except that of `history`, each written as `standard|old`.
+const BOTH: &str = r#"agents = [4]
 replicates = 2
 duration = "60 s"
 [workload]
 arrivals.poisson.rate = "1 /s"
-task = { solve = "1 s", input = 100, output = 10 }
-history = { max_tokens|longest = 900, compacted = 100 }
+task.solve = "1 s"
+tokens = { input = 100, output = 10 }
 phase = [{ name = "a", duration|lasts = "20 s", load = 1 }, { name = "b", duration|lasts = "40 s", load = 2 }]
 problems = { count = 20 }
 [provider]
@@ -25,7 +25,6 @@ name = "hub"
 transport.retry.max_delay|longest = "9 s"
 learning.shared_store.queue_capacity|queue_places = 50
 [topology.coordination.hub]
-result = "1 ms"
 queue_capacity|queue_places = 40
 supervisor = { tokens_per_turn = 10, max_tokens|longest = 800, compacted = 100 }
 [[topology]]
@@ -62,6 +61,17 @@ fn both_spellings_give_the_same_scenario_without_a_warning() {
     assert_eq!(standard, old);
     assert!(standard.contains("\ntries = 4  # same as `max_attempts`\n"), "{standard}");
     assert_eq!(show(&standard, &[]), standard);
+}
+
+/// A history needs closed-loop clients, which exclude phases.
+#[test]
+fn the_limit_of_a_history_has_two_spellings() {
+    let [standard, old] = ["max_tokens", "longest"].map(|key| {
+        let history = format!("workload.tokens.history = {{ per_turn = 50, {key} = 900, compacted = 100 }}");
+        show(&super::compare::HUB.replace("seed = 1", &history), &[])
+    });
+    assert_eq!(standard, old);
+    assert!(standard.contains("  # same as `max_tokens`\n"), "{standard}");
 }
 
 #[test]

@@ -111,7 +111,11 @@ fn the_manifest_contains_the_sweep() {
     let manifest: serde_json::Value =
         serde_json::from_slice(&sandbox.contents("out")["manifest.json"]).expect("valid JSON");
     let shown = sandbox.ceiling(&["show", "scenario.toml"]);
-    assert_eq!(manifest["resolved_scenario"].as_str(), Some(shown.data()));
+    // `show` adds a comment to each key that has a second spelling.
+    let lines =
+        shown.data().lines().map(|line| line.split_once("  # same as ").map_or(line, |(code, _)| code));
+    let expected: String = lines.map(|line| format!("{line}\n")).collect();
+    assert_eq!(manifest["resolved_scenario"].as_str(), Some(expected.as_str()));
 }
 
 #[test]
@@ -146,7 +150,7 @@ fn a_requested_map_is_drawn_only_with_at_least_two_agent_counts() {
     let map = "[sweep.map]\nmetric = \"hub_cpu_ratio\"\ncontours = [\"80 %\", 0.95]\n";
     let sandbox = Sandbox::with(format!("{GOOD}{SWEEP}{map}"));
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]).data();
-    assert!(read_file(&sandbox, "out", "map.svg").contains("Where does hub CPU pass 80 % and 0.95?"));
+    assert!(read_file(&sandbox, "out", "map.svg").contains("Where does hub CPU cross 80 % and 0.95?"));
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "one", "--agents", "5"]).data();
     assert!(!sandbox.names("one").contains(&"map.svg".to_owned()));
     let shown = sandbox.ceiling(&["show", "scenario.toml"]).data().to_owned();

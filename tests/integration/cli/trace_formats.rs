@@ -155,7 +155,11 @@ fn an_initial_gap_within_an_explicit_duration_is_kept_and_reported() {
     sandbox.write("trace.csv", "arrival_s,work_s\n50,1\n51,1\n52,1\n");
     let output = sandbox.ceiling(&["check", "scenario.toml"]);
     assert_eq!(output.code, Some(0));
-    assert!(output.stderr.starts_with("note: nothing arrives in the first 50"), "{}", output.stderr);
+    assert!(
+        output.stderr.starts_with("note: the trace has no arrivals in its first 50"),
+        "{}",
+        output.stderr
+    );
 }
 
 #[test]
@@ -164,17 +168,17 @@ fn ambiguous_numbers_and_dates_are_rejected() {
         (
             replay("csv"),
             "arrival_s,work_s\n0,\"1,234\"\n1,2\n",
-            "line 2: `1,234` in column `work_s` may be 1234 or 1.234",
+            "line 2: `1,234` in column `work_s` is ambiguous: it could be 1234 or 1.234",
         ),
         (
             replay("csv"),
             "arrival_s;work_s\n0;7\n1;1.234\n",
-            "line 3: `1.234` in column `work_s` may be 1234 or 1.234",
+            "line 3: `1.234` in column `work_s` is ambiguous: it could be 1234 or 1.234",
         ),
         (
             EMPIRICAL.into(),
             "seconds\n\"1,234\"\n",
-            "line 2: `1,234` in column `seconds` may be 1234 or 1.234",
+            "line 2: `1,234` in column `seconds` is ambiguous: it could be 1234 or 1.234",
         ),
         (replay("azure_llm"), &AZURE.replace("2024-02-12 ", "2/12/2024 "), "is not a date and time such as"),
         (replay("azure_llm"), &AZURE.replace("2024-02-12 23:", ""), "is not a date and time such as"),
@@ -190,7 +194,7 @@ fn failed_calls_are_skipped_with_a_note() {
     let sandbox = Sandbox::with(replay("burstgpt"));
     sandbox.write("trace.csv", BURST);
     let output = sandbox.ceiling(&["run", "scenario.toml", "--format", "csv"]);
-    assert!(output.stderr.contains("note: trace.csv: 1 call that failed is left out"), "{}", output.stderr);
+    assert!(output.stderr.contains("note: trace.csv: skipped 1 failed call"), "{}", output.stderr);
     let without = BURST.replace("46,GPT-4,87,0,87,API log\n", "");
     assert_eq!(
         digest(&replay("burstgpt"), BURST.as_bytes()),
@@ -209,8 +213,8 @@ fn a_run_without_arrivals_is_reported() {
                    [workload.arrivals.poisson]\nrate = \"0.000001 /s\"\n\
                    [[topology]]\nname = \"hub\"\n[topology.coordination.hub]\n";
     let output = Sandbox::with(poisson).ceiling(&["run", "scenario.toml"]);
-    assert!(output.data().contains("nothing arrived"), "{}", output.stdout);
-    assert!(output.stderr.contains("note: nothing arrived in"), "{}", output.stderr);
+    assert!(output.data().contains("no arrivals"), "{}", output.stdout);
+    assert!(output.stderr.contains("note: no tasks arrived in"), "{}", output.stderr);
 }
 
 #[cfg(target_os = "linux")]

@@ -50,19 +50,19 @@ fn mean(sandbox: &Sandbox, metric: &str) -> f64 {
 #[test]
 fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
     let cases = [
-        ("answers/timeouts_forever", "nothing completes"),
-        ("answers/hub_dies", "down from 60 s on"),
+        ("answers/timeouts_forever", "no work completes"),
+        ("answers/hub_dies", "down from 60 s onward"),
         ("answers/start_within", "starts later than `start_within` (5 s)"),
         ("answers/deadline_missed", "100 % of the work misses its `deadline`"),
         ("answers/backlog_dead_hub", "work is stuck"),
-        ("troubled/provider_dies", "the provider is down from 500 s on"),
-        ("troubled/most_calls_fail", "the provider is faulty from 60 s on"),
-        ("troubled/shard_dies", "(shard 1) is down from 100 s on, and 2"),
+        ("troubled/provider_dies", "the provider is down from 500 s onward"),
+        ("troubled/most_calls_fail", "the provider is faulty from 60 s onward"),
+        ("troubled/shard_dies", "(shard 1) is down from 100 s onward, and 2"),
         ("troubled/updates_are_lost", "of the updates are lost"),
-        ("troubled/calls_fail", "25 % of the work is given up"),
+        ("troubled/calls_fail", "25 % of the work is abandoned"),
         ("troubled/backlog_times_out", "work is stuck, and 20 of the jobs"),
-        ("troubled/network_fails", "the network is faulty from 100 s on, and 100 %"),
-        ("troubled/calls_hang", "of the clients wait for work that hangs"),
+        ("troubled/network_fails", "the network is faulty from 100 s onward, and 100 %"),
+        ("troubled/calls_hang", "of the clients wait for work that never completes"),
     ];
     for (case, violation) in cases {
         let sandbox = sandbox(case);
@@ -72,7 +72,7 @@ fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
             let answer = answer(&sandbox, command, options);
             let first = first_sentence(&answer);
             assert!(
-                first.contains("does not succeed") && first.contains(violation),
+                first.contains("the work fails") && first.contains(violation),
                 "{case}, {command}: {answer}"
             );
         }
@@ -88,7 +88,7 @@ fn a_limit_on_late_starts_makes_find_size_for_start_within() {
     assert!(answer(&sandbox, "find", &SEARCH).contains("with 7 agents: 93 %"));
     // 100 jobs arrive at once, and each job that has to wait starts a minute late.
     let sized = answer(&sandbox, "find", &[&SEARCH[..], &["--limit", "late starts <= 1 %"]].concat());
-    assert!(sized.contains("this work needs 9") || sized.contains("this work needs 100"), "{sized}");
+    assert!(sized.contains("hub: needs 9") || sized.contains("hub: needs 100"), "{sized}");
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn overload_has_no_steady_state_whatever_the_work_waits_for() {
 fn overload_in_a_phase_is_not_averaged_away() {
     let answer = answer(&sandbox("answers/peak_overload"), "run", &[]);
     assert!(answer.contains("not enough: the system is overloaded in phase `test`"), "{answer}");
-    assert!(answer.contains("drains about 10 min after it"), "{answer}");
+    assert!(answer.contains("drains about 10 min after the phase ends"), "{answer}");
 }
 
 #[test]
@@ -172,25 +172,26 @@ fn rare_long_tasks_and_a_repaired_outage_are_not_violations() {
 
 #[test]
 fn a_run_that_is_too_short_gives_no_verdict() {
-    assert!(answer(&sandbox("troubled/run_too_short"), "run", &[]).starts_with("hub: unknown for 10 agents"));
+    assert!(
+        answer(&sandbox("troubled/run_too_short"), "run", &[]).starts_with("hub: undecided for 10 agents")
+    );
 }
 
 #[test]
 fn work_that_completes_after_the_measurement_window_counts_as_done() {
     let scenario = of_package("scenarios/questions/02_jobs_that_hang.toml");
     let output = Sandbox::with("").ceiling(&["run", &scenario.to_string_lossy(), "--quiet"]);
-    assert!(
-        output.stdout.starts_with("reviews: with 8 agents, the work is done after 7.06 h"),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.starts_with("reviews: with 8 agents, the work takes 7.06 h"), "{}", output.stdout);
 }
 
 #[test]
-fn the_verdict_is_unknown_if_peak_utilization_cannot_be_derived_from_the_mean() {
+fn the_verdict_is_undecided_if_peak_utilization_cannot_be_derived_from_the_mean() {
     for case in ["peak_with_heartbeats", "spike_before_long_step", "calls_fail_late"] {
         let answer = answer(&sandbox(&format!("troubled/{case}")), "run", &[]);
-        assert!(answer.contains(": unknown for") && answer.contains("only a mean"), "{case}: {answer}");
+        assert!(
+            answer.contains(": undecided for") && answer.contains("only mean utilization"),
+            "{case}: {answer}"
+        );
     }
 }
 
@@ -216,7 +217,7 @@ fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
         let by_default = answer(&sandbox, command, options);
         assert!(named.iter().all(|default| by_default.contains(default)), "{by_default}");
         let written = answer(&sandbox, command, &[options, &set].concat());
-        assert!(!written.contains("Defaults"), "{written}");
+        assert!(!written.contains("default values"), "{written}");
     }
 }
 
