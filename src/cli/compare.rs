@@ -34,6 +34,12 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
         ));
     }
     let comparison = Comparison::of(&pairs(base, new), options.gate());
+    if let Some(metric) = newer_than_baseline(&comparison, options).filter(|_| !options.json) {
+        print(&format!(
+            "not compared: the baseline has no values of {}. For the other metrics:\n",
+            metric.spoken()
+        ))?;
+    }
     print(&if options.json { comparison_json(&comparison) } else { comparison_table(&comparison) })?;
     ci_output::deliver(&comparison, options, &scenarios)?;
     outcome(&comparison, options)

@@ -70,7 +70,11 @@ fn verdict(backtest: &Backtest) -> String {
                 .to_owned()
         }
         [] => format!("The forecast matches: it predicts {accuracy}.\n"),
-        _ => format!("The forecast misses on {}. It predicts {accuracy}.\n", missed.join(", ")),
+        _ => format!(
+            "The forecast misses: {}. The larger error of {} is {error_pct:.1} %.\n",
+            missed.join(", "),
+            main.join(" and ")
+        ),
     };
     match &backtest.likely_cause {
         Some(cause) => format!("{verdict}Likely cause: {cause}.\n"),
@@ -82,8 +86,9 @@ fn verdict(backtest: &Backtest) -> String {
 fn holdout_section(backtest: &Backtest, work_name: &str, rate_unit: RateUnit) -> String {
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
     let agents = if *agent_count == 1 { "agent" } else { "agents" };
-    let mut text =
-        format!("\nHoldout: {work_count} {work_name} in {length_s:.0} s, with {agent_count} {agents}.\n");
+    let mut text = format!(
+        "\nHoldout: {work_count} {work_name} in {length_s:.0} s, simulated with {agent_count} {agents}.\n"
+    );
     if backtest.comparisons.is_empty() {
         return text;
     }

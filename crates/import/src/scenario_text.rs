@@ -119,7 +119,8 @@ impl Writer<'_> {
             Parameter { key: key.to_owned(), mean, half_width, unit: "s", count, how: how.to_owned() };
         self.parameters.push(parameter);
         let interval = half_width.map(|half| format!(" ± {}", duration(half))).unwrap_or_default();
-        format!("# {count} observations: mean {}{interval}, cv {:.2}; {how}", duration(mean), sample.cv())
+        let noun = if count == 1 { "observation" } else { "observations" };
+        format!("# {count} {noun}: mean {}{interval}, cv {:.2}; {how}", duration(mean), sample.cv())
     }
 
     /// Records `estimate` as a parameter, and writes a TOML comment that describes it.

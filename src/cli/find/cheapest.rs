@@ -23,13 +23,19 @@ struct Knob {
 struct Need {
     topology: String,
     key: String,
+    /// The unit of both values; empty for a plain number.
+    unit: String,
     current: f64,
-    /// `None` if no value in the range meets the limits.
+    /// `None` if the search found no value that meets the limits and lets the work succeed.
     needed: Option<f64>,
     price: f64,
 }
 
 impl Need {
+    fn with_unit(&self, value: f64) -> String {
+        format!("{} {}", number(value), self.unit).trim_end().to_owned()
+    }
+
     fn cost(&self) -> Option<f64> {
         self.needed.map(|needed| (needed - self.current).abs() * self.price)
     }
@@ -96,31 +102,37 @@ fn need(loaded: &Loaded, found: &FoundCeiling, knob: &Knob, topology: String) ->
         return Err(Failure::usage(message).help(format!("remove `--knob {}`", knob.text)));
     }
     let (_, ends) = key::between(&loaded.file, &knob.text)?;
-    let current = match VariedKey::is_size(&key) {
-        true => loaded.scenario.agent_counts[0].into(),
-        false => VariedKey::of(&loaded.file, &key).map_or(0.0, |varied| varied.value),
+    let (current, unit) = match VariedKey::is_size(&key) {
+        true => (loaded.scenario.agent_counts[0].into(), String::new()),
+        false => {
+            VariedKey::of(&loaded.file, &key).map(|varied| (varied.value, varied.unit)).unwrap_or_default()
+        }
     };
+    // For a continuous knob, `holds_at` is only an end of the bracket around the crossing.
+    let crossing = found.estimate.filter(|_| !found.per_replicate.is_empty()).map(|estimate| estimate.mean);
+    let value = |holds_at: f64| crossing.map_or(holds_at, |value| ceiling_numbers::rounded(value, 3));
     // If the limits break below the value that is enough, the knob must go up. Otherwise it must go down.
     let needed = |enough: f64| match found.breaks_at {
-        Some(breaks) if breaks < enough => current.max(enough),
-        Some(_) => current.min(enough),
+        Some(breaks) if breaks < enough => current.max(value(enough)),
+        Some(_) => current.min(value(enough)),
         // The limits hold across the whole range. Values outside it were not tested.
         None => current.clamp(ends.0, ends.1),
     };
     let needed = found.holds_at.filter(|_| found.violation().is_none()).map(needed);
-    Ok(Need { topology, key, current, needed, price: knob.price })
+    Ok(Need { topology, key, unit, current, needed, price: knob.price })
 }
 
-/// Formats a whole number without decimals, and any other with three.
+/// Formats a number with at most six significant digits, or in full if it is whole.
 fn number(value: f64) -> String {
-    if value.fract() == 0.0 { value.to_string() } else { format!("{value:.3}") }
+    if value.fract() == 0.0 { value } else { ceiling_numbers::rounded(value, 6) }.to_string()
 }
 
 /// Formats a verdict for each topology, and a table. `needs` must be sorted by topology, then by cost.
 fn cost_report(needs: &[Need]) -> String {
     let mut text = String::new();
-    let mut rows =
-        vec![["topology", "knob", "current", "needed", "unit price", "cost", ""].map(str::to_owned).to_vec()];
+    let mut rows = vec![
+        ["topology", "knob", "current", "needed", "unit price", "added cost", ""].map(str::to_owned).to_vec(),
+    ];
     let mut last = None;
     for need in needs {
         let cost = need.cost();
@@ -129,24 +141,24 @@ fn cost_report(needs: &[Need]) -> String {
             text += &match need.needed.zip(cost) {
                 Some((_, 0.0)) => format!("{}: already meets all limits.\n", need.topology),
                 Some((needed, cost)) => format!(
-                    "{}: the cheapest option is {} = {} (currently {}), at a cost of {}.\n",
+                    "{}: the cheapest option is {} = {} (currently {}), at an added cost of {}.\n",
                     need.topology,
                     need.key,
-                    number(needed),
-                    number(need.current),
+                    need.with_unit(needed),
+                    need.with_unit(need.current),
                     number(cost)
                 ),
-                None => format!("{}: none of the settings searched meets the limits.\n", need.topology),
+                None => format!("{}: the searches found no sufficient setting.\n", need.topology),
             };
         }
-        let or_none = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), number);
+
         rows.push(vec![
             need.topology.clone(),
             need.key.clone(),
-            number(need.current),
-            or_none(need.needed),
+            need.with_unit(need.current),
+            need.needed.map_or_else(|| "–".to_owned(), |needed| need.with_unit(needed)),
             number(need.price),
-            or_none(cost),
+            cost.map_or_else(|| "–".to_owned(), number),
             String::new(),
         ]);
     }
@@ -158,7 +170,7 @@ mod tests {
     use super::*;
 
     fn need_of(key: &str, current: f64, needed: Option<f64>, price: f64) -> Need {
-        Need { topology: "hub".to_owned(), key: key.to_owned(), current, needed, price }
+        Need { topology: "hub".to_owned(), key: key.to_owned(), unit: String::new(), current, needed, price }
     }
 
     #[test]
@@ -166,13 +178,13 @@ mod tests {
         let needs = [need_of("cores", 8.0, Some(10.0), 40.0), need_of("agents", 5.0, None, 1.0)];
         let cost_report = cost_report(&needs);
         assert!(
-            cost_report
-                .starts_with("hub: the cheapest option is cores = 10 (currently 8), at a cost of 80.\n"),
+            cost_report.starts_with(
+                "hub: the cheapest option is cores = 10 (currently 8), at an added cost of 80.\n"
+            ),
             "{cost_report}"
         );
         assert!(
-            super::cost_report(&needs[1..])
-                .starts_with("hub: none of the settings searched meets the limits.\n")
+            super::cost_report(&needs[1..]).starts_with("hub: the searches found no sufficient setting.\n")
         );
     }
 

@@ -15,6 +15,7 @@ pub(super) fn of(file: &ScenarioFile, key: &str) -> Result<VariedKey, Failure> {
                      `--over` to search for the agent count, or use open arrivals such as \
                      [workload.arrivals.poisson]"
             }
+            false if VariedKey::is_size(key) => "omit `--over` to search for the agent count",
             false => "name a key as you would for `--set`; `ceiling show` prints all keys",
         };
         Failure::usage(format!("`{key}` is not a positive number in this scenario")).help(help)

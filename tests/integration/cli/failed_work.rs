@@ -101,7 +101,10 @@ fn a_backlog_within_the_burst_does_not_saturate_the_provider() {
         "#,
     );
     let by_default = answer(&sandbox, "run", &[]);
-    assert!(by_default.contains("are done after") && !by_default.contains("Bottleneck"), "{by_default}");
+    assert!(
+        by_default.contains("the backlog is done after") && !by_default.contains("Bottleneck"),
+        "{by_default}"
+    );
     let limited = answer(&sandbox, "run", &["--set", "ceiling.limits=['late starts <= 5 %']"]);
     assert!(limited.contains("are enough (late starts"), "{limited}");
 }

@@ -36,6 +36,20 @@ fn the_answer_and_table_give_the_ceiling_and_the_bottleneck() {
     assert_eq!(sandbox.names("results"), ["scenario_ceilings", "scenario_ceilings.cells"]);
 }
 
+/// The price must apply to the value at which the limit is crossed, not to an end of the range.
+#[test]
+fn a_priced_continuous_knob_needs_the_same_value_as_without_a_price() {
+    let sandbox = Sandbox::with(super::compare::HUB);
+    let knob = "topology.coordination.hub.result.exponential.mean=10ms..150ms@2";
+    let output =
+        sandbox.ceiling(&["find", "scenario.toml", "--topology", "hub", "--agents", "300", "--knob", knob]);
+    let answer = output.data().lines().next().unwrap_or_default();
+    let needed_ms = answer.split_once(" = ").and_then(|(_, rest)| rest.split_once(" ms (currently 150 ms)"));
+    let needed_ms: f64 = needed_ms.and_then(|(number, _)| number.parse().ok()).expect(answer);
+    // 300 agents finish a task every 9.8 s, and 2 cores may be 80 % utilized: 1.6 × 9.8 s ÷ 300 = 52 ms.
+    assert!((needed_ms - 52.0).abs() < 3.0, "{answer}");
+}
+
 /// The ceiling is about 92 agents.
 #[test]
 fn the_answer_says_whether_the_given_agent_count_is_supported() {

@@ -62,7 +62,7 @@ fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
         ("troubled/calls_fail", "25 % of the work is abandoned"),
         ("troubled/backlog_times_out", "work is stuck, and 20 of the jobs"),
         ("troubled/network_fails", "the network is faulty from 100 s onward, and 100 %"),
-        ("troubled/calls_hang", "of the clients wait for work that never completes"),
+        ("troubled/calls_hang", "of the clients wait for work that does not complete within the run"),
     ];
     for (case, violation) in cases {
         let sandbox = sandbox(case);
@@ -141,7 +141,7 @@ fn slow_work_is_not_stuck() {
     {
         let sandbox = sandbox(&format!("troubled/{case}"));
         let answer = answer(&sandbox, "run", &[]);
-        assert!(answer.contains("are done after"), "{case}: {answer}");
+        assert!(answer.contains("the backlog is done after"), "{case}: {answer}");
         assert!((mean(&sandbox, "backlog_done_s_max") / done_s - 1.0).abs() < 0.01, "{case}: {answer}");
     }
 }

@@ -212,9 +212,11 @@ fn caption_y(scene: &mut Scene, row: &Row<'_>, totals: Option<&Totals>) {
             Axis::linear(&*measure.label, measure.unit.clone()).caption(Scale::Linear)
         }
         (Heights::Amounts, Some(unit)) => format!("{}; totals {unit}", measure.label),
-        (Heights::Shares, Some("")) => format!("share of {}; total above each bar", measure.label),
-        (Heights::Shares, Some(unit)) => format!("share of {}; total {unit} above each bar", measure.label),
-        (Heights::Shares, None) => format!("share of {}", measure.label),
+        (Heights::Shares, Some("")) => format!("fraction of {}; total above each bar", measure.label),
+        (Heights::Shares, Some(unit)) => {
+            format!("fraction of {}; total {unit} above each bar", measure.label)
+        }
+        (Heights::Shares, None) => format!("fraction of {}", measure.label),
     };
     scene.text(Text::new(caption, row.caption_at.moved(0.0, 0.85 * LABEL_PX), LABEL_PX, SUBTITLE));
 }

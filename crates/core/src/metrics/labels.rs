@@ -5,7 +5,7 @@ use super::MetricKey;
 /// The statistics that can end the name of a metric.
 const QUALIFIERS: [&str; 6] = ["mean", "p50", "p90", "p95", "p99", "max"];
 /// Table headings that are accepted as names of metrics.
-const HEADERS: [(&str, MetricKey); 21] = [
+const HEADERS: [(&str, MetricKey); 22] = [
     ("tasks/s", MetricKey::Throughput),
     ("latency", MetricKey::TaskLatencyMean),
     ("p50", MetricKey::TaskLatencyP50),
@@ -18,6 +18,7 @@ const HEADERS: [(&str, MetricKey); 21] = [
     ("busiest", MetricKey::BusiestResource),
     ("messages/task", MetricKey::Messages),
     ("redundant/task", MetricKey::RedundantSolves),
+    ("redundant", MetricKey::RedundantSolves),
     ("cpu/task", MetricKey::CoordinationCpu),
     ("cost/task", MetricKey::Cost),
     ("paths", MetricKey::PathsRealised),

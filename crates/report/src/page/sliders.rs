@@ -1,6 +1,7 @@
 //! Finds the most influential parameters of a scenario, which the page offers as sliders.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::internal::Spelling;
 use ceiling_scenario::{Model, Parameter};
 use ceiling_study::experiment::{Cell, Plan, execute};
 use serde_json::{Value, json};
@@ -55,7 +56,7 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     found.truncate(COUNT);
     let to_json = |(_, parameter, topology): &(f64, Parameter, &str)| {
         let Parameter { path, label, text, .. } = parameter;
-        json!({ "path": path, "label": label, "text": text, "topology": topology })
+        json!({ "path": path, "label": Spelling::standard_path(label), "text": text, "topology": topology })
     };
     found.iter().map(to_json).collect()
 }

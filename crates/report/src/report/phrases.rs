@@ -89,10 +89,10 @@ fn violation(violation: &Violation) -> String {
             format!("no work completes, because model calls exceed their timeout of {}", duration(*timeout_s))
         }
         Violation::Unfinished { ratio, is_of_clients: true } => {
-            format!("{} of the clients wait for work that never completes", brief(*ratio))
+            format!("{} of the clients wait for work that does not complete within the run", brief(*ratio))
         }
         Violation::Unfinished { ratio, .. } => {
-            format!("{} of the work never completes", brief(*ratio))
+            format!("{} of the work does not complete within the run", brief(*ratio))
         }
         Violation::Failed(failed) => failure(*failed),
         Violation::Late { metric: MetricKey::LateStarts, ratio, key, allowed } => {

@@ -1,6 +1,7 @@
 //! Reports how each parameter affects the ceiling, as a table, CSV and JSON.
 
 use ceiling_scenario::Variation;
+use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity, relative_change};
 use ceiling_study::experiment::{Ending, FoundBeside, FoundCeiling, Sensitivity, Tried};
 use serde_json::{Value, json};
@@ -152,8 +153,11 @@ impl Row<'_> {
     }
 
     fn fields(&self, topology: &str) -> Vec<String> {
-        let mut fields =
-            vec![topology.to_owned(), self.tried.parameter.label.clone(), self.tried.parameter.text.clone()];
+        let mut fields = vec![
+            topology.to_owned(),
+            Spelling::standard_path(&self.tried.parameter.label),
+            self.tried.parameter.text.clone(),
+        ];
         for is_higher in [false, true] {
             let found = self.effects.iter().find(|(variation, _)| (variation.change > 0.0) == is_higher);
             fields.extend(match found {
@@ -201,7 +205,8 @@ pub fn sensitivity_table(study: &Study<'_>, sensitivities: &[Sensitivity]) -> St
             ("cannot be varied", &sorted.refused),
         ];
         for (class, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
-            let labels: Vec<&str> = list.iter().map(|row| row.tried.parameter.label.as_str()).collect();
+            let labels: Vec<String> =
+                list.iter().map(|row| Spelling::standard_path(&row.tried.parameter.label)).collect();
             notes += &format!("{name}: {class}: {}\n", labels.join(", "));
         }
     }

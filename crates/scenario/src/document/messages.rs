@@ -7,8 +7,8 @@ use ceiling_core::quantities::{HELP_SEPARATOR, listed};
 use super::bare;
 use super::error::Mistake;
 use super::rejection::{Found, Rejection};
-use super::suggest;
 use super::spelling::Spelling;
+use super::suggest;
 use super::tree::{Content, Entry, NodeId, Tree};
 
 impl Rejection {

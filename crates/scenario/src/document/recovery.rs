@@ -6,8 +6,8 @@ use super::error::Mistake;
 use super::messages;
 use super::placeholder;
 use super::rejection::Rejection;
-use super::suggest;
 use super::spelling::Spelling;
+use super::suggest;
 use super::tree::{Entry, NodeId, Tree};
 
 /// The maximum number of errors in one report.
@@ -119,13 +119,7 @@ impl Recovery {
     }
 
     /// Reports an unknown key, with the most specific hint available.
-    pub(super) fn reject_key(
-        &mut self,
-        tree: &Tree,
-        table: NodeId,
-        entry: &Entry,
-        known: &[&'static str],
-    ) {
+    pub(super) fn reject_key(&mut self, tree: &Tree, table: NodeId, entry: &Entry, known: &[&'static str]) {
         let is_standard = |name: &&str| Spelling::ALL.iter().all(|spelling| spelling.old != *name);
         let known: &[&'static str] = &known.iter().copied().filter(is_standard).collect::<Vec<_>>();
         let is_unused = |name: &&&'static str| tree.entry(table, name).is_none();

@@ -33,6 +33,14 @@ impl Spelling {
         Self::named(key).find(|spelling| spelling.tables.contains(&table))
     }
 
+    /// Returns a dotted path with its last key in the standard spelling.
+    pub fn standard_path(path: &str) -> String {
+        let Some((tables, key)) = path.rsplit_once('.') else { return path.to_owned() };
+        // The name of a list's element can stand between the table's key and the last key.
+        let spelling = tables.rsplit('.').take(2).find_map(|table| Spelling::of(table, key));
+        format!("{tables}.{}", spelling.map_or(key, |spelling| spelling.standard))
+    }
+
     /// The entries that have `key` as either spelling, in any table.
     pub fn named(key: &str) -> impl Iterator<Item = Spelling> {
         Self::ALL.into_iter().filter(move |spelling| spelling.standard == key || spelling.old == key)

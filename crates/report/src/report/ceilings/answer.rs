@@ -20,7 +20,7 @@ const ROUNDED_MAX: u64 = 100;
 
 /// The sentence for a search that exhausted its event budget.
 const BUDGET_EXHAUSTED: &str =
-    " The search stopped there because it ran out of events. Increase `--events-max` or `[budget]`.";
+    " The search ran out of events, so nothing more is known. Increase `--events-max` or `[budget]`.";
 
 /// States how many agents each topology supports or needs, and names its bottleneck.
 pub(super) fn answers(study: &CeilingStudy<'_>) -> String {
@@ -42,9 +42,9 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let is_cut_off = found.ending == Ending::BudgetSpent && found.estimate.is_none();
     let doubt = found.check().and_then(|check| check.doubt).map(doubt);
     let doubt = doubt.map(|doubt| {
-        format!(" This considers only the limits. Whether the work succeeds is undecided: {doubt}.")
+        format!("it is unknown whether the work succeeds: {doubt}. Judged only by the limits: ")
     });
-    format!("{name}: {answer}{}", doubt.unwrap_or_default())
+    format!("{name}: {}{answer}", doubt.unwrap_or_default())
         + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
         + &assumptions(&study.loaded.scenario)
         + &caveats_at_ceiling(study, found)
@@ -75,8 +75,9 @@ pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<
         (None, _) => " The search ended at that value without violating any limit.".to_owned(),
     };
     let metric = check.violations.first().and_then(Violation::metric).filter(|_| found.holds_at.is_some());
-    let advice =
-        metric.map(|metric| format!(" To account for this, add the limit \"{} <= 1 %\".", metric.words().0));
+    let advice = metric.map(|metric| {
+        format!(" To make the search avoid this, add the limit \"{} <= 1 %\".", metric.words().0)
+    });
     Some(format!("{}.{origin}{}", failing(&setting, &violation(found)), advice.unwrap_or_default()))
 }
 
@@ -169,6 +170,7 @@ fn needed(found: &FoundCeiling) -> String {
         (None, None, Some(breaks_at)) if found.ending == Ending::BudgetSpent => {
             format!("needs more than {}. {}", agents(breaks_at), cause(found, ""))
         }
+        (None, None, None) if found.ending == Ending::BudgetSpent => "undecided.".to_owned(),
         (None, None, _) => format!("no number of agents meets the limits. {}", cause(found, "")),
     };
     let too_many = found.too_many.as_ref().map(|too_many| match (too_many.estimate, too_many.ending) {

@@ -90,6 +90,7 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     }
     let at = |value: Option<f64>| value.map_or_else(dash, |value| format!("{}{unit}", exact(value)));
     match (found.ending, &study.searched) {
+        (Ending::BudgetSpent, _) if found.holds_at.or(found.breaks_at).is_none() => "undecided".to_owned(),
         (Ending::HoldsThroughout, Searched::Need(_, (min, _))) => format!("{min}{unit} is enough"),
         (Ending::HoldsThroughout, _) if found.is_need => format!("at most {}", at(found.holds_at)),
         (Ending::HoldsThroughout, _) => format!("at least {}", at(found.holds_at)),

@@ -150,7 +150,7 @@ const DIGITS: usize = 4;
 fn number(metric: MetricKey, value: f64) -> String {
     match metric.unit() {
         "s" => Notation::Seconds.number(value, DIGITS),
-        "1/s" => format!("{} /s", Notation::Plain.number(value, DIGITS)),
+        "1/s" => format!("{} /s", ceiling_numbers::significant(value, DIGITS)),
         "currency" => price(value),
         "B" => format!("{} B", Notation::Plain.number(value, DIGITS)),
         _ if metric != MetricKey::LoadImbalance && metric.name().contains("_ratio") => {

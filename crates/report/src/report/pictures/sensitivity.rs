@@ -1,9 +1,10 @@
-//! Charts how much a ceiling changes when each parameter is 10 % lower or higher, with one chart per topology.
+//! Charts how much a ceiling changes when each parameter is lowered or raised, with one chart per topology.
 
 use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Colour, IntervalBar, IntervalBars, Key, Part, Sample, Unit,
 };
 use ceiling_scenario::Variation;
+use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::Sensitivity;
 
@@ -53,8 +54,8 @@ fn chart(study: &Study<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
         return None;
     }
     let rows = sorted.moving.iter().take(ROWS_MAX).map(row);
-    let axis = Axis::linear(format!("change in the ceiling"), Unit::Ratio);
-    let parts = [Part::new("parameter 10 % lower", PARTS[0]), Part::new("parameter 10 % higher", PARTS[1])];
+    let axis = Axis::linear("change in the ceiling", Unit::Ratio);
+    let parts = [Part::new("lower value", PARTS[0]), Part::new("higher value", PARTS[1])];
     let keys = [Key::new("95 % interval", Sample::Interval)];
     let bars = IntervalBars::new(axis).with_rows(rows).with_parts(parts).with_keys(keys);
     let mut heading =
@@ -67,10 +68,10 @@ fn chart(study: &Study<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
 
 fn row(row: &Row<'_>) -> BarRow {
     let values: Vec<String> = row.effects.iter().map(|(variation, _)| changed(variation)).collect();
-    let detail = format!("{}: {}", row.tried.parameter.text, values.join(", ")).replace('-', "−");
+    let detail = format!("{} changed to {}", row.tried.parameter.text, values.join(" or ")).replace('-', "−");
     // Drop the common prefix, because the chart shortens long labels in the middle, where they differ.
-    let label = row.tried.parameter.label.trim_start_matches("workload.");
-    BarRow::new(label.to_owned(), row.effects.iter().map(bar)).with_detail(detail)
+    let label = Spelling::standard_path(row.tried.parameter.label.trim_start_matches("workload."));
+    BarRow::new(label, row.effects.iter().map(bar)).with_detail(detail)
 }
 
 fn bar((variation, effect): &(&Variation, Effect)) -> IntervalBar {

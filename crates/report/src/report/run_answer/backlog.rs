@@ -62,8 +62,10 @@ fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> Strin
             format!("{} {} up after {after}", agents(count), if is_one { "catches" } else { "catch" })
         }
         MetricKey::CaughtUp => format!("{} still catching up after {after}", agents_are(count)),
-        _ if cell.status() == RunStatus::Complete => format!("{} done after {after}", agents_are(count)),
-        _ => format!("{} not done after {after}", agents_are(count)),
+        _ if cell.status() == RunStatus::Complete => {
+            format!("with {}, the backlog is done after {after}", agents(count))
+        }
+        _ => format!("with {}, the backlog is not done after {after}", agents(count)),
     };
     let violations = &size.judgement.violations;
     match violations.iter().all(|one| one.metric() == Some(MetricKey::LateStarts)) {

@@ -64,8 +64,8 @@ const LATENCY_P99: Column =
     Column::new("p99", |_, cell| estimate(cell, MetricKey::TaskLatencyP99, Notation::Seconds));
 const REUSE: Column = Column::new("reuse", |_, cell| estimate(cell, MetricKey::Reuse, Notation::Percent));
 const REDUNDANT: Column =
-    Column::new("redundant/task", |_, cell| estimate(cell, MetricKey::RedundantSolves, Notation::Plain))
-        .noted("redundant/task: solves of a problem that an agent had already solved correctly");
+    Column::new("redundant", |_, cell| estimate(cell, MetricKey::RedundantSolves, Notation::Plain))
+        .noted("redundant: solves per task of a problem that an agent had already solved correctly");
 const STATION_UTILIZATION: Column = Column::new("station utilization", station_utilization);
 const CPU: Column =
     Column::new("CPU/task", |_, cell| estimate(cell, MetricKey::CoordinationCpu, Notation::Seconds))

@@ -8,12 +8,12 @@ use crate::report::Study;
 /// The metrics and their headings. A column is shown only if some value is not zero.
 const COLUMNS: [(MetricKey, &str, Notation); 11] = [
     (MetricKey::Availability, "availability", Notation::Percent),
-    (MetricKey::Halted, "throughput lost", Notation::Percent),
+    (MetricKey::Halted, "throughput lost in faults", Notation::Percent),
     (MetricKey::Lost, "work lost", Notation::Percent),
     (MetricKey::GivenUp, "abandoned", Notation::Percent),
     (MetricKey::Overtaken, "canceled", Notation::Percent),
     (MetricKey::DoneAgain, "duplicates", Notation::Percent),
-    (MetricKey::Redone, "redone/task", Notation::Seconds),
+    (MetricKey::Redone, "repeated service/task", Notation::Seconds),
     (MetricKey::CallFailures, "failed calls/task", Notation::Plain),
     (MetricKey::LostUpdates, "lost updates", Notation::Percent),
     (MetricKey::Conflicts, "conflicts/task", Notation::Plain),

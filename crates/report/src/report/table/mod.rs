@@ -132,7 +132,7 @@ mod tests {
         let rest =
             ["p50", "p99", "coordination p99", "hub CPU", "station utilization", "messages/task", "status"];
         assert_eq!(headings(&Sample::without_problems()), [&first[..], &rest].concat());
-        let rest = ["p99", "reuse", "redundant/task", "station utilization", "CPU/task", "paths", "status"];
+        let rest = ["p99", "reuse", "redundant", "station utilization", "CPU/task", "paths", "status"];
         assert_eq!(headings(&Sample::with_problems()), [&first[..], &rest].concat());
     }
 

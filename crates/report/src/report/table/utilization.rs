@@ -20,8 +20,9 @@ pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
     let has_gates = types.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
     let held: Vec<&str> =
         types.iter().filter(|(kind, _)| *kind == ResourceKind::Held).map(|(_, name)| *name).collect();
-    let names = types.iter().map(|(_, name)| *name).chain(has_gates.then_some("wait at gate"));
-    let heading = ["utilization", "agents"].into_iter().chain(names).map(str::to_owned);
+    let names = types.iter().map(|(_, name)| format!("utilization of {name}"));
+    let heading = ["topology", "agents"].into_iter().map(str::to_owned).chain(names);
+    let heading = heading.chain(has_gates.then(|| "wait at gate".to_owned()));
     let waits = held.iter().map(|name| format!("wait for {name}"));
     let heading = heading.chain(waits).chain([String::new()]).collect();
     let rows = study.cells.iter().map(|cell| {

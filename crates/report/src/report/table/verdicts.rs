@@ -125,6 +125,9 @@ fn margin(judgement: &Judgement, is_searched: bool, notation: Notation) -> Strin
         (Verdict::Undecided { replicate_count: Some(count) }, _) => {
             format!("needs {count} replicates")
         }
+        (Verdict::Undecided { replicate_count: None }, _) if judgement.side != Side::Exact => {
+            "the true value may be beyond the bound".to_owned()
+        }
         (Verdict::Undecided { replicate_count: None }, _) => "too close to the bound to decide".to_owned(),
         (_, Some(margin)) => {
             let ratio = judgement.margin_ratio.map(|ratio| format!(" ({})", Notation::Percent.signed(ratio)));
@@ -148,8 +151,7 @@ fn footnotes(judged: &[Judged<'_>]) -> String {
     let notes = [
         (
             has("holds") || has("does_not_hold"),
-            "✓ holds, ✗ does not hold: the whole 95 % interval meets or violates the bounds. The last \
-                 column is the margin.",
+            "✓ the whole 95 % interval is within the bounds; ✗ it is outside. Last column: distance to the bound.",
         ),
         (has("undecided"), "? undecided: the interval includes a bound. This does not count as a failure."),
         (

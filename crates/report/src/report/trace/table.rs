@@ -1,6 +1,6 @@
 //! Lists the segments of one task's latency in chronological order. They add up to the task's latency.
 
-use ceiling_model::swarm::Fate;
+use ceiling_model::swarm::{Fate, Occupation};
 use ceiling_sim::Trace;
 
 use super::super::dataset::{Dataset, Rows};
@@ -32,6 +32,16 @@ pub fn trace_entries(trace: &Trace) -> Dataset {
         .finish()
 }
 
+/// The name of a station for readers. In files, an agent's model slot is `mind N`.
+fn station_label(name: &str) -> String {
+    name.strip_prefix("mind ").map_or_else(|| name.to_owned(), |number| format!("agent {number}"))
+}
+
+/// The name of a job for readers. Files keep the name `decision`.
+fn job_label(trace: &Trace, occupation: Occupation) -> String {
+    if occupation == Occupation::Decision { "step".to_owned() } else { trace.occupation(occupation) }
+}
+
 /// Formats the segments as a table with a total, followed by the outcomes that agents reused.
 pub fn trace_table(trace: &Trace) -> String {
     let seconds = |seconds: f64| Notation::Seconds.number(seconds, 3);
@@ -45,8 +55,8 @@ pub fn trace_table(trace: &Trace) -> String {
             format!("{:.decimals$} s", (from - task.released_at).as_s()),
             seconds((entry.until - from).as_s()),
             label(entry.part).to_owned(),
-            entry.station.map_or("", |station| trace.station(station)).to_owned(),
-            entry.occupation.map(|occupation| trace.occupation(occupation)).unwrap_or_default(),
+            entry.station.map(|station| station_label(trace.station(station))).unwrap_or_default(),
+            entry.occupation.map(|occupation| job_label(trace, occupation)).unwrap_or_default(),
             entry.behind.map(address).unwrap_or_default(),
         ]);
     }
