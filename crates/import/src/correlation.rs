@@ -63,9 +63,9 @@ pub(super) struct Epochs {
     pub(super) count: usize,
 }
 
-/// Fewer epochs suggest a change in the system rather than random variation. Epochs with fewer than
-/// `WORKFLOWS_PER_EPOCH_MIN` workflows cannot be detected.
+/// The minimum number of epochs in a recording. Fewer suggest a change in the system rather than random variation.
 const EPOCHS_MIN: usize = 10;
+/// The minimum number of workflows per epoch. Shorter epochs cannot be detected.
 const WORKFLOWS_PER_EPOCH_MIN: usize = 8;
 /// A factor with a smaller coefficient of variation is negligible.
 const CV_MIN: f64 = 0.1;

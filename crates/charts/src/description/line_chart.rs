@@ -32,7 +32,7 @@ pub struct Panel {
     pub y: Axis,
     /// The lines.
     pub series: Vec<Series>,
-    /// Reference lines, such as a threshold of 80 % or the ceiling N*.
+    /// Reference lines, such as a threshold of 80 % or a topology's ceiling.
     pub guides: Vec<Guide>,
 }
 

@@ -7,7 +7,7 @@ use super::MetricKey;
 pub enum Better {
     /// Lower is better: latencies, load, wasted work, cost.
     Lower,
-    /// Higher is better: throughput, reuse, right answers.
+    /// Higher is better: throughput, reuse, correct answers.
     Higher,
 }
 
@@ -31,7 +31,7 @@ const NEITHER: &[MetricKey] = &[
     MetricKey::Moves,
 ];
 
-/// Metrics for which higher is better. For all others, lower is.
+/// Metrics for which higher is better. Lower is better for any metric in neither list.
 const HIGHER: &[MetricKey] = &[
     MetricKey::Throughput,
     MetricKey::Availability,

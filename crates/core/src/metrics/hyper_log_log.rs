@@ -39,7 +39,7 @@ impl HyperLogLog {
     #[inline]
     pub fn insert(&mut self, value: u64) {
         let hash = mixed(HASH_KEY, value);
-        // The bit after the counted ones limits the number of zeros.
+        // A sentinel bit caps the number of leading zeros at `RUN_BITS`.
         let run = (hash << INDEX_BITS | 1 << (INDEX_BITS - 1)).leading_zeros();
         let register = &mut self.registers[(hash >> RUN_BITS) as usize];
         *register = (*register).max(run as u8 + 1);

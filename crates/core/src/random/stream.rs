@@ -63,19 +63,19 @@ streams! {
     DEFINITION_TIE = 77, 1, 1;
     /// The CPU time that a hub needs to store the second outcome of a result.
     SECOND_FILING = 78, 1, 1;
-    /// The key of the provider's Retry-After times.
+    /// The provider's Retry-After time. The draw is mixed with the attempt number.
     RETRY_AFTER = 80, 1, 1;
-    /// The key of the outcomes of a model call's attempts.
+    /// Whether an attempt of a model call hangs, fails or succeeds. The draw is mixed with the attempt number.
     ATTEMPT_END = 81, 1, 1;
-    /// The key of the timeouts of a model call's attempts.
+    /// The timeout of an attempt of a model call. The draw is mixed with the attempt number.
     TIMEOUT = 82, 1, 1;
-    /// The key of the delays between a model call's attempts.
+    /// The delay before a model call is retried. The draw is mixed with the attempt number.
     RETRY_DELAY = 83, 1, 1;
-    /// The key of the service times of attempts after a timeout.
+    /// The service time of an attempt after a timeout. The draw is mixed with the attempt number.
     TIME_AFTER_TIMEOUT = 84, 1, 1;
-    /// The key of the times for which a step holds its resources.
+    /// The time for which a step holds a resource. The draw is mixed with the index of the hold.
     HOLD_TIME = 90, 1, 1;
-    /// The key of the delays before an agent asks for a resource again.
+    /// The delay before an agent asks for a resource again. The draw is mixed with the attempt number.
     RESOURCE_RETRY = 91, 1, 1;
     /// Whether a problem is new, similar or from the catalog.
     PROBLEM_KIND = 96, 1, 1;

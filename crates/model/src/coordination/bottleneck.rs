@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 /// The mean demands of the station that saturates first. With N agents and a cycle time of Z outside the station, it
-/// saturates when N(D/(Z + D) + b) = c.
+/// saturates when N(D/(Z + D) + b) = c. D is the demand per step, b the background load per agent, and c the cores.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bottleneck {
     /// Number of cores, c.

@@ -51,7 +51,7 @@ pub struct SharedStore {
     station: StationId,
     handle: SimDuration,
     send: SimDuration,
-    /// Whether inserts, and whether queries, never take CPU time at the store.
+    /// Whether the operation takes no CPU time at the store, for inserts (index 0) and queries (index 1).
     is_free: [bool; 2],
     contents: Contents,
     payloads: SharedPayloads<Packet>,

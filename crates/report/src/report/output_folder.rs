@@ -121,7 +121,8 @@ impl OutputFolder {
     /// keeps its owner, mode and inode.
     ///
     /// # Errors
-    /// Fails if a file cannot be written. The previous files are then unchanged.
+    /// Fails if a file cannot be written, which leaves the previous files unchanged. Also fails if a file cannot be
+    /// renamed or a stale one removed, which can leave a mix of old and new files.
     pub fn write(&self, files: &[OutputFile]) -> Result<(), OutputError> {
         let is_new = !entry_exists(&self.path);
         fs::create_dir_all(&self.path).map_err(|source| self.error(CANNOT_CREATE, source))?;

@@ -79,7 +79,7 @@ impl Trial {
 pub struct Trials {
     /// A trial that covers only the first instant of the run.
     pub beginning: Trial,
-    /// A trial that took clearly longer, or else the longest one that the time budget allowed.
+    /// The first trial that took measurably longer than `beginning`. If none did, the last trial that was run.
     pub longer: Trial,
 }
 

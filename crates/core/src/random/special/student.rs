@@ -7,7 +7,7 @@ use super::beta::{Beta, beta_lower, beta_upper};
 /// P(T ≤ t) with `freedom` > 0 degrees of freedom (not necessarily an integer).
 pub fn student_cdf(freedom: f64, t: f64) -> f64 {
     let square = t * t;
-    // x = ν / (ν + t²), through whichever of x and 1 − x is the smaller.
+    // P(|T| > |t|) is the incomplete beta function at x = ν / (ν + t²). For accuracy, use the smaller of x and 1 − x.
     let both_tails = if square < freedom {
         beta_upper(0.5, freedom / 2.0, square / (freedom + square))
     } else {

@@ -1,5 +1,7 @@
 //! How hubs run multi-step workflows.
 //!
+//! A *visit* is one job at a hub: handling a message, and sending the messages that follow from it.
+//!
 //! A client submits a workflow to the hub of its home agent. The hub handles each result in one visit. A step can start
 //! once the hub has *finished* handling all results that the step needs. If two such visits overlap, the step starts
 //! when the later one ends. That visit also sends the instruction if an agent is idle when the visit starts, or if the

@@ -37,8 +37,8 @@ pub(crate) enum Stage {
 }
 
 impl Stage {
-    /// Whether the job is an execution, or its model call or resource unit. Such a job does not count as CPU time of a
-    /// plane.
+    /// Whether the job executes a step, makes its model call, or holds a resource for it. Such a job does not count as
+    /// CPU time of a plane.
     #[inline]
     pub(crate) fn is_execution(self) -> bool {
         matches!(self, Stage::Executing | Stage::Calling | Stage::Holding)

@@ -21,7 +21,7 @@ pub struct FoundCrossover {
     pub per_replicate: Vec<f64>,
     /// The mean crossover with its 95 % confidence interval.
     pub estimate: Option<Estimate>,
-    /// How the search ended. [`Ending::HoldsThroughout`] means that the curves never cross.
+    /// How the search ended. [`Ending::HoldsThroughout`] means that no crossover was found in the range.
     pub ending: Ending,
     /// Whether the first topology has the smaller value below the crossover. `None` if they never differ significantly.
     pub is_first_smaller: Option<bool>,
