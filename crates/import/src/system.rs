@@ -171,8 +171,8 @@ impl System {
     pub fn warning(&self) -> Option<String> {
         let longer_pct = 100.0 * (self.slowdown? - 1.0);
         Some(format!(
-            "Warning: the scenario is missing a shared resource, so it overestimates ceilings above the recorded \
-             load.\n\
+            "Warning: the scenario is probably missing a shared resource, so it may overestimate ceilings above \
+             the recorded load.\n\
              Some work took {longer_pct:.0} % longer under load, and no detected limit explains this.\n\
              Unless the work itself is heavier at busy times, look for a lock, pool or server, and add \
              it as a `[[resource]]`."

@@ -234,7 +234,10 @@ impl Writer<'_> {
         let unlimited: Vec<&str> = unlimited.collect();
         if !system.workers.is_empty() && !unlimited.is_empty() {
             self.assume(
-                format!("workers are unlimited for {}, because no call queued there", unlimited.join(", ")),
+                format!(
+                    "workers are unlimited for {}, because no queueing was detected there",
+                    unlimited.join(", ")
+                ),
                 "look up the concurrency limit of each role, and add it as a `[[resource]]`",
             );
         }

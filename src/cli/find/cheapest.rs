@@ -139,7 +139,9 @@ fn cost_report(needs: &[Need]) -> String {
         if last != Some(&need.topology) {
             last = Some(&need.topology);
             text += &match need.needed.zip(cost) {
-                Some((_, 0.0)) => format!("{}: already meets all limits.\n", need.topology),
+                Some((needed, _)) if needed == need.current => {
+                    format!("{}: already meets all limits.\n", need.topology)
+                }
                 Some((needed, cost)) => format!(
                     "{}: the cheapest option is {} = {} (currently {}), at an added cost of {}.\n",
                     need.topology,
@@ -186,6 +188,12 @@ mod tests {
         assert!(
             super::cost_report(&needs[1..]).starts_with("hub: the searches found no sufficient setting.\n")
         );
+    }
+
+    #[test]
+    fn a_free_change_is_still_a_change() {
+        let report = cost_report(&[need_of("cores", 8.0, Some(10.0), 0.0)]);
+        assert!(report.starts_with("hub: the cheapest option is cores = 10 "), "{report}");
     }
 
     #[test]

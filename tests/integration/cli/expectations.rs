@@ -93,7 +93,7 @@ fn an_undecided_expectation_passes_and_suggests_more_replicates() {
     let sandbox = Sandbox::with(format!("{GOOD}{FAILS}"));
     let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1"]);
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    assert!(output.stdout.contains("needs 2 replicates"), "{}", output.stdout);
+    assert!(output.stdout.contains("try 2 replicates"), "{}", output.stdout);
     let note = "1 of 1 expectation is undecided, which is not a failure; `--replicates 2` may give a verdict";
     assert!(output.stderr.contains(note), "{}", output.stderr);
 }

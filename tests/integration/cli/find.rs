@@ -31,7 +31,8 @@ fn the_answer_and_table_give_the_ceiling_and_the_bottleneck() {
     assert!(row.contains("peak utilization <= 80 %  hub CPU "), "{table}");
     let verbose = sandbox.ceiling(&[&search[..], &["--verbose"]].concat());
     let details = verbose.data();
-    assert!(details.contains("precision reached\n") && details.contains("contention α"), "{details}");
+    let is_precise = |line: &str| line.starts_with("hub ") && line.ends_with("precision reached");
+    assert!(details.lines().any(is_precise) && details.contains("contention α"), "{details}");
     assert_eq!(output.stderr, "");
     assert_eq!(sandbox.names("results"), ["scenario_ceilings", "scenario_ceilings.cells"]);
 }

@@ -59,7 +59,7 @@ fn warns(mut work_s: impl FnMut(f64) -> f64) -> bool {
         .into_iter()
         .map(|at_s| job(at_s, workers.serve(at_s, work_s(at_s))) + "\n");
     let text = format!("queued,started,ended,worker\n{}", rows.collect::<String>());
-    told(&imported(text)).starts_with("Warning: the scenario is missing a shared resource")
+    told(&imported(text)).starts_with("Warning: the scenario is probably missing a shared resource")
 }
 
 #[test]

@@ -98,7 +98,7 @@ pub(super) fn sentence(study: &Study<'_>, cell: &CellResult) -> String {
     };
     let peak = match fullest_resource(&cell.runs) {
         Some(load) => format!("Peak utilization: {} ({}).", percent(load.busy_ratio), resource(&load)),
-        None => "No shared resource is in use.".to_owned(),
+        None => "No resource that limits the agent count is in use.".to_owned(),
     };
     format!("{name}: {task_clause}; {coordination_clause}. {peak}")
 }

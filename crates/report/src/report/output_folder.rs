@@ -77,8 +77,7 @@ impl OutputError {
                 "choose a writable directory with `--out DIR`"
             }
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
-                "free some disk space, or choose a directory on another disk with `--out DIR`; the \
-                     previous results are unchanged"
+                "free some disk space, or choose a directory on another disk with `--out DIR`"
             }
             io::ErrorKind::NotADirectory | io::ErrorKind::AlreadyExists => {
                 "part of the path is a file, not a directory; choose another path with `--out DIR`"
@@ -87,7 +86,7 @@ impl OutputError {
                 "a directory has the name of a result file; move it, or choose another path with \
                      `--out DIR`"
             }
-            _ => "choose another directory with `--out DIR`; the previous results are unchanged",
+            _ => "choose another directory with `--out DIR`",
         }
     }
 }

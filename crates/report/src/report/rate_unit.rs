@@ -6,7 +6,7 @@
 #[cfg(feature = "charts")]
 use ceiling_charts::{Axis as ChartAxis, Body, Chart, Guide, Panel, Reading, Unit, worded};
 use ceiling_core::metrics::MetricKey;
-use ceiling_core::quantities::Kind;
+use ceiling_core::quantities::{Kind, Rate};
 use ceiling_scenario::{Axis, Loaded};
 use ceiling_study::experiment::CellResult;
 
@@ -73,13 +73,10 @@ impl RateUnit {
 
     /// The unit at the end of `text`, such as `throughput >= 30 /min`.
     pub(super) fn written_in(text: &str) -> Option<RateUnit> {
-        match text.trim_end().rsplit(['/', ' ']).next()? {
-            "s" | "sec" | "second" | "Hz" => Some(RateUnit::PerSecond),
-            "min" | "minute" => Some(RateUnit::PerMinute),
-            "h" | "hr" | "hour" => Some(RateUnit::PerHour),
-            "d" | "day" => Some(RateUnit::PerDay),
-            _ => None,
-        }
+        let unit = text.rsplit(|character: char| character.is_ascii_digit()).next()?;
+        let one_hz = format!("1{unit}").parse::<Rate>().ok()?.as_hz();
+        let units = [RateUnit::PerSecond, RateUnit::PerMinute, RateUnit::PerHour, RateUnit::PerDay];
+        units.into_iter().find(|unit| (one_hz * unit.seconds() - 1.0).abs() < 1e-9)
     }
 
     fn fitting(throughputs_hz: impl Iterator<Item = f64>) -> RateUnit {
@@ -184,6 +181,7 @@ mod tests {
         let expected =
             [RateUnit::PerMinute, RateUnit::PerHour, RateUnit::PerDay, RateUnit::PerSecond].map(Some);
         assert_eq!((&units[..4], units[4]), (&expected[..], None));
+        assert_eq!(RateUnit::written_in("throughput >= 30 rpm"), Some(RateUnit::PerMinute));
     }
 
     #[test]

@@ -215,7 +215,7 @@ pub fn verdicts(judged: &[Judged<'_>], topologies: &[&str]) -> Dataset {
         .number(
             "replicates_needed",
             "1",
-            "Number of replicates that would settle an undecided verdict.",
+            "Estimated number of replicates that would settle an undecided verdict.",
             |judged| judged.deciding_count().map(f64::from),
         )
         .optional_text(

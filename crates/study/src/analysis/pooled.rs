@@ -15,7 +15,7 @@
 
 use ceiling_core::metrics::Observations;
 use ceiling_core::random::special::student_quantile;
-use ceiling_core::random::{Address, Purpose};
+use ceiling_core::random::{Address, Purpose, mixed};
 use rand::RngExt;
 
 use super::Estimate;
@@ -102,10 +102,10 @@ impl<'a> Pooled<'a> {
         };
         let centered = |values: Vec<f64>| scaled(&values, mean_and_error(&values).0);
         // With tied observations, all pseudo-values can be equal although the percentile is uncertain. The percentiles
-        // of the single runs then give the spread, or the run numbers if those are equal too.
+        // of the single runs then give the spread, or random numbers if those are equal too.
         scaled(&values, estimate.mean)
             .or_else(|| centered(self.parts.iter().map(|part| part.own_s).collect()))
-            .or_else(|| centered((0..values.len()).map(|run| run as f64).collect()))
+            .or_else(|| centered((0..values.len()).map(|run| mixed(seed, run as u64) as f64).collect()))
             .unwrap_or(values)
     }
 

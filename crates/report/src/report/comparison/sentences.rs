@@ -17,22 +17,21 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
     let threshold = percent(comparison.gate.increase_max);
     let count =
         |standing: Standing| comparison.changes().filter(|change| change.standing == standing).count();
+    let no_regression = || {
+        let line = format!("no metric worsened significantly by more than {threshold} in {extent}");
+        match count(Standing::Unproven) {
+            0 => line,
+            unproven => format!("{line}; inconclusive: {}", counted(unproven, "change")),
+        }
+    };
     match comparison.verdict() {
         ComparisonVerdict::NoBaseline => "no comparable baseline".to_owned(),
         ComparisonVerdict::Incomplete => {
             let lacking = comparison_lacking(comparison);
-            format!("incomplete: {lacking}; no metric worsened by more than {threshold} in {extent}")
+            format!("incomplete: {lacking}; {}", no_regression())
         }
         ComparisonVerdict::Identical => format!("identical: no metric changed in {extent}"),
-        ComparisonVerdict::Within => {
-            let line = format!(
-                "no regression: no metric worsened significantly by more than {threshold} in {extent}"
-            );
-            match count(Standing::Unproven) {
-                0 => line,
-                unproven => format!("{line}; inconclusive: {}", counted(unproven, "change")),
-            }
-        }
+        ComparisonVerdict::Within => format!("no regression: {}", no_regression()),
         ComparisonVerdict::Regressed => {
             let statuses = comparison.cells().filter(|cell| cell.has_worse_status()).count();
             let statuses = counted(statuses, "cell with a worse status");

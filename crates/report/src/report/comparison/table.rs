@@ -25,7 +25,7 @@ pub fn comparison_table(comparison: &Comparison) -> String {
         text += &format!("\n{lines}");
     }
     if let Some(hidden) = rows.len().checked_sub(ROWS_MAX).filter(|hidden| *hidden > 0) {
-        text += &format!("and {hidden} more, all less severe\n");
+        text += &format!("and {hidden} more, none more severe\n");
     }
     let notes: String = notes(comparison).into_iter().map(|note| note + "\n").collect();
     if notes.is_empty() { text } else { format!("{text}\n{notes}") }

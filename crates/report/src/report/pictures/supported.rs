@@ -41,7 +41,7 @@ impl Finding {
             (None, Some(last), None) => {
                 format!("{} or {}", integer(last), if grows { "more" } else { "fewer" })
             }
-            (None, None, _) if is_unknown => "unknown".to_owned(),
+            (None, None, _) if is_unknown => "undecided".to_owned(),
             (None, None, _) => none_supported(&sizes.all, grows),
         };
         Finding {

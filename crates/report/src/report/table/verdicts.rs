@@ -123,7 +123,7 @@ fn margin(judgement: &Judgement, is_searched: bool, notation: Notation) -> Strin
         (Verdict::NoData, _) => "no data".to_owned(),
         (Verdict::Undecided { .. }, _) if is_searched => "try a smaller `ceiling.precision`".to_owned(),
         (Verdict::Undecided { replicate_count: Some(count) }, _) => {
-            format!("needs {count} replicates")
+            format!("try {count} replicates")
         }
         (Verdict::Undecided { replicate_count: None }, _) if judgement.side != Side::Exact => {
             "the true value may be beyond the bound".to_owned()
