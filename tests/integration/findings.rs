@@ -20,8 +20,9 @@ const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];
 
 /// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
-const HEADINGS: [(&str, &str); 20] = [
+const HEADINGS: [(&str, &str); 21] = [
     ("coverage_ratio", "interested agents reached"),
+    ("error_amplification_ratio", "error amplification"),
     ("first_network_ratio", "agents in first network"),
     ("first_similarity_ratio", "use of better definition"),
     ("first_similarity_wins_s", "time to majority"),
@@ -116,7 +117,9 @@ fn label(name: &str) -> String {
 
 /// A column heading, such as `mean task latency (s), N = 1,000` or `reuse at 80 %`.
 fn column_heading(metric: &str, point: &str, is_by_agents: bool) -> String {
-    let unit = match MetricKey::named(metric).expect("the marker names a metric").unit() {
+    // Summaries also have derived metrics, which have no key.
+    let derived_unit = if metric.ends_with("_s_mean") { "s" } else { "1" };
+    let unit = match MetricKey::named(metric).map_or(derived_unit, MetricKey::unit) {
         "1" | "currency" => String::new(),
         unit => format!(" ({unit})"),
     };

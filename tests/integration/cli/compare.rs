@@ -66,7 +66,7 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--max-increase", "3%"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
-    insta::assert_snapshot!(first_line(&output), @"regressed: 9 changes for the worse beyond 3 % in 4 cells (20 pairs of runs)");
+    insta::assert_snapshot!(first_line(&output), @"regressed: 9 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)");
     assert!(
         !output.stdout.contains("independent"),
         "the independent topology is unchanged: {}",
@@ -75,7 +75,7 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     insta::assert_snapshot!(output.code_and_stderr(), @"
     exit code: 98
     error: slower regressed against base
-      = help: if that is wanted, make it the new baseline: put slower in the place of base
+      = help: if the change is intended, update the baseline by replacing base with slower
     ");
     // With the two sides swapped, every change is an improvement.
     let output = sandbox.ceiling(&["compare", "slower", "base", "--max-increase", "3%"]);

@@ -20,7 +20,7 @@ fn a_task_is_traced_from_arrival_to_completion() {
         start  duration  component        station  job          waiting for
     0.00000 s    250 µs  network          inbox 3  instruction
     0.00025 s   50.0 µs  station service  inbox 3  instruction
-    0.00030 s    5.02 s  execution        mind 3   decision
+    0.00030 s    5.02 s  execution        agent 3  step
     5.02013 s   50.0 µs  station service  inbox 3  send result
     5.02018 s    250 µs  network          hub      result
     5.02043 s    115 ms  station service  hub      result

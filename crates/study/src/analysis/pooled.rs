@@ -96,17 +96,22 @@ impl<'a> Pooled<'a> {
     pub fn values(&mut self, seed: u64) -> Vec<f64> {
         let (values, estimate) = (self.pseudo_values(), self.estimate(seed));
         let Some(half_width) = estimate.half_width else { return values };
+        let spread = |values: &[f64]| Estimate::of(values).and_then(|own| own.half_width).unwrap_or(0.0);
         let scaled = |values: &[f64], center: f64| {
-            let own = Estimate::of(values)?.half_width.filter(|own| *own > TIE_RATIO * center.abs())?;
-            Some(values.iter().map(|value| estimate.mean + half_width / own * (value - center)).collect())
+            let widening = if spread(values) > 0.0 { half_width / spread(values) } else { 1.0 };
+            values.iter().map(|value| estimate.mean + widening * (value - center)).collect()
         };
-        let centered = |values: Vec<f64>| scaled(&values, mean_and_error(&values).0);
+        let rounding = TIE_RATIO * estimate.mean.abs();
+        if half_width <= rounding || spread(&values) > rounding {
+            return scaled(&values, estimate.mean);
+        }
         // With tied observations, all pseudo-values can be equal although the percentile is uncertain. The percentiles
         // of the single runs then give the spread, or random numbers if those are equal too.
-        scaled(&values, estimate.mean)
-            .or_else(|| centered(self.parts.iter().map(|part| part.own_s).collect()))
-            .or_else(|| centered((0..values.len()).map(|run| mixed(seed, run as u64) as f64).collect()))
-            .unwrap_or(values)
+        let mut own: Vec<f64> = self.parts.iter().map(|part| part.own_s).collect();
+        if spread(&own) <= rounding {
+            own = (0..own.len()).map(|run| mixed(seed, run as u64) as f64).collect();
+        }
+        scaled(&own, mean_and_error(&own).0)
     }
 
     /// Returns the pooled percentile, optionally excluding one run.

@@ -165,7 +165,11 @@ fn binding(study: &Study<'_>, cell: &CellResult) -> Option<String> {
 
 /// The peak station utilization, followed by the type of station if it is the same in all replicates.
 fn station_utilization(_: &Study<'_>, cell: &CellResult) -> Option<String> {
-    let busy = estimate(cell, MetricKey::HottestStation, Notation::Percent)?;
+    // Below 0.1 %, the interval would only widen the table.
+    let busy = match mean(cell, MetricKey::HottestStation).filter(|ratio| *ratio > 0.0 && *ratio < 0.001) {
+        Some(ratio) => Notation::Percent.number(ratio, 3),
+        None => estimate(cell, MetricKey::HottestStation, Notation::Percent)?,
+    };
     let mut types = cell.runs.iter().map(|run| run.summary.hottest_station.split(' ').next().unwrap_or(""));
     let is_busy = mean(cell, MetricKey::HottestStation).is_some_and(|ratio| ratio > 0.0);
     let first = types.next().filter(|_| is_busy);
