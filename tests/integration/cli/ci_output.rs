@@ -83,25 +83,25 @@ fn junit_output_is_valid_against_the_schemas_with_tools() {
     compare(&sandbox, "slower", &["--junit", "junit.xml", "--max-increase", "3%", "--metric", "hub CPU"]);
     insta::assert_snapshot!(fs::read_to_string(sandbox.path("junit.xml")).expect("the file exists"), @r#"
     <?xml version="1.0" encoding="UTF-8"?>
-    <testsuites name="ceiling compare: regressed: 1 change for the worse beyond 3 % in 2 cells (10 pairs of runs); the new results lack 2 cells of the baseline" tests="6" failures="3" errors="0" time="0">
+    <testsuites name="ceiling compare: regressed: 1 change worse than the 3 % threshold in 2 cells (10 pairs of runs); the new results are missing 2 cells of the baseline" tests="6" failures="3" errors="0" time="0">
       <testsuite name="hub: &lt;hub&gt; &amp; � &quot;it&apos;s&quot;" tests="3" failures="2" errors="0" skipped="1" time="0">
         <testcase name="&lt;hub&gt; &amp; � &quot;it&apos;s&quot; with 20 agents" classname="hub: &lt;hub&gt; &amp; � &quot;it&apos;s&quot;" time="0">
           <failure type="regression" message="hub CPU: 15.32 % → 16.06 % (+4.80 % ± 0.52 %)">hub CPU: 15.32 % → 16.06 % (+4.80 % ± 0.52 %)</failure>
         </testcase>
         <testcase name="&lt;hub&gt; &amp; � &quot;it&apos;s&quot; with 40 agents" classname="hub: &lt;hub&gt; &amp; � &quot;it&apos;s&quot;" time="0">
-          <failure type="missing" message="the new results lack it">the new results lack it</failure>
+          <failure type="missing" message="the cell is missing from the new results">the cell is missing from the new results</failure>
         </testcase>
         <testcase name="&lt;hub&gt; &amp; � &quot;it&apos;s&quot; with 80 agents" classname="hub: &lt;hub&gt; &amp; � &quot;it&apos;s&quot;" time="0">
-          <skipped message="it has runs only in the new results"/>
+          <skipped message="the cell exists only in the new results"/>
         </testcase>
       </testsuite>
       <testsuite name="hub: independent" tests="3" failures="1" errors="0" skipped="1" time="0">
         <testcase name="independent with 20 agents" classname="hub: independent" time="0"/>
         <testcase name="independent with 40 agents" classname="hub: independent" time="0">
-          <failure type="missing" message="the new results lack it">the new results lack it</failure>
+          <failure type="missing" message="the cell is missing from the new results">the cell is missing from the new results</failure>
         </testcase>
         <testcase name="independent with 80 agents" classname="hub: independent" time="0">
-          <skipped message="it has runs only in the new results"/>
+          <skipped message="the cell exists only in the new results"/>
         </testcase>
       </testsuite>
     </testsuites>

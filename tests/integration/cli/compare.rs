@@ -142,7 +142,7 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
     run(&sandbox, "sizes", &["--agents", "20,40"]);
     let output = compare(&sandbox, "sizes", &[]);
     insta::assert_snapshot!(output.stdout, @"
-    incomplete: the new results are missing 2 cells of the baseline; no metric worsened by more than 5 % in 2 cells (10 pairs of runs)
+    incomplete: the new results are missing 2 cells of the baseline; no metric worsened significantly by more than 5 % in 2 cells (10 pairs of runs)
 
     missing: hub: hub (80 agents)
     missing: hub: independent (80 agents)
@@ -220,7 +220,7 @@ fn result_directories_are_matched_by_name() {
     let output = compare(&sandbox, "new", &[]);
     assert_eq!(output.code, Some(97), "{}", output.stdout);
     insta::assert_snapshot!(output.stdout, @"
-    incomplete: the new results are missing 2 cells of the baseline; no metric worsened by more than 5 % in 2 cells (4 pairs of runs)
+    incomplete: the new results are missing 2 cells of the baseline; no metric worsened significantly by more than 5 % in 2 cells (4 pairs of runs)
 
     missing: one: 2 cells: only the baseline has results for this study; run the study again, or remove it from the baseline
 

@@ -145,7 +145,7 @@ fn a_full_disk_preserves_the_previous_results_with_namespaces() {
     assert_snapshot!(output.failure(), @"
     exit code: 74
     error: disk/results: cannot write the results: no space left on device
-      = help: make room, or choose a folder on another disk with `--out DIR`; the files from before are kept
+      = help: free some disk space, or choose a directory on another disk with `--out DIR`
 
     disk:
     results
@@ -164,8 +164,8 @@ fn a_read_only_disk_is_detected_before_the_run_with_namespaces() {
     let output = run_on_tmpfs("size=64k", "mount -o remount,ro disk");
     assert_snapshot!(output.failure(), @"
     exit code: 74
-    error: disk/results: cannot write to the folder: read-only file system
-      = help: choose a folder that you may write to with `--out DIR`
+    error: disk/results: cannot write to the directory: read-only file system
+      = help: choose a writable directory with `--out DIR`
 
     disk:
     results

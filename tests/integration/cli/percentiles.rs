@@ -41,7 +41,7 @@ metric = "task latency"
 aggregation = "p95"
 below = "0.5 s"
 "#;
-    let sandbox = Sandbox::with(&format!("{QUEUE}{expectations}"));
+    let sandbox = Sandbox::with(format!("{QUEUE}{expectations}"));
     let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "out"]);
     assert_ne!(output.code, Some(0));
     assert_eq!(column(&sandbox, "verdicts.csv", "metric"), ["task_latency_s_p95"; 2], "{}", output.stderr);

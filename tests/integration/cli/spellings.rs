@@ -96,7 +96,7 @@ fn errors_suggest_the_standard_spelling_and_reject_both_at_once() {
     let [standard, _] = scenarios();
     let error = |to: &str| {
         let output =
-            Sandbox::with(&standard.replace("max_attempts = 4", to)).ceiling(&["check", "scenario.toml"]);
+            Sandbox::with(standard.replace("max_attempts = 4", to)).ceiling(&["check", "scenario.toml"]);
         assert_ne!(output.code, Some(0));
         output.stderr
     };

@@ -9,7 +9,7 @@ pub(super) fn escaped(text: &str) -> String {
             '>' => safe += "&gt;",
             '&' => safe += "&amp;",
             '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '~' | '$' | '#' | '@' => {
-                safe.extend(['\\', character])
+                safe.extend(['\\', character]);
             }
             character if character.is_control() => safe.push(' '),
             character => safe.push(character),

@@ -9,7 +9,7 @@ pub(super) fn replicates<'a>(cells: impl IntoIterator<Item = &'a CellResult>, po
         (Some(1), Some(1)) => format!("1 replicate per {point}"),
         (Some(fewest), Some(most)) if fewest < most => format!("{fewest} to {most} replicates per {point}"),
         (Some(count), _) => format!("{count} replicates per {point}"),
-        (None, _) => format!("no replicates"),
+        (None, _) => "no replicates".to_owned(),
     }
 }
 

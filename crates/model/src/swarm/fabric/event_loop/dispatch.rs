@@ -59,7 +59,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 Owner::Learning => self.learning.on_timer_fired(timer, &mut self.fabric),
             },
             Event::FaultTurned { law: config_index, entity } => {
-                self.toggle_fault(FaultId { config_index, entity })
+                self.toggle_fault(FaultId { config_index, entity });
             }
             Event::WindowOpened | Event::WindowClosed => {
                 let edge = usize::from(event == Event::WindowClosed);
