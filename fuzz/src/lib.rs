@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-#[path = "../../tests/integration/import/samples.rs"]
+#[path = "../../crates/import/tests/import/samples.rs"]
 mod import_samples;
 #[path = "../../tests/integration/readers/reading.rs"]
 mod reading;
