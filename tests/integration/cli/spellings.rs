@@ -107,3 +107,21 @@ fn errors_suggest_the_standard_spelling_and_reject_both_at_once() {
     let misplaced = error("max_tokens = 4");
     assert!(misplaced.contains("unknown key `max_tokens`"), "{misplaced}");
 }
+
+#[test]
+fn a_swept_key_conflicts_with_its_other_spelling() {
+    let [standard, _] = scenarios();
+    let axis = |key: &str| format!("[[sweep.axis]]\nkey = {key}\nvalues = [2, 3]\n");
+    let (new, old) = ("\"provider.retry.max_attempts\"", "\"provider.retry.tries\"");
+    let cases: [(String, &[&str], &str); 3] = [
+        (axis(new), &["--set", "provider.retry.tries=5"], "is both swept and set"),
+        (axis(new) + &axis(old), &[], "two axes sweep the key"),
+        (axis(&format!("[{new}, {old}]")), &[], "is swept twice"),
+    ];
+    for (axes, options, message) in cases {
+        let sandbox = Sandbox::with(format!("{standard}{axes}"));
+        let output = sandbox.ceiling(&[&["check", "scenario.toml"], options].concat());
+        assert_eq!(output.code, Some(65), "{axes}");
+        assert!(output.stderr.contains(message), "{}", output.stderr);
+    }
+}
