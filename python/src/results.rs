@@ -48,7 +48,7 @@ impl Results {
     fn ceilings(&self, rows: &[CeilingRow]) -> CeilingStudy<'_> {
         CeilingStudy {
             loaded: self.study.base(),
-            searched: report::Searched::Agents,
+            searched: report::Searched::load_of(self.study.base()),
             ceilings: rows.to_vec(),
             crossovers: Vec::new(),
         }

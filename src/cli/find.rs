@@ -317,7 +317,10 @@ fn searched(
 ) -> Result<Searched, Failure> {
     let agent_counts = &input.loaded.base().scenario.agent_counts;
     let searched = match (&options.over, options.knob.first()) {
-        (None, None) => return Ok(Searched::Agents),
+        (None, None) => match Searched::load_of(input.loaded.base()) {
+            Searched::Agents => return Ok(Searched::Agents),
+            rate => rate,
+        },
         (None, Some(knob)) if VariedKey::is_size(knob.split('=').next().unwrap_or_default()) => {
             let (key, ends) = key::between(&input.loaded.base().file, knob)?;
             return Ok(Searched::Need(VariedKey { is_whole: true, ..key }, ends));
@@ -339,7 +342,7 @@ fn searched(
     };
     if agent_counts.len() > 1 {
         let message = format!(
-            "`--over` and `--knob` need a single agent count, but the scenario has {}",
+            "a search over a rate or another key needs a single agent count, but the scenario has {}",
             agent_counts.len()
         );
         return Err(Failure::usage(message)

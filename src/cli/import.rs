@@ -1,6 +1,7 @@
 //! `ceiling import`: builds a scenario from a recording of a real system, and backtests it on held-out data.
 
 use std::io::ErrorKind;
+use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
@@ -25,7 +26,7 @@ pub(super) struct ImportOptions {
     /// atif, github, jobs, k6, locust or vllm.
     #[arg(long = "as", value_name = "FORMAT", value_parser = Format::named)]
     format: Option<Format>,
-    /// Write the scenario to FILE. The measured durations (CSV), a JSON summary and the backtest chart go in the same
+    /// Write the scenario to FILE. The recorded requests or durations (CSV), a JSON summary and the backtest chart go in the same
     /// directory.
     #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
     out: PathBuf,
@@ -43,6 +44,10 @@ pub(super) struct ImportOptions {
     /// Time zone for timestamps that have none, such as Europe/Berlin. [default: UTC]
     #[arg(long, value_name = "ZONE")]
     zone: Option<String>,
+    /// A limit that the provider had during a recording of spans, so that the waits for it are removed. KEY is
+    /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. Can be repeated.
+    #[arg(long, value_name = "KEY=N", value_parser = limit)]
+    set: Vec<(String, NonZeroU32)>,
     /// Replace the names of roles and steps with numbers.
     #[arg(long)]
     anonymous: bool,
@@ -71,6 +76,12 @@ fn holdout_fraction(text: &str) -> Result<f64, String> {
 fn column(text: &str) -> Result<(String, String), String> {
     let (column, name) = text.split_once('=').ok_or("expected COLUMN=NAME, such as started=began_at")?;
     Ok((column.trim().to_owned(), name.trim().to_owned()))
+}
+
+fn limit(text: &str) -> Result<(String, NonZeroU32), String> {
+    let expected = "expected KEY=N with a whole number above zero, such as provider.concurrency=32";
+    let (key, value) = text.split_once('=').ok_or(expected)?;
+    Ok((key.trim().to_owned(), value.trim().replace('_', "").parse().map_err(|_| expected)?))
 }
 
 /// Imports the files, and writes the scenario and its companion files.
@@ -124,6 +135,10 @@ fn settings(options: &ImportOptions) -> Result<Import, Failure> {
     }
     for (column, name) in &options.column {
         import = import.with_column(column, name).map_err(Failure::usage)?;
+    }
+    for (key, value) in &options.set {
+        let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
+        import = import.with_limit(key, *value).map_err(invalid)?;
     }
     if let Some(zone) = &options.zone {
         import = import.with_zone(zone).map_err(Failure::usage)?;
@@ -215,7 +230,8 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     let path = shell_quote::path(&options.out);
     let size = system.agent_counts().last().copied().unwrap_or(1);
     let has_external_arrivals = system.is_open() && !system.is_queue();
-    let over = if has_external_arrivals {
+    let is_replay = system.is_replay();
+    let over = if has_external_arrivals && !is_replay {
         format!(" --over workload.arrivals.rate --agents {size}")
     } else {
         String::new()
@@ -224,6 +240,8 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     // find.
     let limit = if system.can_be_full() {
         String::new()
+    } else if is_replay {
+        "   # add your limits, such as --set provider.concurrency=N".to_owned()
     } else {
         format!(" --set provider.concurrency={}", size.max(8))
     };

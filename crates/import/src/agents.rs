@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::coordinator::peak_concurrency;
+use super::occupancy::peak;
 use super::record::Name;
 use super::recording::Recording;
 use super::shape::Shape;
@@ -19,9 +19,9 @@ pub(super) fn agent_count(recording: &Recording) -> u32 {
         (*from_ns, *until_ns) = ((*from_ns).min(segment.start_ns), (*until_ns).max(segment.end_ns));
     }
     if workers.contains_key(&0) || have_multiple_slots(segments()) {
-        return peak_concurrency(segments().map(|segment| (segment.start_ns, segment.end_ns)));
+        return peak(segments().map(|segment| (segment.start_ns, segment.end_ns))).max(1);
     }
-    peak_concurrency(workers.into_values())
+    peak(workers.into_values()).max(1)
 }
 
 /// Returns `true` if workers run several segments at once, which means that the IDs name hosts with several slots.

@@ -3,7 +3,7 @@
 use ceiling_study::analysis::Estimate;
 
 use super::arrivals::Arrivals;
-use super::formatting::{RateUnit, duration, quoted, rate};
+use super::formatting::{duration, quoted};
 use super::profile::Profile;
 use super::scenario_text::Writer;
 use super::schedule::Schedule;
@@ -73,7 +73,10 @@ impl Writer<'_> {
         };
         self.line(format!("[workload.arrivals.{}]", system.process()));
         self.comment("workload.arrivals.rate", rate_hz, "1/s", &how);
-        self.line(format!("rate = {}", quoted(&rate(rate_hz.mean.max(1e-6)))));
+        self.line(format!(
+            "rate = {}",
+            quoted(&system.rate_unit(rate_hz.mean.max(1e-6)).format(rate_hz.mean.max(1e-6)))
+        ));
         self.line(format!("# The interarrival times have a coefficient of variation (cv) of {gap_cv:.2}."));
         if system.process() == "gamma" {
             self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, GAMMA_CV_MAX)));
@@ -94,7 +97,7 @@ impl Writer<'_> {
 
     fn phases(&mut self, profile: &Profile) {
         let peak_hz = profile.peak().rate_hz();
-        let unit = RateUnit::fitting(peak_hz);
+        let unit = self.system.rate_unit(peak_hz);
         for phase in &profile.phases {
             let half_hz = profile.estimate(phase.rate_hz(), phase.count).half_width;
             let observed = half_hz

@@ -14,7 +14,6 @@ use super::holdout_load::HoldoutLoad;
 use super::holdout_metrics::{HoldoutMetrics, QUANTILES, measured};
 use super::record::{MeasuredLoad, Names};
 use super::recording::Recording;
-use super::sample::Sample;
 use super::scenario_text::ImportedScenario;
 use super::system::{System, WorkKind};
 
@@ -53,7 +52,6 @@ impl Comparison {
             "latency, median" => "median latency",
             "latency, p95" => "p95 latency",
             WAIT => "mean queue wait",
-            "coordinator busy" => "coordinator utilization",
             "workers busy" => "worker utilization",
             name => name,
         }
@@ -123,12 +121,12 @@ pub(super) fn backtest(
     system: &System,
     scenario: &ImportedScenario,
     training: &[Recording],
-    holdout: &mut [Recording],
+    holdout: &[Recording],
     names: &Names,
     table_name: &str,
 ) -> Result<Option<Backtest>, ImportError> {
     // A backtest simulates a single agent count, so it uses only one recording.
-    let Some(holdout) = holdout.iter_mut().max_by_key(|recording| recording.workflows.len()) else {
+    let Some(holdout) = holdout.iter().max_by_key(|recording| recording.workflows.len()) else {
         return Ok(None);
     };
     let load = HoldoutLoad::of(system, training, holdout);
@@ -208,21 +206,7 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
         };
         cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
     };
-    // The uncertainty of the fitted parameters widens the prediction interval.
-    let relative_error =
-        |sample: &Sample| sample.mean().and_then(|one| Some(one.half_width? / one.mean)).unwrap_or(0.0);
-    let usual_steps = &system.steps[system.kinds[0].0.clone()];
-    let step_error = usual_steps
-        .iter()
-        .map(|step| relative_error(&system.samples[step.sample].seconds))
-        .fold(0.0, f64::max);
-    let rate_error = match &system.arrivals {
-        _ if measured.is_load_given() => 0.0,
-        Arrivals::Open { rate_hz, .. } => rate_hz.half_width.unwrap_or(rate_hz.mean) / rate_hz.mean,
-        Arrivals::Closed { .. } => 0.0,
-    };
-    let epoch_error = system.epochs.map_or(0.0, |epochs| epochs.uncertain_ratio());
-    let parameter_error = step_error.hypot(rate_error).hypot(epoch_error);
+    let parameter_error = parameter_error(system, measured);
     let mean_s = measured.latency_s;
     let mut comparisons = Vec::new();
     let mut compare = |what, unit, measured: f64, runs: &[f64]| {
@@ -260,13 +244,28 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
     if let Some(wait) = measured.waits.mean() {
         compare(WAIT, "s", wait.mean, &values(MetricKey::WaitForAgentMean));
     }
-    if let Some(ratio) = measured.coordinator_ratio {
-        compare("coordinator busy", "%", 100.0 * ratio, &percent(&values(MetricKey::HubCpu)));
+    if let Some(ratio) = measured.abandoned_ratio {
+        let runs = Some(values(MetricKey::GivenUp)).filter(|runs| !runs.is_empty());
+        compare("abandoned requests", "%", 100.0 * ratio, &percent(&runs.unwrap_or(vec![0.0; RUN_COUNT])));
     }
     if let Some(ratio) = measured.workers_ratio {
         compare("workers busy", "%", 100.0 * ratio, &percent(&values(MetricKey::AgentsBusy)));
     }
     comparisons
+}
+
+/// The relative uncertainty of the fitted parameters, which widens the prediction interval.
+fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
+    let relative = |mean: Estimate| Some(mean.half_width? / mean.mean);
+    let usual_steps = system.kinds.first().map_or(&[][..], |(steps, _)| &system.steps[steps.clone()]);
+    let works = usual_steps.iter().filter_map(|step| system.samples[step.sample].seconds.mean());
+    let works = works.chain(system.replay.iter().map(|replayed| replayed.structure.latency));
+    let rate_error = match &system.arrivals {
+        Arrivals::Open { rate_hz, .. } if !measured.is_load_given() => relative(*rate_hz).unwrap_or(1.0),
+        _ => 0.0,
+    };
+    let epoch_error = system.epochs.map_or(0.0, |epochs| epochs.uncertain_ratio());
+    works.filter_map(relative).fold(0.0, f64::max).hypot(rate_error).hypot(epoch_error)
 }
 
 fn percent(ratios: &[f64]) -> Vec<f64> {
@@ -287,7 +286,6 @@ const MODELED_FRACTION_MIN: f64 = 0.9;
 /// Returns the most likely reason why the forecast missed, if there is one.
 fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<String> {
     let of = |what: &str| comparisons.iter().find(|one| one.what == what).filter(|one| !one.is_covered());
-    let is_quicker = of("coordinator busy").is_some_and(|busy| busy.error() > 0.0);
     let misses = (of("throughput"), of("latency, mean").or(of(WAIT)));
     let text = match misses {
         _ if comparisons.is_empty() => {
@@ -301,11 +299,13 @@ fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<String> {
             "the scenario omits the workflows whose steps differ from the majority; import each kind \
                  of workflow separately"
         }
-        (None, None) if is_quicker => {
-            "the coordinator spends less time per result under load, because one wake-up serves \
-                 several results; import the recordings of all agent counts together"
-        }
         (None, None) => return None,
+        (_, Some(late)) if late.error() < 0.0 && system.replay.is_some() => {
+            "requests waited for a limit that the import did not find, or the holdout had larger requests"
+        }
+        _ if system.replay.is_some() => {
+            "the holdout had smaller requests, or met less queueing than its load causes on average"
+        }
         (Some(_), _) if matches!(system.arrivals, Arrivals::Open { .. }) => {
             "the load in the holdout differs from the load in the rest of the recording; import more \
                  days"

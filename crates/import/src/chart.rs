@@ -26,16 +26,16 @@ pub fn backtest_picture(backtest: &Backtest, name: &str) -> Result<Vec<OutputFil
         BarRow::new(comparison.label(), [bar])
     };
     let title = match backtest.comparisons.iter().all(Comparison::is_covered) {
-        true => "The forecast matches the holdout",
-        false => "The forecast misses at least one metric of the holdout",
+        true => "The simulation matches the holdout",
+        false => "The simulation misses at least one metric of the holdout",
     };
     let subtitle = format!(
-        "{} agents, {} workflows in {:.0} s",
-        backtest.agent_count, backtest.work_count, backtest.length_s
+        "{} requests or jobs in {:.0} s; a test at the load of the holdout, not of the capacity",
+        backtest.work_count, backtest.length_s
     );
     let source = format!("coordination-ceiling {} · {name}", env!("CARGO_PKG_VERSION"));
     let keys = [Key::new("95 % interval", Sample::Interval), Key::new("measured", Sample::Stroke)];
-    let bars = IntervalBars::new(Axis::linear("forecast ÷ measured", Unit::Ratio))
+    let bars = IntervalBars::new(Axis::linear("simulated ÷ measured", Unit::Ratio))
         .with_rows(backtest.comparisons.iter().filter(|comparison| comparison.measured > 0.0).map(row))
         .with_keys(keys);
     Ok(rendered("backtest", Chart::intervals(Heading::new(title, subtitle, source), bars))?.into())

@@ -6,14 +6,11 @@
 
 use ceiling_study::analysis::Estimate;
 
-use super::coordinator::peak_concurrency;
 use super::correlation::normal_scores;
-use super::hidden_queue::CallInterval;
-use super::record::Name;
+use super::occupancy::peak;
 use super::recording::Recording;
 use super::sample::Sample;
 use super::shape::Shape;
-use super::workflow::Workflow;
 
 /// Consecutive durations are correlated, so errors are estimated by batch means: `BLOCK_COUNT` blocks of at least
 /// `TIMES_PER_BLOCK_MIN` durations.
@@ -27,7 +24,7 @@ const WINDOW_TIMES: f64 = 2.0;
 const SLOWDOWN_MIN: f64 = 1.1;
 
 /// The arrival time and the duration of a segment or call, in nanoseconds.
-type Timed = (i64, i64);
+pub(super) type Timed = (i64, i64);
 
 /// Returns the largest factor by which any step is slower at high load than at low load, or `None` if no step is.
 pub(super) fn of_steps(recordings: &[Recording], shape: &Shape) -> Option<f64> {
@@ -35,26 +32,15 @@ pub(super) fn of_steps(recordings: &[Recording], shape: &Shape) -> Option<f64> {
     for (index, recording) in recordings.iter().enumerate() {
         for segments in recording.settled().filter_map(|workflow| shape.segments(workflow)) {
             for (step, segment) in steps.iter_mut().zip(segments) {
-                step[index].push((segment.caller_span_ns.0, segment.work_ns()));
+                step[index].push((segment.arrived_ns, segment.work_ns()));
             }
         }
     }
     steps.into_iter().filter_map(slowdown).max_by(f64::total_cmp)
 }
 
-/// Returns the factor by which `tool` is slower at high load. A short tool call may be invisible in the duration of its
-/// step. Only the first call of each workflow is used, because the calls of one workflow are not independent.
-pub(super) fn of_tool(recordings: &[Recording], tool: Name) -> Option<f64> {
-    let first = |workflow: &Workflow| {
-        let intervals = workflow.tool_calls.iter().map(|call| call.interval);
-        let CallInterval { start_ns, end_ns, .. } =
-            intervals.filter(|interval| interval.kind == tool).min()?;
-        Some((start_ns, end_ns - start_ns))
-    };
-    slowdown(recordings.iter().map(|recording| recording.settled().filter_map(first).collect()).collect())
-}
-
-fn slowdown(mut recorded: Vec<Vec<Timed>>) -> Option<f64> {
+/// Returns the factor by which work is slower at high load, if it is. `recorded` has the work of each recording.
+pub(super) fn slowdown(mut recorded: Vec<Vec<Timed>>) -> Option<f64> {
     recorded.retain(|times| times.len() >= BLOCK_COUNT * TIMES_PER_BLOCK_MIN);
     recorded.iter_mut().for_each(|times| times.sort_by_key(|(arrived_ns, _)| *arrived_ns));
     let factors =
@@ -99,7 +85,7 @@ fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
 }
 
 fn max_in_progress(times: &[Timed]) -> u32 {
-    peak_concurrency(times.iter().map(|(arrived_ns, work_ns)| (*arrived_ns, arrived_ns + work_ns)))
+    peak(times.iter().map(|(arrived_ns, work_ns)| (*arrived_ns, arrived_ns + work_ns))).max(1)
 }
 
 fn seconds<'t>(times: impl Iterator<Item = &'t Timed>) -> Sample {

@@ -7,10 +7,28 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::iter::successors;
 
-use super::record::Span;
+use super::record::{Span, SpanKind};
+use super::workflow::parent_of;
+
+/// Attaches each span with a missing parent to the shortest enclosing span of another service, if the trace has exactly
+/// one root. This repairs traces in which servers record spans but their callers do not.
+pub(super) fn attach_orphans(spans: &mut [Span]) {
+    for trace in spans.chunk_by_mut(|one, other| one.trace == other.trace) {
+        if trace.iter().filter(|span| span.parent == 0).count() != 1
+            || !trace.iter().all(|span| matches!(span.kind, SpanKind::Other | SpanKind::Workflow))
+        {
+            continue;
+        }
+        let is_orphan = |span: &&Span| span.parent != 0 && parent_of(trace, span).is_none();
+        let found = enclosing(trace, trace.iter().filter(is_orphan).collect());
+        for span in trace.iter_mut() {
+            span.parent = found.get(&span.id).copied().unwrap_or(span.parent);
+        }
+    }
+}
 
 /// Maps the ID of each span in `inner` to the ID of its shortest enclosing span in `trace`, if it has one.
-pub(super) fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
+fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
     inner.sort_by_key(|span| span.start_ns);
     let mut outer: Vec<&Span> = trace.iter().collect();
     outer.sort_by_key(|span| Reverse(span.start_ns));

@@ -39,7 +39,8 @@ impl HoldoutLoad {
             .iter()
             .find(|training| holdout.is_later_part && training.until_ns == holdout.from_ns)
             .and_then(Profile::along);
-        (system.profile.is_some() || !holdout.is_later_part && differs)
+        // A replay has the rate of the whole recording, which includes the holdout.
+        (system.profile.is_some() || system.replay.is_some() || !holdout.is_later_part && differs)
             .then_some(HoldoutLoad::Given { actual, before })
     }
 

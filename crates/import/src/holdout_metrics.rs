@@ -19,7 +19,8 @@ pub(super) struct HoldoutMetrics {
     pub(super) latency_s: f64,
     pub(super) quantiles_s: [Option<f64>; 2],
     pub(super) waits: Sample,
-    pub(super) coordinator_ratio: Option<f64>,
+    /// The fraction of the requests that were abandoned, if the scenario replays requests and any was.
+    pub(super) abandoned_ratio: Option<f64>,
     pub(super) workers_ratio: Option<f64>,
 }
 
@@ -34,14 +35,17 @@ pub(super) const QUANTILES: [(&str, f64); 2] = [("latency, median", 0.5), ("late
 /// Measures the holdout. Returns `None` if fewer than ten workflows finished in the measurement window.
 pub(super) fn measured(
     system: &System,
-    holdout: &mut Recording,
+    holdout: &Recording,
     names: &Names,
     load: Option<HoldoutLoad>,
 ) -> Option<HoldoutMetrics> {
     if holdout.workflows.is_empty() {
         return None;
     }
-    let refitted = System::of(std::slice::from_mut(holdout), names, true);
+    let refitted = match system.replay {
+        Some(_) => System::without_steps(system.kind, Arrivals::of(std::slice::from_ref(holdout), false)),
+        None => System::of(std::slice::from_ref(holdout), names, true),
+    };
     let workflows = &holdout.workflows;
     let latency_ns = workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).max()?;
     // A separate recording may start with an empty system, so skip a warm-up period.
@@ -52,7 +56,7 @@ pub(super) fn measured(
     let last_ns = workflows.last()?.start_ns;
     let drains = system.is_open() && last_ns > i64::midpoint(from_ns, holdout.until_ns);
     let until_ns = if drains { last_ns } else { holdout.until_ns };
-    let answered = || workflows.iter().filter(|workflow| !system.abandons(workflow));
+    let answered = || workflows.iter().filter(|workflow| !workflow.is_abandoned);
     let ended: Vec<&Workflow> =
         answered().filter(|workflow| workflow.end_ns > from_ns && workflow.end_ns <= until_ns).collect();
     let length_s = (until_ns - from_ns) as f64 / 1e9;
@@ -76,6 +80,8 @@ pub(super) fn measured(
     // average these cancel out.
     let busy_s: f64 = segments().map(|segment| (segment.end_ns - segment.start_ns) as f64 / 1e9).sum();
     let agent_count = match (&system.arrivals, &refitted.arrivals) {
+        // The end of a recording may be too short to show all its users.
+        _ if system.replay.is_some() && holdout.is_later_part => *system.agent_counts().last()?,
         (Arrivals::Closed { .. }, Arrivals::Closed { client_counts, .. }) => {
             let (agents, clients) = system.agents_and_clients();
             (client_counts.last()? * agents).div_ceil(clients)
@@ -95,12 +101,8 @@ pub(super) fn measured(
             Some(gaps) => gaps.waits,
             None => waits.filter(|_| system.is_queue()).collect(),
         },
-        coordinator_ratio: refitted.coordinator.zip(system.coordinator.as_ref()).and_then(
-            |(refitted, trained)| {
-                // A short holdout may show fewer cores, so normalize by the core count of the training data.
-                Some(refitted.busy_ratios.first()? * refitted.core_count() / trained.core_count())
-            },
-        ),
+        abandoned_ratio: Some(1.0 - answered().count() as f64 / workflows.len() as f64)
+            .filter(|ratio| *ratio > 0.0),
         workers_ratio: system.is_queue().then_some(busy_s / length_s / f64::from(agent_count.max(1))),
     })
 }

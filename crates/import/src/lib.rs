@@ -1,8 +1,9 @@
 //! Builds a scenario that behaves like a real system, from that system's traces, transcripts, job logs or load tests.
 //!
 //! ```text
-//! files ──▶ record of spans ──▶ workflows and segments ──▶ system ──▶ scenario ──▶ backtest
-//!           (formats/)          (workflow, shape)          (system)   (scenario_text)
+//!                     ┌─▶ spans and transcripts: requests and limits (replay) ──┐
+//! files ──▶ record ───┼─▶ job logs: workflows and steps (shape, fitting) ───────┼─▶ system ──▶ scenario ──▶ backtest
+//!           (formats) └─▶ load tests (load_test) ───────────────────────────────┘
 //! ```
 //!
 //! The scenario and the report contain only times, token counts and the names of roles, steps and tools. They contain
@@ -14,16 +15,13 @@
 mod agents;
 mod arrivals;
 mod arrivals_text;
+mod assumptions;
 mod backtest;
-mod call_pattern;
 #[cfg(feature = "charts")]
 mod chart;
 mod clock;
 mod clock_skew;
 mod contention;
-mod coordinator;
-mod coordinator_queue;
-mod cores;
 mod correlation;
 mod enclosing;
 mod error;
@@ -31,37 +29,30 @@ mod file_groups;
 mod fitting;
 mod formats;
 mod formatting;
-mod hidden_queue;
 mod holdout_load;
 mod holdout_metrics;
-mod limits_text;
 mod load_test;
-mod model_calls;
+mod occupancy;
 mod privacy;
 mod profile;
-mod provider;
 mod record;
 mod recording;
+mod replay;
 mod report;
 mod runs;
 mod sample;
 mod scenario_text;
 mod schedule;
-mod services;
 mod shape;
 mod steps;
 mod stragglers;
 mod system;
-mod token_model;
 mod tokens;
-mod tool_calls;
-mod tools;
-mod topology_text;
 mod users;
 mod work_text;
-mod workers;
 mod workflow;
 
+use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_tables::internal::reopen;
@@ -77,12 +68,12 @@ use self::formats::{DecimalMarks, NamedColumn, ReadOptions, join_subagents, read
 use self::profile::Profile;
 pub use self::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
 use self::recording::Recording;
+use self::replay::{GivenLimits, Holdout};
 pub use self::report::{told, told_to_programs};
 pub use self::sample::Sample;
 pub use self::scenario_text::{Assumption, ImportedScenario, Parameter};
 use self::schedule::Schedule;
 pub use self::system::System;
-use self::workflow::recordings;
 
 /// The minimum number of workflows for which a holdout is split off.
 const HOLDOUT_WORKFLOWS_MIN: usize = 30;
@@ -96,6 +87,7 @@ pub struct Import {
     options: ReadOptions,
     holdout: f64,
     is_anonymous: bool,
+    given: GivenLimits,
 }
 
 /// The result of an import.
@@ -118,7 +110,7 @@ impl Default for Import {
         let clock = Clock::in_zone("").expect("UTC is always available");
         let options =
             ReadOptions { format: None, columns: Vec::new(), clock, decimal_marks: DecimalMarks::new() };
-        Import { options, holdout: 1.0 / 3.0, is_anonymous: false }
+        Import { options, holdout: 1.0 / 3.0, is_anonymous: false, given: GivenLimits::default() }
     }
 }
 
@@ -161,6 +153,31 @@ impl Import {
         self
     }
 
+    /// States a limit that the provider had during a recording of spans or transcripts, so that the import can remove the
+    /// waits for it. `key` is `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.
+    ///
+    /// # Errors
+    /// If `key` is another one.
+    pub fn with_limit(mut self, key: &str, value: NonZeroU32) -> Result<Self, ImportError> {
+        let GivenLimits { concurrency, requests_per_minute, tokens_per_minute } = &mut self.given;
+        let limit = match key {
+            "provider.concurrency" => concurrency,
+            "provider.requests_per_minute" => requests_per_minute,
+            "provider.tokens_per_minute" => tokens_per_minute,
+            _ => {
+                return Err(ImportError::File {
+                    file: key.to_owned(),
+                    message: "an import cannot set this key".to_owned(),
+                    help: "use `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`; \
+                           set other keys in the scenario"
+                        .to_owned(),
+                });
+            }
+        };
+        *limit = Some(value.get());
+        Ok(self)
+    }
+
     /// Replaces the names of roles and steps with numbers.
     #[must_use]
     pub fn anonymous(mut self) -> Self {
@@ -180,8 +197,21 @@ impl Import {
         table_name: &str,
     ) -> Result<Imported, ImportError> {
         let mut record = self.record(files)?;
+        let has_calls = record.spans.iter().any(|span| span.kind == SpanKind::Model);
+        if self.given != GivenLimits::default() && !has_calls {
+            record
+                .notes
+                .push("the given limits are ignored, because the input has no model calls".to_owned());
+        }
+        if record.spans.iter().any(|span| span.kind != SpanKind::Job) {
+            let holdout = match held_back {
+                [] => Holdout::End(self.holdout),
+                files => Holdout::Separate(Box::new(self.record(files)?)),
+            };
+            return replay::import(record, holdout, self.given, table_name);
+        }
         if let Some(system) = load_test::system(&record.loads).filter(|_| record.spans.is_empty()) {
-            let scenario = ImportedScenario::of(&system, &source(&record), table_name);
+            let scenario = ImportedScenario::of(&system, &record.source(), table_name);
             let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.loads };
             let backtest = backtest::of_load_test(&system, &scenario, &holdout, table_name)?;
             return Ok(Imported { record, system, scenario, backtest });
@@ -192,7 +222,7 @@ impl Import {
         }
         // Fit the load profile to all the data, because the peak may be in the holdout.
         let (profile, batches) = (Profile::of(&all), Schedule::of_batches(&all));
-        let (mut training, mut holdout, holdout_names): (Vec<Recording>, Vec<Recording>, Names) = if held_back
+        let (training, holdout, holdout_names): (Vec<Recording>, Vec<Recording>, Names) = if held_back
             .is_empty()
         {
             // Do not split a short log, or a log of batches: the two parts of a batch are not comparable.
@@ -209,15 +239,15 @@ impl Import {
         if training.iter().all(|one| one.workflows.is_empty()) {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
-        let mut system = System::of(&mut training, &record.names, self.is_anonymous);
+        let mut system = System::of(&training, &record.names, self.is_anonymous);
         batches.into_iter().for_each(|batches| system.set_batches(batches));
         if let Some(profile) = profile.filter(|_| system.is_open() && system.schedule.is_none()) {
             system.arrivals = Arrivals::in_phases(&training, &profile);
             system.profile = Some(profile);
         }
-        let scenario = ImportedScenario::of(&system, &source(&record), table_name);
+        let scenario = ImportedScenario::of(&system, &record.source(), table_name);
         let backtest =
-            backtest::backtest(&system, &scenario, &training, &mut holdout, &holdout_names, table_name)?;
+            backtest::backtest(&system, &scenario, &training, &holdout, &holdout_names, table_name)?;
         Ok(Imported { record, system, scenario, backtest })
     }
 
@@ -248,22 +278,15 @@ impl Import {
     }
 }
 
-/// Groups the spans of `record` into workflows and recordings, and marks the recordings that are job logs.
+/// Groups the jobs of `record` into workflows and recordings.
 fn build_recordings(record: &mut Record) -> Vec<Recording> {
-    let is_job_log = record.spans.iter().all(|span| span.kind == SpanKind::Job);
-    users::join_conversations(record);
-    let has_runs = is_job_log && runs::join(record);
-    let mut all = recordings(record);
-    all.iter_mut().for_each(|one| (one.is_job_log, one.has_runs) = (is_job_log, has_runs));
+    let has_runs = runs::join(record);
+    let mut all = workflow::recordings_of_jobs(record);
+    all.iter_mut().for_each(|one| one.has_runs = has_runs);
     all
 }
 
 fn file_error(path: &Path, message: &str, help: &str) -> ImportError {
     let file = path.display().to_string();
     ImportError::File { file, message: message.to_owned(), help: help.to_owned() }
-}
-
-/// Describes the input for the scenario's header comment.
-fn source(record: &Record) -> String {
-    format!("{} ({} entries)", record.formats.join(", "), record.used_count())
 }

@@ -1,8 +1,8 @@
 //! Fits a system to load test results. A single test describes the server only at the tested load.
 
+use ceiling_study::analysis::Estimate;
+
 use super::arrivals::Arrivals;
-use super::hidden_queue::Slots;
-use super::provider::{Limit, LimitEvidence, Provider};
 use super::record::MeasuredLoad;
 use super::sample::Sample;
 use super::steps::{FittedStep, NamedSample};
@@ -34,8 +34,7 @@ pub(super) fn system(loads: &[MeasuredLoad]) -> Option<System> {
         false => "*assumed*: the test does not report its user count",
     };
     let arrivals = Arrivals::Closed { client_counts, think: [think_s].into_iter().collect(), how };
-    let slots = Slots { count: concurrency, half_width: 0, waited_count: heaviest.count as usize };
-    let limit = Limit { slots, evidence: LimitEvidence::Throughput, call_ratio: 1.0 };
+    let slots = Estimate { mean: concurrency.into(), half_width: None, count: heaviest.count as usize };
     Some(System {
         steps: vec![FittedStep {
             name: "request".into(),
@@ -44,9 +43,9 @@ pub(super) fn system(loads: &[MeasuredLoad]) -> Option<System> {
             sample: 0,
         }],
         roles: vec![("server".into(), 1)],
-        samples: vec![NamedSample { name: "request".into(), seconds: sample(lightest), tokens: Vec::new() }],
+        samples: vec![NamedSample { name: "request".into(), seconds: sample(lightest) }],
         kinds: vec![(0..1, 1.0)],
-        provider: Provider { limit: is_limited.then_some(limit), ..Provider::default() },
+        server_slots: is_limited.then_some(slots),
         busy_agent_count: client_count(heaviest),
         work_count: loads.iter().map(|load| load.count as usize).fold(0, usize::saturating_add),
         ..System::without_steps(WorkKind::Requests, arrivals)

@@ -29,7 +29,9 @@ fn is_private(word: &str) -> bool {
     let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
     let has_domain =
         bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || ends_host_or_file(last));
-    word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\'']) || has_port || has_domain
+    let is_key = bare.starts_with("sk-")
+        || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric));
+    is_key || word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\'']) || has_port || has_domain
 }
 
 /// Returns `true` for a known suffix, or for any two letters, which may be a country domain or a source file extension.

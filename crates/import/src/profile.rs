@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use ceiling_study::analysis::Estimate;
 
 use super::recording::Recording;
+use super::workflow::Segment;
 
 const MINUTE_NS: i64 = 60_000_000_000;
 const HOUR_NS: i64 = 60 * MINUTE_NS;
@@ -94,9 +95,13 @@ impl Profile {
         let starts = starts_ns(recording);
         let (first_ns, last_ns) = (*starts.first()?, *starts.last()?);
         // A bin should be at least five segment durations wide. A shorter peak is a burst, not a load to size for.
-        let segments = || recording.workflows.iter().flat_map(|workflow| &workflow.segments);
-        let work_s =
-            segments().map(|segment| segment.work_ns() as f64 / 1e9).sum::<f64>() / segments().count() as f64;
+        let works_ns = || {
+            recording.workflows.iter().flat_map(|workflow| {
+                let whole_ns = workflow.segments.is_empty().then_some(workflow.end_ns - workflow.start_ns);
+                workflow.segments.iter().map(Segment::work_ns).chain(whole_ns)
+            })
+        };
+        let work_s = works_ns().map(|work_ns| work_ns as f64 / 1e9).sum::<f64>() / works_ns().count() as f64;
         let least_ns = ((5e9 * work_s) as i64).min(HOUR_NS).max((last_ns - first_ns) / BINS_MAX);
         let widths_ns = [MINUTE_NS, 5 * MINUTE_NS, 15 * MINUTE_NS, HOUR_NS, 6 * HOUR_NS, DAY_NS];
         let width_ns = widths_ns.into_iter().find(|width_ns| *width_ns >= least_ns).unwrap_or(least_ns);

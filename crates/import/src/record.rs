@@ -80,6 +80,27 @@ impl Span {
     }
 }
 
+/// The further fields of a span. [`Span`] is released, and cannot gain any.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Detail {
+    pub(crate) trace: u64,
+    pub(crate) id: u64,
+    /// The model of a model call.
+    pub(crate) model: Name,
+    /// The part of the span's input tokens that was written to a cache.
+    pub(crate) cache_write_tokens: u32,
+    /// The input tokens that were read from a cache. The span's own count excludes them.
+    pub(crate) cache_read_tokens: u32,
+    /// The cost that the span reports, or 0.
+    pub(crate) cost: f32,
+    /// A hash of the ID of the process, or 0.
+    pub(crate) host: u32,
+    /// Whether the span is the caller's side of a call to another service.
+    pub(crate) is_client: bool,
+    /// Whether it has failed with HTTP status 429 or a rate limit error.
+    pub(crate) is_rate_limited: bool,
+}
+
 /// The table of interned names.
 #[derive(Clone, Debug)]
 pub struct Names {
@@ -191,6 +212,8 @@ pub struct Record {
     pub file_count: u16,
     /// The user ID for each trace ID.
     pub(crate) users: BTreeMap<u64, u64>,
+    /// What is known about spans in addition to their [`Span`], in no particular order.
+    pub(crate) details: Vec<Detail>,
     /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
     /// Whether notes must omit names.
@@ -235,6 +258,19 @@ impl Record {
         let is_wait = |queued_ns: &i64| (0..=YEAR_NS).contains(&span.start_ns.saturating_sub(*queued_ns));
         let queued_ns = span.queued_ns.filter(is_wait);
         self.spans.push(Span { queued_ns, file: self.file_count, ..span });
+    }
+
+    /// Like [`Record::add`], with the span's further fields.
+    pub(crate) fn add_detailed(&mut self, span: Span, detail: Detail) {
+        if detail != Detail::default() {
+            self.details.push(Detail { trace: span.trace, id: span.id, ..detail });
+        }
+        self.add(span);
+    }
+
+    /// Describes the input for the scenario's header comment.
+    pub(crate) fn source(&self) -> String {
+        format!("{} ({} entries)", self.formats.join(", "), self.used_count())
     }
 
     /// Returns the number of entries that were not skipped.

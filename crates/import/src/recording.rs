@@ -1,6 +1,5 @@
 //! A continuous period of observation, with the workflows that finished in it.
 
-use super::call_pattern::CallPattern;
 use super::sample::Sample;
 use super::workflow::Workflow;
 
@@ -14,16 +13,14 @@ pub(super) struct Recording {
     pub(super) until_ns: i64,
     /// Whether this is the second part of a split recording, and so starts with work in progress.
     pub(super) is_later_part: bool,
-    /// How calls without an agent name were interpreted, if there are any.
-    pub(super) calls: Option<CallPattern>,
-    /// Whether the recording comes from a job log.
-    pub(super) is_job_log: bool,
     /// Whether its jobs were grouped into runs.
     pub(super) has_runs: bool,
 }
 
 /// The quantile of the workflow duration that [`Recording::settled`] excludes at the end of a recording.
 const SETTLED_QUANTILE: f64 = 0.99;
+/// The fewest workflows of a busy period that counts as a recording of its own.
+const PERIOD_COUNT_MIN: usize = 30;
 /// The end of a recording is checked for truncated work in a window of at most 1 ÷ this of its length.
 const END_WINDOW_DIVISOR: i64 = 1_000;
 
@@ -41,17 +38,44 @@ impl Recording {
         (self.until_ns - self.from_ns).max(1) as f64 / 1e9
     }
 
+    /// Returns the mean arrivals per second.
+    pub(super) fn rate_hz(&self) -> f64 {
+        let (count, last_ns) =
+            self.settled().fold((0, self.from_ns), |(count, _), one| (count + 1, one.start_ns));
+        f64::from((count - 1).max(0)) / ((last_ns - self.from_ns).max(1) as f64 / 1e9)
+    }
+
+    /// Returns the time at each end of the recording in which a slow workflow may be missing.
+    pub(super) fn margin_ns(&self) -> i64 {
+        self.long_ns().min((self.until_ns - self.from_ns) / 4)
+    }
+
+    /// Returns the duration of a slow workflow.
+    fn long_ns(&self) -> i64 {
+        let mut lengths_ns: Vec<i64> =
+            self.workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).collect();
+        lengths_ns.sort_unstable();
+        lengths_ns.get((lengths_ns.len() as f64 * SETTLED_QUANTILE) as usize).copied().unwrap_or(0)
+    }
+
+    /// Splits the recording if it is idle for most of its time between two busy periods, as concatenated files are.
+    pub(super) fn split_at_pause(mut self) -> Vec<Recording> {
+        let pause_ns = |next: &usize| self.workflows[*next].start_ns - self.workflows[next - 1].start_ns;
+        let longest =
+            (PERIOD_COUNT_MIN..self.workflows.len().saturating_sub(PERIOD_COUNT_MIN)).max_by_key(pause_ns);
+        let Some(next) = longest.filter(|next| pause_ns(next) > (self.until_ns - self.from_ns) / 2) else {
+            return vec![self];
+        };
+        let later = Recording::of(self.workflows.split_off(next));
+        [Recording::of(self.workflows), later].into_iter().flat_map(Recording::split_at_pause).collect()
+    }
+
     /// Returns the workflows that started early enough to finish within the recording even if they were slow. Later
     /// workflows appear only if they were fast, which would bias the estimates. The cutoff is never before the median
     /// start time.
     pub(super) fn settled(&self) -> impl Iterator<Item = &Workflow> + Clone {
-        let mut lengths_ns: Vec<i64> =
-            self.workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).collect();
-        lengths_ns.sort_unstable();
-        let longest_ns =
-            lengths_ns.get((lengths_ns.len() as f64 * SETTLED_QUANTILE) as usize).copied().unwrap_or(0);
         let middle_ns = self.workflows.get(self.workflows.len() / 2).map_or(0, |workflow| workflow.start_ns);
-        let last_ns = (self.until_ns - longest_ns).max(middle_ns);
+        let last_ns = (self.until_ns - self.long_ns()).max(middle_ns);
         self.workflows
             .iter()
             .filter(move |workflow| workflow.start_ns <= last_ns && !workflow.is_carried_over)
@@ -64,15 +88,13 @@ impl Recording {
         let kept_count = ((1.0 - fraction) * ends_ns.len() as f64).round() as usize;
         let cut_ns = ends_ns.get(kept_count.max(1) - 1).copied().unwrap_or(self.until_ns);
         let (workflows, later) = self.workflows.into_iter().partition(|workflow| workflow.end_ns <= cut_ns);
-        let (until_ns, is_job_log) = (self.until_ns, self.is_job_log);
+        let until_ns = self.until_ns;
         let earlier = Recording { workflows, until_ns: cut_ns, ..self };
         let later = Recording {
             workflows: later,
             from_ns: cut_ns,
             until_ns,
             is_later_part: true,
-            calls: self.calls,
-            is_job_log,
             has_runs: self.has_runs,
         };
         (earlier, later)

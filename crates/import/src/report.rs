@@ -4,15 +4,22 @@ use ceiling_report::internal::aligned;
 use serde_json::{Value, json};
 
 use super::formatting::RateUnit;
-use super::system::WorkKind;
+use super::system::{System, WorkKind};
 use super::{Backtest, Comparison, HOLDOUT_WORKFLOWS_MIN, Imported, Parameter};
 
-/// Returns the text report of an import: the backtest's verdict, then the input, the parameters and the assumptions.
+/// Returns the text report of an import: its verdict and warnings, the input, the backtest, the parameters and the
+/// assumptions.
 pub fn told(imported: &Imported) -> String {
     let Imported { record, system, scenario, backtest } = imported;
     let rate_unit = rate_unit(imported);
     let mut text = match backtest {
-        Some(backtest) => verdict(backtest) + &holdout_section(backtest, system.work_name(), rate_unit),
+        Some(backtest) if system.replay.is_some() => {
+            replay_verdict(backtest) + &holdout_section(backtest, system, rate_unit)
+        }
+        None if system.replay.is_some() => {
+            format!("No backtest: it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} requests.\n")
+        }
+        Some(backtest) => verdict(backtest) + &holdout_section(backtest, system, rate_unit),
         None if system.batches().is_some() => {
             "The forecast was not tested, because a log of batches cannot be split. Pass a second log with \
              `--holdout-file`.\n"
@@ -27,13 +34,19 @@ pub fn told(imported: &Imported) -> String {
             system.work_name()
         ),
     };
-    if let Some(warning) = system.warning() {
-        text = format!("{warning}\n\n{text}");
-    }
-    text += &format!("\n{}: {}.\n{}\n", record.formats.join(", "), record.counts(), system.sentence());
-    if let Some(capacity) = system.full_at() {
-        text += &format!("The coordinator would saturate at about {capacity} agents.\n");
-    }
+    let input = format!("{}: {}.\n{}\n", record.formats.join(", "), record.counts(), system.sentence());
+    let warning = system.warning().map(|warning| warning + "\n");
+    text = match &system.replay {
+        Some(replayed) => {
+            format!(
+                "{}{}\n{input}{}\n{text}",
+                replayed.headline(),
+                warning.unwrap_or_default(),
+                replayed.structure.text()
+            )
+        }
+        None => format!("{}{text}\n{input}", warning.map(|warning| warning + "\n").unwrap_or_default()),
+    };
     if !scenario.parameters.is_empty() {
         text += &format!("\n{}", parameter_table(&scenario.parameters, rate_unit));
     }
@@ -50,7 +63,7 @@ pub fn told(imported: &Imported) -> String {
 fn rate_unit(imported: &Imported) -> RateUnit {
     let mut comparisons = imported.backtest.iter().flat_map(|backtest| &backtest.comparisons);
     let throughput_hz = comparisons.find(|metric| metric.unit == "1/s").map(|metric| metric.measured);
-    RateUnit::fitting(imported.system.scenario_rate_hz().or(throughput_hz).unwrap_or(1.0))
+    imported.system.rate_unit(imported.system.scenario_rate_hz().or(throughput_hz).unwrap_or(1.0))
 }
 
 /// States whether the forecast matches the holdout, with the likely cause of a miss.
@@ -82,17 +95,34 @@ fn verdict(backtest: &Backtest) -> String {
     }
 }
 
+/// States whether a replay reproduces the holdout. A replay at the recorded load says nothing about the capacity.
+fn replay_verdict(backtest: &Backtest) -> String {
+    let missed = backtest.comparisons.iter().filter(|comparison| !comparison.is_covered());
+    let result = match &missed.map(Comparison::label).collect::<Vec<&str>>()[..] {
+        [] if backtest.comparisons.is_empty() => "cannot keep up with the load of the holdout".to_owned(),
+        [] if backtest.is_vague() => "is too uncertain to be compared with the holdout".to_owned(),
+        [] => "matches the holdout".to_owned(),
+        missed => format!("differs from the holdout in {}", missed.join(", ")),
+    };
+    let cause = backtest.likely_cause.as_ref().map(|cause| format!("Likely cause: {cause}.\n"));
+    format!("Backtest: the replay {result}. This does not test the capacity.\n{}", cause.unwrap_or_default())
+}
+
 /// Describes the holdout, and compares each measured metric with its forecast in a table.
-fn holdout_section(backtest: &Backtest, work_name: &str, rate_unit: RateUnit) -> String {
+fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) -> String {
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
-    let agents = if *agent_count == 1 { "agent" } else { "agents" };
-    let mut text = format!(
-        "\nHoldout: {work_count} {work_name} in {length_s:.0} s, simulated with {agent_count} {agents}.\n"
-    );
+    let (is_replay, plural) = (system.replay.is_some(), if *agent_count == 1 { "" } else { "s" });
+    let load = match (is_replay, system.is_open()) {
+        (true, true) => "at its own arrival rate".to_owned(),
+        (true, false) => format!("with {agent_count} user{plural}"),
+        (false, _) => format!("with {agent_count} agent{plural}"),
+    };
+    let mut text =
+        format!("\nHoldout: {work_count} {} in {length_s:.0} s, simulated {load}.\n", system.work_name());
     if backtest.comparisons.is_empty() {
         return text;
     }
-    if backtest.is_load_given {
+    if backtest.is_load_given && !is_replay {
         text += "The simulation used the holdout's arrival rate, which the rest of the recording cannot predict.\n";
     }
     let row = |comparison: &Comparison| {
@@ -107,7 +137,9 @@ fn holdout_section(backtest: &Backtest, work_name: &str, rate_unit: RateUnit) ->
             if comparison.is_covered() { "" } else { "missed" }.to_owned(),
         ]
     };
-    let heading = ["", "measured", "forecast", "", "error", ""].map(str::to_owned).to_vec();
+    let heading = ["", "measured", if is_replay { "replayed" } else { "forecast" }, "", "error", ""]
+        .map(str::to_owned)
+        .to_vec();
     let rows: Vec<Vec<String>> =
         std::iter::once(heading).chain(backtest.comparisons.iter().map(row)).collect();
     text + &aligned(&rows, &[true, false, false, true, false, true])
@@ -116,10 +148,14 @@ fn holdout_section(backtest: &Backtest, work_name: &str, rate_unit: RateUnit) ->
 fn parameter_table(parameters: &[Parameter], rate_unit: RateUnit) -> String {
     let row = |parameter: &Parameter| {
         let formatted = |value: f64| quantity(value, parameter.mean, parameter.unit, rate_unit);
-        // `Parameter::key` is a stable value in the JSON report, so it has the key's older spelling.
-        let key = parameter.key.replace("provider.retry.tries", "provider.retry.max_attempts");
         let interval = parameter.half_width.map(|half| format!("± {}", formatted(half))).unwrap_or_default();
-        vec![key, formatted(parameter.mean), interval, parameter.count.to_string(), parameter.how.clone()]
+        vec![
+            parameter.key.clone(),
+            formatted(parameter.mean),
+            interval,
+            parameter.count.to_string(),
+            parameter.how.clone(),
+        ]
     };
     let heading = ["parameter", "mean", "", "observations", "source"].map(str::to_owned).to_vec();
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(parameters.iter().map(row)).collect();
@@ -175,6 +211,6 @@ pub fn told_to_programs(imported: &Imported) -> Value {
         "formats": record.formats, "read": record.read_count,
         "used": record.used_count(), "left_out": left_out, "notes": record.notes,
         "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
-        "warning": system.warning(),
+        "warning": system.warning(), "structure": system.replay.as_ref().map(|replayed| replayed.structure.json()),
     })
 }

@@ -60,7 +60,7 @@ impl Schedule {
     /// single log arrive in batches that follow no exact schedule. A batch arrives much faster than it is processed,
     /// and finishes before the next batch arrives.
     pub(super) fn of_batches(recordings: &[Recording]) -> Option<Schedule> {
-        let [recording @ Recording { is_job_log: true, workflows, .. }] = recordings else { return None };
+        let [recording @ Recording { workflows, .. }] = recordings else { return None };
         let gap_ns = (workflows.last()?.start_ns - recording.from_ns) / workflows.len() as i64;
         let groups = workflows.chunk_by(|one, next| next.start_ns - one.start_ns <= gap_ns);
         let batches: Vec<&[Workflow]> = groups.filter(|group| is_batch(group)).collect();

@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 
 use super::record::Name;
-use super::tokens::Tokens;
 use super::workflow::{Segment, Workflow};
 
 /// A workflow with more segments than this is modeled as one step. A scenario allows at most 64 steps.
@@ -120,21 +119,9 @@ impl Shape {
     /// Returns one segment per step, or `None` if the workflow has a different shape.
     pub(super) fn segments(&self, workflow: &Workflow) -> Option<Vec<Segment>> {
         if self.is_whole {
-            let tokens = workflow
-                .segments
-                .iter()
-                .map(|segment| segment.tokens)
-                .fold(Tokens::default(), Tokens::saturating_add);
             let first = workflow.segments.first()?;
             let (start_ns, end_ns) = (workflow.start_ns, workflow.end_ns);
-            return Some(vec![Segment {
-                start_ns,
-                end_ns,
-                caller_span_ns: (start_ns, end_ns),
-                transit_ns: None,
-                tokens,
-                ..*first
-            }]);
+            return Some(vec![Segment { start_ns, end_ns, arrived_ns: start_ns, ..*first }]);
         }
         let segments = in_order(workflow).filter(|segments| signature(segments) == self.signature)?;
         Some(self.signature_indices.iter().map(|index| segments[*index]).collect())
@@ -168,11 +155,11 @@ impl Shape {
 
 fn agent_of_most<'w>(workflows: impl Iterator<Item = &'w Workflow>) -> Name {
     let mut counts: BTreeMap<Name, usize> = BTreeMap::new();
-    workflows
-        .filter_map(|workflow| workflow.lead.or(workflow.segments.first().map(|segment| segment.agent)))
-        .for_each(|agent| {
+    workflows.filter_map(|workflow| workflow.segments.first().map(|segment| segment.agent)).for_each(
+        |agent| {
             *counts.entry(agent).or_default() += 1;
-        });
+        },
+    );
     counts.into_iter().max_by_key(|(_, count)| *count).map_or(Name::NONE, |(agent, _)| agent)
 }
 
@@ -192,11 +179,9 @@ fn merge_retry(last: &mut Segment, next: &Segment) -> bool {
         last.has_failed && (last.agent, last.step) == (next.agent, next.step) && last.end_ns <= next.start_ns;
     if is_retry {
         // A requeued job occupies no worker until its next attempt starts.
-        let wait_ns =
-            if next.queued_ns.is_some() { next.start_ns - last.end_ns } else { next.wait_before_ns };
+        let wait_ns = if next.queued_ns.is_some() { next.start_ns - last.end_ns } else { 0 };
         last.idle_ns += next.idle_ns + wait_ns;
-        (last.end_ns, last.caller_span_ns.1) = (next.end_ns, next.caller_span_ns.1);
-        (last.tokens, last.has_failed) = (next.tokens, next.has_failed);
+        (last.end_ns, last.has_failed) = (next.end_ns, next.has_failed);
     }
     is_retry
 }
@@ -223,11 +208,10 @@ mod tests {
             agent: Name(agent),
             start_ns,
             end_ns,
-            caller_span_ns: (start_ns, end_ns),
             ..Segment::default()
         };
         let segments: Vec<Segment> = segments.iter().map(segment).collect();
-        Workflow { session: 0, lead: None, start_ns: 0, end_ns: 100, segments, ..Workflow::default() }
+        Workflow { start_ns: 0, end_ns: 100, segments, ..Workflow::default() }
     }
 
     #[test]

@@ -8,7 +8,6 @@ use super::record::{Name, Names};
 use super::sample::Sample;
 use super::shape::Shape;
 use super::system::System;
-use super::tokens::Tokens;
 use super::workflow::Segment;
 
 /// A step of the fitted workflow.
@@ -21,12 +20,11 @@ pub(super) struct FittedStep {
     pub(super) sample: usize,
 }
 
-/// The observed durations and token counts of one or more steps, with the name of their column in the table.
+/// The observed durations of one or more steps, with the name of their column in the table.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct NamedSample {
     pub(super) name: String,
     pub(super) seconds: Sample,
-    pub(super) tokens: Vec<Tokens>,
 }
 
 /// Names each role after its agent, or with a number if the name is private or the import is anonymous.
@@ -51,7 +49,7 @@ pub(super) fn roles(shape: &Shape, names: &Names, is_anonymous: bool) -> BTreeMa
 pub(super) enum Timing {
     /// From the start of its own segment.
     Own,
-    /// From the end of its last dependency. Without a coordinator, the gap between two steps must be part of a step.
+    /// From the end of its last dependency. The gap between two steps must be part of a step.
     SinceStepBefore,
     /// From the start of its own segment, and never pooled with other steps, because all jobs have the same role.
     ByName,
@@ -75,9 +73,7 @@ pub(super) fn add_steps(
         let seconds = |segments: &Vec<Segment>| {
             let segment = segments[index];
             let before = step.after.iter().map(|before| segments[usize::from(*before)].end_ns).max();
-            let from_ns = before
-                .filter(|_| timing == Timing::SinceStepBefore)
-                .map_or(segment.start_ns, |end_ns| end_ns + segment.wait_before_ns);
+            let from_ns = before.filter(|_| timing == Timing::SinceStepBefore).unwrap_or(segment.start_ns);
             (segment.end_ns - from_ns - segment.idle_ns) as f64 / 1e9
         };
         let role = &roles[&step.agent];
@@ -90,11 +86,8 @@ pub(super) fn add_steps(
                 .unwrap_or_else(|| format!("step {}", first + index + 1)),
         };
         let name = unique(&name, |name| steps.iter().any(|other: &FittedStep| other.name == name));
-        let step_sample = NamedSample {
-            name: name.clone(),
-            seconds: matching_workflows.iter().map(seconds).collect(),
-            tokens: matching_workflows.iter().map(|segments| segments[index].tokens).collect(),
-        };
+        let step_sample =
+            NamedSample { name: name.clone(), seconds: matching_workflows.iter().map(seconds).collect() };
         let similar = steps.iter().find_map(|other: &FittedStep| {
             (other.role == *role && have_similar_means(&samples[other.sample].seconds, &step_sample.seconds))
                 .then_some(other.sample)
@@ -104,7 +97,6 @@ pub(super) fn add_steps(
         match similar {
             Some(similar) => {
                 samples[similar].seconds.extend(&step_sample.seconds);
-                samples[similar].tokens.extend(step_sample.tokens);
                 samples[similar].name.clone_from(role);
             }
             None => samples.push(step_sample),
@@ -126,7 +118,7 @@ pub(super) fn add_steps(
 }
 
 /// The column names that are reserved for durations other than those of steps.
-const RESERVED_COLUMNS: [&str; 4] = ["think", "scheduler", "coordinator result", "coordinator submit"];
+const RESERVED_COLUMNS: [&str; 2] = ["think", "scheduler"];
 
 /// Returns `true` if the means of two samples do not differ significantly.
 fn have_similar_means(one: &Sample, other: &Sample) -> bool {

@@ -1,25 +1,18 @@
 //! The fitted model of a recorded system, from which the scenario is written.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ceiling_study::analysis::Estimate;
 
 use super::arrivals::Arrivals;
-use super::call_pattern::CallPattern;
-use super::coordinator::Coordinator;
 use super::correlation::Epochs;
 use super::formatting::{RateUnit, duration, listed};
 use super::profile::Profile;
-use super::provider::Provider;
+use super::replay::{ASSUMED_AGENT_COUNT, Caveat, Replayed};
 use super::runs::Gaps;
 use super::sample::Sample;
 use super::schedule::Schedule;
 use super::steps::{FittedStep, NamedSample};
-use super::token_model::TokenModel;
-use super::tools::ToolPool;
-use super::workers::Workers;
-use super::workflow::Workflow;
 
 /// The kind of work that a system processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,23 +57,14 @@ pub struct System {
     /// The roles, each with the number of its agents that one workflow needs concurrently.
     pub(super) roles: Vec<(String, u32)>,
     pub(super) samples: Vec<NamedSample>,
-    pub(super) token_model: Option<TokenModel>,
-    pub(super) coordinator: Option<Coordinator>,
-    pub(super) provider: Provider,
-    /// The worker pools of the roles whose calls had to queue.
-    pub(super) workers: BTreeMap<String, Workers>,
-    /// The locks and pools for which tool calls had to queue.
-    pub(super) tool_pools: Vec<ToolPool>,
+    /// The recorded requests and their limits, if the input has spans or transcripts. The system then has no steps.
+    pub(super) replay: Option<Box<Replayed>>,
+    /// The number of requests that the server of a load test serves at once, if the tests show a limit.
+    pub(super) server_slots: Option<Estimate>,
     /// The factor by which work slowed down under load, if the scenario does not explain it.
     pub(super) slowdown: Option<f64>,
     /// The delays between jobs, if the jobs were grouped into runs.
     pub(super) run_gaps: Option<Gaps>,
-    /// How calls without an agent name were interpreted, if there are any.
-    pub(super) calls: Option<CallPattern>,
-    /// The one-way message latency, in seconds.
-    pub(super) latency_s: Option<f64>,
-    /// The CPU times that an agent needs to handle a message and to send one.
-    pub(super) inbox: Option<(Sample, Sample)>,
     /// The number of agents in each role, if the input has agent IDs.
     pub(super) instance_counts: Vec<(String, u32)>,
     /// The peak number of agents or workers that were present at the same time.
@@ -104,6 +88,13 @@ pub struct System {
 /// bottleneck.
 pub(super) const SPARE_AGENT_FACTOR: u32 = 20;
 
+/// The multiples of the largest recorded agent count that the scenario also simulates.
+const SCALE_FACTORS: [u32; 3] = [2, 5, 10];
+/// The maximum number of agents in a run.
+const AGENTS_MAX: u32 = 4_000_000;
+/// The lowest rate of requests that is written per second.
+const PER_SECOND_HZ_MIN: f64 = 0.05;
+
 impl System {
     /// Creates a system with the given arrivals and no steps.
     pub(super) fn without_steps(kind: WorkKind, arrivals: Arrivals) -> System {
@@ -116,16 +107,10 @@ impl System {
             kinds: Vec::new(),
             roles: Vec::new(),
             samples: Vec::new(),
-            token_model: None,
-            coordinator: None,
-            provider: Provider::default(),
-            workers: BTreeMap::new(),
-            tool_pools: Vec::new(),
+            replay: None,
+            server_slots: None,
             slowdown: None,
             run_gaps: None,
-            calls: None,
-            latency_s: None,
-            inbox: None,
             instance_counts: Vec::new(),
             busy_agent_count: 1,
             has_queue_times: false,
@@ -153,22 +138,16 @@ impl System {
         self.schedule.filter(|schedule| schedule.batch_sizes.is_some())
     }
 
-    /// Returns `true` if the scenario would abandon this workflow, which then has no latency.
-    pub(super) fn abandons(&self, workflow: &Workflow) -> bool {
-        self.provider.retry.is_some() && workflow.is_abandoned()
-    }
-
     pub(super) fn step_s(&self, step: usize) -> f64 {
         self.samples[self.steps[step].sample].seconds.mean_s()
     }
 
-    /// Returns the tool pools that a step uses, each with its hold times.
-    pub(super) fn tool_times(&self, step: usize) -> impl Iterator<Item = (&str, &Sample)> {
-        self.tool_pools.iter().filter_map(move |pool| Some((pool.name.as_str(), pool.holds.get(&step)?)))
-    }
-
-    /// Returns a warning, one sentence per line, if the input shows contention that the scenario does not model.
+    /// Returns the warnings of the import, each of which starts a line.
     pub fn warning(&self) -> Option<String> {
+        if let Some(replayed) = &self.replay {
+            let warnings = replayed.caveats.iter().filter(|caveat| caveat.about.is_none());
+            return warnings.map(Caveat::text).reduce(|all, one| format!("{all}\n{one}"));
+        }
         let longer_pct = 100.0 * (self.slowdown? - 1.0);
         Some(format!(
             "Warning: the scenario is probably missing a shared resource, so it may overestimate ceilings above \
@@ -179,14 +158,13 @@ impl System {
         ))
     }
 
-    /// Returns the mean total duration of a workflow's steps, including tool calls, in seconds.
+    /// Returns the mean total duration of a workflow's steps, in seconds.
     pub(super) fn work_s(&self) -> f64 {
         let of_kinds = self
             .kinds
             .iter()
             .flat_map(|(steps, fraction)| steps.clone().map(move |step| fraction * self.step_s(step)));
-        let of_tools = self.tool_pools.iter().flat_map(|pool| pool.holds.values()).map(Sample::mean_s);
-        of_kinds.chain(of_tools).sum()
+        of_kinds.sum()
     }
 
     /// Returns the observed step durations, each sample with its column name.
@@ -206,12 +184,13 @@ impl System {
             (_, 1) => format!("{} of {}", counted(self.work_count, "run"), counted(self.steps.len(), "job")),
             (_, count) => format!("{} of {count} kinds", counted(self.work_count, "run")),
         };
+        let client = if self.replay.is_some() { "user" } else { "client" };
         let arrivals = match &self.arrivals {
             Arrivals::Closed { client_counts, .. } if client_counts[..] == [1] => {
-                "1 client sends requests in a closed loop".to_owned()
+                format!("1 {client} sends requests in a closed loop")
             }
             Arrivals::Closed { client_counts, .. } => {
-                format!("{} clients send requests in a closed loop", listed(client_counts))
+                format!("{} {client}s send requests in a closed loop", listed(client_counts))
             }
             Arrivals::Open { .. }
                 if let Some(Schedule { job_count, every_s, burst_count, .. }) = self.batches() =>
@@ -222,29 +201,38 @@ impl System {
                 )
             }
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
-                let unit = RateUnit::fitting(busiest_hz.unwrap_or(rate_hz.mean));
+                let unit = self.rate_unit(busiest_hz.unwrap_or(rate_hz.mean));
                 let peak = busiest_hz.map(|hz| format!(" (peak: {})", unit.format(hz)));
                 format!("the mean arrival rate is {}{}", unit.format(rate_hz.mean), peak.unwrap_or_default())
             }
         };
+        if let Some(replayed) = &self.replay {
+            return format!(
+                "{}, of which {} failed; {arrivals}.",
+                counted(self.work_count, "request"),
+                replayed.structure.failed_count
+            );
+        }
         if self.is_queue() {
             let workers = counted(self.busy_agent_count as usize, "worker");
             return format!("{workflows}, served from a queue by {workers}; {arrivals}.");
         }
         let steps = counted(self.steps.len(), "step");
         let roles: Vec<&str> = self.roles.iter().map(|(role, _)| role.as_str()).collect();
-        let coordinator = if self.coordinator.is_some() { " and a coordinator" } else { "" };
-        format!("{workflows} of {steps}, run by {}{coordinator}; {arrivals}.", roles.join(", "))
+        format!("{workflows} of {steps}, run by {}; {arrivals}.", roles.join(", "))
     }
 
-    /// Returns `true` if the system has a resource that can saturate: a coordinator, workers, a tool pool or a provider
-    /// limit.
+    /// Returns `true` if the system has a resource that can saturate: workers, or a limit that was found or given.
     pub fn can_be_full(&self) -> bool {
-        self.coordinator.is_some()
-            || self.is_queue()
-            || self.provider.limit.is_some()
-            || !self.workers.is_empty()
-            || !self.tool_pools.is_empty()
+        self.is_queue()
+            || self.server_slots.is_some()
+            || self.replay.as_ref().is_some_and(|one| one.has_limits())
+    }
+
+    /// Returns `true` if the scenario replays recorded requests, as it does for spans and transcripts.
+    #[doc(hidden)]
+    pub fn is_replay(&self) -> bool {
+        self.replay.is_some()
     }
 
     /// Returns `true` if the system is a job queue with workers.
@@ -278,7 +266,7 @@ impl System {
         }
         let hz = self.scenario_rate_hz()?;
         // Keep the unit of the report, unless a reduced rate would lose digits in it.
-        let unit = RateUnit::fitting(hz * times.min(1.0));
+        let unit = self.rate_unit(hz * times.min(1.0));
         Some(format!("workload.arrivals.{}.rate={}", self.process(), unit.format(times * hz)))
     }
 
@@ -298,6 +286,7 @@ impl System {
     pub fn work_name(&self) -> &'static str {
         match self.kind {
             _ if self.run_gaps.is_some() => "runs",
+            _ if self.replay.is_some() => "requests",
             WorkKind::Jobs => "jobs",
             WorkKind::Requests => "requests",
             WorkKind::Workflows => "workflows",
@@ -310,14 +299,11 @@ impl System {
         self.is_queue().then(|| rate_hz.mean * self.work_s() / f64::from(self.busy_agent_count))
     }
 
-    /// Returns the agent count at which the coordinator would saturate, extrapolated linearly from its observed
-    /// utilization.
+    /// Returns the number of closed-loop users at which the CPU of a process would saturate, if it is a known limit.
     pub fn full_at(&self) -> Option<u32> {
-        let busy_ratios = &self.coordinator.as_ref()?.busy_ratios;
-        let busiest = busy_ratios.iter().copied().fold(0.0, f64::max);
-        let is_closed = matches!(self.arrivals, Arrivals::Closed { .. });
-        let largest = self.agent_counts().last().copied()?;
-        (is_closed && busiest > 0.01).then(|| (f64::from(largest) / busiest).round() as u32)
+        let Arrivals::Closed { think, .. } = &self.arrivals else { return None };
+        let replayed = self.replay.as_ref()?;
+        Some((replayed.cpu_capacity_hz()? * (replayed.structure.latency.mean + think.mean_s())).round() as u32)
     }
 
     /// Returns the roles with their weights: the observed agent counts if known, and otherwise the agents that one
@@ -339,6 +325,23 @@ impl System {
         }
     }
 
+    /// Returns the agent counts that the scenario simulates: the recorded ones, and multiples if they change anything.
+    pub(super) fn compared_counts(&self) -> Vec<u32> {
+        let mut counts = self.agent_counts();
+        let largest = counts.last().copied().unwrap_or(1);
+        // In an open workload without a job queue, no work waits for an agent.
+        let factors = SCALE_FACTORS.iter().filter(|_| self.is_queue() || !self.is_open());
+        counts.extend(factors.map(|times| largest.saturating_mul(*times)));
+        counts.iter_mut().for_each(|count| *count = AGENTS_MAX.min(*count));
+        counts.dedup();
+        counts
+    }
+
+    /// Returns the unit in which a rate of about `hz` is written. Requests are per second unless they are rare.
+    pub(super) fn rate_unit(&self, hz: f64) -> RateUnit {
+        RateUnit::fitting(if self.replay.is_some() && hz >= PER_SECOND_HZ_MIN { 1.0 } else { hz })
+    }
+
     /// Returns the agent counts of the recordings.
     pub fn agent_counts(&self) -> Vec<u32> {
         let agent_count = self.instance_counts.iter().map(|(_, count)| count).sum::<u32>();
@@ -349,6 +352,9 @@ impl System {
                 let mut counts: Vec<u32> = of_clients.collect();
                 counts.dedup();
                 counts
+            }
+            Arrivals::Open { .. } if let Some(replayed) = &self.replay => {
+                vec![replayed.worker_count().unwrap_or(ASSUMED_AGENT_COUNT)]
             }
             // Use the peak number of workers, because a worker that restarts may get a new name.
             Arrivals::Open { .. } if self.is_queue() => vec![self.busy_agent_count],

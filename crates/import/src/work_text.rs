@@ -10,8 +10,6 @@ use super::sample::Sample;
 use super::scenario_text::Writer;
 use super::steps::NamedSample;
 use super::system::WorkKind;
-use super::token_model::TokenModel;
-use super::tokens::Tokens;
 
 /// A smaller correlation within workflows is ignored.
 const CORRELATION_MIN: f64 = 0.05;
@@ -26,23 +24,10 @@ const STAFF_S_MAX: f64 = 5e9;
 impl Writer<'_> {
     pub(super) fn work(&mut self) {
         let system = self.system;
-        if let Some(fit) = &system.token_model {
-            self.token_model(fit);
-        }
         if system.is_task() {
-            if system.token_model.is_none() {
-                self.line("[workload.task]");
-            }
+            self.line("[workload.task]");
             self.step_time(0, "workload.task.solve");
-            if system.token_model.is_some() && !(system.workers.is_empty() && system.tool_pools.is_empty()) {
-                self.line("\n[workload.task]");
-            }
-            self.holds(&system.steps[0].role);
-            self.holds_for(0, "workload.task");
             return self.line("");
-        }
-        if system.token_model.is_some() {
-            self.line("");
         }
         if system.roles.len() > 1 {
             self.line(match system.instance_counts.is_empty() {
@@ -58,22 +43,6 @@ impl Writer<'_> {
         }
         self.kinds();
         self.steps();
-    }
-
-    fn token_model(&mut self, fit: &TokenModel) {
-        self.line("[workload.tokens]");
-        let how =
-            format!("least squares: tokens explain {:.0} % of the variance", 100.0 * fit.explained_ratio);
-        let terms = [("base", fit.base_s), ("per_output", fit.per_output_s), ("per_input", fit.per_input_s)];
-        for ((key, mean), half_width) in terms.into_iter().zip(fit.half_widths_s) {
-            self.comment(
-                &format!("workload.tokens.{key}"),
-                Estimate { mean, half_width, count: fit.count },
-                "s",
-                &how,
-            );
-            self.line(format!("{key} = {}", quoted(&duration(mean))));
-        }
     }
 
     fn kinds(&mut self) {
@@ -122,9 +91,7 @@ impl Writer<'_> {
             if !after.is_empty() {
                 self.line(format!("after = [{after}]"));
             }
-            self.holds(&step.role);
             self.step_time(index, &format!("workload.workflow.step.{}.solve", step.name));
-            self.holds_for(index, &format!("workload.workflow.step.{}", step.name));
             self.line("");
         }
     }
@@ -221,7 +188,7 @@ impl Writer<'_> {
         epochs.without(observed, waiting_ratio)
     }
 
-    /// Writes the duration of a step, or its token counts if durations are computed from tokens.
+    /// Writes the duration of a step.
     fn step_time(&mut self, index: usize, key: &str) {
         let sample: &NamedSample = &self.system.samples[self.system.steps[index].sample];
         let is_known =
@@ -229,14 +196,6 @@ impl Writer<'_> {
         if !is_known {
             let how = if self.system.kind == WorkKind::Requests {
                 "response time at the tested load, including queueing in the server"
-            } else if self.system.tool_times(index).next().is_some() {
-                "span duration, excluding limited tools and inferred waits"
-            } else if self.system.provider.retry.is_some() {
-                "duration of the successful attempt, excluding waits for the provider"
-            } else if self.system.provider.limit.is_some() {
-                "span duration, excluding waits for the provider"
-            } else if self.system.workers.contains_key(&self.system.steps[index].role) {
-                "duration from when a worker became available"
             } else if self.system.is_whole {
                 "duration of the whole workflow, including waits"
             } else {
@@ -245,26 +204,8 @@ impl Writer<'_> {
             let comment = self.found(key, &sample.seconds, how);
             self.line(comment);
         }
-        if self.system.token_model.is_none() {
-            let solve = self.distribution_once(&sample.name, &self.drawn(&sample.seconds));
-            return self.line(format!("solve = {solve}"));
-        }
-        for (key, of) in
-            [("input", (|tokens| tokens.input) as fn(&Tokens) -> u32), ("output", |tokens| tokens.output)]
-        {
-            let written = sample.tokens.iter().filter(|tokens| tokens.is_reported());
-            let tokens: Sample = written.map(|tokens| f64::from(of(tokens))).collect();
-            let name = format!("{} {key}", sample.name);
-            let mean = tokens.mean().map_or(0.0, |mean| mean.mean);
-            let distribution = if tokens.is_constant() {
-                format!("{mean:.0}")
-            } else {
-                self.column_once(&name, &tokens);
-                let (file, column) = (quoted(self.table_name), quoted(&name));
-                format!("{{ empirical = {{ file = {file}, column = {column}, empty = \"skip\" }} }}")
-            };
-            self.line(format!("{key} = {distribution}"));
-        }
+        let solve = self.distribution_once(&sample.name, &self.drawn(&sample.seconds));
+        self.line(format!("solve = {solve}"));
     }
 
     /// Like `distribution`, but does not add the column again if another step already uses it.
@@ -276,11 +217,5 @@ impl Writer<'_> {
             self.columns.truncate(column_count);
         }
         distribution
-    }
-
-    fn column_once(&mut self, name: &str, sample: &Sample) {
-        if !self.columns.iter().any(|(other, _)| other == name) {
-            self.columns.push((name.to_owned(), sample.condensed()));
-        }
     }
 }

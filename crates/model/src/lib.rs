@@ -15,6 +15,7 @@ pub mod internal {
     pub use crate::swarm::behavior::estimate::Estimate;
     pub use crate::swarm::behavior::models::{CacheConfig, ModelConfig, Models, PROVIDER, ServerConfig};
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
+    pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
     pub use crate::swarm::behavior::{AdmissionConfig, Behavior, SessionConfig};
     pub use crate::swarm::fabric::event_loop::totals::RunTotals;
@@ -29,4 +30,5 @@ pub mod internal {
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
     pub use crate::workload::phases::PhaseOverload;
+    pub use crate::workload::recorded::{NameUse, RECORDED_COLUMNS, RecordedRequests, RowKind};
 }

@@ -60,6 +60,7 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
 fn needs_steps(file: &ScenarioFile) -> bool {
     let mut actions = file.body.iter().flat_map(BodyFile::all_actions);
     actions.any(|action| action.coordinated_spawn().is_some())
+        || file.recording.is_some()
         || (file.admission.is_some() && matches!(file.workload.arrivals, ArrivalsFile::Closed(_)))
 }
 

@@ -12,6 +12,7 @@ pub(super) mod model;
 pub(super) mod provider;
 pub(super) mod range;
 pub(super) mod record;
+pub(super) mod recording;
 pub(super) mod resource;
 pub(super) mod route;
 pub(super) mod session;
@@ -42,6 +43,7 @@ use self::knowledge::KnowledgeFile;
 use self::model::{ModelFile, QuotaFile};
 use self::provider::ProviderFile;
 use self::record::RecordFile;
+use self::recording::RecordingFile;
 use self::resource::ResourceFile;
 use self::route::RouteFile;
 use self::session::{AdmissionFile, SessionFile};
@@ -118,6 +120,9 @@ pub struct ScenarioFile {
     /// What agents do inside their steps. Default: each step is one model call.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub body: Vec<BodyFile>,
+    /// Recorded requests that are replayed in place of bodies. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recording: Option<RecordingFile>,
     /// Sessions of several requests. Default: each request is its own session.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session: Option<SessionFile>,
@@ -148,6 +153,13 @@ pub struct ScenarioFile {
     /// Claims from other sources to test against the results. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub claim: Vec<StatementFile>,
+}
+
+impl ScenarioFile {
+    /// Whether the scenario describes model calls itself, in place of one call per step.
+    pub(crate) fn has_own_calls(&self) -> bool {
+        !self.model.is_empty() || !self.body.is_empty() || self.recording.is_some()
+    }
 }
 
 /// Converts a default value to a [`Positive`].

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use ceiling_core::quantities::with_help;
 use ceiling_core::random::{ColumnReader, PreparedTables};
+use ceiling_model::internal::RecordedRequests;
 use ceiling_model::workload::trace::{TraceError, TraceFormat, TraceReader, TraceSummary};
 use ceiling_tables::internal::reopen;
 
@@ -27,6 +29,15 @@ pub trait ScenarioFiles: ColumnReader {
         open: &TraceOpener,
     ) -> Result<TraceSummary, TraceError> {
         open().and_then(TraceSummary::scan)
+    }
+
+    /// Reads a table of recorded requests.
+    ///
+    /// # Errors
+    /// Fails if the table cannot be read or is invalid.
+    #[doc(hidden)]
+    fn recorded_requests(&mut self, file: &str) -> Result<Arc<RecordedRequests>, String> {
+        Err(format!("{file}: files cannot be read here"))
     }
 }
 
@@ -63,6 +74,10 @@ impl ColumnReader for CachedFiles<'_> {
 }
 
 impl ScenarioFiles for CachedFiles<'_> {
+    fn recorded_requests(&mut self, file: &str) -> Result<Arc<RecordedRequests>, String> {
+        self.files.recorded_requests(file)
+    }
+
     fn trace(&self, file: &str, format: TraceFormat) -> Option<TraceOpener> {
         self.files.trace(file, format)
     }
@@ -107,7 +122,12 @@ pub struct FilesIn {
     root: Option<std::path::PathBuf>,
     tables: TablesRead,
     failures: CallsFailed,
+    /// Shared with all copies, because a search loads the scenario again for each value.
+    requests: Arc<std::sync::Mutex<Option<ParsedRequests>>>,
 }
+
+/// The latest table of recorded requests, with the hash of its file.
+type ParsedRequests = ([u8; 32], Arc<RecordedRequests>);
 
 /// The number of failed calls in each scanned trace, keyed by the trace's name in the scenario. Failed calls are not
 /// replayed.
@@ -155,6 +175,7 @@ impl FilesIn {
             root: None,
             tables: TablesRead::default(),
             failures: CallsFailed::default(),
+            requests: Arc::default(),
         }
     }
 
@@ -167,7 +188,11 @@ impl FilesIn {
     /// Returns a copy with the same directories and no recorded tables or failed calls.
     #[must_use]
     pub fn renewed(&self) -> Self {
-        FilesIn { root: self.root.clone(), ..FilesIn::new(&self.folder) }
+        FilesIn {
+            root: self.root.clone(),
+            requests: Arc::clone(&self.requests),
+            ..FilesIn::new(&self.folder)
+        }
     }
 
     /// Returns the path on disk of a file that the scenario names.
@@ -195,7 +220,6 @@ impl FilesIn {
 
 impl ColumnReader for FilesIn {
     fn cells(&mut self, file: &str, column: &str) -> Result<Vec<Option<f64>>, String> {
-        use ceiling_core::quantities::with_help;
         use ceiling_tables::column::read_cells;
         let path = self.place(file);
         self.tables.record(file, &path);
@@ -205,6 +229,20 @@ impl ColumnReader for FilesIn {
 }
 
 impl ScenarioFiles for FilesIn {
+    fn recorded_requests(&mut self, file: &str) -> Result<Arc<RecordedRequests>, String> {
+        let path = self.place(file);
+        self.tables.record(file, &path);
+        let hash = self.tables.hashes().get(file).copied();
+        let mut latest = self.requests.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        if let Some((_, requests)) = latest.as_ref().filter(|(known, _)| Some(*known) == hash) {
+            return Ok(Arc::clone(requests));
+        }
+        let reader = reopen(&path).map_err(|error| with_help(format!("{file}: {error}"), error.help()))?;
+        let requests = Arc::new(RecordedRequests::read(file, reader)?);
+        *latest = hash.map(|hash| (hash, Arc::clone(&requests)));
+        Ok(requests)
+    }
+
     fn trace(&self, file: &str, format: TraceFormat) -> Option<TraceOpener> {
         let path = self.place(file);
         Some(Arc::new(move || TraceReader::open(&path, format)))

@@ -14,6 +14,7 @@ mod load;
 mod model;
 mod parameters;
 mod presets;
+mod recording;
 #[doc(hidden)]
 pub mod released;
 mod resolve;
@@ -72,8 +73,10 @@ pub mod internal {
     pub use crate::document::spelling::Spelling;
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
     pub use crate::file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
+    pub use crate::file::recording::{CaveatFile, RecordingFile};
     pub use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
     pub use crate::file::session::{AdmissionFile, SessionFile};
     pub use crate::presets::{Preset, Presets};
+    pub use crate::recording::Recording;
     pub use crate::sweep::size::SweepSize;
 }

@@ -9,6 +9,7 @@ use ceiling_model::internal::{Behavior, Feature, Features};
 use ceiling_model::swarm::Budget;
 
 use super::document::{Mistakes, Sources};
+use super::recording::Recording;
 use super::{CeilingQuestion, Loaded, NoFiles, Scenario};
 
 /// A validated scenario, ready to simulate.
@@ -24,6 +25,9 @@ pub struct Model {
     /// The named models, bodies, sessions and admission control.
     #[doc(hidden)]
     pub behavior: Behavior,
+    /// The recorded requests that the scenario replays.
+    #[doc(hidden)]
+    pub recording: Option<Recording>,
 }
 
 impl Model {
@@ -36,8 +40,13 @@ impl Model {
         Ok(Loaded::from_sources(sources, "scenario", &mut NoFiles)?.scenario)
     }
 
-    pub(crate) fn new(scenario: Scenario, ceiling: CeilingQuestion, behavior: Behavior) -> Model {
-        Model { scenario, ceiling, behavior }
+    pub(crate) fn new(
+        scenario: Scenario,
+        ceiling: CeilingQuestion,
+        behavior: Behavior,
+        recording: Option<Recording>,
+    ) -> Model {
+        Model { scenario, ceiling, behavior, recording }
     }
 
     /// The optional parts of the simulation that the model uses. This method shadows `Scenario::features`.
@@ -100,7 +109,12 @@ impl DerefMut for Model {
 
 impl From<Scenario> for Model {
     fn from(scenario: Scenario) -> Model {
-        Model { ceiling: scenario.ceiling.convert(), scenario, behavior: Behavior::default() }
+        Model {
+            ceiling: scenario.ceiling.convert(),
+            scenario,
+            behavior: Behavior::default(),
+            recording: None,
+        }
     }
 }
 

@@ -63,8 +63,7 @@ pub(super) fn resolve(
     check_horizon(file, findings);
     let roles = roles(file, findings);
     let (mut workload, step_indices) = workload(file, findings, files).unzip();
-    let has_own_calls = !file.model.is_empty() || !file.body.is_empty();
-    let provider = provider(file, workload.as_ref().filter(|_| !has_own_calls), findings, files);
+    let provider = provider(file, workload.as_ref().filter(|_| !file.has_own_calls()), findings, files);
     let steps = workload
         .as_mut()
         .zip(step_indices.as_deref())
@@ -110,8 +109,8 @@ pub(super) fn resolve(
     check_cores(&scenario, findings);
     check_trace_length(&scenario, findings);
     check_clients(&scenario, findings);
-    let behavior = behavior?;
-    findings.is_empty().then(|| Model::new(scenario, ceiling, behavior))
+    let (behavior, recording) = behavior?;
+    findings.is_empty().then(|| Model::new(scenario, ceiling, behavior, recording))
 }
 
 fn costs(file: &ScenarioFile) -> Costs {

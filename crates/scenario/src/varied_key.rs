@@ -24,6 +24,12 @@ impl VariedKey {
         key == "agents" || (key.starts_with("agents[") && key.ends_with(']'))
     }
 
+    /// Returns `true` if the key is the total rate of the arrival process.
+    #[doc(hidden)]
+    pub fn is_total_rate(&self) -> bool {
+        self.key.starts_with("workload.arrivals.") && self.key.rsplit('.').next() == Some("rate")
+    }
+
     /// Like [`VariedKey::of`], in the current type of a scenario file.
     #[doc(hidden)]
     pub fn in_file(file: &ScenarioFile, key: &str) -> Option<VariedKey> {

@@ -162,7 +162,8 @@ impl Measurements<'_, '_> {
         metrics.set(LoadImbalance, busiest_ns as f64 / 1e9 / (inboxes_s / agent_count));
         let gates_busy = stations.gates.iter().map(|gate| gate.utilisation(self.window));
         metrics.set(GateBusy, gates_busy.reduce(f64::max));
-        metrics.set(AgentsBusy, model_slots_s / (agent_count * self.window.length().as_s()));
+        let agents_ratio = model_slots_s / (agent_count * self.window.length().as_s());
+        metrics.set(AgentsBusy, Some(agents_ratio).filter(|_| !self.request.has_spare_agents()));
         metrics.set(CoordinationCpu, self.per_task(coordination_s));
         // A model slot uses no CPU while it waits for the provider.
         let servers_s = busy_s(&mut stations.model_servers.iter().map(|account| account.busy_ns));

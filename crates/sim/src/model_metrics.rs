@@ -88,18 +88,25 @@ impl Measurements<'_, '_> {
     /// Sets the metrics of the types of action that the bodies have.
     pub(super) fn bodies(&self, metrics: &mut Figures) {
         use ceiling_model::internal::Action::{Spawn, Tool};
+        use ceiling_model::internal::ReplayOp;
         let Some((config, totals)) = self.request.scenario.behavior.bodies.as_ref().zip(self.remains.bodies)
         else {
             return;
         };
         let has = |is_wanted: fn(&ceiling_model::internal::Action) -> bool| config.actions().any(is_wanted);
+        let replays =
+            |is_wanted: fn(&ReplayOp) -> bool| config.replay().is_some_and(|replay| replay.has(is_wanted));
         let counts = [
             (
                 MetricKey::ToolCalls,
-                has(|action| matches!(action, Tool(tool) if !tool.is_cpu)),
+                has(|action| matches!(action, Tool(tool) if !tool.is_cpu)) || replays(ReplayOp::is_tool_call),
                 totals.tool_call_count,
             ),
-            (MetricKey::Subagents, has(|action| matches!(action, Spawn(..))), totals.subagent_count),
+            (
+                MetricKey::Subagents,
+                has(|action| matches!(action, Spawn(..))) || replays(ReplayOp::is_subagent),
+                totals.subagent_count,
+            ),
             (
                 MetricKey::RefusedSubagents,
                 has(|action| matches!(action, Spawn(_, spawn) if spawn.running_max < u32::MAX)),

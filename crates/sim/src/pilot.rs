@@ -13,7 +13,7 @@ use super::request::{RunError, RunRequest};
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
-    with_fastest_loop(request, Start { request })
+    request.with_spare_agents(|request| with_fastest_loop(request, Start { request }))
 }
 
 struct Start<'r, 'a> {

@@ -62,6 +62,19 @@ impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> 
 }
 
 impl<'a> RunRequest<'a> {
+    /// Calls `simulate` with the request that is really run: a replay gets the agents that it needs.
+    pub(super) fn with_spare_agents<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
+        let spare = self.scenario.with_spare_agents(self.topology, self.agent_count);
+        let (scenario, agent_count) =
+            spare.as_ref().map_or((self.scenario, self.agent_count), |(model, count)| (model, *count));
+        simulate(&RunRequest { scenario, agent_count, ..*self })
+    }
+
+    /// Whether the run has so many agents that their utilization means nothing.
+    pub(super) fn has_spare_agents(&self) -> bool {
+        self.scenario.recording.as_ref().is_some_and(|recording| recording.has_spare_agents)
+    }
+
     pub(super) fn seed(&self) -> u64 {
         replicate_seed(self.scenario.seed, self.replicate)
     }

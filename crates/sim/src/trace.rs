@@ -81,7 +81,9 @@ impl Trace {
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn trace(request: &TraceRequest<'_>) -> Result<Option<Trace>, RunError> {
-    with_planes(request.run.topology, Tracing { request })
+    request.run.with_spare_agents(|run| {
+        with_planes(run.topology, Tracing { request: &TraceRequest { run: *run, ..*request } })
+    })
 }
 
 struct Tracing<'r, 'a> {

@@ -20,10 +20,26 @@ pub(super) fn has_field(object: &Value, names: &[&str]) -> bool {
 
 /// Looks up `name`. Each dot may be a path separator or part of a key.
 fn at<'v>(object: &'v Value, name: &str) -> Option<&'v Value> {
-    object.get(name).or_else(|| {
-        name.match_indices('.').find_map(|(dot, _)| at(object.get(&name[..dot])?, &name[dot + 1..]))
-    })
+    let map = object.as_object()?;
+    if map.len() > SCANNED_KEYS_MAX {
+        let nested = |(dot, _): (usize, &str)| at(map.get(&name[..dot])?, &name[dot + 1..]);
+        return map.get(name).or_else(|| name.match_indices('.').find_map(nested));
+    }
+    let mut nested = None;
+    for (key, value) in map {
+        match name.as_bytes().get(key.len()) {
+            None if key == name => return Some(value),
+            Some(b'.') if nested.is_none() && name.starts_with(key.as_str()) => {
+                nested = at(value, &name[key.len() + 1..])
+            }
+            _ => (),
+        }
+    }
+    nested
 }
+
+/// Up to this many keys, comparing them all is faster than hashing the name.
+const SCANNED_KEYS_MAX: usize = 32;
 
 /// Returns a string or number field as text.
 pub(super) fn text<'v>(object: &'v Value, names: &[&str]) -> Option<Cow<'v, str>> {
@@ -35,23 +51,51 @@ pub(super) fn number(object: &Value, names: &[&str]) -> Option<f64> {
     number_of(field(object, names)?)
 }
 
-/// Returns an attribute of a span. Attributes may be an OTLP list of keys and typed values, a flat or nested object, or
-/// `attributes.*` keys on the span itself.
-pub(super) fn attribute<'v>(span: &'v Value, names: &[&str]) -> Option<Cow<'v, Value>> {
-    let of = |attributes: &'v Value| match attributes {
-        Value::Array(all) => names.iter().find_map(|name| {
-            let pair = all.iter().find(|pair| pair.get("key").and_then(Value::as_str) == Some(name))?;
-            typed(pair.get("value")?)
-        }),
-        _ => field(attributes, names),
-    };
-    let nested =
-        ["attributes", "metadata", "extra.metadata"].iter().find_map(|path| of(field(span, &[path])?));
-    let value = nested.or_else(|| {
-        let flat = names.iter().find_map(|name| span.get(format!("attributes.{name}")));
-        flat.filter(|value| !value.is_null())
-    })?;
-    Some(unquoted(value))
+/// The attributes of a span or a resource. They may be an OTLP list of keys and typed values, a flat or nested object,
+/// or `attributes.*` keys on the span itself.
+pub(super) struct Attributes<'v> {
+    pairs: Vec<(&'v str, &'v Value)>,
+    /// The objects that have objects inside them.
+    nested: Vec<&'v Value>,
+}
+
+impl<'v> Attributes<'v> {
+    pub(super) fn of(span: &'v Value) -> Self {
+        let mut all = Attributes { pairs: Vec::new(), nested: Vec::new() };
+        for container in ["attributes", "metadata", "extra.metadata"].iter().filter_map(|path| at(span, path))
+        {
+            let pair = |pair: &'v Value| Some((at(pair, "key")?.as_str()?, typed(at(pair, "value")?)?));
+            match container {
+                Value::Array(list) => all.pairs.extend(list.iter().filter_map(pair)),
+                Value::Object(map) if map.values().any(Value::is_object) => all.nested.push(container),
+                Value::Object(map) => all.pairs.extend(map.iter().map(|(key, value)| (key.as_str(), value))),
+                _ => (),
+            }
+        }
+        let own = span.as_object().into_iter().flatten();
+        all.pairs.extend(own.filter_map(|(key, value)| Some((key.strip_prefix("attributes.")?, value))));
+        all.pairs.retain(|(_, value)| !value.is_null());
+        all
+    }
+
+    /// Returns the value of the first of `names` that is present.
+    pub(super) fn get(&self, names: &[&str]) -> Option<Cow<'v, Value>> {
+        let flat = names
+            .iter()
+            .find_map(|name| self.pairs.iter().find(|(key, _)| key == name).map(|(_, value)| *value));
+        flat.or_else(|| self.nested.iter().find_map(|object| field(object, names))).map(unquoted)
+    }
+
+    pub(super) fn text(&self, names: &[&str]) -> Option<Cow<'v, str>> {
+        match self.get(names)? {
+            Cow::Borrowed(value) => plain_text(value),
+            Cow::Owned(value) => Some(plain_text(&value)?.into_owned().into()),
+        }
+    }
+
+    pub(super) fn number(&self, names: &[&str]) -> Option<f64> {
+        number_of(self.get(names)?.as_ref())
+    }
 }
 
 /// Unwraps an OTLP typed value such as `{"stringValue": "…"}`.

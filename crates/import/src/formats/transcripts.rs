@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use super::fields::{field, number, text};
 use crate::clock::Clock;
-use crate::record::{LeftOut, Name, Record, Span, SpanKind, id_of};
+use crate::record::{Detail, LeftOut, Name, Record, Span, SpanKind, id_of};
 use crate::tokens::Tokens;
 
 /// The transcripts in one file, which may be a concatenation of several sessions.
@@ -85,7 +85,9 @@ struct Transcript {
     input_ns: i64,
     call: Option<Call>,
     tools: BTreeMap<String, (i64, Name, SpanKind)>,
-    spans: Vec<Span>,
+    /// The model of the latest call.
+    model: Name,
+    spans: Vec<(Span, Detail)>,
 }
 
 /// A model call whose response is still being read.
@@ -95,6 +97,7 @@ struct Call {
     from_ns: i64,
     until_ns: i64,
     tokens: Tokens,
+    model: Name,
 }
 
 impl Transcript {
@@ -145,8 +148,13 @@ impl Transcript {
             self.on_input(self.call.as_ref().map_or(ns, |call| call.until_ns));
         }
         let from_ns = self.input_ns.min(ns);
-        let call =
-            self.call.get_or_insert(Call { request, from_ns, until_ns: ns, tokens: Tokens::default() });
+        let call = self.call.get_or_insert(Call {
+            request,
+            from_ns,
+            until_ns: ns,
+            tokens: Tokens::default(),
+            model: self.model,
+        });
         call.until_ns = ns;
         call.tokens = tokens.unwrap_or(call.tokens);
         self.touch(ns);
@@ -155,18 +163,22 @@ impl Transcript {
     fn end_call(&mut self) {
         let Some(call) = self.call.take() else { return };
         let span = self.span(call.from_ns, call.until_ns, SpanKind::Model, Name::NONE);
-        self.spans.push(Span { tokens: call.tokens.into(), ..span });
+        self.spans.push((
+            Span { tokens: call.tokens.into(), ..span },
+            Detail { model: call.model, ..call.tokens.detail() },
+        ));
     }
 
-    fn use_tool(&mut self, ns: i64, id: &str, kind: SpanKind, agent: Name) {
-        self.tools.insert(id.to_owned(), (ns, agent, kind));
+    fn use_tool(&mut self, ns: i64, id: &str, kind: SpanKind, name: Name) {
+        self.tools.insert(id.to_owned(), (ns, name, kind));
     }
 
     fn tool_result(&mut self, ns: i64, id: &str) {
         self.end_call();
-        if let Some((from_ns, agent, kind)) = self.tools.remove(id) {
-            let span = self.span(from_ns.min(ns), ns, kind, agent);
-            self.spans.push(span);
+        if let Some((from_ns, name, kind)) = self.tools.remove(id) {
+            let (agent, tool) = if kind == SpanKind::Agent { (name, Name::NONE) } else { (Name::NONE, name) };
+            self.spans
+                .push((Span { tool, ..self.span(from_ns.min(ns), ns, kind, agent) }, Detail::default()));
         }
         self.touch(ns);
         self.input_ns = ns;
@@ -187,9 +199,9 @@ impl Transcript {
             let (parent, kind) =
                 if self.is_subagent { (SUBAGENT, SpanKind::Other) } else { (0, SpanKind::Workflow) };
             record.add(Span { id: self.trace(), parent, kind, ..root });
-            for span in self.spans.drain(..) {
+            for (span, detail) in self.spans.drain(..) {
                 let agent = if span.agent == Name::NONE { lead } else { span.agent };
-                record.add(Span { agent, ..span });
+                record.add_detailed(Span { agent, ..span }, detail);
             }
         }
         self.spans.clear();
@@ -208,10 +220,13 @@ impl Transcript {
             {
                 let usage = field(line, &["message.usage"]).map(|usage| {
                     let count = |name: &str| number(usage, &[name]).unwrap_or(0.0) as u32;
-                    let input = count("input_tokens") + count("cache_creation_input_tokens");
-                    Tokens { input, output: count("output_tokens") }
+                    let (cache_write, cache_read) =
+                        (count("cache_creation_input_tokens"), count("cache_read_input_tokens"));
+                    let input = count("input_tokens").saturating_add(cache_write);
+                    Tokens { input, output: count("output_tokens"), cache_write, cache_read }
                 });
                 let request = text(line, &["requestId", "message.id"]).unwrap_or_default();
+                self.model = record.names.of(&text_of("message.model"));
                 self.answer(at_ns, id_of(&request), usage);
                 for part in content.iter().filter(|part| field(part, &["type"]) == Some(&"tool_use".into())) {
                     let is_agent = matches!(&*text(part, &["name"]).unwrap_or_default(), "Task" | "Agent");
@@ -220,7 +235,7 @@ impl Transcript {
                             SpanKind::Agent,
                             text(part, &["input.subagent_type"]).unwrap_or("subagent".into()),
                         ),
-                        false => (SpanKind::Tool, "".into()),
+                        false => (SpanKind::Tool, text(part, &["name"]).unwrap_or_default()),
                     };
                     let name = record.names.of(&name);
                     self.use_tool(at_ns, &text(part, &["id"]).unwrap_or_default(), kind, name);
@@ -249,17 +264,29 @@ impl Transcript {
         let text_of = |name: &str| text(line, &[name]).unwrap_or_default();
         match (&*text_of("type"), &*text_of("payload.type")) {
             ("event_msg", "user_message") => self.prompt(at_ns, record),
+            ("turn_context", _) => {
+                self.model = record.names.of(&text_of("payload.model"));
+                record.skip(LeftOut::Aside);
+            }
             ("event_msg", "token_count") => {
                 let usage = field(line, &["payload.info.last_token_usage"]);
                 let count = |name: &str| usage.and_then(|usage| number(usage, &[name])).unwrap_or(0.0) as u32;
                 if let (Some(call), Some(_)) = (&mut self.call, usage) {
-                    let read = count("input_tokens").saturating_sub(count("cached_input_tokens"));
-                    call.tokens = Tokens { input: read, output: count("output_tokens") };
+                    call.tokens = including_cached(
+                        count("input_tokens"),
+                        count("cached_input_tokens"),
+                        count("output_tokens"),
+                    );
                 }
             }
             ("response_item", "function_call" | "custom_tool_call" | "local_shell_call") => {
                 self.answer(at_ns, 1, None);
-                self.use_tool(at_ns, &text_of("payload.call_id"), SpanKind::Tool, Name::NONE);
+                self.use_tool(
+                    at_ns,
+                    &text_of("payload.call_id"),
+                    SpanKind::Tool,
+                    record.names.of(&text_of("payload.name")),
+                );
             }
             ("response_item", "function_call_output" | "custom_tool_call_output") => {
                 self.tool_result(at_ns, &text_of("payload.call_id"));
@@ -281,17 +308,22 @@ impl Transcript {
             };
             if text(step, &["source"]).is_some_and(|source| source == "agent") {
                 let count = |name: &str| number(step, &[name]).unwrap_or(0.0) as u32;
-                let read = count("metrics.prompt_tokens").saturating_sub(count("metrics.cached_tokens"));
-                self.answer(
-                    at.ns,
-                    at.ns as u64,
-                    Some(Tokens { input: read, output: count("metrics.completion_tokens") }),
-                );
+                let [input, cached, output] =
+                    ["metrics.prompt_tokens", "metrics.cached_tokens", "metrics.completion_tokens"]
+                        .map(count);
+                let model = text(step, &["model_name"]).or_else(|| text(document, &["agent.model_name"]));
+                self.model = record.names.of(&model.unwrap_or_default());
+                self.answer(at.ns, at.ns as u64, Some(including_cached(input, cached, output)));
             } else {
                 self.prompt(at.ns, record);
             }
         }
     }
+}
+
+/// The tokens of a call whose `input` count includes the `cache_read` ones.
+fn including_cached(input: u32, cache_read: u32, output: u32) -> Tokens {
+    Tokens { input: input.saturating_sub(cache_read), output, cache_write: 0, cache_read }
 }
 
 /// The placeholder parent ID of a subagent's root span, until the call that started it is found.
@@ -324,6 +356,10 @@ pub(crate) fn join_subagents(record: &mut Record) {
     }
     if parents.is_empty() {
         return;
+    }
+    for detail in &mut record.details {
+        detail.trace =
+            parents.get(&detail.trace).copied().flatten().map_or(detail.trace, |(_, trace, _)| trace);
     }
     let spans = std::mem::take(&mut record.spans);
     for span in spans {

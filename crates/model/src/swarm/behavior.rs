@@ -5,7 +5,10 @@ pub(crate) mod count;
 pub(crate) mod estimate;
 pub(crate) mod models;
 pub(crate) mod quotas;
+pub(crate) mod replay;
 pub(crate) mod routes;
+
+use std::sync::Arc;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
@@ -13,6 +16,7 @@ use ceiling_core::random::Sampler;
 use self::actions::Bodies;
 use self::count::DrawnCount;
 use self::models::Models;
+use self::replay::Replay;
 
 /// The optional configuration of models, bodies, sessions and admission control.
 #[derive(Clone, Debug, Default)]
@@ -34,6 +38,8 @@ pub struct SessionConfig {
     pub turns: DrawnCount,
     /// With open arrivals, the time from a response to the next request of its session.
     pub think: Sampler,
+    /// Recorded sessions, which are drawn whole. `turns` and `think` then only describe their means.
+    pub recorded: Option<Arc<Replay>>,
 }
 
 /// The limits on the requests that enter the system.

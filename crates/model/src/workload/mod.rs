@@ -8,6 +8,7 @@ mod kinds;
 pub(crate) mod phases;
 mod plan;
 mod prompt_context;
+pub(crate) mod recorded;
 mod task_distributions;
 pub mod trace;
 

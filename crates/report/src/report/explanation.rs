@@ -11,13 +11,16 @@ use super::models::with_models;
 use super::phrases::verdict;
 use super::records::of_cells;
 use super::remedies::{Answer, with_remedies};
+use super::run_answer::of_replay;
 use super::table::{Notation, cost, grouped};
 
 /// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
 /// sentence, and the cost by model.
 pub fn explanation_table(study: &Study<'_>) -> String {
     let mut rows = vec![
-        ["topology", "agents", "time per task", "% of latency", "component"].map(str::to_owned).to_vec(),
+        ["topology", study.size_noun(), "time per task", "% of latency", "component"]
+            .map(str::to_owned)
+            .to_vec(),
     ];
     for cell in study.cells {
         rows.extend(latency_components(study, cell).iter().map(|line| row(study, cell, line)));
@@ -37,6 +40,9 @@ pub fn explanation_table(study: &Study<'_>) -> String {
 fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
     let scenario = &study.loaded.scenario;
     let sizes = SupportedSizes::of(scenario, [cell]);
+    if scenario.recording.is_some() {
+        return format!("{}: {}", study.topology_name(cell), of_replay(scenario, &sizes.all[0], None));
+    }
     let clause = verdict(&sizes.all[0].judgement, cell.cell.agent_count, scenario.grows_with_agents());
     let answer = Answer::about(format!("{}: {clause}.", study.topology_name(cell)), &sizes.all);
     with_remedies(answer, study, cell.cell.topology, "")
@@ -46,7 +52,7 @@ fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> 
     let dash = || "–".to_owned();
     vec![
         study.topology_name(cell).to_owned(),
-        cell.cell.agent_count.to_string(),
+        study.size_label(cell),
         line.estimate.map_or_else(dash, |estimate| Notation::Seconds.short_estimate(estimate)),
         line.share.map_or_else(dash, |share| format!("{:.1} %", 100.0 * share)),
         line.label.to_owned(),

@@ -36,6 +36,7 @@ pub(crate) mod recorded;
 mod records;
 pub(crate) mod remedies;
 #[cfg(feature = "charts")]
+mod replayed;
 mod replicates;
 mod resource_types;
 pub(crate) mod result_folder;

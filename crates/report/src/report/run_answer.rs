@@ -7,6 +7,7 @@ mod backlog;
 mod headline;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{SizeJudgement, Support, SupportedSizes, Violation};
 
@@ -16,7 +17,7 @@ use super::headline_metric::HeadlineMetric;
 use super::phrases::{agents, agents_are, defaults, integer, percent, reason, resource, verdict};
 use super::remedies::{Answer, needs_remedy, with_remedies};
 use super::table::Notation;
-use super::{Study, SweepStudy};
+use super::{Study, SweepStudy, replayed};
 
 /// The default utilization limit. An answer mentions the limit only if it differs.
 const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
@@ -31,7 +32,14 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
     let line = |topology: usize| {
         let name = &first.loaded.scenario.topologies[topology].name;
         let cost = cost(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
-        let answer = with_first_remedies(answer(study, &first, topology)?, study, topology);
+        let scenario = &first.loaded.scenario;
+        let answer = match scenario.recording.is_some() && !study.is_swept() {
+            true => replay_answer(&first, topology)?,
+            false => {
+                with_first_remedies(answer(study, &first, topology)?, study, topology)
+                    + &replayed::caveats(scenario, None)
+            }
+        };
         Some(format!("{name}: {answer}{cost}\n"))
     };
     first.topologies().into_iter().filter_map(line).collect()
@@ -42,6 +50,36 @@ impl Study<'_> {
     pub(super) fn supported_sizes(&self, topology: usize) -> SupportedSizes<'_> {
         SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology))
     }
+}
+
+/// States the largest simulated load that a replay supports, and the next that it does not.
+fn replay_answer(study: &Study<'_>, topology: usize) -> Option<String> {
+    let (scenario, sizes) = (&study.loaded.scenario, study.supported_sizes(topology));
+    let grows = scenario.grows_with_agents();
+    let (supported, beyond) =
+        if grows { (sizes.largest(), sizes.above()) } else { (sizes.smallest(), sizes.below()) };
+    let reported = supported.or(if grows { sizes.all.first() } else { sizes.all.last() })?;
+    Some(of_replay(scenario, reported, beyond.filter(|_| supported.is_some())))
+}
+
+/// The answer for a replay at one size, and at the size `beyond` it that is not supported.
+pub(super) fn of_replay(
+    scenario: &Model,
+    size: &SizeJudgement<'_>,
+    beyond: Option<&SizeJudgement<'_>>,
+) -> String {
+    let (topology, agent_count) = (size.cell.cell.topology, size.agent_count());
+    let clause =
+        |size: &SizeJudgement<'_>| replayed::verdict(scenario, topology, &size.judgement, size.agent_count());
+    let beyond = beyond.map(|size| format!("; {}", clause(size))).unwrap_or_default();
+    let notes = match scenario.replays_without_limit(&scenario.topologies[topology]) {
+        true => replayed::needs_without_limit(scenario, agent_count),
+        false => {
+            caveats(scenario, scenario.closes_at(agent_count).as_s(), &size.cell.runs)
+                + &replayed::notes(scenario, &replayed::load(scenario, agent_count), &size.cell.runs)
+        }
+    };
+    format!("{}{beyond}.{notes}", clause(size))
 }
 
 /// Appends the remedies for the first combination that needs any.
@@ -62,7 +100,9 @@ fn cost(study: &Study<'_>, topology: usize) -> Option<String> {
     scenario.behavior.models.as_ref()?;
     let sizes = study.supported_sizes(topology);
     let size = if scenario.grows_with_agents() { sizes.largest() } else { sizes.smallest() }?;
-    cost_line(&agents(size.agent_count()), &size.cell.runs, study.has_daily_cost())
+    let count = size.agent_count();
+    let setting = if scenario.recording.is_some() { replayed::load(scenario, count) } else { agents(count) };
+    cost_line(&setting, &size.cell.runs, study.has_daily_cost())
 }
 
 fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<Answer> {

@@ -227,7 +227,11 @@ pub fn sensitivity_table(study: &Study<'_>, sensitivities: &[Sensitivity]) -> St
 
 /// States the ceiling of a topology, or why it has none.
 fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
-    let largest = study.loaded.scenario.ceiling.agent_count_max;
+    if base.is_unknown() {
+        return "no parameter was varied. To see what a limit changes, run `ceiling find` with `--set`."
+            .to_owned();
+    }
+    let (largest, noun) = (study.loaded.scenario.ceiling.agent_count_max, study.size_noun());
     let limit = base.broke_first.as_ref().map(|first| format!(" Limit: {}.", limit_label(first.text())));
     let limit = limit.unwrap_or_default();
     let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
@@ -248,7 +252,7 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
         (Some(estimate), _) => {
             let found = ceiling_estimate(in_agents(base, estimate));
             format!(
-                "the ceiling is {found} agents.{limit}{bottleneck} Changes are estimated from up to \
+                "the ceiling is {found} {noun}.{limit}{bottleneck} Changes are estimated from up to \
                      {} paired replicates.",
                 estimate.count
             )

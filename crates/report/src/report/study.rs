@@ -4,9 +4,10 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
-use ceiling_scenario::Loaded;
+use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, late_binding, without_sharing};
-use ceiling_study::experiment::CellResult;
+use ceiling_study::experiment::{CellResult, fullest_resource};
+use ceiling_study::internal::SamplingError;
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]
@@ -15,6 +16,11 @@ pub struct Study<'a> {
     pub loaded: &'a Loaded,
     /// The results, by topology and agent count.
     pub cells: &'a [CellResult],
+}
+
+/// What the agent count of a scenario counts: `agents` or `users`.
+pub(super) fn size_noun(scenario: &Model) -> &'static str {
+    if scenario.counts_users() { "users" } else { "agents" }
 }
 
 /// A metric of a cell that is derived by comparison with another cell.
@@ -83,7 +89,37 @@ impl<'a> Study<'a> {
 
     /// The estimate of a metric over the replicates of a cell; `None` without data.
     pub fn estimate(&self, cell: &CellResult, metric: MetricKey) -> Option<Estimate> {
-        cell.estimate_of(metric)
+        let estimate = cell.estimate_of(metric)?;
+        let Some(sampling) = SamplingError::of(&self.loaded.scenario) else { return Some(estimate) };
+        let error = sampling.of_metric(metric, estimate.mean, fullest_resource(&cell.runs).as_ref());
+        Some(SamplingError::widened(estimate, error))
+    }
+
+    /// The peak utilization among the resources of type `sort` in a cell; `None` without data.
+    pub(super) fn utilization(&self, cell: &CellResult, sort: &str) -> Option<Estimate> {
+        let estimate = cell.busy_share(sort)?;
+        let resource = cell.runs[0].summary.figures.resources().iter().find(|load| load.sort() == sort);
+        let Some((sampling, resource)) = SamplingError::of(&self.loaded.scenario).zip(resource) else {
+            return Some(estimate);
+        };
+        // Closed-loop users keep a saturated resource busy with any requests.
+        let idle_ratio =
+            if self.loaded.scenario.counts_users() { 1.0 - estimate.mean.min(1.0) } else { f64::MAX };
+        Some(SamplingError::widened(
+            estimate,
+            (estimate.mean * sampling.of_utilization(resource)).min(idle_ratio),
+        ))
+    }
+
+    /// The heading of the agent counts: `agents` or `users`.
+    pub(super) fn size_noun(&self) -> &'static str {
+        size_noun(&self.loaded.scenario)
+    }
+
+    /// The agent count of a cell in a table.
+    pub(super) fn size_label(&self, cell: &CellResult) -> String {
+        let count = cell.cell.agent_count;
+        if self.loaded.scenario.assumes_agents(count) { "as needed".to_owned() } else { count.to_string() }
     }
 
     /// The extra time that steps wait for an agent because of early binding: the cell's wait minus the wait with late

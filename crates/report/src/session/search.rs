@@ -3,17 +3,16 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::experiment::{
-    Execution, ExperimentError, VariedScenario, find_ceiling_and_law, find_crossover, find_enough_agents,
-    find_load, find_need, fullest_resource, pooled_estimate,
+    Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling_and_law, find_crossover,
+    find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
 };
-use ceiling_study::internal::may_deadlock;
+use ceiling_study::internal::{is_of_cost, may_deadlock};
 
 use super::Study;
 use crate::report::{CeilingRow, CrossoverRow, Searched};
 
 impl Study {
-    /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study. A
-    /// search over a key other than the agent count needs a study without a sweep, which [`Study::at`] provides.
+    /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.
     ///
     /// # Errors
     /// Fails if a run fails.
@@ -29,6 +28,13 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingRow, ExperimentError> {
         let scenario = &loaded.scenario;
+        let is_of_load = matches!(searched, Searched::Agents) || *searched == Searched::load_of(loaded);
+        if is_of_load
+            && scenario.replays_without_limit(&scenario.topologies[topology])
+            && !scenario.ceiling.limits.iter().any(is_of_cost)
+        {
+            return Ok(CeilingRow { topology, found: FoundCeiling::unknown() });
+        }
         let mut question = scenario.ceiling.clone();
         // A backlog saturates some resource at any setting. Without a time limit, it only has to finish.
         if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_busy_shares() {
@@ -36,6 +42,9 @@ impl Study {
         }
         let question = &question;
         let read = |key: &VariedKey, value: f64| {
+            if self.loaded.combination_count() > 1 {
+                return self.with_assignment(loaded, &key.assignment(value));
+            }
             let study =
                 self.with_sources(self.sources().clone().with_override(&key.assignment(value))).ok()?;
             Some(study.loaded.base().scenario.clone())
@@ -59,6 +68,7 @@ impl Study {
             }
         };
         let mut found = found?;
+        found.add_sampling_error(scenario);
         let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
         let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);
         if let Some(bottleneck) = fullest_resource(runs) {

@@ -154,10 +154,11 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
         let loaded = self.loaded.base();
-        let ceiling = |topology| self.search_topology(loaded, topology, &Searched::Agents, execution);
+        let searched = Searched::load_of(loaded);
+        let ceiling = |topology| self.search_topology(loaded, topology, &searched, execution);
         let ceilings: Result<Vec<CeilingRow>, ExperimentError> =
             topologies.into_iter().map(ceiling).collect();
-        Ok(CeilingStudy { loaded, searched: Searched::Agents, ceilings: ceilings?, crossovers: Vec::new() })
+        Ok(CeilingStudy { loaded, searched, ceilings: ceilings?, crossovers: Vec::new() })
     }
 
     /// Returns the study for one combination of the sweep.

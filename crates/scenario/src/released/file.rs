@@ -42,7 +42,7 @@ scenario_file! {
     provider: Option<ProviderFile>, resource: Vec<ResourceFile>, record: Vec<RecordFile>, fault: Vec<FaultFile>,
     ceiling: Option<CeilingFile>, sweep: Option<SweepFile>, topology: Vec<TopologyFile>, expect: Vec<StatementFile>,
     claim: Vec<StatementFile>,
-    ; newer model quota route body session admission
+    ; newer model quota route body recording session admission
 }
 
 impl ScenarioFile {

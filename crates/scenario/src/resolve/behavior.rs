@@ -6,6 +6,7 @@ mod call_sizes;
 mod counts;
 mod models;
 mod quotas;
+mod recording;
 mod routes;
 mod sessions;
 mod steps;
@@ -18,6 +19,7 @@ use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::files::ScenarioFiles;
+use crate::recording::Recording;
 
 /// The maximum number of models, and also of routes, quotas and bodies.
 const TABLES_MAX: usize = 256;
@@ -43,10 +45,15 @@ pub(super) fn behavior(
     workload: Option<Workload<'_>>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Option<Behavior> {
+) -> Option<(Behavior, Option<Recording>)> {
     let context = &mut Context { file, findings, files };
     let models = models::models(context, provider);
-    let bodies = bodies::bodies(context, models.as_ref());
+    let bodies = match &file.recording {
+        Some(written) => {
+            recording::bodies(context, written, models.as_ref().and_then(Option::as_ref)).map(Some)
+        }
+        None => bodies::bodies(context, models.as_ref()),
+    };
     let Workload { plan, step_indices } = workload?;
     let (sessions, admission) = (sessions::sessions(context), sessions::admission(context, plan));
     sessions::check_continued(context);
@@ -57,7 +64,10 @@ pub(super) fn behavior(
     if let Some(models) = &models {
         call_sizes::check(context, models, bodies.as_ref(), plan);
     }
-    Some(Behavior { models, bodies, sessions, admission })
+    let recording = file.recording.as_ref().zip(bodies.as_mut());
+    let recording = recording.and_then(|(written, bodies)| recording::recording(written, bodies));
+    let sessions = sessions.or_else(|| recording::sessions(context, &recording.as_ref()?.replay, plan));
+    Some((Behavior { models, bodies, sessions, admission }, recording))
 }
 
 impl Context<'_> {

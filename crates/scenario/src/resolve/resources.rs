@@ -39,10 +39,13 @@ pub(super) fn resources(
         } else if !is_needed(file, &resource.name) {
             let error = Mistake::new(format!("no task or step holds the resource `{}`", resource.name))
                 .at(format!("{path}.name"));
-            let help = format!(
-                "remove it, or set `holds = [\"{}\"]` in `[workload.task]` or in a step",
-                resource.name
-            );
+            let name = &resource.name;
+            let help = match file.recording {
+                Some(_) => {
+                    format!("remove it, or name the spans that hold it: `recording.holds.SPAN = \"{name}\"`")
+                }
+                None => format!("remove it, or set `holds = [\"{name}\"]` in `[workload.task]` or in a step"),
+            };
             findings.report(error.help(help));
         }
         let asks_again = resource.asks_again.as_ref().map(|delay| {
@@ -211,6 +214,7 @@ fn all_needs(file: &ScenarioFile) -> Vec<(String, Vec<&str>, Vec<&str>)> {
 fn is_needed(file: &ScenarioFile, name: &str) -> bool {
     let mut actions = file.body.iter().flat_map(BodyFile::all_actions);
     actions.any(|action| action.holds.iter().any(|held| held == name))
+        || file.recording.as_ref().is_some_and(|recording| recording.uses(name))
         || all_needs(file)
             .iter()
             .any(|(_, throughout, for_parts)| throughout.iter().chain(for_parts).any(|held| *held == name))

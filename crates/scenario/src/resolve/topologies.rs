@@ -72,7 +72,11 @@ pub(super) fn topology(
 fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Assignment {
     let topology = &file.topology[index];
     let supported = topology.coordination.assignments();
-    let Some(written) = topology.assignment else { return supported[0] };
+    let Some(written) = topology.assignment else {
+        // Recorded requests did not wait for a particular agent.
+        let binds_late = file.recording.is_some() && supported.contains(&Assignment::AnyIdle);
+        return if binds_late { Assignment::AnyIdle } else { supported[0] };
+    };
     let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].assignment")).help(help));
     };

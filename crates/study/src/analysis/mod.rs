@@ -11,6 +11,8 @@ mod pooled;
 mod precision;
 mod prediction;
 mod recorded;
+#[cfg(feature = "experiment")]
+pub(crate) mod sampling;
 mod scalability_law;
 mod sensitivity;
 mod sharing;

@@ -40,7 +40,12 @@ pub fn sensitivity(
     mut read: impl FnMut(&Variation) -> Option<Model>,
     execution: &Execution<'_>,
 ) -> Result<Sensitivity, ExperimentError> {
-    let base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
+    // The searches below vary the agent count, which is not the load of an open replay.
+    let is_open_replay = scenario.recording.is_some() && !scenario.grows_with_agents();
+    if is_open_replay || scenario.replays_without_limit(&scenario.topologies[topology]) {
+        return Ok(Sensitivity { topology, base: FoundCeiling::unknown(), tried: Vec::new() });
+    }
+    let mut base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
     let event_count_max = base.event_count.saturating_mul(VARIATION_BUDGET_FACTOR);
     let question = &CeilingQuestion { event_count_max, ..scenario.ceiling.clone() };
     let mut tried = Vec::new();
@@ -55,5 +60,6 @@ pub fn sensitivity(
         }
         tried.push(Tried { parameter, found });
     }
+    base.add_sampling_error(scenario);
     Ok(Sensitivity { topology, base, tried })
 }

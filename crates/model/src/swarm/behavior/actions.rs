@@ -1,8 +1,11 @@
 //! The body of a step: the model calls, tool calls, loops and subagents of an agent.
 
+use std::sync::Arc;
+
 use ceiling_core::random::Sampler;
 
 use super::count::DrawnCount;
+use super::replay::{Replay, ReplayOp};
 
 /// The name of the station at which agents compute.
 pub const LOCAL_CPU: &str = "local CPU";
@@ -78,6 +81,8 @@ pub enum Action {
     Spawn(Fork, Spawn),
     /// A wait for everything that the agent has started in the background.
     Join,
+    /// One of the recorded requests. It is the only action of the only body.
+    Replay(Arc<Replay>),
 }
 
 /// A model call.
@@ -149,12 +154,20 @@ impl Bodies {
 
     /// Whether a body can wait for something that waiting work holds.
     pub fn can_deadlock(&self) -> bool {
-        self.has_subagents() || self.actions().any(|action| matches!(action, Action::Holding(..)))
+        self.has_subagents()
+            || self.actions().any(|action| matches!(action, Action::Holding(..)))
+            || self.replay().is_some_and(|replay| replay.has(|op| matches!(op, ReplayOp::Acquire { .. })))
     }
 
     /// Whether any body starts work in the background.
     pub fn have_background(&self) -> bool {
         self.actions().any(|action| matches!(action, Action::Parallel(fork, _) | Action::Spawn(fork, _) if fork.is_background))
+            || self.replay().is_some_and(|replay| replay.has(|op| matches!(op, ReplayOp::Background { .. })))
+    }
+
+    /// The recorded requests, if the bodies replay any.
+    pub fn replay(&self) -> Option<&Arc<Replay>> {
+        if let Action::Replay(replay) = &self.list.first()?.action { Some(replay) } else { None }
     }
 
     /// All actions of all bodies.
@@ -173,7 +186,9 @@ impl Action {
                 Action::Sequence(inner) | Action::Parallel(_, inner) => pending.extend(inner.iter().rev()),
                 Action::Loop(_, inner) | Action::Holding(_, inner) => pending.push(inner),
                 Action::Choice(options) => pending.extend(options.iter().rev().map(|(_, inner)| inner)),
-                Action::Call(_) | Action::Tool(_) | Action::Spawn(..) | Action::Join => (),
+                Action::Call(_) | Action::Tool(_) | Action::Spawn(..) | Action::Join | Action::Replay(_) => {
+                    ()
+                }
             }
             Some(action)
         })

@@ -114,6 +114,12 @@ impl Estimator<'_> {
                 all.times((started_count_max(fork, spawn, depth) / all.subagent_count).min(1.0))
             }
             Action::Spawn(..) | Action::Join => none,
+            Action::Replay(replay) => Estimate {
+                duration_s: replay.mean(|request| request.latency.as_s()),
+                action_count: replay.mean_total(|_| 1.0),
+                call_count: replay.mean_total(|op| op.is_call().into()),
+                subagent_count: replay.mean_total(|op| op.is_subagent().into()),
+            },
         };
         own.plus(Estimate { action_count: 1.0, ..none })
     }

@@ -13,6 +13,7 @@ mod frames;
 mod free_agents;
 mod interpreter;
 mod program;
+mod replay;
 
 use std::collections::BTreeMap;
 
@@ -53,6 +54,9 @@ pub(in crate::swarm) struct BodyRunner {
     progress_count: u64,
     /// The number of groups in the background that have not ended.
     background_backlog: u64,
+    agent_count: usize,
+    /// The number of subagents that were passed to the coordination plane and have not ended.
+    submitted_count: usize,
 }
 
 /// The actions that started in the window of a run.
@@ -124,7 +128,11 @@ impl BodyRunner {
         agent_count: u32,
     ) -> BodyRunner {
         let program = Program::compile(&config);
-        let route = |action: &Action| if let Action::Call(call) = action { Some(call.route) } else { None };
+        let route = |action: &Action| match action {
+            Action::Call(call) => Some(call.route),
+            Action::Replay(replay) => replay::first_route(replay),
+            _ => None,
+        };
         let binds_subagents = config.has_subagents() && assignment != Assignment::AnyIdle;
         BodyRunner {
             first_routes: config.list.iter().map(|body| body.action.flattened().find_map(route)).collect(),
@@ -136,6 +144,8 @@ impl BodyRunner {
             totals: BodyTotals::default(),
             progress_count: 0,
             background_backlog: 0,
+            agent_count: agent_count as usize,
+            submitted_count: 0,
             program,
             config,
         }
@@ -194,9 +204,12 @@ impl BodyRunner {
             parentage.has_begun = true;
             *parentage
         });
-        let parent =
-            parentage.and_then(|parentage| parentage.group).map(|group| self.groups[group as usize].frame);
-        let top = parent.map(|frame| self.table.activation(frame).top);
+        let group = parentage.and_then(|parentage| parentage.group).map(|group| self.groups[group as usize]);
+        let top = group.map(|group| self.table.activation(group.frame).top);
+        let first_op = match group {
+            Some(group) => self.program.entry_of_member(group.op, 0),
+            None => self.program.entries[usize::from(body)],
+        };
         let activation = Activation {
             execution: Some((execution, task)),
             agent,
@@ -214,7 +227,7 @@ impl BodyRunner {
             body,
             depth: parentage.map_or(0, |parentage| parentage.depth),
         };
-        let index = self.table.open(engine, start, self.program.entries[usize::from(body)], task);
+        let index = self.table.open(engine, start, first_op, task);
         match reuse {
             Some(reuse) => self.start_reuse(run, index, reuse),
             None => engine.pending.frames.push_back(index),
@@ -270,7 +283,7 @@ impl BodyRunner {
     pub(in crate::swarm) fn redraw_call_time(&self, index: u32, draw: u64) -> Option<SimDuration> {
         let frame = Some(&self.table.frames[index as usize])
             .filter(|frame| matches!(frame.state, State::Calling { .. }))?;
-        let Op::Call(call) = &self.program.ops[frame.next_op as usize - 1] else { return None };
+        let Op::Call(call) = self.program.ops.get(frame.next_op as usize - 1)? else { return None };
         Some(call.time.as_ref()?.duration(draw))
     }
 

@@ -28,7 +28,7 @@ use self::attempts::Failure;
 use self::balancer::{Balancer, Tried};
 use self::breaker::Outcome;
 use self::ledger::CallTotals;
-pub(in crate::swarm) use self::prompt_cache::Prompt;
+pub(in crate::swarm) use self::prompt_cache::{Prompt, RecordedCache};
 use self::providers::{Progress, Providers};
 use self::server::{Response, Server};
 use super::engine::Engine;

@@ -244,7 +244,7 @@ fn create_for_client<P: Ports>(
 /// Schedules the next request of an open session, which has the index `number`.
 fn continue_session<P: Ports>(engine: &mut Engine<P>, session: SessionRef, number: u32) {
     let work = engine.workload.skipped_work(number);
-    let released_at = engine.now() + engine.sessions.present().think(work.key);
+    let released_at = engine.now() + engine.sessions.present().think(session, work.key);
     let task = engine.tasks.insert(Task::new(work, released_at, Task::NO_CLIENT, number));
     join_session(engine, task, Some(session));
     engine.calendar.schedule(released_at, Event::Released { task });

@@ -9,7 +9,7 @@ use ceiling_study::internal::{Doubt, Violation, is_of_cost};
 
 use super::super::table::{Notation, ceiling_estimate};
 use super::deadlock::remedy;
-use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents};
+use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents, replayed};
 use crate::report::caveats::{
     assumptions, behavior_caveats, exhausted_quota, hidden_deadlock, utilization_caveats,
 };
@@ -47,6 +47,7 @@ fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
     let nearest = holding.or_else(|| found.nearest_evaluation())?;
     let agents = agents(nearest.agent_count);
     let setting = match &study.searched {
+        _ if study.is_of_replayed_load() => study.replayed_load(nearest.value),
         Searched::Agents => agents,
         Searched::Load(key) | Searched::Need(key, _) => {
             format!("{agents} and {} = {}{}", key.key, exact(nearest.value), study.unit())
@@ -59,7 +60,14 @@ fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
 
 /// The answer for one topology.
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
+    verdict(study, row) + &replayed::notes_at_ceiling(study, &row.found)
+}
+
+fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let (name, found) = (study.name(row.topology), &row.found);
+    if found.is_unknown() {
+        return format!("{name}: {}", replayed::unknown(study));
+    }
     if let Some(failure) = failure(study, found) {
         return format!("{name}: {failure}");
     }
@@ -67,6 +75,7 @@ pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         return format!("{name}: undecided: {}.", doubt(Doubt::NoPrices));
     }
     let answer = match &study.searched {
+        _ if study.is_of_replayed_load() => replayed::supported(study, found),
         Searched::Agents if found.is_need => needed(found) + &own_size(study, found),
         Searched::Agents => supported(study, found) + &own_size(study, found) + &constant_utilization(found),
         Searched::Load(key) => supported_load(study, &key.key, found),
@@ -95,6 +104,7 @@ pub(super) fn violation(found: &FoundCeiling) -> String {
 pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
     let check = found.check().filter(|check| !check.violations.is_empty())?;
     let setting = match &study.searched {
+        _ if study.is_of_replayed_load() => study.replayed_load(check.value),
         Searched::Agents => agents(check.value),
         Searched::Load(key) | Searched::Need(key, _) => {
             format!("{} = {}{}", key.key, exact(check.value), study.unit())
@@ -295,7 +305,7 @@ pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
 }
 
 /// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
-fn cause(found: &FoundCeiling, unit: &str) -> String {
+pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
     if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
         let value = if unit == " agents" { agents(value) } else { exact(value) + unit };
         return format!("At {value}, {}.", deadlock(&deadlocked));

@@ -6,6 +6,7 @@ mod deadlock;
 #[cfg(feature = "charts")]
 mod pictures;
 mod records;
+mod replayed;
 mod table;
 
 use std::borrow::Cow;
@@ -70,6 +71,19 @@ pub struct CrossoverRow {
     pub found: FoundCrossover,
 }
 
+impl Searched {
+    /// What a search varies by default: the arrival rate of a replay with open arrivals, and otherwise the agent count.
+    #[doc(hidden)]
+    pub fn load_of(loaded: &Loaded) -> Searched {
+        let rate = loaded
+            .scenario
+            .recording
+            .as_ref()
+            .and_then(|_| VariedKey::in_file(&loaded.file, "workload.arrivals.rate"));
+        rate.filter(VariedKey::is_total_rate).map_or(Searched::Agents, Searched::Load)
+    }
+}
+
 impl CeilingStudy<'_> {
     /// The answer for a topology if the work does not succeed at the reported value.
     #[cfg(feature = "files")]
@@ -84,6 +98,11 @@ impl CeilingStudy<'_> {
 
     fn name(&self, topology: usize) -> &str {
         &self.loaded.scenario.topologies[topology].name
+    }
+
+    /// What the agent count counts: `agents` or `users`.
+    fn size_noun(&self) -> &'static str {
+        super::study::size_noun(&self.loaded.scenario)
     }
 
     /// The unit of the search variable with a leading space, or an empty string.

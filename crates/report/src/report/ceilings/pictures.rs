@@ -44,6 +44,13 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
     };
     let axis = if needs_log_axis(study) { Axis::log } else { Axis::linear };
     let (x, title) = match &study.searched {
+        Searched::Agents if study.is_of_replayed_load() => {
+            (axis("users".to_owned(), Unit::Count), "Users supported by each topology".to_owned())
+        }
+        Searched::Load(key) if study.is_of_replayed_load() => (
+            axis("requests".to_owned(), Unit::Named(key.unit.clone())),
+            "Load supported by each topology".to_owned(),
+        ),
         Searched::Agents => (axis("agents".to_owned(), Unit::Count), title.to_owned()),
         Searched::Load(key) | Searched::Need(key, _) => (
             axis(key.key.clone(), Unit::Named(key.unit.clone())),
@@ -127,7 +134,7 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
         return None;
     }
     let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
-    let lines = LineChart::new(Axis::log("agents", Unit::Count))
+    let lines = LineChart::new(Axis::log(study.size_noun(), Unit::Count))
         .with_panels([study.rate_unit().convert_panel(Panel::new("", y).with_series(series))])
         .with_keys([Key::new("fitted Universal Scalability Law", Sample::Line(Stroke::Dashed))]);
     Some(Chart::lines(

@@ -18,7 +18,10 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
     let rows = Rows::new(&study.ceilings)
         .text("topology", "The topology's name.", |row| study.name(row.topology))
         .text("searched", "The search variable: `agents`, or a scenario key.", |_| searched)
-        .text("unit", "The unit of the search variable.", |_| study.unit().trim().to_owned())
+        .text("unit", "The unit of the search variable.", |_| match study.searched {
+            Searched::Agents if study.is_of_replayed_load() => "users".to_owned(),
+            _ => study.unit().trim().to_owned(),
+        })
         .number(
             "ceiling",
             "",
@@ -31,7 +34,9 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         .count("replicates", "Number of replicates in the estimate.", |row| {
             row.found.per_replicate.len() as u64
         })
-        .text("ending", "How the search ended.", |row| row.found.ending.name())
+        .text("ending", "How the search ended.", |row| {
+            if row.found.is_unknown() { "unknown" } else { row.found.ending.name() }
+        })
         .number("holds_at", "", "The value closest to the ceiling at which all limits were met.", |row| {
             row.found.holds_at
         })

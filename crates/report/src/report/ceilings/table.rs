@@ -58,7 +58,9 @@ fn details_table(study: &CeilingStudy<'_>) -> String {
         let theory = [study.closed_form(row), study.predicted_capacity(row)];
         let theory = theory.map(|value| value.map_or_else(dash, exact));
         let replicates = replicate_count(row).to_string();
-        rows.push(line(study.name(row.topology), theory, &replicates, ending_label(row.found.ending)));
+        let ending =
+            if row.found.is_unknown() { "no limit is known" } else { ending_label(row.found.ending) };
+        rows.push(line(study.name(row.topology), theory, &replicates, ending));
     }
     format!("\n{}", aligned(&rows, &[true]))
 }
@@ -66,7 +68,8 @@ fn details_table(study: &CeilingStudy<'_>) -> String {
 fn value_heading(study: &CeilingStudy<'_>) -> String {
     match &study.searched {
         Searched::Agents if study.ceilings.iter().all(|row| row.found.is_need) => "agents needed".to_owned(),
-        Searched::Agents => "ceiling (agents)".to_owned(),
+        Searched::Agents => format!("ceiling ({})", study.size_noun()),
+        Searched::Load(_) if study.is_of_replayed_load() => "ceiling (requests)".to_owned(),
         Searched::Load(key) => format!("ceiling ({})", short_key(&key.key)),
         Searched::Need(key, _) => format!("{} needed", short_key(&key.key)),
     }
@@ -86,6 +89,9 @@ fn short_key(key: &str) -> String {
 /// The ceiling with its interval, or the bounds that the search established.
 fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let (found, unit) = (&row.found, study.unit());
+    if found.is_unknown() {
+        return "unknown".to_owned();
+    }
     if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
         return format!("work fails at {}{unit}", exact(check.value));
     }

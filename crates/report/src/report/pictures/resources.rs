@@ -24,7 +24,7 @@ pub(super) fn resources(study: &Study<'_>) -> Option<Chart> {
 
 fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> Panel {
     let line = |(index, (_, sort)): (usize, &(ResourceKind, &str))| {
-        let points: Vec<Point> = study.of_topology(topology).map(|cell| point(cell, sort)).collect();
+        let points: Vec<Point> = study.of_topology(topology).map(|cell| point(study, cell, sort)).collect();
         Series::new(*sort, Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
     };
     let is_visible = |series: &Series| {
@@ -38,9 +38,9 @@ fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> 
 }
 
 /// The highest utilization among the resources of one type.
-fn point(cell: &CellResult, sort: &str) -> Point {
+fn point(study: &Study<'_>, cell: &CellResult, sort: &str) -> Point {
     let agent_count = f64::from(cell.cell.agent_count);
-    match cell.busy_share(sort) {
+    match study.utilization(cell, sort) {
         _ if cell.status() == RunStatus::Unstable => Point::absent(agent_count, status_label(cell)),
         Some(estimate) => marked(clamp_fraction(with_estimate(agent_count, estimate)), cell),
         None => Point::missing(agent_count),

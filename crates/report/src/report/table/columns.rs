@@ -32,51 +32,64 @@ impl Column {
 /// The columns for tasks without problems.
 pub(super) const COLUMNS: [Column; 8] = [
     TASKS,
-    Column::new("latency", |_, cell| estimate(cell, MetricKey::TaskLatencyMean, Notation::Seconds)),
-    Column::new("p50", |_, cell| estimate(cell, MetricKey::TaskLatencyP50, Notation::Seconds)),
-    Column::new("p99", |_, cell| estimate(cell, MetricKey::TaskLatencyP99, Notation::Seconds)),
-    Column::new("coordination p99", |_, cell| {
-        estimate(cell, MetricKey::CoordinationLatencyP99, Notation::Seconds)
+    Column::new("latency", |study, cell| {
+        estimate(study, cell, MetricKey::TaskLatencyMean, Notation::Seconds)
     }),
-    Column::new("hub CPU", |_, cell| estimate(cell, MetricKey::HubCpu, Notation::Percent)),
-    Column::new("station utilization", |_, cell| {
-        estimate(cell, MetricKey::HottestStation, Notation::Percent)
+    Column::new("p50", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP50, Notation::Seconds)),
+    Column::new("p99", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP99, Notation::Seconds)),
+    Column::new("coordination p99", |study, cell| {
+        estimate(study, cell, MetricKey::CoordinationLatencyP99, Notation::Seconds)
     }),
-    Column::new("messages/task", |_, cell| estimate(cell, MetricKey::Messages, Notation::Plain)),
+    Column::new("hub CPU", |study, cell| estimate(study, cell, MetricKey::HubCpu, Notation::Percent)),
+    Column::new("station utilization", |study, cell| {
+        estimate(study, cell, MetricKey::HottestStation, Notation::Percent)
+    }),
+    Column::new("messages/task", |study, cell| estimate(study, cell, MetricKey::Messages, Notation::Plain)),
 ];
 
 const BACKLOG: [Column; 5] = [
-    Column::new("50 % done", |_, cell| estimate(cell, MetricKey::BacklogDoneP50, Notation::Seconds)),
-    Column::new("90 % done", |_, cell| estimate(cell, MetricKey::BacklogDoneP90, Notation::Seconds)),
-    Column::new("all done", |_, cell| estimate(cell, MetricKey::BacklogDoneMax, Notation::Seconds)),
-    Column::new("late", |_, cell| estimate(cell, MetricKey::BacklogLate, Notation::Percent)),
+    Column::new("50 % done", |study, cell| {
+        estimate(study, cell, MetricKey::BacklogDoneP50, Notation::Seconds)
+    }),
+    Column::new("90 % done", |study, cell| {
+        estimate(study, cell, MetricKey::BacklogDoneP90, Notation::Seconds)
+    }),
+    Column::new("all done", |study, cell| {
+        estimate(study, cell, MetricKey::BacklogDoneMax, Notation::Seconds)
+    }),
+    Column::new("late", |study, cell| estimate(study, cell, MetricKey::BacklogLate, Notation::Percent)),
     Column::new("caught up", caught_up).noted("caught up: time until no work is waiting for an agent"),
 ];
 
 const LATE_STARTS: Column =
-    Column::new("late starts", |_, cell| estimate(cell, MetricKey::LateStarts, Notation::Percent));
+    Column::new("late starts", |study, cell| estimate(study, cell, MetricKey::LateStarts, Notation::Percent));
 
 const TASKS: Column =
-    Column::new("tasks/s", |_, cell| estimate(cell, MetricKey::Throughput, Notation::Plain));
-const LATENCY: Column =
-    Column::new("latency", |_, cell| estimate(cell, MetricKey::TaskLatencyMean, Notation::Seconds));
+    Column::new("tasks/s", |study, cell| estimate(study, cell, MetricKey::Throughput, Notation::Plain));
+const LATENCY: Column = Column::new("latency", |study, cell| {
+    estimate(study, cell, MetricKey::TaskLatencyMean, Notation::Seconds)
+});
 const LATENCY_P99: Column =
-    Column::new("p99", |_, cell| estimate(cell, MetricKey::TaskLatencyP99, Notation::Seconds));
-const REUSE: Column = Column::new("reuse", |_, cell| estimate(cell, MetricKey::Reuse, Notation::Percent));
-const REDUNDANT: Column =
-    Column::new("redundant", |_, cell| estimate(cell, MetricKey::RedundantSolves, Notation::Plain))
-        .noted("redundant: solves per task of a problem that an agent had already solved correctly");
+    Column::new("p99", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP99, Notation::Seconds));
+const REUSE: Column =
+    Column::new("reuse", |study, cell| estimate(study, cell, MetricKey::Reuse, Notation::Percent));
+const REDUNDANT: Column = Column::new("redundant", |study, cell| {
+    estimate(study, cell, MetricKey::RedundantSolves, Notation::Plain)
+})
+.noted("redundant: solves per task of a problem that an agent had already solved correctly");
 const STATION_UTILIZATION: Column = Column::new("station utilization", station_utilization);
-const CPU: Column =
-    Column::new("CPU/task", |_, cell| estimate(cell, MetricKey::CoordinationCpu, Notation::Seconds))
-        .noted("CPU/task: CPU time at all stations, excluding step execution");
+const CPU: Column = Column::new("CPU/task", |study, cell| {
+    estimate(study, cell, MetricKey::CoordinationCpu, Notation::Seconds)
+})
+.noted("CPU/task: CPU time at all stations, excluding step execution");
 const PATHS: Column =
     Column::new("paths", paths).noted("paths: pairs of agents in which one reused an outcome of the other");
 const WRONG: Column =
-    Column::new("wrong", |_, cell| estimate(cell, MetricKey::WrongAnswers, Notation::Percent));
-const WRONG_OF_OTHERS: Column =
-    Column::new("others wrong", |_, cell| estimate(cell, MetricKey::WrongOfOthers, Notation::Percent))
-        .noted("others wrong: wrong answers of the agents that are not misleading");
+    Column::new("wrong", |study, cell| estimate(study, cell, MetricKey::WrongAnswers, Notation::Percent));
+const WRONG_OF_OTHERS: Column = Column::new("others wrong", |study, cell| {
+    estimate(study, cell, MetricKey::WrongOfOthers, Notation::Percent)
+})
+.noted("others wrong: wrong answers of the agents that are not misleading");
 const TOKENS: Column = Column::new("tokens/task", tokens);
 const COST: Column = Column::new("cost/task", |_, cell| mean(cell, MetricKey::Cost).map(price));
 
@@ -108,9 +121,9 @@ pub(super) fn columns_of_coordination(study: &Study<'_>) -> Vec<Column> {
 pub(super) fn in_rate_unit(mut columns: Vec<Column>, rate_unit: RateUnit) -> Vec<Column> {
     let field: Field = match rate_unit {
         RateUnit::PerSecond => TASKS.field,
-        RateUnit::PerMinute => |_, cell| throughput(cell, RateUnit::PerMinute),
-        RateUnit::PerHour => |_, cell| throughput(cell, RateUnit::PerHour),
-        RateUnit::PerDay => |_, cell| throughput(cell, RateUnit::PerDay),
+        RateUnit::PerMinute => |study, cell| throughput(study, cell, RateUnit::PerMinute),
+        RateUnit::PerHour => |study, cell| throughput(study, cell, RateUnit::PerHour),
+        RateUnit::PerDay => |study, cell| throughput(study, cell, RateUnit::PerDay),
     };
     for column in columns.iter_mut().filter(|column| column.heading == TASKS.heading) {
         *column = Column::new(rate_unit.tasks_label(), field);
@@ -118,8 +131,8 @@ pub(super) fn in_rate_unit(mut columns: Vec<Column>, rate_unit: RateUnit) -> Vec
     columns
 }
 
-fn throughput(cell: &CellResult, rate_unit: RateUnit) -> Option<String> {
-    estimate(cell, MetricKey::Throughput, Notation::BareRate(rate_unit))
+fn throughput(study: &Study<'_>, cell: &CellResult, rate_unit: RateUnit) -> Option<String> {
+    estimate(study, cell, MetricKey::Throughput, Notation::BareRate(rate_unit))
 }
 
 /// The columns for tasks with problems: learning and its cost.
@@ -155,8 +168,8 @@ fn mean(cell: &CellResult, metric: MetricKey) -> Option<f64> {
 }
 
 /// Formats the mean and half-width of a metric.
-fn estimate(cell: &CellResult, metric: MetricKey, notation: Notation) -> Option<String> {
-    cell.estimate_of(metric).map(|estimate| notation.short_estimate(estimate))
+fn estimate(study: &Study<'_>, cell: &CellResult, metric: MetricKey, notation: Notation) -> Option<String> {
+    study.estimate(cell, metric).map(|estimate| notation.short_estimate(estimate))
 }
 
 fn binding(study: &Study<'_>, cell: &CellResult) -> Option<String> {
@@ -164,11 +177,11 @@ fn binding(study: &Study<'_>, cell: &CellResult) -> Option<String> {
 }
 
 /// The peak station utilization, followed by the type of station if it is the same in all replicates.
-fn station_utilization(_: &Study<'_>, cell: &CellResult) -> Option<String> {
+fn station_utilization(study: &Study<'_>, cell: &CellResult) -> Option<String> {
     // Below 0.1 %, the interval would only widen the table.
     let busy = match mean(cell, MetricKey::HottestStation).filter(|ratio| *ratio > 0.0 && *ratio < 0.001) {
         Some(ratio) => Notation::Percent.number(ratio, 3),
-        None => estimate(cell, MetricKey::HottestStation, Notation::Percent)?,
+        None => estimate(study, cell, MetricKey::HottestStation, Notation::Percent)?,
     };
     let mut types = cell.runs.iter().map(|run| run.summary.hottest_station.split(' ').next().unwrap_or(""));
     let is_busy = mean(cell, MetricKey::HottestStation).is_some_and(|ratio| ratio > 0.0);
@@ -180,7 +193,7 @@ fn station_utilization(_: &Study<'_>, cell: &CellResult) -> Option<String> {
 /// The time until no work was waiting for an agent, or a lower bound if the run never caught up.
 fn caught_up(study: &Study<'_>, cell: &CellResult) -> Option<String> {
     match study.has_caught_up(cell) {
-        true => estimate(cell, MetricKey::CaughtUp, Notation::Seconds),
+        true => estimate(study, cell, MetricKey::CaughtUp, Notation::Seconds),
         false => Some(format!("> {}", Notation::Seconds.number(mean(cell, MetricKey::CaughtUp)?, 3))),
     }
 }

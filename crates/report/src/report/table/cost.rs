@@ -50,10 +50,9 @@ pub(in crate::report) fn cost(study: &Study<'_>) -> Option<String> {
     }
     let columns = columns(study, &rows);
     let headings = columns.iter().map(|column| column.heading);
-    let heading = ["topology", "agents", "model"].into_iter().chain(headings).chain([""]);
+    let heading = ["topology", study.size_noun(), "model"].into_iter().chain(headings).chain([""]);
     let lines = rows.iter().enumerate().map(|(index, Row { cell, model })| {
-        let first =
-            [study.topology_name(cell), &cell.cell.agent_count.to_string(), model.name].map(str::to_owned);
+        let first = [study.topology_name(cell), &study.size_label(cell), model.name].map(str::to_owned);
         let fields = columns.iter().map(|column| column.fields[index].as_deref().unwrap_or("–").to_owned());
         let status = Some(cell.status()).filter(|status| *status != RunStatus::Complete);
         let status = status.map(|status| status.name().replace('_', " "));

@@ -41,7 +41,7 @@ pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
         false => columns_of_coordination(study),
     };
     let columns = in_rate_unit(columns, rate_unit);
-    let mut rows = vec![heading(&columns)];
+    let mut rows = vec![heading(study, &columns)];
     rows.extend(study.cells.iter().map(|cell| row(study, cell, &columns)));
     let further =
         [groups_table(study, rate_unit), activity(study), utilization(study), losses(study), cost(study)];
@@ -49,13 +49,14 @@ pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
     grouped(&rows, &[true]) + &footnotes(study, &columns) + &further
 }
 
-fn heading(columns: &[Column]) -> Vec<String> {
-    let names = ["topology", "agents"].into_iter().chain(columns.iter().map(|column| column.heading));
+fn heading(study: &Study<'_>, columns: &[Column]) -> Vec<String> {
+    let names =
+        ["topology", study.size_noun()].into_iter().chain(columns.iter().map(|column| column.heading));
     names.chain(["status"]).map(str::to_owned).collect()
 }
 
 fn row(study: &Study<'_>, cell: &CellResult, columns: &[Column]) -> Vec<String> {
-    let mut fields = vec![study.topology_name(cell).to_owned(), cell.cell.agent_count.to_string()];
+    let mut fields = vec![study.topology_name(cell).to_owned(), study.size_label(cell)];
     fields.extend(columns.iter().map(|column| (column.field)(study, cell).unwrap_or_else(|| "–".to_owned())));
     fields.push(match cell.status() {
         RunStatus::Complete if !cell.has_arrivals() => NO_ARRIVALS.to_owned(),
@@ -71,13 +72,15 @@ type MetricColumn = (MetricKey, &'static str, Notation);
 /// Formats a row per cell, with `title` above the topologies. A trailing empty column keeps the numbers right-aligned.
 fn metric_table(study: &Study<'_>, title: &str, columns: &[MetricColumn]) -> String {
     let headings = columns.iter().map(|(_, heading, _)| *heading);
-    let heading = [title, "agents"].into_iter().chain(headings).chain([""]).map(str::to_owned).collect();
+    let heading =
+        [title, study.size_noun()].into_iter().chain(headings).chain([""]).map(str::to_owned).collect();
     let rows = study.cells.iter().map(|cell| {
         let field = |(metric, _, notation): &MetricColumn| {
-            cell.estimate_of(*metric)
+            study
+                .estimate(cell, *metric)
                 .map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
         };
-        let first = [study.topology_name(cell).to_owned(), cell.cell.agent_count.to_string()];
+        let first = [study.topology_name(cell).to_owned(), study.size_label(cell)];
         first.into_iter().chain(columns.iter().map(field)).chain([String::new()]).collect()
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();

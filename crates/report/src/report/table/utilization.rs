@@ -29,7 +29,7 @@ pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
         true => (*name).to_owned(),
         false => format!("utilization of {name}"),
     });
-    let heading = [if has_models { "utilization" } else { "topology" }, "agents"]
+    let heading = [if has_models { "utilization" } else { "topology" }, study.size_noun()]
         .into_iter()
         .map(str::to_owned)
         .chain(names);
@@ -37,13 +37,13 @@ pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
     let waits = held.iter().map(|name| format!("wait for {name}"));
     let heading = heading.chain(waits).chain([String::new()]).collect();
     let rows = study.cells.iter().map(|cell| {
-        let utilizations = types.iter().map(|(_, name)| (cell.busy_share(name), Notation::Percent));
+        let utilizations = types.iter().map(|(_, name)| (study.utilization(cell, name), Notation::Percent));
         let wait = has_gates.then(|| (cell.estimate_of(MetricKey::GateWaitMean), Notation::Seconds));
         let waits = held.iter().map(|name| (cell.wait_for(name), Notation::Seconds));
         let field = |(estimate, notation): (Option<_>, Notation)| {
             estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
         };
-        let first = [study.topology_name(cell).to_owned(), cell.cell.agent_count.to_string()];
+        let first = [study.topology_name(cell).to_owned(), study.size_label(cell)];
         first
             .into_iter()
             .chain(utilizations.chain(wait).chain(waits).map(field))

@@ -47,6 +47,9 @@ impl TraceLabels {
                 steps[usize::from(subagent.step)] = StepLabel { text, is_subagent: true };
             }
         }
+        if let Some(step) = steps.get_mut(1).filter(|_| model.recording.is_some()) {
+            step.is_subagent = true;
+        }
         let resources = model.workload.held.laws.iter().map(|resource| resource.name.clone()).collect();
         TraceLabels { has_calls: true, steps, resources }
     }

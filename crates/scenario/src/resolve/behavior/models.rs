@@ -29,7 +29,7 @@ const CACHE_LIFETIME: SimDuration = SimDuration::from_ms(300_000);
 /// prevents them.
 pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) -> Option<Option<Models>> {
     let file = context.file;
-    if file.model.is_empty() && file.body.is_empty() && file.route.is_empty() && file.quota.is_empty() {
+    if !file.has_own_calls() && file.route.is_empty() && file.quota.is_empty() {
         return Some(None);
     }
     let names: Vec<&str> = file.model.iter().map(|model| model.name.as_str()).collect();
@@ -164,7 +164,14 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
         let message = "the name `provider` is reserved for the `[provider]` table";
         context.reject(format!("{path}.name"), message, "use another name");
     }
-    if file.cache.is_some() && context.file.body.is_empty() {
+    if file.cache.is_some() && context.file.recording.is_some() {
+        let message = "`cache` has no effect: the recorded requests have their own cached tokens";
+        context.reject(
+            format!("{path}.cache"),
+            message,
+            "remove `cache`, and set `prices_per_million.cache_read`",
+        );
+    } else if file.cache.is_some() && context.file.body.is_empty() {
         context.reject(
             format!("{path}.cache"),
             "`cache` has no effect: only the calls of a body use it",
@@ -226,7 +233,7 @@ fn check_cache_prices(
     file: &ModelFile,
     prices: Option<TokenPricesFile>,
 ) {
-    let Some(prices) = prices else { return };
+    let Some(prices) = prices.filter(|_| context.file.recording.is_none()) else { return };
     let cache_path = format!("{path}.cache");
     let Some(cache) = file.cache else {
         let given = [("cache_read", prices.cache_read), ("cache_write", prices.cache_write)];

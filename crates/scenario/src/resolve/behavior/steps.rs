@@ -111,11 +111,13 @@ fn check_settings(context: &mut Context<'_>, bodies: &Bodies, steps: &[Option<us
     replaced.dedup();
     for path in replaced {
         if context.findings.is_written(&path) {
-            let message = format!(
-                "`{}` has no effect: a body determines the work",
-                path.rsplit('.').next().unwrap_or(&path)
-            );
-            context.reject(path, message, "remove the key, and set the value in the body's actions");
+            let (cause, help) = match bodies.replay() {
+                Some(_) => ("the recorded requests determine", "remove the key"),
+                None => ("a body determines", "remove the key, and set the value in the body's actions"),
+            };
+            let message =
+                format!("`{}` has no effect: {cause} the work", path.rsplit('.').next().unwrap_or(&path));
+            context.reject(path, message, help);
         }
     }
 }
@@ -179,24 +181,39 @@ fn add_subagents(context: &mut Context<'_>, bodies: &mut Bodies, plan: &mut Work
             let help = format!("set `role = {:?}`, or another of the roles", roles[roles.len() - 1]);
             context.reject(format!("{path}.name"), format!("the subagent `{}` has no role", body.name), help);
         }
-        let graph = &mut plan.blueprint;
-        if graph.steps.len() == STEPS_MAX {
-            let help = format!("steps and types of subagent together can be at most {STEPS_MAX}");
-            context.reject(format!("{path}.name"), "the workflow has too many steps", help);
-            return None;
-        }
-        if graph.entries.is_empty() {
-            graph.entries = vec![graph.first(); bodies.of_steps.len()];
-        }
-        let step = graph.steps.len() as u16;
-        bodies.list[index].subagent = Some(SubagentStep { step, entry: graph.entries.len() as u8 });
-        bodies.of_steps.iter_mut().for_each(|of_steps| of_steps.push(Some(index as u16)));
-        graph.entries.push(StepSet::EMPTY.with(step));
-        graph.steps.push(subagent_step(&body.name, role.flatten().unwrap_or(0)));
-        plan.held.needs.push(Needs::default());
-        let of_kinds = plan.kinds.0.iter_mut().map(|kind| &mut kind.steps).filter(|steps| !steps.is_empty());
-        of_kinds.chain([&mut plan.steps]).for_each(|steps| steps.push(plan.task.clone()));
+        add_subagent(context, bodies, plan, index, role.flatten().unwrap_or(0))?;
     }
+    if super::recording::has_subagents(bodies) {
+        add_subagent(context, bodies, plan, 0, 0)?;
+    }
+    Some(())
+}
+
+/// Adds the step in which an agent of `role` runs the body `index` as a subagent.
+fn add_subagent(
+    context: &mut Context<'_>,
+    bodies: &mut Bodies,
+    plan: &mut WorkloadPlan,
+    index: usize,
+    role: u16,
+) -> Option<()> {
+    let graph = &mut plan.blueprint;
+    if graph.steps.len() == STEPS_MAX {
+        let help = format!("steps and types of subagent together can be at most {STEPS_MAX}");
+        context.reject(format!("body[{index}].name"), "the workflow has too many steps", help);
+        return None;
+    }
+    if graph.entries.is_empty() {
+        graph.entries = vec![graph.first(); bodies.of_steps.len()];
+    }
+    let step = graph.steps.len() as u16;
+    bodies.list[index].subagent = Some(SubagentStep { step, entry: graph.entries.len() as u8 });
+    bodies.of_steps.iter_mut().for_each(|of_steps| of_steps.push(Some(index as u16)));
+    graph.entries.push(StepSet::EMPTY.with(step));
+    graph.steps.push(subagent_step(&bodies.list[index].name, role));
+    plan.held.needs.push(Needs::default());
+    let of_kinds = plan.kinds.0.iter_mut().map(|kind| &mut kind.steps).filter(|steps| !steps.is_empty());
+    of_kinds.chain([&mut plan.steps]).for_each(|steps| steps.push(plan.task.clone()));
     Some(())
 }
 

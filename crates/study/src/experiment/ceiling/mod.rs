@@ -20,6 +20,7 @@ mod from_known;
 mod length;
 mod objective;
 mod probe;
+mod recorded;
 mod refine;
 pub(crate) mod remedy;
 mod search;

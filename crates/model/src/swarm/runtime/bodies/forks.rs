@@ -9,8 +9,9 @@ use ceiling_core::random::mixed;
 use super::BodyRunner;
 use super::frames::{Frame, FrameStart, Group, State};
 use super::interpreter::{draw, tokens};
-use super::program::{Members, Op};
-use crate::swarm::behavior::actions::{Fork, Spawn};
+use super::program::Members;
+use crate::swarm::behavior::actions::Spawn;
+use crate::swarm::behavior::replay::ReplayOp;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::workflows::steps;
 use crate::swarm::state::parentage::Parentage;
@@ -22,12 +23,13 @@ const RESULTS: u64 = u64::MAX;
 impl BodyRunner {
     /// Executes the fork at `op`. Returns whether the frame has to wait.
     pub(super) fn fork<P: Ports>(&mut self, engine: &mut Engine<P>, frame: u32, op: u32) -> bool {
-        let (fork, members) = fork_at(&self.program.ops, op);
+        let (fork, members) = self.program.fork_at(op);
         let parent = self.table.get(frame);
         let key = parent.next_key();
         let drawn = fork.count.draw(key);
         let count = match members {
-            Members::Branches(entries) => drawn.saturating_mul(entries.len() as u32),
+            _ if let Some(ReplayOp::Parallel { count, .. }) = self.program.recorded(op) => count,
+            Members::Branches(entries) => drawn.saturating_mul(entries.len().max(1) as u32),
             Members::Subagents(spawn) if parent.start.depth < spawn.depth_max => drawn,
             Members::Subagents(_) => 0,
         };
@@ -52,7 +54,7 @@ impl BodyRunner {
     fn start_members<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32, template: TaskId) -> bool {
         loop {
             let group = self.groups[index as usize];
-            let (fork, members) = fork_at(&self.program.ops, group.op);
+            let (fork, members) = self.program.fork_at(group.op);
             let may_start = group.started_count < group.count && group.running_count < fork.parallel_max;
             if !may_start || self.table.fate(engine, group.frame) != Fate::Open {
                 return group.running_count > 0;
@@ -60,11 +62,11 @@ impl BodyRunner {
             let parent = self.table.get(group.frame).start;
             let key = mixed(group.key, group.started_count.into());
             let start = FrameStart { group: Some(index), key, ..parent };
+            let entry = self.program.entry_of_member(group.op, group.started_count);
             let mut started_count = 1;
             match members {
-                Members::Branches(entries) => {
+                Members::Branches(_) => {
                     engine.conversations.share(parent.conversation);
-                    let entry = entries[group.started_count as usize % entries.len()];
                     let branch = self.table.open(engine, start, entry, template);
                     engine.pending.frames.push_back(branch);
                 }
@@ -79,11 +81,11 @@ impl BodyRunner {
                 }
                 Members::Subagents(Spawn { body, is_in_process, .. }) => {
                     let start = FrameStart { body: *body, depth: parent.depth + 1, ..start };
-                    let is_in_process = *is_in_process;
+                    let is_in_process = *is_in_process || self.lacks_spare_agent(group.op);
                     self.table.top(group.frame).running_subagents += 1;
                     self.totals.subagent_count += u64::from(engine.is_measuring());
                     match is_in_process {
-                        true => self.start_in_process(engine, start, template),
+                        true => self.start_in_process(engine, start, entry, template),
                         false => self.submit(engine, start, template),
                     }
                 }
@@ -94,9 +96,21 @@ impl BodyRunner {
         }
     }
 
-    fn start_in_process<P: Ports>(&mut self, engine: &mut Engine<P>, start: FrameStart, template: TaskId) {
+    /// Whether the subagent of the fork at `op` is recorded, and might find no agent. The agents of a replay are no
+    /// limit, so it then runs in its parent's process, and an overload cannot become a deadlock.
+    fn lacks_spare_agent(&self, op: u32) -> bool {
+        let claimed_count = self.table.activations.count() + self.submitted_count;
+        claimed_count >= self.agent_count && self.program.recorded(op).is_some()
+    }
+
+    fn start_in_process<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        start: FrameStart,
+        entry: u32,
+        template: TaskId,
+    ) {
         let conversation = self.open_conversation(engine, start.body, start.key, template, false);
-        let entry = self.program.entries[usize::from(start.body)];
         let frame = self.table.open(engine, FrameStart { conversation, ..start }, entry, template);
         engine.pending.frames.push_back(frame);
     }
@@ -104,6 +118,7 @@ impl BodyRunner {
     /// Passes a subagent to the coordination plane, at once or when an agent is free for it.
     fn submit<P: Ports>(&mut self, engine: &mut Engine<P>, start: FrameStart, template: TaskId) {
         let place = self.config.list[usize::from(start.body)].subagent.expect("a spawned body has a step");
+        self.submitted_count += 1;
         let parentage = Parentage { group: start.group, depth: start.depth, agent: None, has_begun: false };
         let task = steps::open_subagent(engine, template, start.key, place.entry, parentage);
         match &mut self.free_agents {
@@ -119,6 +134,7 @@ impl BodyRunner {
         let parentage = engine.workflows.parentage_mut(engine.tasks.get(task).workflow);
         let parentage = parentage.expect("the workflow is a subagent");
         let (group, agent) = (parentage.group.take().expect("a subagent ends once"), parentage.agent);
+        self.submitted_count -= 1;
         let parent = self.table.activation(self.groups[group as usize].frame);
         if parent.execution.is_some() && parent.fate == Fate::Open {
             parent.fate = engine.status(task);
@@ -134,7 +150,7 @@ impl BodyRunner {
         let group = &mut self.groups[index as usize];
         group.running_count -= 1;
         let Group { frame, op, key, started_count, running_count, .. } = *group;
-        if let (_, Members::Subagents(spawn)) = fork_at(&self.program.ops, op) {
+        if let (_, Members::Subagents(spawn)) = self.program.fork_at(op) {
             self.table.top(frame).running_subagents -= 1;
             // The results are numbered in order of arrival, so their sum does not depend on that order.
             let key = mixed(mixed(key, RESULTS), (started_count - running_count).into());
@@ -145,7 +161,7 @@ impl BodyRunner {
             return;
         }
         self.groups.release(index);
-        self.background_backlog -= u64::from(fork_at(&self.program.ops, op).0.is_background);
+        self.background_backlog -= u64::from(self.program.fork_at(op).0.is_background);
         let parent = self.table.get(frame);
         parent.group_count -= 1;
         let Frame { state, group_count, account: own, .. } = *parent;
@@ -157,9 +173,4 @@ impl BodyRunner {
         }
         self.table.close_if_unused(engine, frame);
     }
-}
-
-fn fork_at(ops: &[Op], op: u32) -> (&Fork, &Members) {
-    let Op::Fork(fork, members) = &ops[op as usize] else { unreachable!("a group belongs to a fork") };
-    (fork, members)
 }

@@ -50,7 +50,10 @@ impl BodyRunner {
         let frame = self.table.get(index);
         let position = frame.next_op;
         frame.next_op += 1;
-        match &self.program.ops[position as usize] {
+        let Some(op) = self.program.ops.get(position as usize) else {
+            return self.execute_recorded(run, index, position);
+        };
+        match op {
             Op::Call(call) => {
                 let body = &self.config.list[usize::from(frame.start.body)];
                 if call.input.is_none() && needs_compaction(run.engine, frame, body) {
@@ -66,23 +69,12 @@ impl BodyRunner {
                     self.totals.cpu_ns += if tool.is_cpu { time.as_ns().into() } else { 0 };
                 }
             }
-            Op::Acquire(resource) => {
-                run.engine.tasks.get_mut(frame.account).work.key = frame.next_key();
-                let message = Message::call(
-                    frame.account,
-                    run.engine.stations.resource((*resource).into()),
-                    frame_tag(index),
-                );
-                let unit = run.engine.stations.jobs.insert(message, Stage::Holding);
-                (frame.state, frame.asked_at) = (State::Acquiring(unit), run.engine.now());
-                if run.resources.present().try_unit(run.engine, unit) {
-                    self.on_unit_granted(run.engine, unit);
-                }
+            Op::Acquire(resource) => self.acquire(run, index, *resource),
+            Op::Release => return Some(release(frame)),
+            Op::Replay => {
+                self.choose_request(run.engine, index);
+                return None;
             }
-            Op::Release => match frame.scopes.pop() {
-                Some(Scope::Unit(unit)) => return Some(Yield::Released(unit)),
-                scope => unreachable!("a release matches an acquisition, not {scope:?}"),
-            },
             // Branches share the context, so it is compacted once before they start.
             Op::Fork(_, Members::Branches(_))
                 if needs_compaction(run.engine, frame, &self.config.list[usize::from(frame.start.body)]) =>
@@ -99,6 +91,19 @@ impl BodyRunner {
             }
         }
         Some(Yield::Waiting)
+    }
+
+    /// Lets a frame wait for a unit of a resource.
+    pub(super) fn acquire<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32, resource: u16) {
+        let frame = self.table.get(index);
+        run.engine.tasks.get_mut(frame.account).work.key = frame.next_key();
+        let message =
+            Message::call(frame.account, run.engine.stations.resource(resource.into()), frame_tag(index));
+        let unit = run.engine.stations.jobs.insert(message, Stage::Holding);
+        (frame.state, frame.asked_at) = (State::Acquiring(unit), run.engine.now());
+        if run.resources.present().try_unit(run.engine, unit) {
+            self.on_unit_granted(run.engine, unit);
+        }
     }
 
     /// Compacts the context of a frame, which then repeats its instruction. If `route` has to write a summary first, the
@@ -137,7 +142,7 @@ impl BodyRunner {
         self.end(engine, index)
     }
 
-    fn end<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) -> Yield {
+    pub(super) fn end<P: Ports>(&mut self, engine: &mut Engine<P>, index: u32) -> Yield {
         let Frame { start, account, .. } = *self.table.get(index);
         let mut outcome = Yield::Waiting;
         if let Some(group) = start.group {
@@ -153,6 +158,14 @@ impl BodyRunner {
         self.table.get(index).state = State::Ended;
         self.table.close_if_unused(engine, index);
         outcome
+    }
+}
+
+/// Gives up the unit that a frame has acquired last.
+pub(super) fn release(frame: &mut Frame) -> Yield {
+    match frame.scopes.pop() {
+        Some(Scope::Unit(unit)) => Yield::Released(unit),
+        scope => unreachable!("a release matches an acquisition, not {scope:?}"),
     }
 }
 
@@ -222,6 +235,7 @@ pub(super) fn request<P: Ports>(
         shared_tokens: body.shared_prompt,
         body: frame.start.body,
         conversation: own_tokens.is_none().then_some(conversation),
+        recorded: None,
     };
     let (caller, reuse_time) = (Caller::Frame(index), SimDuration::ZERO);
     CallRequest { caller, route, prompt, output_tokens: 0, max_tokens: None, reuse_time, time: None }
@@ -257,12 +271,23 @@ fn start_tool<P: Ports>(
 ) -> SimDuration {
     let key = frame.next_key();
     frame.state = State::UsingTool(tokens(tool.result.as_ref(), key, draw::OUTPUT));
+    use_tool(engine, frame, index, station, tool.time.duration(mixed(key, draw::TIME)))
+}
+
+/// Lets a frame spend `time` at a tool, scaled by the speed of its agent. Returns the scaled time.
+#[inline]
+pub(super) fn use_tool<P: Ports>(
+    engine: &mut Engine<P>,
+    frame: &Frame,
+    index: u32,
+    station: StationId,
+    time: SimDuration,
+) -> SimDuration {
     let agent = engine.tasks.get(frame.account).agent();
     let fault_speed =
         engine.outages.get().zip(agent).and_then(|(outages, agent)| outages.speed(agent.mind()));
     let factor =
         engine.workload.slowdown(engine.now()) / engine.agents.speed(agent) / fault_speed.unwrap_or(1.0);
-    let time = tool.time.duration(mixed(key, draw::TIME));
     let time = if factor == 1.0 { time } else { time.scaled(factor) };
     work(engine, frame, index, station, time);
     time

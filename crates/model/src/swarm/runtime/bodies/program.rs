@@ -1,7 +1,10 @@
 //! Compiles the actions of all bodies into one list of instructions, so that a frame's position is a single index.
 
+use std::sync::Arc;
+
 use crate::swarm::behavior::actions::{Action, Bodies, CallAction, Fork, Spawn, ToolAction};
 use crate::swarm::behavior::count::DrawnCount;
+use crate::swarm::behavior::replay::{Replay, ReplayOp};
 
 /// The instructions of all bodies.
 pub(super) struct Program {
@@ -10,7 +13,14 @@ pub(super) struct Program {
     pub(super) entries: Vec<u32>,
     /// The maximum number of loops and held units that a frame can be in at once.
     pub(super) nesting_max: usize,
+    /// The instructions of recorded requests, whose positions follow those of `ops`.
+    pub(super) replay: Arc<Replay>,
+    /// The settings of all recorded forks: for parallel branches, a subagent, and background work.
+    recorded_forks: [(Fork, Members); 3],
 }
+
+/// The number of nested units for which the frames of a replay reserve space.
+const REPLAY_NESTING: usize = 4;
 
 /// An instruction. Jump targets are indices into the program.
 pub(super) enum Op {
@@ -31,6 +41,8 @@ pub(super) enum Op {
     Release,
     Fork(Fork, Members),
     Join,
+    /// Jumps to a recorded request.
+    Replay,
     End,
 }
 
@@ -43,12 +55,62 @@ pub(super) enum Members {
 
 impl Program {
     pub(super) fn compile(bodies: &Bodies) -> Program {
-        let mut program = Program { ops: Vec::new(), entries: Vec::new(), nesting_max: 0 };
+        let once = Fork { count: DrawnCount::constant(1), parallel_max: u32::MAX, is_background: false };
+        let is_in_process = !bodies.has_subagents();
+        let spawn = Spawn { body: 0, depth_max: u8::MAX, running_max: u32::MAX, is_in_process, result: None };
+        let mut program = Program {
+            ops: Vec::new(),
+            entries: Vec::new(),
+            nesting_max: 0,
+            replay: bodies.replay().cloned().unwrap_or_default(),
+            recorded_forks: [
+                (once.clone(), Members::Branches(Vec::new())),
+                (once.clone(), Members::Subagents(spawn)),
+                (Fork { is_background: true, ..once }, Members::Branches(Vec::new())),
+            ],
+        };
         for body in &bodies.list {
             let entry = program.add_frame(&body.action);
             program.entries.push(entry);
         }
         program
+    }
+
+    /// The recorded instruction at `position`, if that is one.
+    #[inline]
+    pub(super) fn recorded(&self, position: u32) -> Option<ReplayOp> {
+        Some(self.replay.ops[(position as usize).checked_sub(self.ops.len())?])
+    }
+
+    /// The position of the recorded instruction with this index.
+    #[inline]
+    pub(super) fn position_of_recorded(&self, index: u32) -> u32 {
+        self.next() + index
+    }
+
+    /// The fork at `position`, and what it starts.
+    pub(super) fn fork_at(&self, position: u32) -> (&Fork, &Members) {
+        if let Some(op) = self.recorded(position) {
+            let (fork, members) = match op {
+                ReplayOp::Parallel { .. } => &self.recorded_forks[0],
+                ReplayOp::Subagent { .. } => &self.recorded_forks[1],
+                _ => &self.recorded_forks[2],
+            };
+            return (fork, members);
+        }
+        let Op::Fork(fork, members) = &self.ops[position as usize] else {
+            unreachable!("a group belongs to a fork")
+        };
+        (fork, members)
+    }
+
+    /// The first instruction of the member `number` of the fork at `position`.
+    pub(super) fn entry_of_member(&self, position: u32, number: u32) -> u32 {
+        match self.ops.get(position as usize) {
+            Some(Op::Fork(_, Members::Branches(entries))) => entries[number as usize % entries.len()],
+            Some(Op::Fork(_, Members::Subagents(spawn))) => self.entries[usize::from(spawn.body)],
+            _ => position + 1 + number,
+        }
     }
 
     /// Adds all that one frame does. Returns its first instruction.
@@ -87,6 +149,10 @@ impl Program {
                 self.ops.push(Op::Fork(fork.clone(), Members::Subagents(spawn.clone())));
             }
             Action::Join => self.ops.push(Op::Join),
+            Action::Replay(_) => {
+                self.nesting_max = REPLAY_NESTING;
+                self.ops.push(Op::Replay);
+            }
         }
     }
 

@@ -119,6 +119,10 @@ impl CallClient {
             return false;
         };
         self.providers.divert(engine, call, key, Some(fallback));
+        // A recorded duration and recorded cache hits belong to the recorded model.
+        if call.request.prompt.recorded.take().is_some() {
+            call.request.time = None;
+        }
         *call = Call {
             route: fallback,
             route_attempt_count: 0,

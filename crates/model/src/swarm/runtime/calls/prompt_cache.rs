@@ -21,6 +21,15 @@ pub(in crate::swarm) struct Prompt {
     pub(in crate::swarm) body: u16,
     /// The context that the prompt consists of, if it does.
     pub(in crate::swarm) conversation: Option<ConversationId>,
+    /// For a recorded call: how the real cache treated its input.
+    pub(in crate::swarm) recorded: Option<RecordedCache>,
+}
+
+/// The input tokens of a recorded call that were written to the cache or read from it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::swarm) struct RecordedCache {
+    pub(in crate::swarm) written_tokens: u32,
+    pub(in crate::swarm) read_tokens: u32,
 }
 
 /// The input of a call, divided by how the cache treats it.
@@ -69,8 +78,11 @@ impl PromptCaches {
     ) -> Lookup {
         let cacheable = model.cache.map_or(0, |cache| prompt.cacheable_tokens(cache));
         if cacheable == 0 {
+            let RecordedCache { written_tokens: cache_write, read_tokens: cache_read } =
+                prompt.recorded.unwrap_or_default();
+            let input = prompt.tokens.saturating_sub(cache_write).saturating_sub(cache_read);
             return Lookup {
-                tokens: ByToken { input: prompt.tokens, ..ByToken::default() },
+                tokens: ByToken { input, cache_write, cache_read, output: 0 },
                 expired_tokens: 0,
             };
         }

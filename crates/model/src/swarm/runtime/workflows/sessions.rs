@@ -24,6 +24,8 @@ struct Session {
     conversation: ConversationId,
     /// The number of requests after the current one.
     remaining_count: u32,
+    /// In a recorded session: the index of the current request.
+    request: u32,
 }
 
 /// A reference to a session that may have ended.
@@ -46,11 +48,17 @@ impl Sessions {
         task: TaskId,
         key: u64,
     ) -> u32 {
-        let turns = self.config.as_ref().map(|config| config.turns.draw(Stream::SESSION_TURNS.draw(key)));
+        let draw = Stream::SESSION_TURNS.draw(key);
+        let requests = match &self.config {
+            Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw),
+            Some(config) => 0..config.turns.draw(draw),
+            None => 0..1,
+        };
         self.last_serial = self.last_serial.wrapping_add(1).max(1);
-        let (serial, remaining_count) = (self.last_serial, turns.unwrap_or(1) - 1);
+        let (serial, remaining_count) = (self.last_serial, requests.end - requests.start - 1);
+        let conversation = conversations.open(key);
         let slot =
-            self.table.insert(Session { serial, conversation: conversations.open(key), remaining_count });
+            self.table.insert(Session { serial, conversation, remaining_count, request: requests.start });
         self.set(task, Some(SessionRef { slot, serial, key }));
         remaining_count
     }
@@ -64,7 +72,7 @@ impl Sessions {
         let reference = self.of_tasks[task.index()]?;
         let session = &mut self.table[reference.slot as usize];
         if let Some(remaining_count) = session.remaining_count.checked_sub(1) {
-            session.remaining_count = remaining_count;
+            (session.remaining_count, session.request) = (remaining_count, session.request + 1);
             return Some(reference);
         }
         session.serial = 0;
@@ -97,9 +105,22 @@ impl Sessions {
         (session.serial == reference.serial).then_some(session.conversation)
     }
 
-    /// The think time before the request of an open session that has the random key `key`.
-    pub(in crate::swarm) fn think(&self, key: u64) -> SimDuration {
-        let draw = Stream::SESSION_THINK.draw(key);
-        self.config.as_ref().map_or(SimDuration::ZERO, |config| config.think.duration(draw))
+    /// The index of the recorded request that `task` replays, if its session is recorded and has not ended.
+    pub(in crate::swarm) fn recorded_request(&self, task: TaskId) -> Option<u32> {
+        self.config.as_ref()?.recorded.as_ref()?;
+        let reference = self.of_tasks[task.index()]?;
+        let session = &self.table[reference.slot as usize];
+        (session.serial == reference.serial).then_some(session.request)
+    }
+
+    /// The think time before the next request of an open session. That request has the random key `key`.
+    pub(in crate::swarm) fn think(&self, session: SessionRef, key: u64) -> SimDuration {
+        match &self.config {
+            Some(SessionConfig { recorded: Some(replay), .. }) => {
+                replay.requests[self.table[session.slot as usize].request as usize].think.unwrap_or_default()
+            }
+            Some(config) => config.think.duration(Stream::SESSION_THINK.draw(key)),
+            None => SimDuration::ZERO,
+        }
     }
 }

@@ -1,0 +1,300 @@
+//! The warnings and assumptions that an imported scenario carries, so that later answers can repeat them.
+
+use std::collections::BTreeMap;
+
+use ceiling_model::internal::RowKind;
+
+use super::deck::Deck;
+use super::labels::Label;
+use super::law::{Law, terms};
+use super::limits::{Evidence, Limit, Response, Subject};
+use super::requests::{Outcome, Requests};
+use super::structure::Structure;
+use crate::contention::{self, Timed};
+use crate::recording::Recording;
+use crate::sample::Sample;
+
+/// A recording is too short if it has fewer requests, or lasts fewer mean latencies.
+const REQUEST_COUNT_MIN: usize = 100;
+const LATENCY_COUNT_MIN: f64 = 10.0;
+/// The interval of a mean needs this many values per squared skewness (Cochran, Sampling Techniques, 1977, 2.15).
+const COUNT_PER_SQUARED_SKEWNESS: f64 = 25.0;
+/// A smaller skewness is no heavy tail: an exponential distribution has 2.
+const SKEWNESS_MIN: f64 = 4.0;
+/// From this utilization upward, a limit counts as saturated.
+const SATURATED_RATIO: f64 = 0.95;
+/// Spans that take less than this fraction of a request are not checked for contention.
+const CONTENTION_RATIO_MIN: f64 = 0.01;
+
+/// A warning or an assumption.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Caveat {
+    /// What is wrong or assumed, as a clause.
+    pub(crate) what: String,
+    /// What to do about it, as a clause in the imperative.
+    pub(crate) remedy: String,
+    /// For an assumption: the resource that it concerns. A warning concerns every answer.
+    pub(crate) about: Option<String>,
+}
+
+impl Caveat {
+    fn warning(what: impl Into<String>, remedy: &str) -> Caveat {
+        Caveat { what: what.into(), remedy: remedy.to_owned(), about: None }
+    }
+
+    /// The caveat as sentences.
+    pub(crate) fn text(&self) -> String {
+        let heading = if self.about.is_some() { "Assumed" } else { "Warning" };
+        let (first, rest) = self.remedy.split_at(1);
+        format!("{heading}: {}. {}{rest}.", self.what, first.to_uppercase())
+    }
+}
+
+pub(super) fn of(
+    requests: &Requests,
+    recordings: &[Recording],
+    deck: &Deck,
+    limits: &[Limit],
+    structure: &Structure,
+) -> Vec<Caveat> {
+    let names = requests.labels.texts();
+    let warnings = [
+        overload(deck),
+        failures(limits, structure),
+        contention(requests, limits, structure),
+        fall(deck, limits, names),
+        shortness(recordings, structure),
+        heavy_tail(requests, deck, limits),
+        missing_tokens(structure),
+    ];
+    let of_limits = limits.iter().flat_map(|limit| assumptions(limit, deck, names));
+    warnings.into_iter().flatten().chain(of_limits).collect()
+}
+
+fn overload(deck: &Deck) -> Option<Caveat> {
+    deck.strains.iter().find(|strain| strain.is_overloaded)?;
+    Some(match deck.is_of_overload {
+        true => Caveat::warning(
+            "the system was overloaded during the recording. Long requests then fail or stay unfinished, so the \
+             capacity may be too high",
+            "import a recording at a lower load together with this one",
+        ),
+        false => Caveat::warning(
+            "the system was overloaded during one recording, so only the requests of the others are replayed",
+            "compare the ceiling with the load of that recording",
+        ),
+    })
+}
+
+fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
+    let Structure { request_count, failed_count, rejected_count, .. } = *structure;
+    let failed = format!("{failed_count} of the {request_count} recorded requests failed");
+    if rejected_count > 0 && limits.iter().all(|limit| limit.response == Response::Wait) {
+        let what = format!(
+            "{rejected_count} calls were rate-limited and {failed}, but the rejections fit no limit. Retries inside a \
+             client library may hide it, and the forecast leaves these failures out"
+        );
+        return Some(Caveat::warning(what, "pass your limits to `ceiling import --set`"));
+    }
+    (100 * failed_count >= request_count).then(|| match rejected_count {
+        0 => Caveat::warning(
+            format!("{failed}. The replay repeats their work, but forecasts no failures"),
+            "find out whether the failures depend on the load",
+        ),
+        _ => Caveat::warning(
+            format!("{failed}, and {rejected_count} calls were rate-limited"),
+            "keep the load below that of the recording",
+        ),
+    })
+}
+
+/// Warns if some spans, or the gaps, take longer under load although all known waits are removed.
+fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> Option<Caveat> {
+    let mut leaves: BTreeMap<Label, Vec<u32>> = BTreeMap::new();
+    let mut gaps: Vec<Vec<Timed>> = vec![Vec::new(); requests.recording_count];
+    for request in requests.list.iter().filter(|request| request.is_inner) {
+        let Some(recording) = request.recording else { continue };
+        let (mut total_ns, mut count) = (0, 0);
+        for (index, node) in request.nodes.clone().map(|index| (index, requests.node(index))) {
+            let is_leaf = requests.is_leaf(index);
+            (total_ns, count) = (total_ns + node.gap_ns + if is_leaf { 0 } else { node.own_ns }, count + 1);
+            // The calls of one request are not independent, so only its first counts.
+            let own = leaves.entry(node.label).or_default();
+            if is_leaf
+                && node.outcome == Outcome::Done
+                && own.last().is_none_or(|last| *last < request.nodes.start)
+            {
+                own.push(index);
+            }
+        }
+        gaps[usize::from(recording)].push((requests.node(request.nodes.start).start_ns, total_ns / count));
+    }
+    let least_ns = CONTENTION_RATIO_MIN * structure.latency.mean * 1e9;
+    let is_material = |times: &Vec<Vec<Timed>>, least_ns: f64| {
+        times.iter().flatten().map(|timed| timed.1 as f64).collect::<Sample>().mean_s() >= least_ns
+    };
+    let of_leaves = leaves
+        .iter()
+        .map(|(label, nodes)| (*label, without_token_effects(requests, nodes)))
+        .filter(|(_, times)| is_material(times, least_ns));
+    let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| is_material(times, least_ns / 10.0));
+    let slowdowns =
+        of_leaves.chain(of_gaps).filter_map(|(label, times)| Some((label, contention::slowdown(times)?)));
+    let (label, factor) = slowdowns.max_by(|one, other| one.1.total_cmp(&other.1))?;
+    let is_model = structure.models().any(|model| model.label == label);
+    let is_limited = limits
+        .iter()
+        .any(|limit| matches!(&limit.subject, Subject::Models { labels, .. } if labels.contains(&label)));
+    let (subject, remedy) = match label {
+        Label::NONE => ("the gaps between spans".to_owned(), "check whether the process is short of CPU"),
+        _ if is_model && !is_limited => (
+            format!("`{}`", requests.labels.text(label)),
+            "if the server batches calls, pass its limit to `ceiling import --set provider.concurrency=N`, which fits the slowdown",
+        ),
+        _ => (
+            format!("`{}`", requests.labels.text(label)),
+            "look for a lock, a pool or a busy process, and add it as a `[[resource]]`",
+        ),
+    };
+    let what = format!(
+        "the scenario is probably missing a shared resource, so it may overestimate the capacity. Under load, {subject} took \
+         {:.0} % longer, and no known limit explains this",
+        100.0 * (factor - 1.0)
+    );
+    Some(Caveat::warning(what, remedy))
+}
+
+/// By recording: the starts of the nodes, and the durations that they would have with the mean tokens.
+fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<Vec<Timed>> {
+    let calls = nodes.iter().map(|node| requests.node(*node));
+    let law = Law::of(calls.clone().map(|call| (terms(call), call.own_ns as f64 / 1e9)));
+    let mean_s = calls.map(|call| call.own_ns as f64 / 1e9).collect::<Sample>().mean_s();
+    let mut times = vec![Vec::new(); requests.recording_count];
+    for node in nodes {
+        let (call, recording) = (requests.node(*node), requests.request_of(*node).recording.unwrap_or(0));
+        times[usize::from(recording)]
+            .push((call.start_ns, (call.own_ns as f64 * mean_s / law.seconds(terms(call))) as i64));
+    }
+    times
+}
+
+fn fall(deck: &Deck, limits: &[Limit], names: &[String]) -> Option<Caveat> {
+    let (index, ratio) = deck.fall?;
+    let what = format!(
+        "the cost per request falls with load: at the highest recorded load, a request needs {:.0} % less of {}. The \
+         scenario replays only that recording, and the capacity is too low if the trend continues",
+        100.0 * ratio,
+        limits[index].name(names)
+    );
+    Some(Caveat::warning(what, "record a load that is closer to the ceiling"))
+}
+
+fn shortness(recordings: &[Recording], structure: &Structure) -> Option<Caveat> {
+    let recorded_s: f64 = recordings.iter().map(Recording::seconds).sum();
+    let reason = match structure.replayed_count {
+        1 => "it has 1 usable request".to_owned(),
+        count if count < REQUEST_COUNT_MIN => format!("it has {count} usable requests"),
+        _ if recorded_s < LATENCY_COUNT_MIN * structure.latency.mean => {
+            format!("it lasts less than {LATENCY_COUNT_MIN} requests do, so long requests are missing")
+        }
+        _ => return None,
+    };
+    Some(Caveat::warning(
+        format!("the recording is too short for a reliable forecast: {reason}"),
+        "record several hundred requests",
+    ))
+}
+
+/// Warns if a few requests decide the mean of the model time, the tokens, or the demand on a limit.
+fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Caveat> {
+    let of_calls = |amount: fn(&super::requests::Node) -> f64| -> Sample {
+        let calls = |request| {
+            requests
+                .nodes_of(request)
+                .map(|node| requests.node(node))
+                .filter(|node| node.kind == RowKind::Model)
+        };
+        deck.cards.iter().map(|card| calls(card.request).map(amount).sum()).collect()
+    };
+    let of_models = [
+        of_calls(|call| call.own_ns as f64),
+        of_calls(|call| call.tokens.values().map(f64::from).iter().sum()),
+    ];
+    let of_limits = limits
+        .iter()
+        .map(|limit| deck.cards.iter().map(|card| limit.demands[card.request as usize].into()).collect());
+    let top_ratio = |demands: Sample| {
+        let (count, mean, deviation) =
+            (demands.count() as f64, demands.mean_s(), demands.cv() * demands.mean_s());
+        let skewness =
+            demands.values().iter().map(|value| libm::pow((value - mean) / deviation, 3.0)).sum::<f64>()
+                / count;
+        let bound = demands.quantile(0.99);
+        let ratio = demands.values().iter().filter(|value| **value >= bound).sum::<f64>() / (count * mean);
+        (skewness >= SKEWNESS_MIN && count < COUNT_PER_SQUARED_SKEWNESS * skewness * skewness && ratio >= 0.1)
+            .then_some(ratio)
+    };
+    let ratio = of_models.into_iter().chain(of_limits).filter_map(top_ratio).reduce(f64::max)?;
+    let what = format!(
+        "the requests are too heavy-tailed for a recording of this length: the largest 1 % cause {:.0} % of the load. The \
+         capacity may be too high, and its interval too narrow",
+        100.0 * ratio
+    );
+    Some(Caveat::warning(what, "record ten times as many requests"))
+}
+
+fn missing_tokens(structure: &Structure) -> Option<Caveat> {
+    let model = structure.models().find(|model| !model.has_tokens())?;
+    let what = format!(
+        "the calls of `{}` have no token counts, so token quotas and the cost leave them out",
+        model.name
+    );
+    Some(Caveat::warning(what, "record `gen_ai.usage.input_tokens` and `gen_ai.usage.output_tokens`"))
+}
+
+/// What the scenario assumes about a limit.
+fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
+    let (name, key) = (limit.name(names), limit.key(names));
+    let is_always_saturated = deck.strains.iter().all(|strain| strain.utilization >= SATURATED_RATIO);
+    let is_pooled = matches!(limit.subject, Subject::Workers { is_sticky: true, are_agents: false, .. });
+    let has_assumed_retries = matches!(limit.response, Response::Retry(backoff) if backoff.is_assumed);
+    let all = [
+        (
+            limit.has_changed,
+            format!("the recordings show different values of `{key}`, and the latest applies"),
+            "check the value",
+        ),
+        (
+            matches!(limit.subject, Subject::Cpu(_)),
+            format!(
+                "the gaps between spans are all the work of {name}, and their cost does not change with load. The cost per \
+                 request often falls with load, because wake-ups are shared; the capacity is then too low"
+            ),
+            "compare with the CPU time of the process at a higher load",
+        ),
+        (
+            is_always_saturated && limit.evidence == Evidence::Queue,
+            format!(
+                "{name} serves in FIFO order. It was saturated throughout, so the capacity is measured, but the latency at a low load is not"
+            ),
+            "import a recording at a lower load together with this one",
+        ),
+        (
+            is_pooled,
+            format!("{name} are one pool, although requests wait for particular instances"),
+            "expect a higher latency near the ceiling",
+        ),
+        (
+            has_assumed_retries,
+            "the client library makes 3 attempts inside each span, like those of OpenAI and Anthropic"
+                .to_owned(),
+            "set `retry` to the settings of your client",
+        ),
+    ];
+    let caveat = |(_, what, remedy): (bool, String, &str)| Caveat {
+        what,
+        remedy: remedy.to_owned(),
+        about: Some(name.clone()),
+    };
+    all.into_iter().filter(|(applies, ..)| *applies).map(caveat).collect()
+}

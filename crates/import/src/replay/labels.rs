@@ -1,0 +1,134 @@
+//! The names under which spans and processes appear in an imported scenario. They contain no private data.
+
+use std::collections::BTreeMap;
+
+use crate::formatting::unique;
+use crate::privacy::public_name;
+use crate::record::{Name, Names, Span};
+
+/// The most names of one noun. Further names share one.
+const COUNT_MAX: usize = 120;
+/// Among at least this many requests, a name that only one has is probably data, such as a prompt or an ID.
+const REQUEST_COUNT_MIN: usize = 20;
+
+/// An index into [`Labels`]. Zero is the empty label.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Label(pub(super) u16);
+
+/// What a name stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Noun {
+    Agent,
+    Model,
+    Tool,
+    Span,
+    Service,
+}
+
+/// The table of labels.
+#[derive(Debug)]
+pub(super) struct Labels {
+    texts: Vec<String>,
+    of_names: BTreeMap<(Noun, Name), Label>,
+    of_texts: BTreeMap<(Noun, String), Label>,
+    counts: [usize; 5],
+    /// The names that occur in a single request of many.
+    is_rare: BTreeMap<Name, bool>,
+    is_anonymous: bool,
+}
+
+impl Label {
+    pub(super) const NONE: Label = Label(0);
+
+    pub(super) fn index(self) -> usize {
+        self.0.into()
+    }
+}
+
+impl Noun {
+    fn text(self) -> &'static str {
+        ["agent", "model", "tool", "span", "service"][self as usize]
+    }
+}
+
+impl Labels {
+    /// Prepares the labels of `spans`, which are sorted by trace.
+    pub(super) fn new(spans: &[Span], is_anonymous: bool) -> Labels {
+        let mut traces: BTreeMap<Name, Option<u64>> = BTreeMap::new();
+        for span in spans {
+            for name in [span.name, span.agent, span.tool] {
+                let only = traces.entry(name).or_insert(Some(span.trace));
+                *only = only.filter(|trace| *trace == span.trace);
+            }
+        }
+        let are_many =
+            spans.chunk_by(|one, other| one.trace == other.trace).nth(REQUEST_COUNT_MIN - 1).is_some();
+        Labels {
+            texts: vec![String::new()],
+            of_names: BTreeMap::new(),
+            of_texts: BTreeMap::new(),
+            counts: [0; 5],
+            is_rare: traces.into_iter().map(|(name, only)| (name, are_many && only.is_some())).collect(),
+            is_anonymous,
+        }
+    }
+
+    /// The label of a name. Different nouns never share a label.
+    pub(super) fn of(&mut self, noun: Noun, name: Name, names: &Names) -> Label {
+        if let Some(label) = self.of_names.get(&(noun, name)) {
+            return *label;
+        }
+        let text = shortened(noun, names.text(name));
+        let is_data = noun != Noun::Model && self.is_rare.get(&name) == Some(&true);
+        let public = public_name(text).filter(|public| !is_data && public != "provider");
+        // A private name is numbered only where it matters that it differs from others.
+        let is_numbered = self.is_anonymous || (public.is_none() && !text.is_empty() && noun == Noun::Model);
+        let key = match public {
+            _ if self.counts[noun as usize] >= COUNT_MAX => format!("other {}", noun.text()),
+            Some(public) => public,
+            None if is_numbered => format!("\0{text}"),
+            None => noun.text().to_owned(),
+        };
+        let label = self.of_key(noun, key, is_numbered);
+        self.of_names.insert((noun, name), label);
+        label
+    }
+
+    fn of_key(&mut self, noun: Noun, key: String, is_numbered: bool) -> Label {
+        let key = (noun, key);
+        if let Some(label) = self.of_texts.get(&key) {
+            return *label;
+        }
+        self.counts[noun as usize] += 1;
+        let is_taken = |text: &str| self.texts.iter().any(|other| other == text);
+        let text = match is_numbered {
+            true => format!("{} {}", noun.text(), self.counts[noun as usize]),
+            false if is_taken(&key.1) => format!("{} {}", key.1, noun.text()),
+            false => key.1.clone(),
+        };
+        let label = Label(self.texts.len() as u16);
+        self.texts.push(unique(&text, is_taken));
+        self.of_texts.insert(key, label);
+        label
+    }
+
+    pub(super) fn text(&self, label: Label) -> &str {
+        &self.texts[label.index()]
+    }
+
+    pub(super) fn texts(&self) -> &[String] {
+        &self.texts
+    }
+}
+
+/// Removes the parts of a name that differ between instrumentations or instances, and what starts a formula in CSV.
+fn shortened(noun: Noun, text: &str) -> &str {
+    let text = match noun {
+        Noun::Model => text.rsplit(['/', '\\']).next().unwrap_or(text),
+        Noun::Service => {
+            text.trim_end_matches(|last: char| last.is_ascii_digit()).trim_end_matches([' ', '-', '_'])
+        }
+        _ => text.strip_prefix("execute_task ").unwrap_or(text),
+    };
+    text.trim_start_matches(|first: char| first.is_whitespace() || matches!(first, '=' | '+' | '-' | '@'))
+}

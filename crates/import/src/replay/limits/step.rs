@@ -1,0 +1,92 @@
+//! Finds the limits whose wait lies inside the span but follows no FIFO queue, as when a client library retries.
+//!
+//! A call that starts while a slot is free never waits. The durations therefore jump when the number of other open calls
+//! reaches the limit, and do not depend on that number below it.
+
+use std::collections::BTreeMap;
+
+use ceiling_study::analysis::Estimate;
+
+use super::limit::{Evidence, Limit, Supply};
+use super::queue::{Calls, laws};
+use super::{Finder, Finding};
+use crate::occupancy::Occupancy;
+use crate::replay::requests::{Outcome, Requests};
+
+/// The fewest calls on each side of the jump.
+const CALL_COUNT_MIN: usize = 30;
+/// The least jump, in half-widths of its 95 % interval and as a fraction of the duration.
+const HALF_WIDTHS_MIN: f64 = 2.5;
+const JUMP_RATIO_MIN: f64 = 0.1;
+/// The durations below the limit may rise by this fraction of the jump.
+const TREND_RATIO_MAX: f64 = 0.35;
+
+impl Finder<'_> {
+    pub(super) fn find_steps(&mut self) {
+        let mut groups = self.groups_of_calls();
+        groups.retain(|group| group.is_of_models);
+        let all = self.test(groups, |_, nodes, _| find(self.requests, nodes));
+        let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
+            remove_waits(requests, nodes, finding.detail)
+        };
+        self.accept(all, remove, |limit, _| Limit { evidence: Evidence::Step, ..limit });
+    }
+}
+
+/// For each node, the number of other calls that were open at its start. Calls that were rejected in the end count too.
+fn levels(requests: &Requests, nodes: &[u32]) -> Vec<u32> {
+    let times = || nodes.iter().map(|node| (requests.node(*node).start_ns, requests.node(*node).end_ns));
+    let occupancy = Occupancy::of(times());
+    times().map(|(start_ns, _)| occupancy.at(start_ns).saturating_sub(1)).collect()
+}
+
+fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
+    let calls = Calls::of(requests, nodes);
+    let scored = || calls.list.iter().zip(levels(requests, nodes)).filter(|(call, _)| call.is_scored);
+    let laws = laws(scored().map(|(call, _)| (call, (call.end_ns - call.start_ns) as f64 / 1e9)));
+    let mut by_level: BTreeMap<u32, Vec<f64>> = BTreeMap::new();
+    for (call, level) in scored() {
+        let ratio = (call.end_ns - call.start_ns) as f64 / 1e9 / laws[&call.label].seconds(call.terms);
+        by_level.entry(level).or_default().push(libm::log(ratio.max(1e-3)));
+    }
+    let mean = |levels: std::ops::Range<u32>| {
+        let values: Vec<f64> = by_level.range(levels).flat_map(|(_, values)| values).copied().collect();
+        Estimate::of(&values)
+            .filter(|_| values.len() >= CALL_COUNT_MIN)
+            .and_then(|mean| Some((mean.mean, mean.half_width?)))
+    };
+    let jump_at = |slots: &u32| {
+        let width = (slots / 8).max(1);
+        let near = slots.checked_sub(width)?;
+        let (above, below) = (mean(*slots..slots + width)?, mean(near..*slots)?);
+        let (jump, trend) = (above.0 - below.0, below.0 - mean(0..near).map_or(below.0, |far| far.0));
+        let score = jump / libm::hypot(above.1, below.1);
+        let count = by_level.range(slots..).map(|(_, values)| values.len()).sum();
+        let finding = Finding { supply: Supply::Slots(*slots), score, count, detail: *slots };
+        (score >= HALF_WIDTHS_MIN && jump >= JUMP_RATIO_MIN && trend <= TREND_RATIO_MAX * jump)
+            .then_some(finding)
+    };
+    by_level.keys().filter_map(jump_at).max_by(|one, other| one.score.total_cmp(&other.score))
+}
+
+/// Shortens the calls that found all slots taken, so that on average they take as long as the others.
+pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) {
+    let (calls, levels) = (Calls::of(requests, nodes), levels(requests, nodes));
+    let is_done = |node: &u32| requests.node(*node).outcome == Outcome::Done;
+    let of_side = |is_full: bool| {
+        let selected = nodes
+            .iter()
+            .zip(&calls.list)
+            .zip(&levels)
+            .filter(move |((node, _), level)| (**level >= slots) == is_full && is_done(node));
+        selected.map(|((node, call), _)| (*node, call, (call.end_ns - call.start_ns) as f64 / 1e9))
+    };
+    let laws = laws(of_side(false).map(|(_, call, seconds)| (call, seconds)));
+    let waited = || of_side(true).filter(|(_, call, _)| laws.contains_key(&call.label));
+    let expected_s: f64 = waited().map(|(_, call, _)| laws[&call.label].seconds(call.terms)).sum();
+    let factor = (expected_s / waited().map(|(.., seconds)| seconds).sum::<f64>()).min(1.0);
+    for node in waited().map(|(node, ..)| node).collect::<Vec<u32>>() {
+        let call = requests.node_mut(node);
+        call.own_ns = (call.own_ns as f64 * factor) as i64;
+    }
+}

@@ -1,0 +1,252 @@
+//! The recorded requests, each a tree of nodes whose times can be shortened by the waits in them.
+
+use std::ops::Range;
+
+use ceiling_core::internal::ByToken;
+use ceiling_model::internal::RowKind;
+
+use super::labels::{Label, Labels};
+use super::tree::TreeBuilder;
+use crate::ImportError;
+use crate::record::Record;
+use crate::recording::Recording;
+use crate::workflow::{self, Workflow};
+
+/// A span of a request. The nodes of a request are in depth-first order, and siblings are sorted by their start.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Node {
+    /// The recorded start and end.
+    pub(super) start_ns: i64,
+    pub(super) end_ns: i64,
+    /// The time since the predecessor has ended or the parent has started, without the waits that were removed.
+    pub(super) gap_ns: i64,
+    /// The duration of a leaf, or the time after the last child, without the waits that were removed.
+    pub(super) own_ns: i64,
+    pub(super) tokens: ByToken<u32>,
+    /// The cost that the span reports, or 0.
+    pub(super) cost: f32,
+    pub(super) request: u32,
+    /// The root of a request is its own parent.
+    pub(super) parent: u32,
+    /// The index after the last descendant.
+    pub(super) subtree_end: u32,
+    /// The sibling that ended last before the node started, or else the parent.
+    pub(super) predecessor: u32,
+    pub(super) stage: u32,
+    /// Distinguishes the instances of a service.
+    pub(super) host: u32,
+    pub(super) label: Label,
+    /// The service that runs the gaps between the children; empty if the span only waits for something else.
+    pub(super) process: Label,
+    pub(super) kind: RowKind,
+    pub(super) outcome: Outcome,
+    /// Whether the span outlasts its parent.
+    pub(super) is_background: bool,
+}
+
+/// How a span has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Done,
+    Failed,
+    /// A limit has rejected it, as with HTTP status 429.
+    Rejected,
+}
+
+/// One request.
+#[derive(Clone, Debug)]
+pub(super) struct Request {
+    pub(super) nodes: Range<u32>,
+    /// The ID of its session, or 0.
+    pub(super) session: u64,
+    /// The index of its recording; `None` if the request is skipped.
+    pub(super) recording: Option<u16>,
+    /// Whether it is far enough from both ends of its recording that the work around it was recorded.
+    pub(super) is_inner: bool,
+    /// The agent that runs the request itself, if it has a name.
+    pub(super) lead: Label,
+}
+
+/// All requests of an import.
+#[derive(Debug)]
+pub(super) struct Requests {
+    pub(super) nodes: Vec<Node>,
+    pub(super) list: Vec<Request>,
+    pub(super) labels: Labels,
+    pub(super) recording_count: usize,
+    /// The resolution of the timestamps.
+    pub(super) tick_ns: i64,
+}
+
+impl Node {
+    pub(super) fn recorded_ns(&self) -> i64 {
+        self.end_ns - self.start_ns
+    }
+
+    /// The input tokens that take time to read.
+    pub(super) fn new_tokens(&self) -> f64 {
+        f64::from(self.tokens.input) + f64::from(self.tokens.cache_write)
+    }
+}
+
+impl Requests {
+    /// Takes the spans of `record`. Also returns the recordings, whose workflows refer to the requests.
+    pub(super) fn of(record: &mut Record) -> Result<(Requests, Vec<Recording>), ImportError> {
+        crate::users::join_conversations(record);
+        let spans = workflow::prepared_spans(record);
+        let mut details = std::mem::take(&mut record.details);
+        details.sort_unstable_by_key(|detail| (detail.trace, detail.id));
+        let is_multiple =
+            |tick: &i64| spans.iter().all(|span| span.start_ns % tick == 0 && span.end_ns % tick == 0);
+        let tick_ns =
+            [1_000_000_000, 100_000_000, 10_000_000, 1_000_000].into_iter().find(is_multiple).unwrap_or(0);
+        let labels = Labels::new(&spans, record.is_anonymous);
+        let nodes = Vec::with_capacity(spans.len());
+        let mut requests = Requests { nodes, list: Vec::new(), labels, recording_count: 0, tick_ns };
+        let (names, builder) = (std::mem::take(&mut record.names), TreeBuilder::new(&spans, &details));
+        let workflows = workflow::by_recording(&spans, record, |trace| {
+            builder.add(trace, &names, &mut requests);
+            requests.last_workflow(trace.len())
+        });
+        record.names = names;
+        drop((spans, details));
+        let recordings = workflow::recordings_of(workflows, record);
+        let recordings: Vec<Recording> = recordings.into_iter().flat_map(Recording::split_at_pause).collect();
+        if record.has_too_few_usable() {
+            return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
+        }
+        if recordings
+            .iter()
+            .flat_map(|one| &one.workflows)
+            .all(|workflow| workflow.end_ns == workflow.start_ns)
+        {
+            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
+        }
+        requests.assign(&recordings);
+        Ok((requests, recordings))
+    }
+
+    fn last_workflow(&self, span_count: usize) -> Workflow {
+        let request = self.list.len() as u32 - 1;
+        let Node { start_ns, end_ns, .. } = *self.root(request);
+        let (session, is_abandoned) = (self.list[request as usize].session, self.is_abandoned(request));
+        Workflow { session, start_ns, end_ns, span_count, request, is_abandoned, ..Workflow::default() }
+    }
+
+    /// Tells each request its recording. Long requests are missing near the end of a recording, and the queues near its
+    /// start were filled by missing requests.
+    fn assign(&mut self, recordings: &[Recording]) {
+        self.recording_count = recordings.len();
+        for (index, recording) in (0..=u16::MAX).zip(recordings) {
+            let margin_ns = recording.margin_ns();
+            let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - margin_ns;
+            for workflow in &recording.workflows {
+                let request = &mut self.list[workflow.request as usize];
+                (request.recording, request.is_inner) = (Some(index), inner_ns.contains(&workflow.start_ns));
+            }
+        }
+    }
+
+    pub(super) fn node(&self, index: u32) -> &Node {
+        &self.nodes[index as usize]
+    }
+
+    pub(super) fn node_mut(&mut self, index: u32) -> &mut Node {
+        &mut self.nodes[index as usize]
+    }
+
+    pub(super) fn request_of(&self, node: u32) -> &Request {
+        &self.list[self.node(node).request as usize]
+    }
+
+    pub(super) fn root(&self, request: u32) -> &Node {
+        self.node(self.list[request as usize].nodes.start)
+    }
+
+    /// The indices of the nodes of a request.
+    pub(super) fn nodes_of(&self, request: u32) -> Range<u32> {
+        self.list[request as usize].nodes.clone()
+    }
+
+    pub(super) fn is_leaf(&self, node: u32) -> bool {
+        self.node(node).subtree_end == node + 1
+    }
+
+    pub(super) fn children(&self, node: u32) -> impl Iterator<Item = u32> {
+        let end = self.node(node).subtree_end;
+        let first = Some(node + 1).filter(|child| *child < end);
+        std::iter::successors(first, move |child| {
+            Some(self.node(*child).subtree_end).filter(|next| *next < end)
+        })
+    }
+
+    /// The parent of a node, its parent, and so on.
+    pub(super) fn ancestors(&self, node: u32) -> impl Iterator<Item = u32> {
+        let above = |node: &u32| Some(self.node(*node).parent).filter(|parent| parent != node);
+        std::iter::successors(above(&node), above)
+    }
+
+    /// The nodes with which a request ends, from its root downward.
+    fn last_nodes(&self, request: u32) -> impl Iterator<Item = &Node> {
+        let last_child = |node: &u32| {
+            let awaited = self.children(*node).filter(|child| !self.node(*child).is_background);
+            awaited.max_by_key(|child| self.node(*child).end_ns)
+        };
+        std::iter::successors(Some(self.nodes_of(request).start), last_child).map(|node| self.node(node))
+    }
+
+    /// Whether a request has ended with an error.
+    pub(super) fn has_failed(&self, request: u32) -> bool {
+        self.last_nodes(request).any(|node| node.outcome != Outcome::Done)
+    }
+
+    /// Whether a request has ended early because a limit has rejected a call.
+    pub(super) fn is_abandoned(&self, request: u32) -> bool {
+        self.last_nodes(request).last().is_some_and(|node| node.outcome == Outcome::Rejected)
+    }
+
+    /// Removes the time from the start of a node until `until_ns` from the node and its descendants.
+    pub(super) fn remove_start(&mut self, node: u32, until_ns: i64) {
+        let Node { start_ns: from_ns, subtree_end, .. } = *self.node(node);
+        let overlap =
+            |end_ns: i64, length_ns: i64| (until_ns.min(end_ns) - from_ns.max(end_ns - length_ns)).max(0);
+        for inner in &mut self.nodes[node as usize..subtree_end as usize] {
+            inner.gap_ns -= overlap(inner.start_ns, inner.gap_ns);
+            inner.own_ns -= overlap(inner.end_ns, inner.own_ns);
+        }
+    }
+
+    /// The nodes whose gaps directly precede the start of `node`: itself, and the ancestors that begin with it.
+    pub(super) fn entry(&self, node: u32) -> impl Iterator<Item = u32> {
+        let above = |node: &u32| {
+            let Node { parent, predecessor, .. } = *self.node(*node);
+            (predecessor == parent && parent != *node).then_some(parent)
+        };
+        std::iter::successors(Some(node), above)
+    }
+
+    /// For each node, its duration without the waits that were removed.
+    pub(super) fn lengths_ns(&self) -> Vec<i64> {
+        let (mut lengths, mut ends) = (vec![0; self.nodes.len()], vec![0; self.nodes.len()]);
+        for node in (0..self.nodes.len() as u32).rev() {
+            let (mut stage, mut stage_start, mut end) = (0, 0, 0);
+            for index in self.children(node).filter(|child| !self.node(*child).is_background) {
+                let child = self.node(index);
+                if child.stage != stage {
+                    (stage, stage_start) = (child.stage, end);
+                }
+                let start = self.follows(index).map_or(stage_start, |sibling| ends[sibling as usize]);
+                ends[index as usize] = start + child.gap_ns + lengths[index as usize];
+                end = end.max(ends[index as usize]);
+            }
+            lengths[node as usize] = end + self.node(node).own_ns;
+        }
+        lengths
+    }
+
+    /// The sibling of the same stage after which a node starts.
+    pub(super) fn follows(&self, node: u32) -> Option<u32> {
+        let Node { parent, predecessor, stage, .. } = *self.node(node);
+        (predecessor != parent && self.node(predecessor).stage == stage).then_some(predecessor)
+    }
+}

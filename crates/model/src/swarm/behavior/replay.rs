@@ -1,0 +1,146 @@
+//! Recorded requests, compiled to instructions that a body replays.
+
+use std::ops::Range;
+
+use ceiling_core::internal::ByToken;
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::below;
+
+/// The requests of a recording. All runs of a scenario share them.
+#[derive(Debug, Default)]
+pub struct Replay {
+    /// The instructions of all requests.
+    pub ops: Vec<ReplayOp>,
+    /// The requests, session by session.
+    pub requests: Vec<ReplayedRequest>,
+    /// For each session, the indices of its requests.
+    pub sessions: Vec<Range<u32>>,
+}
+
+/// One recorded request.
+#[derive(Clone, Debug)]
+pub struct ReplayedRequest {
+    /// The indices of its instructions.
+    pub ops: Range<u32>,
+    /// The time since the previous response of its session, if it is known.
+    pub think: Option<SimDuration>,
+    /// Its latency if nothing waits.
+    pub latency: SimDuration,
+    /// The total duration of the request and its subagents.
+    pub agent_time: SimDuration,
+    /// The most agents that it can need at the same time.
+    pub agent_count_max: u32,
+}
+
+/// An instruction. Positions are indices into [`Replay::ops`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReplayOp {
+    /// A model call.
+    Call {
+        /// The index of the route.
+        route: u16,
+        /// The service time.
+        time: SimDuration,
+        /// The tokens, as the provider has billed them.
+        tokens: ByToken<u32>,
+    },
+    /// Time outside the models.
+    Work {
+        /// The index of the station among the tools.
+        tool: u16,
+        /// What the time is spent on.
+        activity: Activity,
+        /// The duration.
+        time: SimDuration,
+    },
+    /// Takes a unit of a resource.
+    Acquire {
+        /// The index of the resource.
+        resource: u16,
+        /// How long the unit is held if nothing waits.
+        held: SimDuration,
+    },
+    /// Releases the unit that was acquired last.
+    Release,
+    /// Runs parallel branches, and continues at `end`. One jump to each branch follows.
+    Parallel {
+        /// The number of branches.
+        count: u32,
+        /// The position after the last branch.
+        end: u32,
+    },
+    /// Runs the following instructions as a subagent, and continues at `end`.
+    Subagent {
+        /// The position after the subagent's instructions.
+        end: u32,
+    },
+    /// Runs the following instructions in the background, and continues at `end` without waiting.
+    Background {
+        /// The position after those instructions.
+        end: u32,
+    },
+    /// Continues at a position.
+    Jump(u32),
+    /// Ends a request, a branch or a subagent.
+    End,
+}
+
+/// What the time outside the models is spent on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activity {
+    /// A tool call.
+    Tool,
+    /// A gap between spans that is known to be CPU time.
+    Cpu,
+    /// Any other span or gap.
+    Other,
+}
+
+impl Replay {
+    /// The requests of the session for a random draw.
+    pub(crate) fn draw_session(&self, draw: u64) -> Range<u32> {
+        self.sessions[below(draw, self.sessions.len() as u64) as usize].clone()
+    }
+
+    /// The index of the request for a random draw.
+    pub(crate) fn draw_request(&self, draw: u64) -> u32 {
+        below(draw, self.requests.len() as u64) as u32
+    }
+
+    /// The sum of `amount` over the instructions of a request.
+    pub fn total(&self, request: &ReplayedRequest, amount: impl Fn(&ReplayOp) -> f64) -> f64 {
+        self.ops[request.ops.start as usize..request.ops.end as usize].iter().map(amount).sum()
+    }
+
+    /// The mean of `value` over the requests.
+    pub fn mean(&self, value: impl Fn(&ReplayedRequest) -> f64) -> f64 {
+        self.requests.iter().map(value).sum::<f64>() / self.requests.len() as f64
+    }
+
+    /// The mean per request of the sum of `amount` over its instructions.
+    pub fn mean_total(&self, amount: impl Fn(&ReplayOp) -> f64) -> f64 {
+        self.ops.iter().map(amount).sum::<f64>() / self.requests.len() as f64
+    }
+
+    /// Whether any instruction satisfies `is_wanted`.
+    pub fn has(&self, is_wanted: impl Fn(&ReplayOp) -> bool) -> bool {
+        self.ops.iter().any(is_wanted)
+    }
+}
+
+impl ReplayOp {
+    /// Whether the instruction is a model call.
+    pub fn is_call(&self) -> bool {
+        matches!(self, ReplayOp::Call { .. })
+    }
+
+    /// Whether the instruction is a tool call.
+    pub fn is_tool_call(&self) -> bool {
+        matches!(self, ReplayOp::Work { activity: Activity::Tool, .. })
+    }
+
+    /// Whether the instruction starts a subagent.
+    pub fn is_subagent(&self) -> bool {
+        matches!(self, ReplayOp::Subagent { .. })
+    }
+}

@@ -1,0 +1,160 @@
+//! The sentences about a scenario that replays a recording: its load in the user's unit, what that load needs, and what
+//! the recording leaves unknown.
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_model::internal::{Replay, ReplayOp};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Model;
+use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
+use ceiling_study::internal::{Judgement, Support};
+
+use super::phrases::{integer, reason};
+use super::table::{Notation, with_separators};
+
+/// The load of a replay: `6 users`, `1.20 requests/s`, or `1.20 requests/s with 16 workers`.
+pub(super) fn load(scenario: &Model, agent_count: u32) -> String {
+    if scenario.counts_users() {
+        return counted(agent_count.into(), "user");
+    }
+    match scenario.workload.arrivals.rate_hz(agent_count) {
+        Some(rate_hz) => rate(rate_hz) + &with_workers(scenario, agent_count),
+        None => counted(agent_count.into(), "agent"),
+    }
+}
+
+/// Such as ` with 16 workers`. It is empty if the agent count is only assumed.
+pub(super) fn with_workers(scenario: &Model, agent_count: u32) -> String {
+    match scenario.assumes_agents(agent_count) {
+        true => String::new(),
+        false => format!(" with {}", counted(agent_count.into(), "worker")),
+    }
+}
+
+/// Formats a count with the singular or the plural of `noun`.
+pub(super) fn counted(count: f64, noun: &str) -> String {
+    format!("{} {noun}{}", integer(count), if count == 1.0 { "" } else { "s" })
+}
+
+fn rate(rate_hz: f64) -> String {
+    let (unit_s, symbol) = if rate_hz >= 0.01 { (1.0, "s") } else { (3_600.0, "h") };
+    format!("{} requests/{symbol}", amount(rate_hz * unit_s))
+}
+
+fn amount(value: f64) -> String {
+    with_separators(&Notation::Plain.number(ceiling_numbers::rounded(value, 3), 3))
+}
+
+/// States the verdict on the load at one agent count as a clause.
+pub(super) fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, agent_count: u32) -> String {
+    let (load, reason) = (load(scenario, agent_count), reason(judgement));
+    match judgement.support() {
+        Support::Unsupported => format!("does not support {load}: {reason}"),
+        _ if scenario.replays_without_limit(&scenario.topologies[topology]) => no_limit(scenario),
+        Support::Supported => format!("supports {load} ({reason})"),
+        Support::Unknown => format!("undecided for {load}: {reason}"),
+    }
+}
+
+/// States as a clause that the capacity is unknown.
+pub(super) fn no_limit(scenario: &Model) -> String {
+    match scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count) {
+        0 => "no limit seen; capacity unknown".to_owned(),
+        count => format!("no limit seen up to {} at once; capacity unknown", counted(count.into(), "call")),
+    }
+}
+
+/// Indented lines on what the scenario's load at `agent_count` needs if nothing waits, and on the keys that set limits.
+pub(super) fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
+    let Some(recording) = &scenario.recording else { return String::new() };
+    let rate_hz = match &scenario.workload.arrivals {
+        ArrivalPlan::Closed { think, .. } => {
+            f64::from(agent_count) / (think.mean() + recording.replay.mean(|request| request.latency.as_s()))
+        }
+        arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
+    };
+    let advice = match recording.replay.has(ReplayOp::is_call) {
+        true => {
+            "Set your limits with `--set provider.concurrency=N`, `provider.requests_per_minute` or \
+             `provider.tokens_per_minute`, or record a higher load."
+        }
+        false => "Add your limit as a `[[resource]]` that `recording.holds` names, or record a higher load.",
+    };
+    format!(
+        "{}\n  {advice}{}",
+        needs(&recording.replay, &load(scenario, agent_count), rate_hz),
+        caveats(scenario, None)
+    )
+}
+
+/// Indented lines that follow an answer which rests on `runs` at `load`: what the models must provide there, and the
+/// caveats that apply.
+pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult]) -> String {
+    let Some(recording) = &scenario.recording else { return String::new() };
+    let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| rate_hz.mean);
+    let mut text = needs(&recording.replay, load, rate_hz);
+    let unlimited_s = recording.replay.mean_total(|op| match op {
+        ReplayOp::Call { route, time, .. } if !scenario.is_route_limited(*route) => time.as_s(),
+        _ => 0.0,
+    });
+    if rate_hz * unlimited_s > recording.peak_call_count.into() {
+        text += &format!(
+            "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
+             once. Set `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.",
+            counted(recording.peak_call_count.into(), "call")
+        );
+    }
+    text + &unpriced_cache(scenario, &recording.replay) + &caveats(scenario, fullest_resource(runs).as_ref())
+}
+
+/// An indented line with what `rate_hz` requests per second need of the models. It is empty if they need nothing.
+fn needs(replay: &Replay, load: &str, rate_hz: f64) -> String {
+    let per_second = |amount: fn(f64, f64) -> f64| {
+        rate_hz
+            * replay.mean_total(|op| match op {
+                ReplayOp::Call { time, tokens, .. } => {
+                    amount(time.as_s(), tokens.values().map(f64::from).iter().sum())
+                }
+                _ => 0.0,
+            })
+    };
+    let (calls, tokens) = (60.0 * per_second(|_, _| 1.0), 60.0 * per_second(|_, tokens| tokens));
+    if calls == 0.0 {
+        return String::new();
+    }
+    let tokens = if tokens > 0.0 { format!(" and {} tokens", amount(tokens)) } else { String::new() };
+    format!(
+        "\n  With {load}, the models get {} calls at once on average, and {} requests{tokens} per minute.",
+        amount(per_second(|time_s, _| time_s)),
+        amount(calls)
+    )
+}
+
+/// An indented line if recorded cache hits are billed like new input.
+fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
+    let Some(models) = &scenario.behavior.models else { return String::new() };
+    let model = replay.ops.iter().find_map(|op| match op {
+        ReplayOp::Call { route, tokens, .. } if tokens.cache_read > 0 => Some(models.first_of(*route))
+            .filter(|model| {
+                model.prices.is_some_and(|prices| prices.input > 0 && prices.cache_read == prices.input)
+            }),
+        _ => None,
+    });
+    model.map_or_else(String::new, |model| {
+        format!(
+            "\n  Warning: the cost is too high if cached tokens are cheaper. Set `prices_per_million.cache_read` for \
+             the model `{}`.",
+            model.name
+        )
+    })
+}
+
+/// The import's warnings, and its assumptions about `bottleneck`, as indented lines.
+pub(super) fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
+    let is_bottleneck = |about: &String| {
+        let rest = bottleneck.and_then(|load| load.name.strip_prefix(about));
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(" ("))
+    };
+    let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
+    let relevant = all.filter(|caveat| caveat.about.as_ref().is_none_or(is_bottleneck));
+    relevant.map(|caveat| format!("\n  {}", caveat.text.replace(char::is_control, " "))).collect()
+}

@@ -1,0 +1,58 @@
+//! The `[recording]` table.
+
+use std::collections::BTreeMap;
+use std::num::NonZeroU32;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Recorded requests, which `ceiling import` writes. Each arrival replays one of them, or a whole session.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "Recording")]
+pub struct RecordingFile {
+    /// The table of requests, relative to the scenario's directory.
+    pub file: String,
+    /// With open arrivals: the value of `agents` that stands for as many agents as the load needs. Any other value is a
+    /// number of workers, each of which runs one request at a time. Default: every value is a number of workers.
+    pub assumed_agents: Option<NonZeroU32>,
+    /// The most model calls that were in progress at once. An answer reports if it needs more of a model without a
+    /// limit. Default: 0.
+    pub peak_calls: Option<u32>,
+    /// For the name of a span: the resource of which it holds one unit. Default: none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub holds: BTreeMap<String, String>,
+    /// For the name of a span, such as `connect`: the resource of which it acquires one unit, which is held until its
+    /// parent ends. Default: none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub opens: BTreeMap<String, String>,
+    /// For the name of a process: the resource that stands for its cores, which the gaps between its spans need.
+    /// Default: gaps are plain delays.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub cpu: BTreeMap<String, String>,
+    /// Warnings and assumptions that answers repeat. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub caveat: Vec<CaveatFile>,
+}
+
+/// A warning or an assumption of an import.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "Caveat")]
+pub struct CaveatFile {
+    /// The sentences that are repeated.
+    pub text: String,
+    /// The name of a resource, such as `provider`. The text is repeated only if that is the bottleneck. Default: the
+    /// text is always repeated.
+    pub about: Option<String>,
+}
+
+impl RecordingFile {
+    /// Whether any span or gap holds the resource.
+    pub(crate) fn uses(&self, resource: &str) -> bool {
+        [&self.holds, &self.opens, &self.cpu]
+            .into_iter()
+            .flat_map(BTreeMap::values)
+            .any(|name| name == resource)
+    }
+}

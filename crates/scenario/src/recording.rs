@@ -1,0 +1,126 @@
+//! The recorded requests of a scenario, and the agents that their replay needs.
+
+use std::sync::Arc;
+
+use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::internal::{Replay, ReplayOp, SubagentStep};
+use ceiling_model::learning::LearningPlane;
+use ceiling_model::swarm::Assignment;
+use ceiling_model::workload::ArrivalPlan;
+
+use crate::file::recording::CaveatFile;
+use crate::{Model, Topology};
+
+/// A run has this multiple of the agents that are busy on average if nothing waits.
+const SPARE_FACTOR: f64 = 10.0;
+/// The multiple for a topology that may give work to a busy agent, so that this is rare.
+const EARLY_BINDING_SPARE_FACTOR: f64 = 100.0;
+/// A run with open arrivals also has the agents for this many of the largest requests.
+const BURST_REQUEST_COUNT: f64 = 20.0;
+/// The most agents that a run is given.
+const AGENT_COUNT_MAX: f64 = 1e6;
+
+/// The validated `[recording]` table.
+#[derive(Clone, Debug)]
+pub struct Recording {
+    /// The requests.
+    pub replay: Arc<Replay>,
+    /// The most model calls that were in progress at once.
+    pub peak_call_count: u32,
+    /// The warnings and assumptions of the import.
+    pub caveats: Vec<CaveatFile>,
+    /// Whether this is the model of a single run, which has been given spare agents.
+    pub has_spare_agents: bool,
+    pub(crate) assumed_agent_count: Option<u32>,
+    /// The step that runs a subagent, if any request has one.
+    pub(crate) subagent: Option<SubagentStep>,
+}
+
+impl Model {
+    /// Whether the scenario replays requests of closed-loop users, so that `agents` is their number.
+    #[doc(hidden)]
+    pub fn counts_users(&self) -> bool {
+        self.recording.is_some()
+            && matches!(
+                self.workload.arrivals,
+                ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, .. }
+            )
+    }
+
+    /// Whether `agent_count` only stands for as many agents as the open arrivals of a replay need.
+    #[doc(hidden)]
+    pub fn assumes_agents(&self, agent_count: u32) -> bool {
+        let assumed = self.recording.as_ref().and_then(|recording| recording.assumed_agent_count);
+        assumed == Some(agent_count) && !self.grows_with_agents()
+    }
+
+    /// Whether the scenario replays requests, and nothing that they use under `topology` has a limit.
+    #[doc(hidden)]
+    pub fn replays_without_limit(&self, topology: &Topology) -> bool {
+        let Some(recording) = &self.recording else { return false };
+        let is_limit = |op: &ReplayOp| match op {
+            ReplayOp::Call { route, .. } => self.is_route_limited(*route),
+            op => matches!(op, ReplayOp::Acquire { .. }),
+        };
+        (self.counts_users() || self.agent_counts.iter().all(|count| self.assumes_agents(*count)))
+            && matches!(topology.coordination, CoordinationPlane::Independent(_))
+            && matches!(topology.learning, LearningPlane::None(_))
+            && self.behavior.admission.is_none()
+            && self.workload.held.laws.is_empty()
+            && !recording.replay.has(is_limit)
+    }
+
+    /// Whether the first model of a route has a limit on its concurrency, or a quota.
+    #[doc(hidden)]
+    pub fn is_route_limited(&self, route: u16) -> bool {
+        self.behavior.models.as_ref().is_some_and(|models| {
+            let model = models.first_of(route);
+            !model.quotas.is_empty() || models.servers[usize::from(model.server)].concurrency.is_some()
+        })
+    }
+
+    /// Returns the model and the agent count that a run simulates, if the agents of a replay must not be a limit. Its
+    /// handoffs and subagents then go through the coordination strategy.
+    #[doc(hidden)]
+    pub fn with_spare_agents(&self, topology: &Topology, agent_count: u32) -> Option<(Model, u32)> {
+        let recording = self.recording.as_ref().filter(|recording| !recording.has_spare_agents)?;
+        if !self.counts_users() && !self.assumes_agents(agent_count) {
+            return None;
+        }
+        let has_messages = !matches!(topology.coordination, CoordinationPlane::Independent(_));
+        let subagent = recording.subagent.filter(|_| has_messages);
+        let latency_s = recording.replay.mean(|request| request.latency.as_s());
+        let (agent_s, peak) = match subagent {
+            Some(_) => {
+                let peak = recording.replay.requests.iter().map(|request| request.agent_count_max).max();
+                // The runner counts a subagent twice while it runs: as submitted, and as executing.
+                (
+                    recording.replay.mean(|request| request.agent_time.as_s()),
+                    2.0 * f64::from(peak.unwrap_or(1)),
+                )
+            }
+            None => (latency_s, 1.0),
+        };
+        let binds_early = topology.assignment != Assignment::AnyIdle;
+        let factor = if binds_early { EARLY_BINDING_SPARE_FACTOR } else { SPARE_FACTOR };
+        let mut model = self.clone();
+        let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut model.workload.arrivals {
+            let wanted = factor * agent_s / latency_s;
+            let wanted = if binds_early && subagent.is_some() { wanted } else { wanted.min(peak) };
+            *agents_per_client = wanted.min(AGENT_COUNT_MAX / f64::from(agent_count)).max(1.0) as u32;
+            agent_count * *agents_per_client
+        } else {
+            let rate_hz =
+                self.workload.arrivals.rate_hz(agent_count).unwrap_or(0.0) * self.peak_load().unwrap_or(1.0);
+            let at_once = match self.workload.arrivals {
+                ArrivalPlan::Bursts { count, .. } => count,
+                _ => self.workload.backlog.map_or(0, |backlog| backlog.job_count),
+            };
+            (factor * rate_hz * agent_s + (BURST_REQUEST_COUNT + f64::from(at_once)) * peak)
+                .min(AGENT_COUNT_MAX) as u32
+        };
+        model.behavior.bodies.as_mut()?.list[0].subagent = subagent;
+        model.recording.as_mut()?.has_spare_agents = true;
+        Some((model, count))
+    }
+}

@@ -1,0 +1,159 @@
+//! Validates the `[recording]` table, and makes a body of its requests.
+
+use std::collections::BTreeMap;
+use std::num::NonZeroU32;
+use std::sync::Arc;
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::quantities::HELP_SEPARATOR;
+use ceiling_core::random::Distribution;
+use ceiling_model::internal::{
+    Action, Bodies, Body, DrawnCount, LOCAL_CPU, Models, NameUse, PROVIDER, Replay, ReplayOp, RowKind,
+    SessionConfig,
+};
+use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
+
+use super::Context;
+use crate::document::suggest::remedy;
+use crate::file::recording::RecordingFile;
+use crate::recording::Recording;
+
+/// The name of the body, and of the step that runs its subagents.
+const BODY: &str = "subagent";
+
+/// Builds the one body that replays the requests. Returns `None` if an error prevents that.
+pub(super) fn bodies(
+    context: &mut Context<'_>,
+    file: &RecordingFile,
+    models: Option<&Models>,
+) -> Option<Bodies> {
+    check_other_tables(context)?;
+    let requests = match context.files.recorded_requests(&file.file) {
+        Ok(requests) => requests,
+        Err(error) => {
+            let (message, help) = error.split_once(HELP_SEPARATOR).unwrap_or((&error, "check the path"));
+            context.reject("recording.file", message, help);
+            return None;
+        }
+    };
+    let routes: Vec<&str> = models?.routes.iter().map(|route| route.name.as_str()).collect();
+    let called = requests.span_names(|kind| kind == RowKind::Model);
+    if let Some(unknown) = called.iter().find(|name| !routes.contains(name)) {
+        let message =
+            format!("the recorded requests call the model `{unknown}`, which the scenario does not have");
+        context.reject("recording.file", message, format!("add it:\n[[model]]\nname = {unknown:?}"));
+        return None;
+    }
+    let spans = requests.span_names(|_| true);
+    if called.is_empty() && context.file.provider.is_some() {
+        let help = format!(
+            "limit a span instead: `resource = [{{ name = \"pool\", units = 8 }}]` and `recording.holds = {{ {:?} = \"pool\" }}`",
+            spans[spans.len() - 1]
+        );
+        context.reject(PROVIDER, "`[provider]` has no effect: the recording has no model calls", help);
+    }
+    let holds = resources(context, "holds", &file.holds, ("span", &spans));
+    let opens = resources(context, "opens", &file.opens, ("span", &spans));
+    let cpu = resources(context, "cpu", &file.cpu, ("process", &requests.process_names()));
+    let tools = requests.span_names(|kind| kind != RowKind::Model);
+    let index =
+        |names: &[&str], name: &str| names.iter().position(|known| *known == name).unwrap_or(0) as u16;
+    let use_of = |name: &str| NameUse {
+        route: index(&routes, name),
+        tool: index(&tools, name),
+        holds: holds.get(name).copied(),
+        opens: opens.get(name).copied(),
+        cpu: cpu.get(name).copied(),
+    };
+    let replay = requests.compile(use_of, tools.len() as u16);
+    if replay.requests.iter().all(|request| request.latency.is_zero()) {
+        context.reject(
+            "recording.file",
+            "the recorded requests take no time",
+            "import spans that have durations",
+        );
+        return None;
+    }
+    let body = Body {
+        name: BODY.to_owned(),
+        prompt: None,
+        shared_prompt: 0,
+        continues_session: false,
+        compaction: None,
+        subagent: None,
+        action: Action::Replay(Arc::new(replay)),
+    };
+    let tools = tools.iter().map(|name| format!("tool {name}")).chain([LOCAL_CPU.to_owned()]).collect();
+    Some(Bodies { list: vec![body], tools, of_steps: Vec::new() })
+}
+
+/// Reports the tables that describe work in another way. Returns `None` if there are any.
+fn check_other_tables(context: &mut Context<'_>) -> Option<()> {
+    let file = context.file;
+    let steps = file.workload.workflow.as_ref().map_or(&[][..], |workflow| &workflow.step);
+    let conflicts = [
+        ("body", !file.body.is_empty()),
+        ("session", file.session.is_some()),
+        ("role", file.role.len() > 1),
+        ("workload.workflow", steps.len() > 1 || steps.iter().any(|step| step.gate.is_some())),
+    ];
+    let Some((key, _)) = conflicts.into_iter().find(|(_, is_set)| *is_set) else { return Some(()) };
+    let message = format!("`{key}` cannot be combined with `[recording]`, whose requests determine the work");
+    context.reject(key, message, "remove one of them");
+    None
+}
+
+/// Resolves the table `recording.{key}`, whose keys must be among the `known` names of a `noun`.
+fn resources<'f>(
+    context: &mut Context<'_>,
+    key: &str,
+    table: &'f BTreeMap<String, String>,
+    (noun, known): (&str, &[&str]),
+) -> BTreeMap<&'f str, u16> {
+    let names: Vec<&str> = context.file.resource.iter().map(|resource| resource.name.as_str()).collect();
+    let at = format!("recording.{key}");
+    let resolve = |(name, resource): (&'f String, &String)| {
+        if !known.contains(&name.as_str()) {
+            context.reject(&at, format!("the recording has no {noun} `{name}`"), remedy(name, known));
+        }
+        Some((name.as_str(), context.index_of("resource", &names, resource, &at)?))
+    };
+    table.iter().filter_map(resolve).collect()
+}
+
+/// The recorded sessions, if arrivals are open and any session has several requests. Closed-loop users draw single
+/// requests, because a session that lasted as long as the recording would keep all its users in step.
+pub(super) fn sessions(
+    context: &mut Context<'_>,
+    replay: &Arc<Replay>,
+    plan: &WorkloadPlan,
+) -> Option<SessionConfig> {
+    let (request_count, session_count) = (replay.requests.len() as f64, replay.sessions.len() as f64);
+    let is_open = matches!(plan.arrivals, ArrivalPlan::Open { .. }) && plan.backlog.is_none();
+    (is_open && request_count > session_count).then(|| {
+        let think_s = replay.mean(|request| request.think.unwrap_or_default().as_s());
+        let mean = SimDuration::from_s(think_s * request_count / (request_count - session_count));
+        SessionConfig {
+            turns: DrawnCount::geometric(request_count / session_count, 1),
+            think: context.sampler("recording", "file", &Distribution::Constant(mean)),
+            recorded: Some(Arc::clone(replay)),
+        }
+    })
+}
+
+/// Describes the recording of `bodies`. Their subagents then run in process until a run has spare agents.
+pub(super) fn recording(file: &RecordingFile, bodies: &mut Bodies) -> Option<Recording> {
+    Some(Recording {
+        replay: Arc::clone(bodies.replay()?),
+        peak_call_count: file.peak_calls.unwrap_or(0),
+        caveats: file.caveat.clone(),
+        has_spare_agents: false,
+        assumed_agent_count: file.assumed_agents.map(NonZeroU32::get),
+        subagent: bodies.list[0].subagent.take(),
+    })
+}
+
+/// Whether the bodies replay requests that have subagents.
+pub(super) fn has_subagents(bodies: &Bodies) -> bool {
+    bodies.replay().is_some_and(|replay| replay.has(ReplayOp::is_subagent))
+}
