@@ -7,7 +7,7 @@ use ceiling_model::internal::RowKind;
 use super::deck::Deck;
 use super::labels::Label;
 use super::law::{Law, terms};
-use super::limits::{Evidence, Limit, Response, Subject};
+use super::limits::{Evidence, Limit, Response, Subject, is_lagging};
 use super::requests::{Outcome, Requests};
 use super::structure::Structure;
 use crate::contention::{self, Timed};
@@ -61,7 +61,7 @@ pub(super) fn of(
     let warnings = [
         overload(deck),
         failures(limits, structure),
-        contention(requests, limits, structure),
+        contention(requests, limits, structure).or_else(|| lag(requests, limits)),
         fall(deck, limits, names),
         shortness(recordings, structure),
         heavy_tail(requests, deck, limits),
@@ -162,6 +162,23 @@ fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> O
         100.0 * (factor - 1.0)
     );
     Some(Caveat::warning(what, remedy))
+}
+
+fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
+    let mut calls: Vec<u32> = (0..)
+        .zip(&requests.nodes)
+        .filter(|(_, node)| node.kind == RowKind::Model)
+        .map(|(index, _)| index)
+        .collect();
+    calls.sort_by_key(|call| requests.node(*call).start_ns);
+    let has_cpu = limits.iter().any(|limit| matches!(limit.subject, Subject::Cpu(_)));
+    (!has_cpu && is_lagging(requests, &calls)).then(|| {
+        Caveat::warning(
+            "the gaps between spans were long for many requests at once, as in a process that is short of CPU. The \
+             recorded times include these delays, and the scenario has no limit for them",
+            "check the CPU of the process, and record again with more of it",
+        )
+    })
 }
 
 /// By recording: the starts of the nodes, and the durations that they would have with the mean tokens.

@@ -22,6 +22,7 @@ mod step;
 
 use ceiling_model::internal::Counted;
 
+pub(super) use self::cpu::is_lagging;
 use self::groups::{Group, Groups};
 pub(super) use self::limit::{Evidence, Limit, Response, Subject, Supply};
 pub(super) use self::retries::Backoff;

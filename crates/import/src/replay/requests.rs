@@ -133,13 +133,14 @@ impl Requests {
         Workflow { session, start_ns, end_ns, span_count, request, is_abandoned, ..Workflow::default() }
     }
 
-    /// Tells each request its recording. Long requests are missing near the end of a recording, and the queues near its
-    /// start were filled by missing requests.
+    /// Tells each request its recording. Long requests are missing near the end of a recording. They have delayed the
+    /// requests before them, and missing requests have filled the queues near its start.
     fn assign(&mut self, recordings: &[Recording]) {
         self.recording_count = recordings.len();
         for (index, recording) in (0..=u16::MAX).zip(recordings) {
             let margin_ns = recording.margin_ns();
-            let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - margin_ns;
+            let end_margin_ns = (2 * margin_ns).min((recording.until_ns - recording.from_ns) / 3);
+            let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - end_margin_ns;
             for workflow in &recording.workflows {
                 let request = &mut self.list[workflow.request as usize];
                 (request.recording, request.is_inner) = (Some(index), inner_ns.contains(&workflow.start_ns));

@@ -102,9 +102,9 @@ impl Structure {
         }
         let total = |of: fn(&Part) -> f64| self.models().map(of).sum::<f64>();
         let cost =
-            self.cost().map(|cost| format!(", and costs {}", significant(cost, 3))).unwrap_or_default();
+            self.cost().map(|cost| format!(", and it costs {}", significant(cost, 3))).unwrap_or_default();
         format!(
-            "A request makes {} model calls with {:.0} input and {:.0} output tokens, takes {} without waits{cost}.\n{}",
+            "A request makes {} model calls with {:.0} input and {:.0} output tokens. Without waits it takes {}{cost}.\n{}",
             significant(total(|model| model.count), 3),
             total(Part::input_tokens).abs(),
             total(|model| model.tokens.output).abs(),

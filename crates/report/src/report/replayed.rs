@@ -86,11 +86,11 @@ pub(super) fn needs_without_limit(scenario: &Model, agent_count: u32) -> String 
     )
 }
 
-/// Indented lines that follow an answer which rests on `runs` at `load`: what the models must provide there, and the
-/// caveats that apply.
-pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult]) -> String {
+/// Indented lines that follow an answer: what the models must provide at `load`, and the caveats that apply. The
+/// throughput at `load` is `factor` times that of `runs`.
+pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> String {
     let Some(recording) = &scenario.recording else { return String::new() };
-    let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| rate_hz.mean);
+    let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
     let mut text = needs(&recording.replay, load, rate_hz);
     let unlimited_s = recording.replay.mean_total(|op| match op {
         ReplayOp::Call { route, time, .. } if !scenario.is_route_limited(*route) => time.as_s(),

@@ -76,7 +76,7 @@ pub(super) fn of_replay(
         true => replayed::needs_without_limit(scenario, agent_count),
         false => {
             caveats(scenario, scenario.closes_at(agent_count).as_s(), &size.cell.runs)
-                + &replayed::notes(scenario, &replayed::load(scenario, agent_count), &size.cell.runs)
+                + &replayed::notes(scenario, &replayed::load(scenario, agent_count), &size.cell.runs, 1.0)
         }
     };
     format!("{}{beyond}.{notes}", clause(size))

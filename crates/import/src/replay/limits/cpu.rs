@@ -9,6 +9,7 @@ use super::limit::{Evidence, Limit, Subject, Supply};
 use super::plateau::{Hold, Plateau, lane_count, lanes, owner};
 use super::queue::{Call, Calls};
 use super::{Finder, SPAN_COUNT_MIN};
+use crate::correlation::normal_scores;
 use crate::occupancy::Occupancy;
 use crate::replay::labels::Label;
 use crate::replay::requests::Requests;
@@ -16,6 +17,9 @@ use crate::replay::requests::Requests;
 /// Shorter gaps are not tested for a plateau, and for a queue.
 const PLATEAU_GAP_NS_MIN: i64 = 300_000;
 const QUEUE_GAP_NS_MIN: i64 = 2_000_000;
+/// Gaps are a lag if they take this fraction of the spans' time, and those of consecutive spans are this correlated.
+const LAG_RATIO_MIN: f64 = 0.05;
+const LAG_CORRELATION_MIN: f64 = 0.3;
 /// The most consecutive gaps that are tested.
 const GAP_COUNT_MAX: usize = 30_000;
 
@@ -48,6 +52,23 @@ impl Finder<'_> {
         }
         self.limits.extend(found.into_values());
     }
+}
+
+/// Whether the gaps before `nodes`, which are sorted by their start, are long, and long for different requests at the
+/// same time. Their process is then short of CPU, even if no core shows.
+pub(in crate::replay) fn is_lagging(requests: &Requests, nodes: &[u32]) -> bool {
+    let gap_ns = |node: &u32| requests.entry(*node).map(|node| requests.node(node).gap_ns).sum::<i64>();
+    let mut nodes = nodes.to_vec();
+    nodes.dedup_by_key(|node| requests.node(*node).request);
+    let gaps_ns: Vec<i64> = nodes.iter().map(gap_ns).collect();
+    let recorded_ns: f64 = nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64).sum();
+    if nodes.len() < 2 * SPAN_COUNT_MIN
+        || gaps_ns.iter().map(|gap_ns| *gap_ns as f64).sum::<f64>() < LAG_RATIO_MIN * recorded_ns
+    {
+        return false;
+    }
+    let scores = normal_scores(&gaps_ns);
+    scores.windows(2).map(|pair| pair[0] * pair[1]).sum::<f64>() >= LAG_CORRELATION_MIN * scores.len() as f64
 }
 
 /// By process and recording: the gaps in which no wait was found, in the order of their requests.

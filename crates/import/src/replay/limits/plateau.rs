@@ -134,7 +134,7 @@ fn describe(limit: Limit, found: &Found) -> Limit {
     Limit { subject, evidence: Evidence::Plateau, ..limit }
 }
 
-/// Shortens the wait before each handover to the median of the other starts.
+/// Shortens the time before each start that has waited to the median of the starts that have not.
 fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>) {
     let Found { plateau, shape, .. } = finding.detail;
     let holds = holds(requests, nodes, shape);
@@ -142,24 +142,32 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
         Shape::RestOfParent => requests.node(hold.node).own_ns,
         _ => requests.entry(hold.node).map(|node| requests.node(node).gap_ns).sum(),
     };
-    let waits: Vec<(u32, i64, bool)> = plateau
-        .handovers(&holds)
-        .map(|(hold, is_handover)| (hold.node, wait_ns(hold), is_handover))
-        .collect();
-    let sample = |of_handovers: bool| -> Sample {
-        waits.iter().filter(|wait| wait.2 == of_handovers).map(|wait| wait.1 as f64).collect()
+    let is_inner = |hold: &Hold| requests.request_of(hold.node).is_inner;
+    let starts: Vec<(&Hold, bool)> = plateau.handovers(&holds).collect();
+    let mut handovers: Vec<(u32, i64)> =
+        starts.iter().filter(|start| start.1).map(|(hold, _)| (hold.lane, hold.from_ns)).collect();
+    handovers.sort_unstable();
+    // A handover is missed if a span that held a unit is not in the recording. In a long queue, such a start has waited too.
+    let is_saturated = 2 * starts.iter().filter(|start| start.1 && is_inner(start.0)).count()
+        > holds.iter().filter(|hold| is_inner(hold)).count();
+    let spans_handover = |hold: &Hold| {
+        let next = handovers.partition_point(|at| *at <= (hold.lane, hold.from_ns - wait_ns(hold)));
+        handovers.get(next).is_some_and(|at| *at < (hold.lane, hold.from_ns))
     };
-    let usual_ns =
-        if sample(false).count() > 0 { sample(false).quantile(0.5) } else { sample(true).quantile(0.0) };
-    for (node, wait_ns, _) in
-        waits.into_iter().filter(|(_, wait_ns, is_handover)| *is_handover && *wait_ns > usual_ns as i64)
-    {
+    let (waited, free): (Vec<(&Hold, bool)>, Vec<(&Hold, bool)>) =
+        starts.iter().partition(|(hold, is_handover)| *is_handover || is_saturated && spans_handover(hold));
+    let free: Sample =
+        free.iter().filter(|start| is_inner(start.0)).map(|start| wait_ns(start.0) as f64).collect();
+    let usual_ns = if free.count() > 0 { free.quantile(0.5) as i64 } else { 0 };
+    let excesses: Vec<(u32, i64)> =
+        waited.iter().map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns)).collect();
+    for (node, excess_ns) in excesses.into_iter().filter(|(_, excess_ns)| *excess_ns > 0) {
         let longest = requests.entry(node).max_by_key(|node| requests.node(*node).gap_ns).unwrap_or(node);
         let time_ns = match shape {
             Shape::RestOfParent => &mut requests.node_mut(node).own_ns,
             _ => &mut requests.node_mut(longest).gap_ns,
         };
-        *time_ns = (*time_ns - wait_ns + usual_ns as i64).max(0);
+        *time_ns = (*time_ns - excess_ns).max(0);
     }
 }
 

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 use ceiling_model::internal::RowKind;
 
+use super::cpu::is_lagging;
 use super::groups::Group;
 use super::limit::{Evidence, Limit, Supply};
 use super::{Finder, Finding, GAIN_MIN, SPAN_COUNT_MIN, step};
@@ -24,6 +25,8 @@ const CALL_COUNT_MAX: usize = 12_000;
 const EARLY_RATIO_MAX: f64 = 0.01;
 /// The search ends after this many slot counts in a row that are no better.
 const WORSE_COUNT_MAX: u32 = 6;
+/// A busy process delays the ends of spans, which resembles a short queue. A queue then needs this gain.
+const LAGGING_GAIN_MIN: f64 = 10.0 * GAIN_MIN;
 /// The fewest calls that must have waited.
 const WAITED_COUNT_MIN: usize = 20;
 /// The calls that have waited must be served at least this fraction as long as the others.
@@ -77,6 +80,9 @@ impl Finder<'_> {
         let all = self.test(self.groups_of_calls(), |group, nodes, _| {
             let finding =
                 Calls::busiest(self.requests, nodes).find_server(group.is_of_models, 1..=u32::MAX)?;
+            if finding.score < LAGGING_GAIN_MIN && is_lagging(self.requests, nodes) {
+                return None;
+            }
             // A span around the limited one shows the same queue, plus its own time.
             let is_leaf = self.requests.is_leaf(nodes[0]);
             Some(Finding { score: if is_leaf { finding.score } else { finding.score / 2.0 }, ..finding })

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use ceiling_study::analysis::Estimate;
 
+use super::cpu::is_lagging;
 use super::limit::{Evidence, Limit, Supply};
 use super::queue::{Calls, laws};
 use super::{Finder, Finding};
@@ -25,7 +26,9 @@ impl Finder<'_> {
     pub(super) fn find_steps(&mut self) {
         let mut groups = self.groups_of_calls();
         groups.retain(|group| group.is_of_models);
-        let all = self.test(groups, |_, nodes, _| find(self.requests, nodes));
+        let all = self.test(groups, |_, nodes, _| {
+            find(self.requests, nodes).filter(|_| !is_lagging(self.requests, nodes))
+        });
         let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
             remove_waits(requests, nodes, finding.detail)
         };

@@ -62,7 +62,7 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             "capacity",
             "",
             "The value of the search variable at which the bottleneck saturates.",
-            |row| row.found.capacity(),
+            |row| study.capacity(&row.found),
         )
         .truth(
             "is_needed",

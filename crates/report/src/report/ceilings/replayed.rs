@@ -1,6 +1,6 @@
 //! The answer of `ceiling find` for a scenario that replays a recording.
 
-use ceiling_study::experiment::{Ending, FoundCeiling};
+use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
 
 use super::answer::cause;
 use super::{CeilingStudy, Searched, exact};
@@ -23,6 +23,11 @@ impl CeilingStudy<'_> {
             Searched::Agents => counted(value, "user"),
             _ => exact(value) + &self.load_unit(),
         }
+    }
+
+    /// The load at which the bottleneck saturates. A replay has one even if rejected calls end requests before it.
+    pub(super) fn capacity(&self, found: &FoundCeiling) -> Option<f64> {
+        if self.is_of_replayed_load() { found.saturation() } else { found.capacity() }
     }
 
     /// The unit of the searched load, with a leading space.
@@ -48,7 +53,12 @@ pub(super) fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Strin
     } else {
         with_workers(scenario, scenario.agent_counts[0])
     };
-    let (cause, at) = (cause(found, &unit), |value| study.replayed_load(value));
+    let (mut cause, at) = (cause(found, &unit), |value| study.replayed_load(value));
+    let is_stated = found.capacity().is_some()
+        && matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
+    if let Some(capacity) = study.capacity(found).filter(|_| !is_stated) {
+        cause += &format!(" It saturates at {}{unit}.", exact(capacity));
+    }
     match (found.estimate, found.holds_at.map(at), found.breaks_at.map(at)) {
         (Some(estimate), ..) => {
             format!("supports {}{unit}{workers}. {cause}", study.format_estimate(found, estimate))
@@ -69,9 +79,11 @@ pub(super) fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Strin
 pub(super) fn notes_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
     let Some(nearest) = found.nearest_evaluation() else { return String::new() };
     let scenario = &study.loaded.scenario;
-    let load = match study.is_of_replayed_load() {
-        true => study.replayed_load(nearest.value),
-        false => load(scenario, nearest.agent_count),
-    };
-    notes(scenario, &load, &nearest.runs)
+    if !study.is_of_replayed_load() {
+        return notes(scenario, &load(scenario, nearest.agent_count), &nearest.runs, 1.0);
+    }
+    // Throughput is proportional to the rate of open arrivals, but not to the number of users.
+    let ceiling =
+        found.estimate.filter(|_| !scenario.counts_users()).map_or(nearest.value, |estimate| estimate.mean);
+    notes(scenario, &study.replayed_load(ceiling), &nearest.runs, ceiling / nearest.value)
 }

@@ -34,7 +34,7 @@ fn main_table(study: &CeilingStudy<'_>) -> String {
                 None => limit.map_or_else(dash, |limit| limit_label(limit.text())),
             },
             limit.and_then(|_| bottleneck(&row.found)).unwrap_or_else(dash),
-            row.found.capacity().map_or_else(dash, |capacity| exact(capacity) + &study.unit()),
+            study.capacity(&row.found).map_or_else(dash, |capacity| exact(capacity) + &study.unit()),
             String::new(),
         ]
     });

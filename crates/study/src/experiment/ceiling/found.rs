@@ -169,7 +169,13 @@ impl FoundCeiling {
     ///
     /// Returns `None` if the extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
     pub fn capacity(&self) -> Option<f64> {
-        let mean = self.estimate.filter(|_| self.failed_work().is_none() && self.violation().is_none())?.mean;
+        self.saturation().filter(|_| self.failed_work().is_none())
+    }
+
+    /// Like [`FoundCeiling::capacity`], but also if work fails at the ceiling.
+    #[doc(hidden)]
+    pub fn saturation(&self) -> Option<f64> {
+        let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
         self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need)
     }
 
