@@ -92,41 +92,37 @@ def import_traces(
     zone: str | None = None,
     holdout: float = 1 / 3,
     anonymous: bool = False,
+    limits: Mapping[str, int] | None = None,
 ) -> Imported:
     """Build a scenario from files, or from a data frame with one row per job, as `ceiling import` does.
 
     `columns` maps standard column names to those of the job log, such as `{"started": "began_at"}`.
     `zone` is the time zone of timestamps that have none. `holdout` is the fraction at the end of the
-    recording that is used to test the forecast. `anonymous` replaces role and step names with numbers.
+    recording that is used for the backtest. `anonymous` replaces all recorded names with numbers.
+    `limits` states those of the provider during a recording of traces, such as `{"provider.concurrency": 8}`.
     """
-    renames = list((columns or {}).items())
+    renames, given = list((columns or {}).items()), list((limits or {}).items())
+    if any(value < 1 for _, value in given):
+        raise ValueError("each value of `limits` must be at least 1")
+
+    def imported(files: list[str], name: str | None) -> Imported:
+        return Imported(_native.import_files(files, name, renames, zone, holdout, anonymous, _TABLE, given))
+
     if not hasattr(traces, "columns"):
         files = [fspath(traces)] if isinstance(traces, str | PathLike) else [fspath(one) for one in traces]
         for name in files:
             if not Path(name).exists():
                 raise FileNotFoundError(f"{name}: no such file")
-        return _imported(files, format, renames, zone, holdout, anonymous=anonymous)
+        return imported(files, format)
     with TemporaryDirectory(prefix="ceiling-") as folder:
         file = Path(folder) / "jobs.csv"
         _write(traces, file)
         try:
-            return _imported([fspath(file)], format or "jobs", renames, zone, holdout, anonymous=anonymous)
+            return imported([fspath(file)], format or "jobs")
         except ValueError as error:
             message = str(error).replace(fspath(file), "the data frame")
             message = message.replace("--column started=BEGAN", 'columns={"started": "BEGAN"}')
             raise ValueError(message) from None
-
-
-def _imported(
-    files: list[str],
-    format_name: str | None,
-    columns: list[tuple[str, str]],
-    zone: str | None,
-    holdout: float,
-    *,
-    anonymous: bool,
-) -> Imported:
-    return Imported(_native.import_files(files, format_name, columns, zone, holdout, anonymous, _TABLE))
 
 
 def _write(frame: Any, file: Path) -> None:  # noqa: ANN401

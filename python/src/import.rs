@@ -1,8 +1,9 @@
 //! Builds a scenario from a recording of a real system.
 
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 
-use ceiling_import::{Format, HOLDOUT_MAX, Import, backtest_picture, told, told_to_programs};
+use ceiling_import::{Format, HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
 use ceiling_tables::files_below;
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
@@ -60,6 +61,7 @@ pub(crate) fn import_files(
     holdout: f64,
     anonymous: bool,
     table_name: String,
+    limits: Vec<(String, NonZeroU32)>,
 ) -> PyResult<Imported> {
     if !(0.0..=HOLDOUT_MAX).contains(&holdout) {
         return Err(PyValueError::new_err(format!("`holdout` must be between 0 and {HOLDOUT_MAX}")));
@@ -74,12 +76,18 @@ pub(crate) fn import_files(
     if let Some(zone) = zone {
         import = import.with_zone(zone).map_err(PyValueError::new_err)?;
     }
+    for (key, value) in &limits {
+        import = import.with_limit(key, *value).map_err(value_error)?;
+    }
     let import = if anonymous { import.anonymous() } else { import };
     let files = files_below(&files).map_err(|(_, error)| PyErr::from(error))?;
     let done = run_in_background(py, None, move |_| import.run(&files, &[], &table_name))?;
-    let imported = done.map_err(|error| {
-        let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
-        PyValueError::new_err(format!("{error}{help}"))
-    })?;
+    let imported = done.map_err(value_error)?;
     Ok(Imported(imported))
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
+fn value_error(error: ImportError) -> PyErr {
+    let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
+    PyValueError::new_err(format!("{error}{help}"))
 }

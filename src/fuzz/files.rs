@@ -3,6 +3,7 @@
 use std::io::Cursor;
 use std::sync::Arc;
 
+use ceiling_model::internal::RecordedRequests;
 use ceiling_scenario::Loaded;
 
 use crate::random::{ColumnReader, mixed};
@@ -23,7 +24,8 @@ struct File {
 }
 
 /// Each trace has four arrivals a second.
-const FILES: [File; 5] = [
+const FILES: [File; 6] = [
+    File { name: "requests.csv", header: REQUESTS_HEADER, row_count: 12, row: rows_of_request },
     File { name: "values.csv", header: "p,m1,m10,m100,m1000,gaps\n", row_count: 5, row: row_of_values },
     File {
         name: "trace.csv",
@@ -59,6 +61,26 @@ const FILES: [File; 5] = [
     },
 ];
 
+const REQUESTS_HEADER: &str = "request,session,think_s,span,parent,stage,after,background,kind,name,process,gap_s,\
+                               duration_s,input_tokens,cache_write_tokens,cache_read_tokens,output_tokens\n";
+
+/// A request with a connection, a model call, a subagent beside two tools, and a background tool. A session has three.
+fn rows_of_request(request: u64) -> String {
+    let think_s = if request.is_multiple_of(3) { "" } else { "0.5" };
+    let (call_s, tokens) = (size(request, 9) as f64 / 10.0, size(request, 900));
+    let spans = [
+        format!("{},{think_s},1,,,,,span,lead,app,,0.002,,,,", 1 + request / 3),
+        ",,2,1,1,,,span,connect,,0.001,0.001,,,,".to_owned(),
+        format!(",,3,1,2,,,model,recorded,,0.003,{call_s},{tokens},20,100,50"),
+        ",,4,1,3,,,agent,helper,app,0.001,0.001,,,,".to_owned(),
+        format!(",,5,4,1,,,model,recorded,,0,{call_s},{tokens},,,10"),
+        ",,6,1,3,,,tool,search,,0.001,0.1,,,,".to_owned(),
+        ",,7,1,3,6,,tool,fetch,,0,0.2,,,,".to_owned(),
+        ",,8,1,3,,1,tool,log,,0,2,,,,".to_owned(),
+    ];
+    spans.map(|span| format!("{},{span}", request + 1)).join("\n")
+}
+
 /// A pseudo-random number from 1 to `max`.
 fn size(row: u64, max: u64) -> u64 {
     1 + mixed(max, row) % max
@@ -93,6 +115,11 @@ impl ColumnReader for DrawnFiles {
 }
 
 impl ScenarioFiles for DrawnFiles {
+    fn recorded_requests(&mut self, file: &str) -> Result<Arc<RecordedRequests>, String> {
+        let text = File::named(file).ok_or_else(|| format!("{file}: there is no such file"))?.text();
+        RecordedRequests::read(file, text.as_bytes()).map(Arc::new)
+    }
+
     fn trace(&self, file: &str, format: TraceFormat) -> Option<TraceOpener> {
         let file = File::named(file)?;
         let text = file.text();

@@ -178,7 +178,7 @@ impl Import {
         Ok(self)
     }
 
-    /// Replaces the names of roles and steps with numbers.
+    /// Replaces all recorded names with numbers.
     #[must_use]
     pub fn anonymous(mut self) -> Self {
         self.is_anonymous = true;

@@ -5,13 +5,39 @@ use super::record::Names;
 /// A name with more words is treated as free text, and dropped entirely.
 const WORDS_MAX: usize = 6;
 const CHARACTERS_MAX: usize = 60;
-/// The suffixes that identify a host name with only one dot.
-const DOMAINS: [&str; 10] = ["com", "net", "org", "dev", "cloud", "internal", "local", "lan", "corp", "svc"];
+/// A word of a script without spaces is treated as free text if it has more characters.
+const UNSPACED_COUNT_MAX: usize = 8;
 
-/// The extensions that identify a file name.
-const EXTENSIONS: [&str; 16] = [
-    "csv", "doc", "docx", "html", "jpg", "json", "jsonl", "parquet", "pdf", "png", "pptx", "txt", "xls",
-    "xlsx", "yaml", "zip",
+/// The words that may follow a dot. Any other word may end a host name or a file name.
+const METHODS: [&str; 28] = [
+    "agent",
+    "answer",
+    "call",
+    "chain",
+    "chat",
+    "complete",
+    "completion",
+    "completions",
+    "connect",
+    "create",
+    "embed",
+    "execute",
+    "generate",
+    "invoke",
+    "kickoff",
+    "llm",
+    "plan",
+    "predict",
+    "query",
+    "request",
+    "response",
+    "retrieve",
+    "run",
+    "search",
+    "step",
+    "task",
+    "tool",
+    "workflow",
 ];
 
 /// Truncates a name before its first word that may be a path, a host, a user or a value. Returns `None` if nothing
@@ -27,17 +53,28 @@ pub(super) fn public_name(name: &str) -> Option<String> {
 fn is_private(word: &str) -> bool {
     let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
     let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-    let has_domain =
-        bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || ends_host_or_file(last));
+    let has_domain = bare
+        .rsplit_once('.')
+        .is_some_and(|(first, last)| first.contains('.') || !is_method_or_version(first, last));
+    let is_text = word.chars().filter(|character| is_unspaced(*character)).count() > UNSPACED_COUNT_MAX;
     let is_key = bare.starts_with("sk-")
         || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric));
-    is_key || word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\'']) || has_port || has_domain
+    is_key
+        || word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\''])
+        || has_port
+        || has_domain
+        || is_text
 }
 
-/// Returns `true` for a known suffix, or for any two letters, which may be a country domain or a source file extension.
-fn ends_host_or_file(ending: &str) -> bool {
-    let is_short = ending.len() == 2 && ending.bytes().all(|character| character.is_ascii_alphabetic());
-    is_short || DOMAINS.iter().chain(&EXTENSIONS).any(|known| known.eq_ignore_ascii_case(ending))
+/// Whether `first.last` is a name such as `agent.plan`, `Planner.make_plan` or `model-4.1`.
+fn is_method_or_version(first: &str, last: &str) -> bool {
+    let is_version = first.ends_with(char::is_numeric) && last.starts_with(char::is_numeric);
+    is_version || last.contains('_') || METHODS.iter().any(|known| known.eq_ignore_ascii_case(last))
+}
+
+/// Whether a character is Thai, Lao, Tibetan, Burmese, Khmer, Japanese or Chinese.
+fn is_unspaced(character: char) -> bool {
+    matches!(u32::from(character), 0x0e00..=0x109f | 0x1780..=0x17ff | 0x3000..=0x9fff | 0x2_0000..=0x3_ffff)
 }
 
 /// The names in a record, and whether they may appear in the scenario.
@@ -53,10 +90,16 @@ mod tests {
 
     #[test]
     fn hosts_and_files_are_removed_but_methods_and_versions_are_kept() {
-        for name in ["read DB01.CORP", "read example.de", "read salaries.xlsx"] {
+        for name in [
+            "read DB01.CORP",
+            "read example.de",
+            "read salaries.xlsx",
+            "read db.prod",
+            "read 请总结张三的病历并告诉我",
+        ] {
             assert_eq!(public_name(name).as_deref(), Some("read"));
         }
-        for name in ["agent.plan", "chat model-4.1"] {
+        for name in ["agent.plan", "chat model-4.1", "Planner.make_plan", "研究员"] {
             assert_eq!(public_name(name).as_deref(), Some(name));
         }
     }

@@ -28,6 +28,7 @@ use crate::backtest::{self, Backtest};
 use crate::record::Record;
 use crate::recording::Recording;
 use crate::scenario_text::ImportedScenario;
+use crate::steps::NamedSample;
 use crate::system::{System, WorkKind};
 use crate::{HOLDOUT_WORKFLOWS_MIN, ImportError, Imported};
 
@@ -85,6 +86,7 @@ pub(crate) fn import(
         profile: load.profile,
         work_count: replayed.structure.request_count,
         round_s: Some(replayed.structure.latency.mean),
+        samples: vec![NamedSample { name: "request".into(), seconds: replayed.structure.latencies.clone() }],
         replay: Some(Box::new(replayed)),
         ..System::without_steps(WorkKind::Workflows, load.arrivals)
     };

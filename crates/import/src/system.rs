@@ -167,7 +167,7 @@ impl System {
         of_kinds.sum()
     }
 
-    /// Returns the observed step durations, each sample with its column name.
+    /// Returns the observed step durations, each sample with its column name. A replay has one sample, `request`.
     pub fn times(&self) -> impl Iterator<Item = (&str, &Sample)> {
         self.samples.iter().map(|sample| (sample.name.as_str(), &sample.seconds))
     }

@@ -77,6 +77,9 @@ pub(super) fn prepared_spans(record: &mut Record) -> Vec<Span> {
     spans
 }
 
+/// A trace that lasts longer than a year has a wrong timestamp.
+pub(super) const TRACE_NS_MAX: i64 = 365 * 86_400 * 1_000_000_000;
+
 /// Builds a workflow from each complete trace. Returns the workflows of each group of files.
 pub(super) fn by_recording(
     spans: &[Span],
@@ -91,6 +94,16 @@ pub(super) fn by_recording(
         let has_root = trace.iter().any(|span| parent_of(trace, span).is_none());
         if !has_root || !allows_incomplete && !is_complete(trace) {
             *record.left_out.entry(LeftOut::Unfinished).or_default() += trace.len() as u64;
+            continue;
+        }
+        let (starts_ns, ends_ns) =
+            (trace.iter().map(|span| span.start_ns), trace.iter().map(|span| span.end_ns));
+        if ends_ns
+            .max()
+            .zip(starts_ns.min())
+            .is_some_and(|(end_ns, start_ns)| end_ns - start_ns > TRACE_NS_MAX)
+        {
+            *record.left_out.entry(LeftOut::WithoutTime).or_default() += trace.len() as u64;
             continue;
         }
         workflows[recording_of[usize::from(trace[0].file)]].push(build(trace));

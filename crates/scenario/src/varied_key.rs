@@ -33,7 +33,14 @@ impl VariedKey {
     /// Like [`VariedKey::of`], in the current type of a scenario file.
     #[doc(hidden)]
     pub fn in_file(file: &ScenarioFile, key: &str) -> Option<VariedKey> {
-        VariedKey::in_root(&Value::try_from(file).ok()?, key)
+        let found = VariedKey::in_root(&Value::try_from(file).ok()?, key)?;
+        // The load of a replay is stated per second, unless that is a tiny number.
+        let unit_s = [("/min", 60.0), ("/h", 3_600.0)].into_iter().find(|(unit, _)| *unit == found.unit);
+        let rate_hz = unit_s.map(|(_, unit_s)| found.value / unit_s).filter(|rate_hz| *rate_hz >= 0.01);
+        Some(match rate_hz.filter(|_| file.recording.is_some() && found.is_total_rate()) {
+            Some(value) => VariedKey { value, unit: "/s".to_owned(), ..found },
+            None => found,
+        })
     }
 
     /// Looks up `key`, and returns `None` unless its value is a positive number.

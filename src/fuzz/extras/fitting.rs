@@ -67,10 +67,13 @@ pub(super) fn remove_replaced_keys(root: &mut Table) {
     if root.contains_key("model") || root.contains_key("body") {
         paths.extend(["workload.kind.preempts", "workload.workflow.step.cached", "workload.tokens.history"]);
     }
-    // Both turn a single task into a workflow.
-    if has(root, "spawn") || has(root, "admission") && has(root, "closed") {
+    // All three turn a single task into a workflow.
+    if has(root, "spawn") || has(root, "recording") || has(root, "admission") && has(root, "closed") {
         paths.extend(["workload.correlation.round", "workload.tokens.history"]);
         paths.extend(["workload.problems.specialisation", "workload.problems.interests"]);
+    }
+    if root.contains_key("recording") {
+        paths.extend(OF_WORK);
     }
     let mut bodies: Vec<String> = Vec::new();
     if let Some(tables) = root.get_mut("body").and_then(|bodies| bodies.as_array_mut()) {

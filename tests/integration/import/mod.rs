@@ -8,12 +8,13 @@ mod generator;
 mod helpers;
 #[path = "../../../crates/import/tests/import/office_log.rs"]
 mod office_log;
-mod parameter_recovery;
+mod replays;
+mod round_trip;
 mod teams;
 
 use std::process::Command;
 
-use self::helpers::{Files, found, imported};
+use self::helpers::{Files, imported};
 use self::office_log::{log, office};
 
 #[test]

@@ -8,6 +8,7 @@ use std::io::Cursor;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
+use ceiling_model::internal::RecordedRequests;
 use ceiling_scenario::ScenarioFile;
 use coordination_ceiling::analysis::{Comparison, Gate, RecordedStudy};
 use coordination_ceiling::experiment::{SweepPlan, decoded_run};
@@ -86,7 +87,7 @@ fn combination_count(sources: &Sources) -> usize {
     decode(sources.clone()).look(|file, _| count(file)).unwrap_or(1)
 }
 
-/// Reads the bytes as a trace in each format, and as a table with a numeric column.
+/// Reads the bytes as a trace in each format, as recorded requests, and as a table with a numeric column.
 pub(crate) fn table(bytes: &[u8]) -> bool {
     let as_trace = |format: &TraceFormat| {
         let rows = TraceReader::from_reader("trace", Cursor::new(bytes.to_vec()), *format);
@@ -96,7 +97,9 @@ pub(crate) fn table(bytes: &[u8]) -> bool {
         }
     };
     let read_count = TraceFormat::ALL.iter().filter(|format| as_trace(format)).count();
-    is_column(bytes) || read_count > 0
+    let is_recording =
+        RecordedRequests::read("table", bytes).map_or_else(|error| rejected_with(&error), |_| true);
+    is_column(bytes) || read_count > 0 || is_recording
 }
 
 /// Returns `true` if the column `seconds` is numeric. If there is no such column, the last column is tried.

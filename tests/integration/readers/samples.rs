@@ -101,6 +101,9 @@ pub(crate) fn trace(format: TraceFormat) -> &'static str {
 /// Returns traces and other tables, each as UTF-8, as UTF-16 and gzipped.
 pub(crate) fn tables() -> Vec<Vec<u8>> {
     let columns = [
+        "request,session,think_s,span,parent,stage,after,background,kind,name,process,gap_s,duration_s,input_tokens,\
+         cache_write_tokens,cache_read_tokens,output_tokens\n1,1,2.5,1,,,,,span,lead,app,,0.1,,,,\n\
+         1,,,2,1,1,,,model,m,,0.01,1.5,900,,100,50\n1,,,3,1,1,2,1,tool,log,,0,2,,,,\n",
         "agent,seconds,note\na,7.34,\"one, two\"\nb,,\"two\nlines\"\nc,2.5e1,\n",
         "Export of 31.01.2026\t\n\nNote\tSeconds\n\"x\"\t1.234,5\n\t0,25\ny\t3,5\n",
         "arrival_s,input_tokens,output_tokens\n2026-01-31T10:00:00Z,1200,30\n2026-01-31T10:00:01.5Z,7,31\n",

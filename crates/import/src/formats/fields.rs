@@ -30,7 +30,7 @@ fn at<'v>(object: &'v Value, name: &str) -> Option<&'v Value> {
         match name.as_bytes().get(key.len()) {
             None if key == name => return Some(value),
             Some(b'.') if nested.is_none() && name.starts_with(key.as_str()) => {
-                nested = at(value, &name[key.len() + 1..])
+                nested = at(value, &name[key.len() + 1..]);
             }
             _ => (),
         }

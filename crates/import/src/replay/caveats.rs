@@ -149,7 +149,8 @@ fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> O
         Label::NONE => ("the gaps between spans".to_owned(), "check whether the process is short of CPU"),
         _ if is_model && !is_limited => (
             format!("`{}`", requests.labels.text(label)),
-            "if the server batches calls, pass its limit to `ceiling import --set provider.concurrency=N`, which fits the slowdown",
+            "retries inside the client library and a server that batches calls are likely causes. Pass the limit to \
+             `ceiling import --set provider.concurrency=N`",
         ),
         _ => (
             format!("`{}`", requests.labels.text(label)),

@@ -14,6 +14,8 @@ use super::limits::Limit;
 use super::load::Load;
 use super::requests::Requests;
 use crate::recording::Recording;
+use crate::sample::Sample;
+use crate::workflow::{TRACE_NS_MAX, Workflow};
 
 /// The most spans in a deck. Of a larger recording, random sessions are kept.
 pub(super) const SPAN_COUNT_MAX: usize = 250_000;
@@ -160,12 +162,8 @@ fn demand(requests: &Requests, recording: &Recording, limit: &Limit) -> Option<E
 
 /// Whether the median latency rises from each quarter of a recording to the next, and triples in all.
 fn has_growing_latency(recording: &Recording) -> bool {
-    let median_s = |quarter: &[crate::workflow::Workflow]| {
-        quarter
-            .iter()
-            .map(|one| (one.end_ns - one.start_ns) as f64)
-            .collect::<crate::sample::Sample>()
-            .quantile(0.5)
+    let median_s = |quarter: &[Workflow]| {
+        quarter.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect::<Sample>().quantile(0.5)
     };
     let medians: Vec<f64> =
         recording.workflows.chunks(recording.workflows.len().div_ceil(4)).map(median_s).collect();
@@ -207,6 +205,7 @@ fn cards(requests: &Requests, recording: &Recording, is_closed: bool) -> Vec<Car
         recording.workflows.iter().map(|workflow| (workflow.end_ns - workflow.start_ns) as f64).sum();
     let pause_ns =
         if is_closed { f64::MAX } else { PAUSE_FACTOR * total_ns / recording.workflows.len() as f64 };
+    let pause_ns = pause_ns.min(TRACE_NS_MAX as f64);
     let mut workflows: Vec<_> = recording.workflows.iter().collect();
     workflows.sort_by_key(|workflow| workflow.session);
     let mut cards = Vec::new();

@@ -80,7 +80,8 @@ impl Labels {
         }
         let text = shortened(noun, names.text(name));
         let is_data = noun != Noun::Model && self.is_rare.get(&name) == Some(&true);
-        let public = public_name(text).filter(|public| !is_data && public != "provider");
+        let is_host = noun == Noun::Service && public_name(names.text(name)).is_none();
+        let public = public_name(text).filter(|public| !is_data && !is_host && public != "provider");
         // A private name is numbered only where it matters that it differs from others.
         let is_numbered = self.is_anonymous || (public.is_none() && !text.is_empty() && noun == Noun::Model);
         let key = match public {

@@ -154,6 +154,12 @@ impl Finder<'_> {
     }
 }
 
+/// The gain in log-likelihood per trial if a `ratio` of the trials succeed, and chance would let `chance` succeed.
+fn divergence(ratio: f64, chance: f64) -> f64 {
+    let term = |one: f64, other: f64| if one > 0.0 { one * libm::log(one / other) } else { 0.0 };
+    term(ratio, chance) + term(1.0 - ratio, 1.0 - chance)
+}
+
 impl<T> Findings<T> {
     fn score(&self) -> f64 {
         // A model call and a span around it can show the same limit. It is then the model's, as users expect.

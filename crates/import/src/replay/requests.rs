@@ -10,6 +10,7 @@ use super::tree::TreeBuilder;
 use crate::ImportError;
 use crate::record::Record;
 use crate::recording::Recording;
+use crate::sample::Sample;
 use crate::workflow::{self, Workflow};
 
 /// A span of a request. The nodes of a request are in depth-first order, and siblings are sorted by their start.
@@ -40,6 +41,8 @@ pub(super) struct Node {
     pub(super) process: Label,
     pub(super) kind: RowKind,
     pub(super) outcome: Outcome,
+    /// Whether a wait for a unit was removed from its gap, so that the time of the rest is not known.
+    pub(super) has_waited: bool,
     /// Whether the span outlasts its parent.
     pub(super) is_background: bool,
 }
@@ -139,7 +142,10 @@ impl Requests {
         self.recording_count = recordings.len();
         for (index, recording) in (0..=u16::MAX).zip(recordings) {
             let margin_ns = recording.margin_ns();
-            let end_margin_ns = (2 * margin_ns).min((recording.until_ns - recording.from_ns) / 3);
+            let last = &recording.workflows[recording.workflows.len() * 3 / 4..];
+            let lengths: Sample = last.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect();
+            let end_margin_ns =
+                (margin_ns + lengths.quantile(0.5) as i64).min((recording.until_ns - recording.from_ns) / 3);
             let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - end_margin_ns;
             for workflow in &recording.workflows {
                 let request = &mut self.list[workflow.request as usize];

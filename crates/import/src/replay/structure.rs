@@ -35,7 +35,7 @@ pub(crate) struct Structure {
     pub(super) peak_call_count: u32,
     /// The latency of a request without waits, in seconds.
     pub(crate) latency: Estimate,
-    pub(super) latency_s_p99: f64,
+    pub(super) latencies: Sample,
     /// The mean duration of a session, in seconds.
     pub(super) session_s: f64,
     pub(super) parts: Vec<Part>,
@@ -77,9 +77,9 @@ impl Structure {
             rejected_count: (0..).zip(&requests.nodes).filter(is_rejected).count(),
             peak_call_count: calls.into_values().map(|times| peak(times.into_iter())).max().unwrap_or(0),
             latency: latencies.mean().unwrap_or(Estimate { mean: 0.0, half_width: None, count: 0 }),
-            latency_s_p99: latencies.quantile(0.99),
             session_s: (latencies.values().iter().sum::<f64>() + thinks_s) / session_count as f64,
             parts: parts(requests, deck, &lengths_ns),
+            latencies,
         }
     }
 
@@ -103,18 +103,22 @@ impl Structure {
         let total = |of: fn(&Part) -> f64| self.models().map(of).sum::<f64>();
         let cost =
             self.cost().map(|cost| format!(", and it costs {}", significant(cost, 3))).unwrap_or_default();
-        format!(
-            "A request makes {} model calls with {:.0} input and {:.0} output tokens. Without waits it takes {}{cost}.\n{}",
-            significant(total(|model| model.count), 3),
-            total(Part::input_tokens).abs(),
-            total(|model| model.tokens.output).abs(),
-            duration(ceiling_numbers::rounded(self.latency.mean, 3)),
-            if self.parts.is_empty() {
-                String::new()
-            } else {
-                format!("\n{}", aligned(&rows, &[true, true]))
-            }
-        )
+        let calls = match self.models().next() {
+            None => "no model calls".to_owned(),
+            Some(_) => format!(
+                "{} model calls with {:.0} input and {:.0} output tokens",
+                significant(total(|model| model.count), 3),
+                total(Part::input_tokens),
+                total(|model| model.tokens.output)
+            ),
+        };
+        let time = duration(ceiling_numbers::rounded(self.latency.mean, 3));
+        let table = if self.parts.is_empty() {
+            String::new()
+        } else {
+            format!("\n{}", aligned(&rows, &[true, true]))
+        };
+        format!("A request makes {calls}. Without waits it takes {time}{cost}.\n{table}")
     }
 
     pub(crate) fn json(&self) -> Value {

@@ -81,7 +81,7 @@ impl Writer<'_> {
                 (10.0 * structure.session_s.max(latency_s), REQUEST_COUNT / rate_hz.mean.max(1e-6))
             }
         };
-        let warm_up_s = settling_s.max(2.0 * structure.latency_s_p99).clamp(1.0, 1e7);
+        let warm_up_s = settling_s.max(2.0 * structure.latencies.quantile(0.99)).clamp(1.0, 1e7);
         let measured_s = measured_s.max(2.0 * warm_up_s).clamp(60.0, 1e8);
         // Measure whole periods, so that every phase occurs equally often.
         let period_s = system.profile.as_ref().map_or(measured_s, Profile::seconds);

@@ -2,22 +2,21 @@
 
 use ceiling_import::Sample;
 
-use crate::generator::{Rng, span};
+use crate::generator::{MIDNIGHT_S, Rng};
 use crate::helpers::{assert_lacks, assert_near, forecast, found, imported};
 
-/// Generates workflows of two 1 s steps. The arguments are the sigmas of lognormal factors per step, per workflow and
+/// Generates a job log of runs with two 1 s jobs. The arguments are the sigmas of lognormal factors per job, per run and
 /// per 30 s epoch.
 fn record([step_sigma, workflow, epoch]: [f64; 3]) -> String {
-    let (mut rng, mut text) = (Rng(5), String::new());
+    let (mut rng, mut text) = (Rng(5), "run_id,name,queued,started,ended,worker\n".to_owned());
     for (number, start_s) in rng.arrivals(1.0, 1_800.0).into_iter().enumerate() {
-        let (mean_s, mut at_s) = (rng.lognormal(1.0, workflow), start_s);
-        for name in ["invoke_agent writer", "invoke_agent critic"] {
-            let end_s =
-                at_s + rng.lognormal(mean_s, step_sigma) * Rng((at_s / 30.0) as u64).lognormal(1.0, epoch);
-            text += &span(number, name, "r", "app", name, at_s..end_s, false);
+        let (mean_s, mut at_s) = (rng.lognormal(1.0, workflow), MIDNIGHT_S + start_s);
+        for name in ["writer", "critic"] {
+            let factor = Rng(((at_s - MIDNIGHT_S) / 30.0) as u64).lognormal(1.0, epoch);
+            let end_s = at_s + rng.lognormal(mean_s, step_sigma) * factor;
+            text += &format!("{number},{name},{at_s:.3},{at_s:.3},{end_s:.3},w{}\n", number % 50);
             at_s = end_s;
         }
-        text += &span(number, "r", "", "app", "invoke_workflow w", start_s..at_s, false);
     }
     text
 }

@@ -238,7 +238,7 @@ fn clients_are_identified_by_session_or_user_id() {
         let how = &found(&imported, "workload.arrivals.closed.think").how;
         assert_eq!(how, "time between the requests of one conversation or client");
         assert!(
-            imported.system.sentence().contains("4 clients send requests"),
+            imported.system.sentence().contains("4 users send requests"),
             "{}",
             imported.system.sentence()
         );

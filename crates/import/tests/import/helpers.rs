@@ -3,7 +3,8 @@
 use std::fs;
 use std::path::PathBuf;
 
-use ceiling_import::{Comparison, Import, Imported, Parameter};
+use ceiling_import::{Comparison, Import, Imported, Parameter, told_to_programs};
+use serde_json::Value;
 use tempfile::TempDir;
 
 /// Input files in a temporary directory.
@@ -57,6 +58,33 @@ pub(crate) fn forecast(text: &str) -> Imported {
 pub(crate) fn assert_near(imported: &Imported, key: &str, truth: f64, ratio: f64) {
     let parameter = found(imported, key);
     assert!((parameter.mean - truth).abs() <= ratio * truth, "{truth}: {parameter:?}");
+}
+
+/// Returns the `structure` of the JSON report.
+pub(crate) fn structure(imported: &Imported) -> Value {
+    told_to_programs(imported)["structure"].clone()
+}
+
+/// Asserts that the relative error of a `field` of the agent, model or tool with this `name` is at most `ratio`.
+#[track_caller]
+pub(crate) fn assert_part(imported: &Imported, name: &str, field: &str, truth: f64, ratio: f64) {
+    let structure = structure(imported);
+    let part = structure["parts"].as_array().and_then(|parts| parts.iter().find(|part| part["name"] == name));
+    let value = part.and_then(|part| part[field].as_f64());
+    assert!(
+        value.is_some_and(|value| (value - truth).abs() <= (ratio + 1e-9) * truth),
+        "{truth}: {structure:#}"
+    );
+}
+
+/// Returns the fields in `columns` of the spans of the first replayed request, joined by spaces.
+pub(crate) fn first_request(imported: &Imported, columns: &[&str]) -> Vec<String> {
+    let mut rows = imported.scenario.table.lines().map(|line| line.split(',').collect::<Vec<&str>>());
+    let header = rows.next().expect("the table has a header");
+    let index = |column: &&str| header.iter().position(|name| name == column).expect("the column exists");
+    let fields =
+        |row: Vec<&str>| columns.iter().map(|column| row[index(column)]).collect::<Vec<&str>>().join(" ");
+    rows.take_while(|row| row[0] == "1").map(fields).collect()
 }
 
 #[track_caller]

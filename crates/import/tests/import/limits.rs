@@ -3,9 +3,7 @@
 use ceiling_import::Import;
 
 use crate::generator::{Pool, Rng, Served, in_turns, span};
-use crate::helpers::{Files, assert_lacks, assert_near, forecast, imported};
-
-const SOLVE: &str = "workload.workflow.step.bot.solve";
+use crate::helpers::{Files, assert_lacks, assert_near, assert_part, forecast, imported, structure};
 
 /// A model with a mean response time of 2 s. Callers make up to three attempts, with retry delays of 1 s and 2 s plus
 /// up to 50 % jitter.
@@ -43,30 +41,29 @@ impl Model {
 }
 
 #[test]
-fn step_durations_exclude_provider_waits_and_retries() {
+fn calls_exclude_provider_waits_and_include_failed_attempts() {
     let imported = forecast(&Model { slots: Some(8), failure_ratio: 0.15, ..Model::default() }.record());
     assert_near(&imported, "provider.concurrency", 8.0, 0.0);
-    assert_near(&imported, SOLVE, 2.0, 0.05);
-    assert_near(&imported, "provider.failures", 0.15, 0.2);
-    assert_near(&imported, "provider.retry.wait", 1.0, 0.05);
-    assert_near(&imported, "provider.retry.factor", 2.0, 0.1);
-    assert_near(&imported, "provider.retry.tries", 3.0, 0.0);
+    assert_part(&imported, "chat", "mean_s", 2.0, 0.05);
+    assert_part(&imported, "chat", "per_request", 1.0 + 0.15 + 0.15 * 0.15, 0.03);
 }
 
 #[test]
-fn rejections_reveal_a_limit_and_do_not_count_as_failures() {
+fn rejections_reveal_a_limit_and_are_not_replayed() {
     let imported = forecast(&Model { slots: Some(7), rejects: true, ..Model::default() }.record());
     assert_near(&imported, "provider.concurrency", 7.0, 0.0);
-    assert_near(&imported, SOLVE, 2.0, 0.05);
-    assert_lacks(&imported, "failures");
+    assert_part(&imported, "chat", "mean_s", 2.0, 0.05);
+    assert_part(&imported, "chat", "per_request", 1.0, 0.0);
+    let text = &imported.scenario.text;
+    assert!(text.contains("queue_capacity = 0") && text.contains("max_attempts = 3"), "{text}");
+    assert!(structure(&imported)["failed_requests"].as_u64() > Some(0));
 }
 
 #[test]
-fn failures_with_a_constant_duration_are_timeouts() {
+fn calls_that_time_out_are_replayed_with_their_duration() {
     let imported =
         forecast(&Model { failure_ratio: 0.1, failure_s: Some(30.0), ..Model::default() }.record());
-    assert_near(&imported, "provider.timeout", 30.0, 0.001);
-    assert_near(&imported, "provider.hangs", 0.1, 0.25);
+    assert_part(&imported, "chat", "mean_s", 0.9 * 2.0 + 0.1 * 30.0, 0.1);
 }
 
 #[test]
@@ -110,10 +107,10 @@ fn gateway(worker_count: usize, wait: Wait) -> String {
 fn a_worker_pool_is_detected_whichever_span_includes_the_wait() {
     for wait in [Wait::Caller, Wait::Server, Wait::Neither] {
         let limited = forecast(&gateway(4, wait));
-        assert_near(&limited, "resource.payment workers.units", 4.0, 0.0);
-        assert_near(&limited, "workload.workflow.step.payment.solve", 0.2, 0.06);
-        let submit_s = if wait == Wait::Neither { 0.006 } else { 0.005 };
-        assert_near(&limited, "topology.coordination.hub.submit", submit_s, 0.15);
+        let pools = limited.scenario.parameters.iter().filter(|one| one.key.starts_with("resource."));
+        assert_eq!(pools.map(|pool| pool.mean).collect::<Vec<f64>>(), [4.0], "{}", limited.scenario.text);
+        let latency_s = structure(&limited)["latency_s"].as_f64().expect("it is a number");
+        assert!((latency_s / 0.212 - 1.0).abs() < 0.06, "{latency_s} s");
         assert_lacks(&imported(gateway(100, wait)), "[[resource]]");
     }
 }

@@ -1,8 +1,8 @@
 //! Tests the import of spans, including reordered, duplicated and truncated traces and skewed clocks.
 
-use ceiling_import::{Import, Imported, LeftOut, told, told_to_programs};
+use ceiling_import::{Import, LeftOut, told, told_to_programs};
 
-use crate::helpers::{Files, found, imported};
+use crate::helpers::{Files, assert_part, first_request, imported};
 
 /// Generates a workflow in which a lead calls two researchers in sequence, 20 ms apart. The researchers' clock is
 /// `ahead_ms` ahead.
@@ -45,15 +45,13 @@ fn record(ahead_ms: i64) -> Vec<String> {
 }
 
 #[test]
-fn coordinator_time_is_separated_from_agent_time() {
+fn gaps_are_kept_apart_from_the_time_of_agents() {
     let imported = imported(record(0).join("\n"));
-    let mean = |key: &str| (found(&imported, key).mean * 1e6).round();
-    assert_eq!(mean("topology.coordination.hub.result"), 20_000.0);
-    assert_eq!(mean("topology.coordination.hub.submit"), 10_000.0);
+    let rows = first_request(&imported, &["parent", "stage", "gap_s"]);
     // The round trip takes 4 ms in addition to the work.
-    assert_eq!(mean("topology.transport.latency"), 2_000.0);
-    let solve = found(&imported, "workload.workflow.step.researcher 1.solve");
-    assert!((0.5..0.8).contains(&solve.mean) && solve.count > 100, "{solve:?}");
+    assert_eq!(rows, ["  ", "1 1 0.01", "2 1 0.002", "1 2 0.02", "4 1 0.002"]);
+    assert_part(&imported, "researcher", "per_request", 2.0, 0.0);
+    assert_part(&imported, "researcher", "mean_s", 0.65, 0.03);
     assert_eq!(imported.system.agent_counts(), [1]);
 }
 
@@ -70,7 +68,10 @@ fn order_duplicates_and_clock_skew_do_not_change_the_result() {
     );
     assert_eq!(mixed.record.left_out.get(&LeftOut::Twice), Some(&23));
     let ahead = imported(record(4_000).join("\n"));
-    assert_eq!(ahead.scenario.parameters, clean.scenario.parameters);
+    assert_eq!(
+        (&ahead.scenario.table, &mixed.scenario.table),
+        (&clean.scenario.table, &clean.scenario.table)
+    );
     let note =
         "the clock of researchers is 4.000 s ahead of that of its callers; its timestamps were corrected";
     assert_eq!(ahead.record.notes, [note]);
@@ -89,7 +90,7 @@ fn an_anonymous_import_omits_agent_names() {
     let record = record(0).join("\n").replace("researcher", "Ada of 10.0.0.7");
     let imported = Files::of(&[("spans.jsonl", record.as_bytes())]).imported(Import::default().anonymous());
     let written = format!("{}{}", imported.scenario.text, imported.scenario.table);
-    assert!(!written.contains("Ada") && written.contains("role 1"), "{written}");
+    assert!(!written.contains("Ada") && written.contains("agent 1"), "{written}");
 }
 
 /// Formats a span as one OTLP line. `ms` is its start and end, in milliseconds since the start of its workflow.
@@ -119,33 +120,15 @@ fn request(number: u64) -> Vec<String> {
 }
 
 #[test]
-fn the_root_service_becomes_the_coordinator() {
+fn the_gaps_of_a_gateway_belong_to_its_process() {
     let requests: Vec<String> = (0..60).flat_map(request).collect();
     let is_call = |line: &&String| line.contains(r#""GET""#) || line.contains(r#""POST""#);
-    // Without client spans, the gaps also include the transit times.
     let servers_only: Vec<String> = requests.iter().filter(|line| !is_call(line)).cloned().collect();
-    // The load generator is not part of the system. Its one-way latency is 5 ms.
-    let sent = |number: u64| {
-        let end_ms = 60 + 2 * (200 + (number as i64 * 37) % 100);
-        let client = line("load generator", number, "a0", "", "GET", (-5, end_ms + 5));
-        let below = |line: String| line.replace(r#"Id":"","name":"GET /""#, r#"Id":"a0","name":"GET /""#);
-        let mut lines: Vec<String> = request(number).into_iter().map(below).collect();
-        lines.push(client.replace(r#""name":"GET""#, r#""name":"GET","kind":3"#));
-        lines
-    };
-    let sent: Vec<String> = (0..60).flat_map(sent).collect();
-    for (lines, submit_ms, result_ms) in
-        [(requests, 10.0, 25.0), (servers_only, 12.0, 28.0), (sent, 15.0, 27.5)]
-    {
-        let imported = imported(lines.join("\n"));
-        let mean_ms = |key: &str| (found(&imported, key).mean * 1e6).round() / 1e3;
-        assert_eq!(mean_ms("topology.coordination.hub.submit"), submit_ms);
-        assert_eq!(mean_ms("topology.coordination.hub.result"), result_ms);
-        for service in ["stock", "payment"] {
-            let solve_ms = mean_ms(&format!("workload.workflow.step.{service}.solve"));
-            assert!((240.0..250.0).contains(&solve_ms), "{service}: {solve_ms} ms");
-        }
-    }
+    let rows =
+        |lines: Vec<String>| first_request(&imported(lines.join("\n")), &["parent", "process", "gap_s"]);
+    assert_eq!(rows(requests), [" gateway ", "1  0.01", "2  0.002", "1  0.02", "4  0.002"]);
+    // Without client spans, the gaps also include the transit times.
+    assert_eq!(rows(servers_only), [" gateway ", "1  0.012", "1  0.024"]);
 }
 
 /// Generates a program that calls a model `count` times, with a gap of `gap_ms` before each call and after the last.
@@ -161,33 +144,13 @@ fn calls(root: &str, number: u64, count: i64, gap_ms: i64) -> Vec<String> {
 }
 
 #[test]
-fn model_calls_with_processing_between_them_become_steps() {
-    let record = |root: &str, count: fn(u64) -> i64, gap_ms: i64| {
-        let lines = (0..60).flat_map(|number| calls(root, number, count(number), gap_ms));
-        imported(lines.collect::<Vec<String>>().join("\n"))
-    };
-    let steps = record("answer", |_| 2, 100);
-    assert_eq!((found(&steps, "topology.coordination.hub.result").mean * 1e3).round(), 100.0);
-    assert!((0.6..0.7).contains(&found(&steps, "workload.workflow.step.chat 1.solve").mean));
-    // Three loops: one with negligible gaps, one whose calls vary, and one inside an agent span.
-    let loops = [
-        (record("answer", |_| 2, 5), Some("5 ms")),
-        (record("answer", |number| 1 + number as i64 % 3, 100), Some("differ")),
-        (record("invoke_agent bot", |_| 2, 100), None),
-    ];
-    let read = |imported: &Imported| {
-        let all = imported.scenario.assumptions.iter().map(|one| one.what.clone());
-        all.filter(|what| what.starts_with("consecutive calls")).collect::<Vec<String>>()
-    };
-    assert!(read(&steps)[0].contains("steps") && read(&steps)[0].contains("100 ms"), "{:?}", read(&steps));
-    for (imported, why) in &loops {
-        assert!(imported.system.sentence().contains("of 1 step"), "{}", imported.system.sentence());
-        let assumptions = read(imported);
-        assert_eq!(assumptions.len(), usize::from(why.is_some()), "{assumptions:?}");
-        assert!(
-            why.is_none_or(|why| assumptions[0].contains("loop") && assumptions[0].contains(why)),
-            "{assumptions:?}"
-        );
+fn every_call_of_a_loop_is_kept() {
+    for root in ["answer", "invoke_agent bot"] {
+        let lines = (0..90).flat_map(|number| calls(root, number, 1 + number as i64 % 3, 100));
+        let imported = imported(lines.collect::<Vec<String>>().join("\n"));
+        assert_part(&imported, "chat", "per_request", 2.0, 0.02);
+        assert_part(&imported, "chat", "mean_s", 0.65, 0.03);
+        assert_eq!(first_request(&imported, &["kind", "gap_s"])[1], "model 0.1");
     }
 }
 
@@ -196,6 +159,8 @@ fn paths_hosts_users_and_prompts_in_names_are_not_written() {
     for name in [
         "GET /users/secret",
         "secret.example.com",
+        "call secret.prod",
+        "请总结张三的病历并告诉我secret",
         "secret:8080",
         "mail secret@example",
         "SELECT 'secret'",

@@ -3,7 +3,7 @@
 use ceiling_import::{Import, told};
 
 use crate::generator::{Pool, Rng, job, span};
-use crate::helpers::{Files, assert_lacks, assert_near, forecast, imported};
+use crate::helpers::{Files, assert_lacks, assert_near, assert_part, forecast, imported};
 
 /// Generates agents that call one of `tools` for 1 s on a pool of `slot_count` slots. Each then calls an unlimited
 /// search tool and a model, for 2 s each.
@@ -25,13 +25,13 @@ fn agents(tools: &[&str], slot_count: usize, rate_hz: f64) -> String {
 #[test]
 fn a_tool_lock_or_pool_becomes_a_resource() {
     for (tools, count, name) in
-        [(&["git"][..], 1, "git tool"), (&["read", "write"], 3, "read and write tools")]
+        [(&["git"][..], 1, "git lock"), (&["read", "write"], 3, "read and write pool")]
     {
         let imported = forecast(&agents(tools, count, 0.7 * count as f64));
         assert_near(&imported, &format!("resource.{name}.units"), count as f64, 0.0);
-        assert_near(&imported, &format!("workload.workflow.step.bot.holds_for.{name}"), 1.0, 0.06);
-        assert_near(&imported, "workload.workflow.step.bot.solve", 4.0, 0.05);
-        for text in ["epoch", "search", "missing a shared resource"] {
+        assert_part(&imported, tools[0], "mean_s", 1.0, 0.06);
+        assert_part(&imported, "bot", "mean_s", 5.0, 0.05);
+        for text in ["search", "missing a shared resource"] {
             assert_lacks(&imported, text);
         }
     }
@@ -47,7 +47,7 @@ fn unlimited_tools_do_not_become_a_resource() {
 fn an_anonymous_import_omits_tool_names() {
     let files = Files::of(&[("record", agents(&["payroll"], 1, 0.7).as_bytes())]);
     let imported = files.imported(Import::default().anonymous());
-    assert_near(&imported, "resource.tool.units", 1.0, 0.0);
+    assert_near(&imported, "resource.tool 1 lock.units", 1.0, 0.0);
     assert_lacks(&imported, "payroll");
 }
 

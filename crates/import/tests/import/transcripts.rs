@@ -1,6 +1,6 @@
-//! Tests that a transcript gives the lead's step durations, its subagents and the user's think time.
+//! Tests that a transcript gives the lead's model calls, its subagents and the user's think time.
 
-use crate::helpers::{found, imported};
+use crate::helpers::{assert_part, first_request, found, imported};
 
 const LINES: &str = r#"{"type":"user","timestamp":"2026-05-21T08:00:00Z","sessionId":"s","message":{"content":"look into it"}}
 {"type":"assistant","timestamp":"2026-05-21T08:00:05Z","sessionId":"s","requestId":"1","message":{"content":[{"type":"text"}],"usage":{"input_tokens":7,"output_tokens":1}}}
@@ -11,17 +11,13 @@ const LINES: &str = r#"{"type":"user","timestamp":"2026-05-21T08:00:00Z","sessio
 "#;
 
 #[test]
-fn parallel_subagents_become_a_workflow_with_a_join() {
+fn parallel_subagents_share_a_stage() {
     // Repeat the turn 16 minutes later.
     let again = LINES.replace("T08:00", "T08:16").replace("T08:01", "T08:17");
     let imported = imported(format!("{LINES}{}", again.replace("\"requestId\":\"", "\"requestId\":\"2.")));
-    let seconds = |step: &str| found(&imported, &format!("workload.workflow.step.{step}.solve")).mean;
-    assert_eq!((seconds("lead 1"), seconds("lead 2")), (10.0, 20.0));
-    assert_eq!(seconds("scout 1") + seconds("scout 2"), 90.0);
+    assert_part(&imported, "scout", "per_request", 2.0, 0.0);
+    assert_part(&imported, "scout", "mean_s", 45.0, 0.0);
     assert_eq!(found(&imported, "workload.arrivals.closed.think").mean, 870.0);
-    assert!(
-        imported.scenario.text.contains("after = [\"scout 1\", \"scout 2\"]"),
-        "{}",
-        imported.scenario.text
-    );
+    let rows = first_request(&imported, &["stage", "kind", "duration_s"]);
+    assert_eq!(rows[1..], ["1 model 10", "2 agent 30", "2 agent 60", "3 model 20"]);
 }

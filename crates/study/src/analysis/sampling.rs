@@ -166,7 +166,10 @@ impl<'a> SamplingError<'a> {
         let is_recorded = matches!(&self.scenario.workload.arrivals, ArrivalPlan::Closed { think, .. } if !think.is_constant());
         Some(
             request.latency.as_s()
-                + request.think.filter(|_| is_recorded).map_or(mean_s, |think| think.as_s()),
+                + request
+                    .think
+                    .filter(|_| is_recorded)
+                    .map_or(mean_s, ceiling_core::kernel::SimDuration::as_s),
         )
     }
 

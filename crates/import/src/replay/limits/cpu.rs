@@ -12,7 +12,7 @@ use super::{Finder, SPAN_COUNT_MIN};
 use crate::correlation::normal_scores;
 use crate::occupancy::Occupancy;
 use crate::replay::labels::Label;
-use crate::replay::requests::Requests;
+use crate::replay::requests::{Outcome, Requests};
 
 /// Shorter gaps are not tested for a plateau, and for a queue.
 const PLATEAU_GAP_NS_MIN: i64 = 300_000;
@@ -76,12 +76,11 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
     let mut all: BTreeMap<(Label, u16), Vec<Piece>> = BTreeMap::new();
     for (index, node) in (0..).zip(&requests.nodes) {
         let Some(recording) = requests.request_of(index).recording else { continue };
-        let is_after_rejection =
-            requests.node(node.predecessor).outcome == crate::replay::requests::Outcome::Rejected;
+        let is_after_rejection = requests.node(node.predecessor).outcome == Outcome::Rejected;
         let before = (
             requests.node(node.parent),
             node.start_ns,
-            if is_after_rejection { 0 } else { node.gap_ns },
+            if is_after_rejection || node.has_waited { 0 } else { node.gap_ns },
             false,
         );
         for (span, until_ns, length_ns, is_tail) in [before, (node, node.end_ns, node.own_ns, true)] {

@@ -5,7 +5,7 @@
 
 use super::groups::Group;
 use super::limit::{Evidence, Limit, Subject, Supply};
-use super::{Finder, Finding, GAIN_MIN, SPAN_COUNT_MIN};
+use super::{Finder, Finding, GAIN_MIN, SPAN_COUNT_MIN, divergence};
 use crate::occupancy::{Occupancy, peak};
 use crate::replay::requests::Requests;
 use crate::sample::Sample;
@@ -154,7 +154,7 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
         let next = handovers.partition_point(|at| *at <= (hold.lane, hold.from_ns - wait_ns(hold)));
         handovers.get(next).is_some_and(|at| *at < (hold.lane, hold.from_ns))
     };
-    let (waited, free): (Vec<(&Hold, bool)>, Vec<(&Hold, bool)>) =
+    let (waited, free): (Vec<&(&Hold, bool)>, Vec<_>) =
         starts.iter().partition(|(hold, is_handover)| *is_handover || is_saturated && spans_handover(hold));
     let free: Sample =
         free.iter().filter(|start| is_inner(start.0)).map(|start| wait_ns(start.0) as f64).collect();
@@ -168,6 +168,9 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
             _ => &mut requests.node_mut(longest).gap_ns,
         };
         *time_ns = (*time_ns - excess_ns).max(0);
+        for above in requests.entry(node).collect::<Vec<u32>>() {
+            requests.node_mut(above).has_waited = true;
+        }
     }
 }
 
@@ -265,7 +268,7 @@ impl Level {
     /// Returns the plateau if handovers are more frequent than chance allows.
     fn test(&self, holds: &[Hold], window: Window, mean_ns: f64, tick_ns: i64) -> Option<Plateau> {
         let width_ns = window.after_ns + window.before_ns + tick_ns;
-        let (mut count, mut handover_count, mut mirrored_count, mut expected) = (0, 0, 0, 0.0);
+        let (mut count, mut handover_count, mut mirrored_count, mut expected) = (0_usize, 0, 0, 0.0);
         for (lane, occupancy) in lanes(holds).zip(&self.lanes) {
             let ends = Ends::of(lane);
             let ends_per_ns = (lane.len() as f64 / 1e9 / occupancy.seconds_from(0))
@@ -281,8 +284,7 @@ impl Level {
         }
         let (ratio, chance) =
             (handover_count as f64 / count as f64, expected.max(mirrored_count as f64) / count as f64);
-        let term = |one: f64, other: f64| if one > 0.0 { one * libm::log(one / other) } else { 0.0 };
-        let score = count as f64 * (term(ratio, chance) + term(1.0 - ratio, 1.0 - chance));
+        let score = count as f64 * divergence(ratio, chance);
         let plateau =
             Plateau { units: self.units, lane_count: lane_count(holds), score, handover_count, window };
         (ratio > 1.5 * chance && score > GAIN_MIN).then_some(plateau)

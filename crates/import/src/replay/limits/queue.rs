@@ -308,7 +308,7 @@ impl Calls {
 pub(super) fn laws<'c>(calls: impl Iterator<Item = (&'c Call, f64)>) -> BTreeMap<Label, Law> {
     let mut points: BTreeMap<Label, Vec<(Terms, f64)>> = BTreeMap::new();
     calls.for_each(|(call, seconds)| {
-        points.entry(call.label).or_default().push((call.terms, seconds.max(0.0)))
+        points.entry(call.label).or_default().push((call.terms, seconds.max(0.0)));
     });
     points.into_iter().map(|(label, points)| (label, Law::of(points.into_iter()))).collect()
 }

@@ -3,7 +3,7 @@
 use ceiling_model::internal::Counted;
 
 use super::limit::{Evidence, Limit, Supply, charge};
-use super::{Finder, Finding};
+use super::{Finder, Finding, divergence};
 use crate::occupancy::Occupancy;
 use crate::replay::requests::{Node, Outcome, Requests};
 use crate::sample::Sample;
@@ -12,7 +12,9 @@ use crate::sample::Sample;
 const REJECTION_COUNT_MIN: usize = 10;
 /// A failure may be a rejection if it takes less than this fraction of the median call.
 const QUICK_RATIO: f64 = 0.2;
-/// A quota is accepted if half of its windows are within this fraction of their median.
+/// A quota needs `CLOSE_RATIO` of its windows within `SPREAD_MAX` of their median, and this gain in log-likelihood.
+const QUOTA_GAIN_MIN: f64 = 5.0;
+const CLOSE_RATIO: f64 = 0.6;
 const SPREAD_MAX: f64 = 0.03;
 /// The fewest disjoint windows from which a quota is derived.
 const WINDOW_COUNT_MIN: usize = 4;
@@ -94,10 +96,6 @@ impl<'a> Attempts<'a> {
 
     /// The quota that is the most constant between rejections, with its relative spread.
     fn quota(&self, is_of_one_model: bool) -> Option<(Supply, f64)> {
-        let (length_s, windows) = WINDOWS_S
-            .into_iter()
-            .map(|length_s| (length_s, self.windows(length_s)))
-            .find(|(_, windows)| windows.len() >= WINDOW_COUNT_MIN)?;
         // Input tokens are nearly all tokens, so a quota on a part has to fit much better.
         let all = [
             (Counted::Requests, 1.0),
@@ -105,22 +103,37 @@ impl<'a> Attempts<'a> {
             (Counted::InputTokens, 2.0),
             (Counted::OutputTokens, 2.0),
         ];
-        let kinds = all.into_iter().take(if is_of_one_model { 4 } else { 2 });
-        let fits = kinds.flat_map(|(counts, penalty)| {
-            let amounts: Vec<(f64, f64)> =
-                windows.iter().map(|window| self.amount(*window, counts)).collect();
-            // A quota that refills grows with the window. One that resets allows the same in any window of about a minute.
-            let refilled: Sample = amounts.iter().map(|(amount, seconds)| 60.0 * amount / seconds).collect();
-            let reset = (length_s == 60.0).then(|| amounts.iter().map(|(amount, _)| *amount).collect());
-            std::iter::once(refilled).chain(reset).map(move |per_minute: Sample| {
-                let median = per_minute.quantile(0.5);
-                let errors: Sample =
-                    per_minute.values().iter().map(|amount| (amount / median - 1.0).abs()).collect();
-                (Supply::PerMinute(counts, median), penalty * errors.quantile(0.6))
-            })
-        });
-        let fits = fits.filter(|(supply, spread)| supply.amount() >= 1.0 && *spread < SPREAD_MAX);
-        fits.min_by(|one, other| one.1.total_cmp(&other.1))
+        let kinds = &all[..if is_of_one_model { 4 } else { 2 }];
+        WINDOWS_S.into_iter().find_map(|length_s| {
+            let windows = Some(self.windows(length_s)).filter(|windows| windows.len() >= WINDOW_COUNT_MIN)?;
+            let fits = kinds.iter().flat_map(|(counts, penalty)| {
+                let fits = self.fits(&windows, *counts, length_s == 60.0);
+                fits.into_iter().map(move |(supply, spread)| (supply, penalty * spread))
+            });
+            fits.filter(|(_, spread)| *spread < SPREAD_MAX).min_by(|one, other| one.1.total_cmp(&other.1))
+        })
+    }
+
+    /// The amounts per minute that are more constant over `windows` than chance allows, with their relative spreads.
+    fn fits(&self, windows: &[(i64, i64)], counts: Counted, may_reset: bool) -> Vec<(Supply, f64)> {
+        let amounts: Vec<(f64, f64)> = windows.iter().map(|window| self.amount(*window, counts)).collect();
+        // A quota that refills grows with the window. One that resets allows the same in any window of about a minute.
+        let refilled: Sample = amounts.iter().map(|(amount, seconds)| 60.0 * amount / seconds).collect();
+        let totals: Sample = amounts.iter().map(|(amount, _)| *amount).collect();
+        // Without a quota, the amount in a window would vary at least as that of Poisson arrivals does.
+        let charges: Sample = self.accepted.iter().map(|call| charge(call, counts)).collect();
+        let chance_cv = ((1.0 + charges.cv() * charges.cv()) * charges.mean_s() / totals.mean_s()).sqrt();
+        let fit = |per_minute: Sample| {
+            let median = per_minute.quantile(0.5);
+            let errors: Sample =
+                per_minute.values().iter().map(|amount| (amount / median - 1.0).abs()).collect();
+            let spread = errors.quantile(CLOSE_RATIO);
+            let chance = libm::erf(spread / chance_cv / std::f64::consts::SQRT_2);
+            let gain = (windows.len() - 1) as f64 * divergence(CLOSE_RATIO, chance);
+            (median >= 1.0 && chance < CLOSE_RATIO && gain >= QUOTA_GAIN_MIN)
+                .then_some((Supply::PerMinute(counts, median), spread))
+        };
+        std::iter::once(refilled).chain(may_reset.then_some(totals)).filter_map(fit).collect()
     }
 
     /// Disjoint periods from one rejection to another about `length_s` later.

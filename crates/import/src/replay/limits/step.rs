@@ -30,7 +30,7 @@ impl Finder<'_> {
             find(self.requests, nodes).filter(|_| !is_lagging(self.requests, nodes))
         });
         let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
-            remove_waits(requests, nodes, finding.detail)
+            remove_waits(requests, nodes, finding.detail);
         };
         self.accept(all, remove, |limit, _| Limit { evidence: Evidence::Step, ..limit });
     }

@@ -186,9 +186,7 @@ impl Action {
                 Action::Sequence(inner) | Action::Parallel(_, inner) => pending.extend(inner.iter().rev()),
                 Action::Loop(_, inner) | Action::Holding(_, inner) => pending.push(inner),
                 Action::Choice(options) => pending.extend(options.iter().rev().map(|(_, inner)| inner)),
-                Action::Call(_) | Action::Tool(_) | Action::Spawn(..) | Action::Join | Action::Replay(_) => {
-                    ()
-                }
+                Action::Call(_) | Action::Tool(_) | Action::Spawn(..) | Action::Join | Action::Replay(_) => {}
             }
             Some(action)
         })

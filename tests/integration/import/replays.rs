@@ -1,0 +1,66 @@
+//! Tests what the commands answer for a replay of a real LangGraph application, whose model serves 4 calls at once.
+
+use tempfile::TempDir;
+
+use super::round_trip::ceiling;
+use crate::sweep::of_package;
+
+/// Imports the recording with this many users as `mine.toml`.
+fn imported(user_count: u32, options: &[&str]) -> TempDir {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let file =
+        of_package(&format!("tests/data/recordings/langgraph_openinference_{user_count}users.jsonl.gz"));
+    let command = ["import", &file.display().to_string(), "--out", "mine.toml", "--holdout", "0"];
+    ceiling(directory.path(), &[&command, options].concat());
+    directory
+}
+
+#[test]
+fn the_capacity_is_unknown_without_a_limit() {
+    let directory = imported(3, &[]);
+    for command in [&["find"][..], &["run", "--agents", "30"], &["explain", "--agents", "30"]] {
+        let answer = ceiling(directory.path(), &[command, &["mine.toml", "--quiet"]].concat());
+        for text in [
+            "no limit seen up to 3 calls at once; capacity unknown",
+            "tokens per minute",
+            "provider.concurrency",
+        ] {
+            assert!(answer.contains(text), "{command:?}: {answer}");
+        }
+    }
+}
+
+#[test]
+fn a_saturated_recording_gives_the_capacity_in_users_and_repeats_its_assumption() {
+    let directory = imported(30, &[]);
+    let answer = ceiling(directory.path(), &["find", "mine.toml", "--quiet"]);
+    let capacity = answer
+        .split("saturates at ")
+        .nth(1)
+        .and_then(|rest| rest.split(" users").next()?.parse::<f64>().ok());
+    assert!(capacity.is_some_and(|users| (users / 7.1 - 1.0).abs() < 0.1), "{answer}");
+    assert!(answer.contains("Assumed: provider serves in FIFO order"), "{answer}");
+}
+
+#[test]
+fn handoffs_are_the_messages_of_another_topology_at_any_number_of_jobs() {
+    let directory = imported(3, &["--set", "provider.concurrency=4"]);
+    let run = |jobs: &str| {
+        let hub = r#"topology=[{ name = "hub", coordination.hub = {} }]"#;
+        let options =
+            ["--set", hub, "--agents", "3", "--jobs", jobs, "--format", "csv", "--fresh", "--quiet"];
+        ceiling(directory.path(), &[&["run", "mine.toml"][..], &options].concat())
+    };
+    let table = run("1");
+    let mean = |metric: &str| {
+        let row = table.lines().find(|row| row.split(',').nth(3) == Some(metric));
+        row.and_then(|row| row.split(',').nth(5)?.parse::<f64>().ok()).expect("the metric has a value")
+    };
+    // Each subagent gets an instruction and returns a result.
+    assert!(
+        mean("subagents_per_task") > 5.0 && mean("messages_per_task") > 2.0 * mean("subagents_per_task"),
+        "{table}"
+    );
+    assert!((mean("model_calls_per_task") / 7.6 - 1.0).abs() < 0.03, "{table}");
+    assert_eq!(table, run("2"));
+}
