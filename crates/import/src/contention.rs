@@ -21,7 +21,7 @@ const SIGNIFICANT_HALF_WIDTHS: f64 = 2.0;
 /// The length of the window in which recent arrivals are counted, in mean durations.
 const WINDOW_TIMES: f64 = 2.0;
 /// Smaller slowdown factors are ignored.
-const SLOWDOWN_MIN: f64 = 1.1;
+pub(super) const SLOWDOWN_MIN: f64 = 1.1;
 
 /// The arrival time and the duration of a segment or call, in nanoseconds.
 pub(super) type Timed = (i64, i64);
@@ -36,16 +36,16 @@ pub(super) fn of_steps(recordings: &[Recording], shape: &Shape) -> Option<f64> {
             }
         }
     }
-    steps.into_iter().filter_map(slowdown).max_by(f64::total_cmp)
+    steps.into_iter().filter_map(|times| slowdown(times, SLOWDOWN_MIN)).max_by(f64::total_cmp)
 }
 
-/// Returns the factor by which work is slower at high load, if it is. `recorded` has the work of each recording.
-pub(super) fn slowdown(mut recorded: Vec<Vec<Timed>>) -> Option<f64> {
+/// Returns the factor by which work is slower at high load, if that is at least `least`. `recorded` has the work of each recording.
+pub(super) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64> {
     recorded.retain(|times| times.len() >= BLOCK_COUNT * TIMES_PER_BLOCK_MIN);
     recorded.iter_mut().for_each(|times| times.sort_by_key(|(arrived_ns, _)| *arrived_ns));
     let factors =
         recorded.iter().filter_map(|times| within_recording(times)).chain(between_recordings(&recorded));
-    factors.filter(|factor| factor.is_finite() && *factor >= SLOWDOWN_MIN).max_by(f64::total_cmp)
+    factors.filter(|factor| factor.is_finite() && *factor >= least).max_by(f64::total_cmp)
 }
 
 /// Within one recording, returns the mean duration after an above-average number of arrivals ÷ the mean of the other

@@ -50,6 +50,10 @@ const NON_PARAMETER_KEYS: [&str; 13] = [
     "claim",
 ];
 
+/// Parts of the keys whose values a recording replaces, or that only describe it.
+const RECORDED_KEYS: [&str; 5] =
+    ["recording.", "workload.tokens.", ".time_to_first_token", ".time_per_", ".clients_per_agent"];
+
 /// The fraction by which parameters are varied.
 pub const VARIATION_RATIO: f64 = 0.1;
 
@@ -72,6 +76,9 @@ impl ScenarioFile {
                 }
                 _ => collector.visit(key, key, value),
             }
+        }
+        if self.recording.is_some() {
+            collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));
         }
         collector.found
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ceiling_model::internal::RowKind;
 
-use super::deck::Deck;
+use super::deck::{Deck, SATURATED_RATIO};
 use super::labels::Label;
 use super::law::{Law, terms};
 use super::limits::{Evidence, Limit, Response, Subject, is_lagging};
@@ -21,10 +21,11 @@ const LATENCY_COUNT_MIN: f64 = 10.0;
 const COUNT_PER_SQUARED_SKEWNESS: f64 = 25.0;
 /// A smaller skewness is no heavy tail: an exponential distribution has 2.
 const SKEWNESS_MIN: f64 = 4.0;
-/// From this utilization upward, a limit counts as saturated.
-const SATURATED_RATIO: f64 = 0.95;
 /// Spans that take less than this fraction of a request are not checked for contention.
 const CONTENTION_RATIO_MIN: f64 = 0.01;
+
+/// A server that batches calls is only a little slower at a low load, but much slower at its limit.
+const BATCH_SLOWDOWN_MIN: f64 = 1.03;
 
 /// A warning or an assumption.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -138,19 +139,21 @@ fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> O
         .map(|(label, nodes)| (*label, without_token_effects(requests, nodes)))
         .filter(|(_, times)| is_material(times, least_ns));
     let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| is_material(times, least_ns / 10.0));
-    let slowdowns =
-        of_leaves.chain(of_gaps).filter_map(|(label, times)| Some((label, contention::slowdown(times)?)));
+    let is_unlimited_model = |label: Label| {
+        let covers = |limit: &Limit| matches!(&limit.subject, Subject::Models { labels, .. } if labels.contains(&label));
+        structure.models().any(|model| model.label == label) && !limits.iter().any(covers)
+    };
+    let slowdowns = of_leaves.chain(of_gaps).filter_map(|(label, times)| {
+        let least = if is_unlimited_model(label) { BATCH_SLOWDOWN_MIN } else { contention::SLOWDOWN_MIN };
+        Some((label, contention::slowdown(times, least)?))
+    });
     let (label, factor) = slowdowns.max_by(|one, other| one.1.total_cmp(&other.1))?;
-    let is_model = structure.models().any(|model| model.label == label);
-    let is_limited = limits
-        .iter()
-        .any(|limit| matches!(&limit.subject, Subject::Models { labels, .. } if labels.contains(&label)));
     let (subject, remedy) = match label {
         Label::NONE => ("the gaps between spans".to_owned(), "check whether the process is short of CPU"),
-        _ if is_model && !is_limited => (
+        _ if is_unlimited_model(label) => (
             format!("`{}`", requests.labels.text(label)),
-            "retries inside the client library and a server that batches calls are likely causes. Pass the limit to \
-             `ceiling import --set provider.concurrency=N`",
+            "if the server batches calls, or the client library retries them, import again with \
+             `--set provider.concurrency=N`, which accounts for this",
         ),
         _ => (
             format!("`{}`", requests.labels.text(label)),

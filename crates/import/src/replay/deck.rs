@@ -23,7 +23,9 @@ pub(super) const SPAN_COUNT_MAX: usize = 250_000;
 const REQUEST_COUNT_MIN: usize = 30;
 /// From this offered load upward, a recording with open arrivals counts as overloaded.
 const OVERLOAD_RATIO: f64 = 0.98;
-/// So does one in which this fraction of the requests was abandoned after rejections.
+/// From this utilization upward, a limit counts as saturated. Closed-loop users cannot offer more.
+pub(super) const SATURATED_RATIO: f64 = 0.95;
+/// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
 const ABANDONED_RATIO_MIN: f64 = 0.01;
 /// A pause of this many mean latencies ends a session of open arrivals, so that runs need not cover idle days.
 const PAUSE_FACTOR: f64 = 100.0;
@@ -147,7 +149,8 @@ impl Strain {
             recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();
         let is_overloaded = recording.workflows.len() >= REQUEST_COUNT_MIN
             && (abandoned_count as f64 >= ABANDONED_RATIO_MIN * recording.workflows.len() as f64
-                || !load.is_closed() && (utilization >= OVERLOAD_RATIO || has_growing_latency(recording)));
+                || utilization >= if load.is_closed() { SATURATED_RATIO } else { OVERLOAD_RATIO }
+                || !load.is_closed() && has_growing_latency(recording));
         Strain { utilization, is_overloaded }
     }
 }

@@ -66,8 +66,14 @@ impl<'a> SamplingError<'a> {
                     let of_cycle = self.of_ratio(|request| self.cycle_s(request).unwrap_or(1.0), |_| 1.0);
                     of_cycle.max(utilization * of_load())
                 }
+                // Closed-loop users keep a saturated resource busy, whatever their requests need.
                 BusiestResource | HottestStation | OfferedLoad | HubCpu | ProviderBusy | ProviderTokens
-                | ProviderRequests => of_load(),
+                | ProviderRequests => {
+                    self.think_s().map_or(of_load(), |_| of_load().min((1.0 / value - 1.0).abs()))
+                }
+                ModelCalls => self.of_total(|op| op.is_call().into()),
+                ToolCalls => self.of_total(|op| op.is_tool().into()),
+                Subagents => self.of_total(|op| op.is_subagent().into()),
                 InputTokens => per_request(Counted::InputTokens),
                 OutputTokens => per_request(Counted::OutputTokens),
                 Cost | CostPerRequest | CostPerDay => per_request(Counted::Cost),

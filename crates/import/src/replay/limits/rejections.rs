@@ -69,7 +69,10 @@ impl<'a> Attempts<'a> {
             .filter(|call| call.outcome == Outcome::Done)
             .map(|call| call.recorded_ns() as f64)
             .collect();
-        let quick_ns = (QUICK_RATIO * answered.quantile(0.5)) as i64;
+        // If the spans state which calls were rejected, other failures are no rejections.
+        let are_marked =
+            calls().filter(|call| call.outcome == Outcome::Rejected).count() >= REJECTION_COUNT_MIN;
+        let quick_ns = if are_marked { 0 } else { (QUICK_RATIO * answered.quantile(0.5)) as i64 };
         let (rejected, accepted): (Vec<&Node>, Vec<&Node>) =
             calls().partition(|call| is_rejected(call, quick_ns));
         let rejected_ns: Vec<i64> = rejected.iter().map(|call| call.start_ns).collect();

@@ -129,6 +129,11 @@ impl Replay {
 }
 
 impl ReplayOp {
+    /// Whether it is a tool call.
+    pub fn is_tool(&self) -> bool {
+        matches!(self, ReplayOp::Work { activity: Activity::Tool, .. })
+    }
+
     /// Whether the instruction is a model call.
     pub fn is_call(&self) -> bool {
         matches!(self, ReplayOp::Call { .. })
