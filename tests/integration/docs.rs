@@ -94,6 +94,11 @@ fn documented_commands_print_the_output_shown_with_tools() {
         "docs/how-to/follow-one-task.md",
     ] {
         let directory = temp_directory();
+        // Some pages read the recordings of the repository.
+        assert_success(
+            &run(directory.path(), &format!("ln -s '{}' tests", of_package("tests").display())),
+            "ln",
+        );
         let consoles = blocks(page).into_iter().filter(|block| block.language == "console");
         for (command, shown) in consoles.flat_map(|block| transcript(&block.text)) {
             // As in an interactive shell, a failing command does not end the session, and stderr is part of the output.

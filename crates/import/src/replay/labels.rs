@@ -104,7 +104,7 @@ impl Labels {
         let is_taken = |text: &str| self.texts.iter().any(|other| other == text);
         let text = match is_numbered {
             true => format!("{} {}", noun.text(), self.counts[noun as usize]),
-            false if is_taken(&key.1) => format!("{} {}", key.1, noun.text()),
+            false if is_taken(&key.1) && key.1 != noun.text() => format!("{} {}", key.1, noun.text()),
             false => key.1.clone(),
         };
         let label = Label(self.texts.len() as u16);

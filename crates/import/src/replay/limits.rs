@@ -114,18 +114,18 @@ impl Finder<'_> {
         describe: impl Fn(Limit, &T) -> Limit,
     ) {
         for findings in all {
-            if self.groups.is_explained(&findings.group) {
+            let (chosen, has_changed) = findings.chosen(self.requests);
+            let limit =
+                Limit { has_changed, ..Limit::new(findings.group.subject(), chosen.supply, chosen.count) };
+            let limit = describe(limit, &chosen.detail);
+            if self.groups.is_explained(&findings.group) || self.groups.is_echo(&findings.group, &limit) {
                 continue;
             }
-            let (chosen, has_changed) = findings.chosen(self.requests);
             for (nodes, own) in
                 self.groups.members(self.requests, &findings.group).iter().zip(&findings.by_recording)
             {
                 remove(self.requests, nodes, own.as_ref().unwrap_or(chosen));
             }
-            let limit =
-                Limit { has_changed, ..Limit::new(findings.group.subject(), chosen.supply, chosen.count) };
-            let limit = describe(limit, &chosen.detail);
             self.groups.explain(self.requests, &findings.group, &limit);
             self.limits.push(limit);
         }

@@ -13,6 +13,11 @@ use crate::recording::Recording;
 use crate::sample::Sample;
 use crate::workflow::{self, Workflow};
 
+/// A span that starts at most this long before another belongs to its start.
+pub(super) const RECEIPT_NS_MAX: i64 = 1_000_000;
+/// The most nodes that belong to one start.
+const ENTRY_COUNT_MAX: usize = 80;
+
 /// A span of a request. The nodes of a request are in depth-first order, and siblings are sorted by their start.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Node {
@@ -41,8 +46,8 @@ pub(super) struct Node {
     pub(super) process: Label,
     pub(super) kind: RowKind,
     pub(super) outcome: Outcome,
-    /// Whether a wait for a unit was removed from its gap, so that the time of the rest is not known.
-    pub(super) has_waited: bool,
+    /// Whether its gap may contain a wait for a unit, so that it is no evidence of CPU time.
+    pub(super) may_wait: bool,
     /// Whether the span outlasts its parent.
     pub(super) is_background: bool,
 }
@@ -223,13 +228,16 @@ impl Requests {
         }
     }
 
-    /// The nodes whose gaps directly precede the start of `node`: itself, and the ancestors that begin with it.
+    /// The nodes whose gaps directly precede the start of `node`: itself, the ancestors that begin with it, and a sibling
+    /// just before them, such as the receipt of a message.
     pub(super) fn entry(&self, node: u32) -> impl Iterator<Item = u32> {
-        let above = |node: &u32| {
+        let start_ns = self.node(node).start_ns;
+        let before = move |node: &u32| {
             let Node { parent, predecessor, .. } = *self.node(*node);
-            (predecessor == parent && parent != *node).then_some(parent)
+            let is_receipt = start_ns - self.node(predecessor).start_ns <= RECEIPT_NS_MAX;
+            (predecessor != *node && (predecessor == parent || is_receipt)).then_some(predecessor)
         };
-        std::iter::successors(Some(node), above)
+        std::iter::successors(Some(node), before).take(ENTRY_COUNT_MAX)
     }
 
     /// For each node, its duration without the waits that were removed.

@@ -208,7 +208,7 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
         start_ns: span.start_ns,
         end_ns: span.end_ns,
         gap_ns: 0,
-        has_waited: false,
+        may_wait: false,
         own_ns: 0,
         tokens: ByToken {
             input: input - cache_write,

@@ -68,3 +68,35 @@ fn a_hidden_lock_causes_a_warning_but_random_slow_periods_do_not() {
     assert!(warns(|at_s| lock.serve(at_s + 1.0, 2.0).end_s - at_s));
     assert!(!warns(|at_s| Rng((at_s / 60.0) as u64).lognormal(5.0, 0.5)));
 }
+
+#[test]
+fn a_lock_inside_a_pool_of_workers_is_found_together_with_it() {
+    // Six workers each think for 3 s, and then use a lock for 0.6 s. A span starts when its wait has ended.
+    let (mut rng, mut text, mut lock) = (Rng(7), String::new(), Pool::of(1));
+    let arrivals = rng.arrivals(1.3, 900.0);
+    let (mut free_s, mut next) = (vec![0.0_f64; 6], 0);
+    let mut thinking: Vec<(f64, f64, usize)> = Vec::new();
+    while next < arrivals.len() || !thinking.is_empty() {
+        free_s.sort_by(|one, other| other.total_cmp(one));
+        thinking.sort_by(|one, other| other.0.total_cmp(&one.0));
+        let start_s = free_s.last().zip(arrivals.get(next)).map(|(free_s, at_s)| free_s.max(*at_s));
+        if let Some(start_s) =
+            start_s.filter(|start_s| thinking.last().is_none_or(|first| *start_s < first.0))
+        {
+            free_s.pop();
+            thinking.push((start_s + rng.lognormal(3.0, 0.5), start_s, next));
+            next += 1;
+        } else if let Some((thought_s, start_s, number)) = thinking.pop() {
+            let served = lock.serve(thought_s, rng.lognormal(0.6, 0.5));
+            free_s.push(served.end_s);
+            text += &span(number, "r", "", "app", "invoke_workflow w", arrivals[number]..served.end_s, false);
+            text += &span(number, "a", "r", "app", "invoke_agent bot", start_s..served.end_s, false);
+            text += &span(number, "c", "a", "app", "chat m", start_s..thought_s, false);
+            text += &span(number, "t", "a", "app", "execute_tool git", served.start_s..served.end_s, false);
+        }
+    }
+    let imported = forecast(&text);
+    assert_near(&imported, "resource.git lock.units", 1.0, 0.0);
+    assert_near(&imported, "resource.bot pool.units", 6.0, 0.0);
+    assert_part(&imported, "bot", "mean_s", 3.6, 0.05);
+}

@@ -80,7 +80,7 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
         let before = (
             requests.node(node.parent),
             node.start_ns,
-            if is_after_rejection || node.has_waited { 0 } else { node.gap_ns },
+            if is_after_rejection || node.may_wait { 0 } else { node.gap_ns },
             false,
         );
         for (span, until_ns, length_ns, is_tail) in [before, (node, node.end_ns, node.own_ns, true)] {

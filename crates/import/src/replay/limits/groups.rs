@@ -1,12 +1,13 @@
 //! The groups of spans that may share a limit.
 
 use std::cmp::Reverse;
+use std::ops::RangeInclusive;
 
 use ceiling_model::internal::RowKind;
 
 use super::limit::{Evidence, Limit, Subject};
 use crate::replay::labels::Label;
-use crate::replay::requests::Requests;
+use crate::replay::requests::{Node, RECEIPT_NS_MAX, Requests};
 
 /// The most names that are tested by themselves. Those with the most time are chosen.
 const NAME_COUNT_MAX: usize = 48;
@@ -28,6 +29,8 @@ pub(super) struct Groups {
     /// The labels in use with their kinds, in descending order of total time.
     ranked: Vec<(Label, RowKind)>,
     is_explained: Vec<bool>,
+    /// By label: the sizes at which a plateau of its spans would only repeat a known one, inside or around them.
+    echoes: Vec<Vec<RangeInclusive<f64>>>,
 }
 
 impl Group {
@@ -55,7 +58,12 @@ impl Groups {
             nodes[label.index()].iter().map(|node| i128::from(requests.node(*node).recorded_ns())).sum()
         };
         ranked.sort_by_cached_key(|(label, _)| Reverse(total_ns(*label)));
-        Groups { is_explained: vec![false; nodes.len()], nodes, ranked }
+        Groups {
+            is_explained: vec![false; nodes.len()],
+            echoes: vec![Vec::new(); nodes.len()],
+            nodes,
+            ranked,
+        }
     }
 
     /// The groups that are not explained yet: each name, all models, all tools, and combinations of the main ones.
@@ -114,26 +122,47 @@ impl Groups {
         group.labels.iter().any(|label| self.is_explained[label.index()])
     }
 
-    /// Marks a group as explained by `limit`, together with the spans that show the same limit: those that only wrap
-    /// it and, for a plateau, those that run while a unit is held.
+    /// Whether `limit`, which was found for `group`, only repeats a known plateau.
+    pub(super) fn is_echo(&self, group: &Group, limit: &Limit) -> bool {
+        let repeats = |label: &Label| {
+            self.echoes[label.index()].iter().any(|sizes| sizes.contains(&limit.supply.amount()))
+        };
+        limit.evidence == Evidence::Plateau && group.labels.iter().any(repeats)
+    }
+
+    /// Marks a group as explained by `limit`, together with the spans that only wrap it. A plateau also shows in the spans
+    /// that run while a unit is held, and in those around them.
     pub(super) fn explain(&mut self, requests: &Requests, group: &Group, limit: &Limit) {
-        let mut is_related = vec![false; requests.nodes.len()];
+        let [mut is_own, mut is_inside, mut is_around] = [(); 3].map(|()| vec![false; requests.nodes.len()]);
         for node in group.labels.iter().flat_map(|label| &self.nodes[label.index()]) {
             let holder =
                 if matches!(limit.subject, Subject::Opened(_)) { requests.node(*node).parent } else { *node };
-            let end = if limit.evidence == Evidence::Plateau {
-                requests.node(holder).subtree_end
-            } else {
-                node + 1
+            is_inside[*node as usize..requests.node(holder).subtree_end as usize].fill(true);
+            // The receipt and the reply of a worker lie just outside its span.
+            let Node { end_ns, subtree_end: next, request, .. } = *requests.node(holder);
+            let is_reply = |next: &u32| {
+                requests.nodes_of(request).contains(next)
+                    && requests.node(*next).end_ns <= end_ns + RECEIPT_NS_MAX
             };
-            is_related[*node as usize..end as usize].fill(true);
+            requests
+                .entry(holder)
+                .chain(Some(next).filter(is_reply))
+                .for_each(|near| is_around[near as usize] = true);
+            requests.ancestors(holder).for_each(|above| is_around[above as usize] = true);
             let wrappers =
                 requests.ancestors(holder).take_while(|above| requests.children(*above).nth(1).is_none());
-            wrappers.chain([holder]).for_each(|above| is_related[above as usize] = true);
+            wrappers.chain([holder, *node]).for_each(|own| is_own[own as usize] = true);
         }
-        for (nodes, is_explained) in self.nodes.iter().zip(&mut self.is_explained) {
-            *is_explained |=
-                10 * nodes.iter().filter(|node| is_related[**node as usize]).count() > 9 * nodes.len();
+        let size = limit.supply.amount();
+        for (label, nodes) in self.nodes.iter().enumerate() {
+            let are_most = |marks: &[bool]| {
+                10 * nodes.iter().filter(|node| marks[**node as usize]).count() > 9 * nodes.len()
+            };
+            self.is_explained[label] |= are_most(&is_own);
+            if limit.evidence == Evidence::Plateau {
+                self.echoes[label].extend(are_most(&is_inside).then_some(0.9 * size..=f64::MAX));
+                self.echoes[label].extend(are_most(&is_around).then_some(0.9 * size..=1.1 * size));
+            }
         }
     }
 }

@@ -16,6 +16,8 @@ const WINDOWS_NS: [i64; 4] = [200_000, 1_000_000, 5_000_000, 50_000_000];
 const BLOCKED_COUNT_MIN: f64 = 5.0;
 /// Handovers are counted among the starts that bring the number of open spans to this fraction of the maximum.
 const HIGH_RATIO: f64 = 0.9;
+/// If fewer starts than this fraction seem not to have waited, their handovers were probably missed.
+const FREE_RATIO_MIN: f64 = 0.1;
 /// The most consecutive spans that are tested.
 const HOLD_COUNT_MAX: usize = 50_000;
 
@@ -148,19 +150,20 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
         starts.iter().filter(|start| start.1).map(|(hold, _)| (hold.lane, hold.from_ns)).collect();
     handovers.sort_unstable();
     // A handover is missed if a span that held a unit is not in the recording. In a long queue, such a start has waited too.
-    let is_saturated = 2 * starts.iter().filter(|start| start.1 && is_inner(start.0)).count()
-        > holds.iter().filter(|hold| is_inner(hold)).count();
+    let inner_count = holds.iter().filter(|hold| is_inner(hold)).count();
+    let is_saturated = 2 * starts.iter().filter(|start| start.1 && is_inner(start.0)).count() > inner_count;
     let spans_handover = |hold: &Hold| {
         let next = handovers.partition_point(|at| *at <= (hold.lane, hold.from_ns - wait_ns(hold)));
         handovers.get(next).is_some_and(|at| *at < (hold.lane, hold.from_ns))
     };
-    let (waited, free): (Vec<&(&Hold, bool)>, Vec<_>) =
-        starts.iter().partition(|(hold, is_handover)| *is_handover || is_saturated && spans_handover(hold));
-    let free: Sample =
-        free.iter().filter(|start| is_inner(start.0)).map(|start| wait_ns(start.0) as f64).collect();
-    let usual_ns = if free.count() > 0 { free.quantile(0.5) as i64 } else { 0 };
-    let excesses: Vec<(u32, i64)> =
-        waited.iter().map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns)).collect();
+    let has_waited =
+        |(hold, is_handover): &&(&Hold, bool)| *is_handover || is_saturated && spans_handover(hold);
+    let free = starts.iter().filter(|start| !has_waited(start) && is_inner(start.0));
+    let free: Sample = free.map(|start| wait_ns(start.0) as f64).collect();
+    let is_always_full = (free.count() as f64) <= FREE_RATIO_MIN * inner_count as f64;
+    let usual_ns = if is_always_full { 0 } else { free.quantile(0.5) as i64 };
+    let waited = starts.iter().filter(|start| is_always_full || has_waited(start));
+    let excesses: Vec<(u32, i64)> = waited.map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns)).collect();
     for (node, excess_ns) in excesses.into_iter().filter(|(_, excess_ns)| *excess_ns > 0) {
         let longest = requests.entry(node).max_by_key(|node| requests.node(*node).gap_ns).unwrap_or(node);
         let time_ns = match shape {
@@ -168,9 +171,9 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
             _ => &mut requests.node_mut(longest).gap_ns,
         };
         *time_ns = (*time_ns - excess_ns).max(0);
-        for above in requests.entry(node).collect::<Vec<u32>>() {
-            requests.node_mut(above).has_waited = true;
-        }
+    }
+    for node in holds.iter().flat_map(|hold| requests.entry(hold.node)).collect::<Vec<u32>>() {
+        requests.node_mut(node).may_wait = true;
     }
 }
 
