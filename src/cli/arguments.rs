@@ -57,7 +57,8 @@ pub(super) enum CliCommand {
     /// Find how many agents each topology supports, and its bottleneck.
     ///
     /// Searches for the ceiling: the largest number of agents that stays within all limits. Use --over to search for a
-    /// load instead, or --knob to find the setting that a given load needs.
+    /// load instead, or --knob to find the setting that a given load needs. For imported traces, it searches the users or the
+    /// requests per second.
     #[command(
         after_help = "Example:\n  ceiling find scenarios/hub_ceiling.toml --limit \"hub CPU <= 80 %\" --precision 2%\n\
             Prints the ceiling of each topology with its 95 % confidence interval, and writes\n\
@@ -74,8 +75,8 @@ pub(super) enum CliCommand {
     Explain(super::explain::ExplainOptions),
     /// Build a scenario from traces, transcripts, job logs or load tests.
     #[command(after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\n\
-            Writes the scenario to mine.toml and the measured durations to mine.csv, and reports\n\
-            how well the scenario predicts the last third of the recording.\n\n\
+            Writes the scenario to mine.toml and the recorded requests to mine.csv. Reports the\n\
+            limits that it has found, and a backtest against the last third of the recording.\n\n\
             Next:\n  ceiling find mine.toml\n\
             Finds how many agents that system supports. See docs/how-to/import-your-system.md.")]
     Import(super::import::ImportOptions),

@@ -59,19 +59,21 @@ pub(super) struct ExplainOptions {
     quiet: bool,
 }
 
-/// Makes `--agents` required, and documents it as a single number.
+/// Documents `--agents` as a single number.
 pub(super) fn single_agent_count(agents: Arg) -> Arg {
-    agents.required(true).value_name("N").help("Number of agents to simulate for the latency breakdown")
+    agents
+        .value_name("N")
+        .help("Number of agents to simulate for the latency breakdown. Required if the scenario has several")
 }
 
 /// Runs the scenario at one agent count, measures the sensitivity of its ceilings, and writes both results.
 pub(super) fn explain(options: &ExplainOptions) -> Outcome {
-    if options.changes.agents.len() != 1 {
+    let input = load(&options.scenario, &options.changes)?;
+    let mut loaded = input.loaded.combination(0);
+    if loaded.scenario.agent_counts.len() != 1 {
         let message = "`explain` takes a single agent count";
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
-    let input = load(&options.scenario, &options.changes)?;
-    let mut loaded = input.loaded.combination(0);
     let job_count = fit_into_memory(&mut loaded, options)?;
     let folder = folder(&input, options);
     check_folder(&input, folder.path())?;

@@ -30,11 +30,11 @@ pub(super) struct ImportOptions {
     /// directory.
     #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
     out: PathBuf,
-    /// Hold out the last FRACTION of the recording to test the scenario's forecast, such as 1/3 or 30%. Use 0 to skip
+    /// Hold out the last FRACTION of the recording for the backtest, such as 1/3 or 30%. Use 0 to skip
     /// the test.
     #[arg(long, value_name = "FRACTION", default_value = "1/3", value_parser = holdout_fraction)]
     holdout: f64,
-    /// Test the forecast against a separate recording instead of the end of this one.
+    /// Run the backtest against a separate recording instead of the end of this one.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     holdout_file: Vec<PathBuf>,
     /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,
@@ -48,7 +48,7 @@ pub(super) struct ImportOptions {
     /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. Can be repeated.
     #[arg(long, value_name = "KEY=N", value_parser = limit)]
     set: Vec<(String, NonZeroU32)>,
-    /// Replace the names of roles and steps with numbers.
+    /// Replace all recorded names with numbers.
     #[arg(long)]
     anonymous: bool,
     /// Overwrite existing output files.

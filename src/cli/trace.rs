@@ -72,9 +72,9 @@ pub(super) struct TraceOptions {
     quiet: bool,
 }
 
-/// Makes `--agents` required, and documents it as a single number.
+/// Documents `--agents` as a single number.
 pub(super) fn single_agent_count(agents: Arg) -> Arg {
-    agents.required(true).value_name("N").help("Number of agents to simulate")
+    agents.value_name("N").help("Number of agents to simulate. Required if the scenario has several")
 }
 
 fn task_address(text: &str) -> Result<TaskAddress, String> {
@@ -92,12 +92,12 @@ fn duration(text: &str) -> Result<SimDuration, String> {
 
 /// Traces a task, prints the components of its latency, and writes any requested files.
 pub(super) fn trace_task(options: &TraceOptions) -> Outcome {
-    if options.changes.agents.len() != 1 {
+    let input = load(&options.scenario, &options.changes)?;
+    let loaded = input.loaded.combination(0);
+    if loaded.scenario.agent_counts.len() != 1 {
         let message = "`trace` takes a single agent count";
         return Err(Failure::usage(message).help("pass one number, such as `--agents 200`"));
     }
-    let input = load(&options.scenario, &options.changes)?;
-    let loaded = input.loaded.combination(0);
     let scenario = &loaded.scenario;
     check_outputs(options)?;
     let run = request(&loaded, options)?;

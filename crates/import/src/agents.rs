@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::occupancy::peak;
-use super::record::Name;
 use super::recording::Recording;
-use super::shape::Shape;
 use super::workflow::Segment;
 
 /// Returns the peak number of agents or workers that were present at the same time. A worker is present from its first
@@ -36,20 +34,8 @@ fn have_multiple_slots<'p>(segments: impl Iterator<Item = &'p Segment>) -> bool 
     overlaps.count() * 10 > all.len()
 }
 
-/// Returns the number of distinct agents in each role, or an empty list if any span has no agent ID.
-pub(super) fn instance_counts(
-    shape: &Shape,
-    workflows: &[Vec<Segment>],
-    roles: &BTreeMap<Name, String>,
-) -> Vec<(String, u32)> {
-    let mut instances: BTreeMap<Name, BTreeSet<u64>> = BTreeMap::new();
-    for segments in workflows {
-        for (step, segment) in shape.steps.iter().zip(segments) {
-            if segment.instance == 0 {
-                return Vec::new();
-            }
-            instances.entry(step.agent).or_default().insert(segment.instance);
-        }
-    }
-    instances.iter().map(|(agent, ids)| (roles[agent].clone(), ids.len() as u32)).collect()
+/// Returns the number of distinct workers, or 0 if any job names none.
+pub(super) fn instance_count(workflows: &[Vec<Segment>]) -> u32 {
+    let instances: BTreeSet<u64> = workflows.iter().flatten().map(|segment| segment.instance).collect();
+    if instances.contains(&0) { 0 } else { instances.len() as u32 }
 }

@@ -46,8 +46,8 @@ type Detector = fn(&[&Workflow]) -> Option<Clients>;
 /// The methods that detect clients, most reliable first, each with its description for the report.
 const DETECTORS: [(Detector, &str); 3] = [
     (by_session, "time between the requests of one conversation or client"),
-    (by_restart, "inferred: a new workflow starts whenever another ends"),
-    (by_absence_of_overlap, "inferred: one client, because no two workflows overlap"),
+    (by_restart, "inferred: new work starts whenever other work ends"),
+    (by_absence_of_overlap, "inferred: one client, because no work overlaps"),
 ];
 
 /// The number of equal time intervals from which the confidence interval of the arrival rate is computed.

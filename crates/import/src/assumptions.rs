@@ -21,7 +21,7 @@ impl Writer<'_> {
             self.assume(
                 "each workflow is a single step of one agent, because the workflows have no common \
                      sequence of steps",
-                "record a span, with its parent, for each agent invocation",
+                "log the name of each job, in a column named `name`",
             );
         } else if system.modeled_fraction < 0.995 {
             let rest = 100.0 * (1.0 - system.modeled_fraction);
@@ -73,8 +73,7 @@ impl Writer<'_> {
         if system.is_open() {
             self.assume(
                 "the workload is open: work arrives regardless of the work in progress",
-                "record `gen_ai.conversation.id`, so that the import can detect clients that wait \
-                         for responses",
+                "find out whether clients wait for one job before they submit the next",
             );
         }
         if system.assumes_agents() {

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::privacy::public_name;
+use super::privacy::public_span_name;
 use super::record::{Name, Record, Span};
 
 /// Offsets up to this size are treated as network latency, not as clock skew.
@@ -31,7 +31,7 @@ pub(super) fn correct(record: &mut Record) {
         span.queued_ns = span.queued_ns.map(|queued_ns| queued_ns + offset_ns);
     }
     for (service, offset_ns) in &offsets {
-        let service = public_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
+        let service = public_span_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
         let service = service.as_deref().unwrap_or("a service");
         let offset_s = *offset_ns as f64 / 1e9;
         let direction = if offset_s > 0.0 { "behind" } else { "ahead of" };

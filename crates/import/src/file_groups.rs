@@ -41,9 +41,30 @@ struct FileGroup {
     is_job_log: bool,
 }
 
+/// Whether more than one in twenty requests overlaps one of the same session in another group. A user waits for each
+/// response, so the groups are then separate runs that reuse their IDs.
+fn are_sessions_repeated(spans: &[Span], first: &[usize]) -> bool {
+    let request = |trace: &[Span]| {
+        let session = trace.iter().map(|span| span.session).find(|session| *session != 0)?;
+        let (starts_ns, ends_ns) =
+            (trace.iter().map(|span| span.start_ns), trace.iter().map(|span| span.end_ns));
+        Some((session, starts_ns.min()?, ends_ns.max()?, first[usize::from(trace[0].file)]))
+    };
+    let mut requests: Vec<(u64, i64, i64, usize)> =
+        spans.chunk_by(|one, other| one.trace == other.trace).filter_map(request).collect();
+    requests.sort_unstable();
+    let collides = |pair: &&[(u64, i64, i64, usize)]| {
+        let [(session, _, end_ns, group), (next_session, start_ns, _, next_group)] = [pair[0], pair[1]];
+        session == next_session && start_ns < end_ns && group != next_group
+    };
+    20 * requests.windows(2).filter(collides).count() > requests.len()
+}
+
 /// Merges groups that overlap in time, such as one log per worker or per workflow. Groups of several traces that share
-/// workers stay separate, because they are repeated runs of a system.
+/// workers stay separate, because they are repeated runs of a system. So do groups in which the same users are active at
+/// the same time.
 fn join_overlapping(spans: &[Span], first: &mut [usize]) {
+    let are_sessions_repeated = are_sessions_repeated(spans, first);
     let mut group: BTreeMap<usize, FileGroup> = BTreeMap::new();
     for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
         let one = group.entry(first[usize::from(trace[0].file)]).or_insert_with(|| FileGroup {
@@ -55,6 +76,7 @@ fn join_overlapping(spans: &[Span], first: &mut [usize]) {
         one.is_job_log = trace.iter().all(|span| span.kind == SpanKind::Job);
         for span in trace {
             (one.start_ns, one.end_ns) = (one.start_ns.min(span.start_ns), one.end_ns.max(span.end_ns));
+            one.workers.extend(Some(span.session).filter(|session| are_sessions_repeated && *session != 0));
             one.workers.extend(Some(span.instance).filter(|instance| *instance != 0));
         }
     }

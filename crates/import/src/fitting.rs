@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::agents::{agent_count, instance_counts};
+use super::agents::{agent_count, instance_count};
 use super::arrivals::Arrivals;
 use super::contention;
 use super::correlation::{Epochs, within_workflows};
@@ -66,7 +66,7 @@ impl System {
         let matching_workflows: Vec<Vec<Segment>> =
             settled.filter_map(|workflow| shape.segments(workflow)).collect();
         if self.kinds.is_empty() {
-            self.instance_counts = instance_counts(shape, &matching_workflows, roles);
+            self.instance_count = instance_count(&matching_workflows);
             self.round_s = round_s(&matching_workflows);
             self.correlation = within_workflows(&matching_workflows);
         }

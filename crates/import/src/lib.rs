@@ -6,7 +6,8 @@
 //!           (formats) └─▶ load tests (load_test) ───────────────────────────────┘
 //! ```
 //!
-//! The scenario and the report contain only times, token counts and the names of roles, steps and tools. They contain
+//! The scenario and the report contain only times, token counts and the names of agents, models, tools, spans,
+//! services and jobs. They contain
 //! no prompts, responses, paths or hosts.
 //!
 //! A [`Record`] holds all the input. It has one or more *recordings*, each a continuous period of observation. The
@@ -186,7 +187,7 @@ impl Import {
     }
 
     /// Builds a scenario from `files`, and compares its forecast with the end of those files, or with the recording in
-    /// `held_back`. `table_name` is the name of the CSV file, next to the scenario, from which it samples durations.
+    /// `held_back`. `table_name` is the name of the CSV file, next to the scenario, that has its requests or durations.
     ///
     /// # Errors
     /// If a file cannot be read, or the files contain no durations.

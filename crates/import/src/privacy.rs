@@ -7,42 +7,34 @@ const WORDS_MAX: usize = 6;
 const CHARACTERS_MAX: usize = 60;
 /// A word of a script without spaces is treated as free text if it has more characters.
 const UNSPACED_COUNT_MAX: usize = 8;
+/// The words that instrumentations put before or after a dot.
+const KINDS: [&str; 6] = ["agent", "chain", "llm", "task", "tool", "workflow"];
+/// The suffixes that identify a host name with only one dot.
+const DOMAINS: [&str; 10] = ["com", "net", "org", "dev", "cloud", "internal", "local", "lan", "corp", "svc"];
 
-/// The words that may follow a dot. Any other word may end a host name or a file name.
-const METHODS: [&str; 28] = [
-    "agent",
-    "answer",
-    "call",
-    "chain",
-    "chat",
-    "complete",
-    "completion",
-    "completions",
-    "connect",
-    "create",
-    "embed",
-    "execute",
-    "generate",
-    "invoke",
-    "kickoff",
-    "llm",
-    "plan",
-    "predict",
-    "query",
-    "request",
-    "response",
-    "retrieve",
-    "run",
-    "search",
-    "step",
-    "task",
-    "tool",
-    "workflow",
+/// The extensions that identify a file name.
+const EXTENSIONS: [&str; 16] = [
+    "csv", "doc", "docx", "html", "jpg", "json", "jsonl", "parquet", "pdf", "png", "pptx", "txt", "xls",
+    "xlsx", "yaml", "zip",
 ];
 
 /// Truncates a name before its first word that may be a path, a host, a user or a value. Returns `None` if nothing
 /// remains, or if the name has too many words.
 pub(super) fn public_name(name: &str) -> Option<String> {
+    truncated(name, is_private)
+}
+
+/// Like [`public_name`], for the name of a span. Code often builds these from data, so any word with a dot that does not
+/// look like a method or a version counts as a host.
+pub(super) fn public_span_name(name: &str) -> Option<String> {
+    let has_domain =
+        |word: &str| word.rsplit_once('.').is_some_and(|(first, last)| !is_method_or_version(first, last));
+    truncated(name, |word| {
+        is_private(word) || has_domain(word.trim_matches(|character: char| !character.is_alphanumeric()))
+    })
+}
+
+fn truncated(name: &str, is_private: impl Fn(&str) -> bool) -> Option<String> {
     let words = name.split(|character: char| character.is_whitespace() || character.is_control());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
     let public: Vec<&str> = words.iter().copied().take_while(|word| !is_private(word)).collect();
@@ -53,9 +45,8 @@ pub(super) fn public_name(name: &str) -> Option<String> {
 fn is_private(word: &str) -> bool {
     let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
     let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-    let has_domain = bare
-        .rsplit_once('.')
-        .is_some_and(|(first, last)| first.contains('.') || !is_method_or_version(first, last));
+    let has_domain =
+        bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || ends_host_or_file(last));
     let is_text = word.chars().filter(|character| is_unspaced(*character)).count() > UNSPACED_COUNT_MAX;
     let is_key = bare.starts_with("sk-")
         || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric));
@@ -66,10 +57,20 @@ fn is_private(word: &str) -> bool {
         || is_text
 }
 
-/// Whether `first.last` is a name such as `agent.plan`, `Planner.make_plan` or `model-4.1`.
+/// Returns `true` for a known suffix, or for any two letters, which may be a country domain or a source file extension.
+fn ends_host_or_file(ending: &str) -> bool {
+    let is_short = ending.len() == 2 && ending.bytes().all(|character| character.is_ascii_alphabetic());
+    is_short || DOMAINS.iter().chain(&EXTENSIONS).any(|known| known.eq_ignore_ascii_case(ending))
+}
+
+/// Whether `first.last` is a name such as `planner.agent`, `Planner.make_plan` or `model-4.1`.
 fn is_method_or_version(first: &str, last: &str) -> bool {
     let is_version = first.ends_with(char::is_numeric) && last.starts_with(char::is_numeric);
-    is_version || last.contains('_') || METHODS.iter().any(|known| known.eq_ignore_ascii_case(last))
+    let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
+    is_version
+        || is_class && last.starts_with(char::is_lowercase)
+        || KINDS.contains(&first)
+        || KINDS.contains(&last)
 }
 
 /// Whether a character is Thai, Lao, Tibetan, Burmese, Khmer, Japanese or Chinese.
@@ -90,17 +91,19 @@ mod tests {
 
     #[test]
     fn hosts_and_files_are_removed_but_methods_and_versions_are_kept() {
-        for name in [
-            "read DB01.CORP",
-            "read example.de",
-            "read salaries.xlsx",
-            "read db.prod",
-            "read 请总结张三的病历并告诉我",
-        ] {
+        for name in ["read DB01.CORP", "read example.de", "read salaries.xlsx"] {
             assert_eq!(public_name(name).as_deref(), Some("read"));
         }
-        for name in ["agent.plan", "chat model-4.1", "Planner.make_plan", "研究员"] {
-            assert_eq!(public_name(name).as_deref(), Some(name));
+        for name in ["agent.plan", "chat model-4.1"] {
+            assert_eq!(public_span_name(name).as_deref(), Some(name));
+        }
+    }
+
+    #[test]
+    fn a_job_may_have_a_dot_but_a_span_may_not() {
+        assert_eq!(public_name("build.linux").as_deref(), Some("build.linux"));
+        for name in ["read db.prod", "read john.van_dyke", "read 请总结张三的病历并告诉我"] {
+            assert_eq!(public_span_name(name).as_deref(), Some("read"));
         }
     }
 }

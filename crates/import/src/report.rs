@@ -17,7 +17,9 @@ pub fn told(imported: &Imported) -> String {
             replay_verdict(backtest) + &holdout_section(backtest, system, rate_unit)
         }
         None if system.replay.is_some() => {
-            format!("No backtest: it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} requests.\n")
+            format!(
+                "No backtest: it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} completed requests.\n"
+            )
         }
         Some(backtest) => verdict(backtest) + &holdout_section(backtest, system, rate_unit),
         None if system.batches().is_some() => {

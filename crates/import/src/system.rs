@@ -65,8 +65,8 @@ pub struct System {
     pub(super) slowdown: Option<f64>,
     /// The delays between jobs, if the jobs were grouped into runs.
     pub(super) run_gaps: Option<Gaps>,
-    /// The number of agents in each role, if the input has agent IDs.
-    pub(super) instance_counts: Vec<(String, u32)>,
+    /// The number of distinct workers, or 0 if a job names none.
+    pub(super) instance_count: u32,
     /// The peak number of agents or workers that were present at the same time.
     pub(super) busy_agent_count: u32,
     /// The kind of work that the system processes.
@@ -111,7 +111,7 @@ impl System {
             server_slots: None,
             slowdown: None,
             run_gaps: None,
-            instance_counts: Vec::new(),
+            instance_count: 0,
             busy_agent_count: 1,
             has_queue_times: false,
             modeled_fraction: 1.0,
@@ -279,7 +279,7 @@ impl System {
     /// Returns `true` if the input does not reveal the agent count, so the scenario assumes that there are always
     /// enough agents.
     pub(super) fn assumes_agents(&self) -> bool {
-        self.is_open() && !self.is_queue() && self.instance_counts.is_empty()
+        self.is_open() && !self.is_queue() && self.instance_count == 0
     }
 
     /// Returns the plural noun for the system's units of work, such as "jobs".
@@ -306,16 +306,10 @@ impl System {
         Some((replayed.cpu_capacity_hz()? * (replayed.structure.latency.mean + think.mean_s())).round() as u32)
     }
 
-    /// Returns the roles with their weights: the observed agent counts if known, and otherwise the agents that one
-    /// workflow needs.
-    pub(super) fn weights(&self) -> &[(String, u32)] {
-        if self.instance_counts.is_empty() { &self.roles } else { &self.instance_counts }
-    }
-
     /// Returns the agents per client and the clients per agent. At least one of the two is 1.
     pub(super) fn agents_and_clients(&self) -> (u32, u32) {
         let needed = self.roles.iter().map(|(_, count)| count).sum::<u32>().max(1);
-        let agent_count = self.instance_counts.iter().map(|(_, count)| count).sum::<u32>();
+        let agent_count = self.instance_count;
         let Arrivals::Closed { client_counts, .. } = &self.arrivals else { return (1, 1) };
         let client_count = client_counts.last().copied().unwrap_or(1).max(1);
         match agent_count {
@@ -344,7 +338,7 @@ impl System {
 
     /// Returns the agent counts of the recordings.
     pub fn agent_counts(&self) -> Vec<u32> {
-        let agent_count = self.instance_counts.iter().map(|(_, count)| count).sum::<u32>();
+        let agent_count = self.instance_count;
         match &self.arrivals {
             Arrivals::Closed { client_counts, .. } => {
                 let (agents, clients) = self.agents_and_clients();

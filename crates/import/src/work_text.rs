@@ -1,4 +1,4 @@
-//! Writes the roles, steps, durations and correlations of an imported scenario.
+//! Writes the steps, durations and correlations of an imported scenario.
 
 use std::collections::BTreeMap;
 
@@ -28,18 +28,6 @@ impl Writer<'_> {
             self.line("[workload.task]");
             self.step_time(0, "workload.task.solve");
             return self.line("");
-        }
-        if system.roles.len() > 1 {
-            self.line(match system.instance_counts.is_empty() {
-                true => {
-                    "# Each `share` is the number of agents in that role that one workflow needs \
-                     concurrently."
-                }
-                false => "# Each `share` is the number of distinct agent IDs observed in that role.",
-            });
-            for (role, count) in system.weights() {
-                self.line(format!("[[role]]\nname = {}\nshare = {count}\n", quoted(role)));
-            }
         }
         self.kinds();
         self.steps();
@@ -85,9 +73,6 @@ impl Writer<'_> {
                 after = name.clone();
             }
             self.line(format!("[[workload.workflow.step]]\nname = {}", quoted(&step.name)));
-            if system.roles.len() > 1 {
-                self.line(format!("role = {}", quoted(&step.role)));
-            }
             if !after.is_empty() {
                 self.line(format!("after = [{after}]"));
             }

@@ -101,7 +101,9 @@ impl Model {
             }
             None => (latency_s, 1.0),
         };
-        let binds_early = topology.assignment != Assignment::AnyIdle;
+        // A shard can use only its own agents.
+        let binds_early = topology.assignment != Assignment::AnyIdle
+            || matches!(topology.coordination, CoordinationPlane::ShardedHub(_));
         let factor = if binds_early { EARLY_BINDING_SPARE_FACTOR } else { SPARE_FACTOR };
         let mut model = self.clone();
         let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut model.workload.arrivals {

@@ -64,3 +64,22 @@ fn handoffs_are_the_messages_of_another_topology_at_any_number_of_jobs() {
     assert!((mean("model_calls_per_task") / 7.6 - 1.0).abs() < 0.03, "{table}");
     assert_eq!(table, run("2"));
 }
+
+#[test]
+fn simultaneous_runs_with_the_same_user_ids_stay_separate() {
+    let other = of_package("tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
+    let directory = imported(3, &[&other.display().to_string()]);
+    let scenario = std::fs::read_to_string(directory.path().join("mine.toml")).expect("it was written");
+    assert!(
+        scenario.contains("The recording has 3 and 6.") && scenario.contains("concurrency = 4"),
+        "{scenario}"
+    );
+}
+
+#[test]
+fn the_quota_of_the_provider_also_counts_a_model_with_its_own_limit() {
+    let directory = imported(3, &[]);
+    let limits = ["--set", "model.gpt-4o-mini.concurrency=1000", "--set", "provider.requests_per_minute=500"];
+    let answer = ceiling(directory.path(), &[&["find", "mine.toml", "--quiet"][..], &limits].concat());
+    assert!(answer.contains("supports 18.") && answer.contains("provider (requests)"), "{answer}");
+}

@@ -93,7 +93,7 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
     if rejected_count > 0 && limits.iter().all(|limit| limit.response == Response::Wait) {
         let what = format!(
             "{rejected_count} calls were rate-limited and {failed}, but the rejections fit no limit. Retries inside a \
-             client library may hide it, and the forecast leaves these failures out"
+             client library may hide the limit, and the forecast leaves these failures out"
         );
         return Some(Caveat::warning(what, "pass your limits to `ceiling import --set`"));
     }
@@ -149,7 +149,10 @@ fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> O
     });
     let (label, factor) = slowdowns.max_by(|one, other| one.1.total_cmp(&other.1))?;
     let (subject, remedy) = match label {
-        Label::NONE => ("the gaps between spans".to_owned(), "check whether the process is short of CPU"),
+        Label::NONE => (
+            "the gaps between spans".to_owned(),
+            "check the CPU of the process, and look for a pool or a rate limiter without a span",
+        ),
         _ if is_unlimited_model(label) => (
             format!("`{}`", requests.labels.text(label)),
             "if the server batches calls, or the client library retries them, import again with \
@@ -178,9 +181,9 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
     let has_cpu = limits.iter().any(|limit| matches!(limit.subject, Subject::Cpu(_)));
     (!has_cpu && is_lagging(requests, &calls)).then(|| {
         Caveat::warning(
-            "the gaps between spans were long for many requests at once, as in a process that is short of CPU. The \
-             recorded times include these delays, and the scenario has no limit for them",
-            "check the CPU of the process, and record again with more of it",
+            "the gaps between spans were long for many requests at once, as if the process were short of CPU, or waited \
+             for a pool or a rate limiter. The scenario replays them as fixed delays, so it may overestimate the capacity",
+            "find the cause, and add a span around the work that it limits",
         )
     })
 }
@@ -216,13 +219,13 @@ fn shortness(recordings: &[Recording], structure: &Structure) -> Option<Caveat> 
         1 => "it has 1 usable request".to_owned(),
         count if count < REQUEST_COUNT_MIN => format!("it has {count} usable requests"),
         _ if recorded_s < LATENCY_COUNT_MIN * structure.latency.mean => {
-            format!("it lasts less than {LATENCY_COUNT_MIN} requests do, so long requests are missing")
+            format!("it is shorter than {LATENCY_COUNT_MIN} mean latencies, so long requests are missing")
         }
         _ => return None,
     };
     Some(Caveat::warning(
         format!("the recording is too short for a reliable forecast: {reason}"),
-        "record several hundred requests",
+        "record for longer",
     ))
 }
 
@@ -280,6 +283,30 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
     let is_pooled = matches!(limit.subject, Subject::Workers { is_sticky: true, are_agents: false, .. });
     let has_assumed_retries = matches!(limit.response, Response::Retry(backoff) if backoff.is_assumed);
     let all = [
+        (
+            limit.shown.is_some(),
+            format!(
+                "`{key}` has the given value, although the recording shows {}",
+                limit.shown.unwrap_or(0.0)
+            ),
+            "check the value",
+        ),
+        (
+            limit.is_exceeded,
+            format!(
+                "`{key}` applies, although more calls were in progress during the recording, and did not wait"
+            ),
+            "check the value",
+        ),
+        (
+            limit.slowdown > 0.0,
+            format!(
+                "each further call in service at {name} lengthens all calls by {:.1} %. Slow periods of the provider look \
+                 similar, and would make the capacity too low",
+                100.0 * limit.slowdown
+            ),
+            "compare the time per call at two steady loads",
+        ),
         (
             limit.has_changed,
             format!("the recordings show different values of `{key}`, and the latest applies"),

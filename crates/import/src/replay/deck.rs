@@ -143,7 +143,10 @@ impl Deck {
 
 impl Strain {
     fn of(requests: &Requests, recording: &Recording, load: &Load, limits: &[Limit]) -> Strain {
-        let demands = limits.iter().filter_map(|limit| demand(requests, recording, limit));
+        let demands = limits
+            .iter()
+            .filter(|limit| !limit.is_exceeded && limit.shown.is_none())
+            .filter_map(|limit| demand(requests, recording, limit));
         let utilization = recording.rate_hz() * demands.map(|demand| demand.mean).fold(0.0, f64::max);
         let abandoned_count =
             recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();

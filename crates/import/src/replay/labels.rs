@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::formatting::unique;
-use crate::privacy::public_name;
+use crate::privacy::public_span_name;
 use crate::record::{Name, Names, Span};
 
 /// The most names of one noun. Further names share one.
 const COUNT_MAX: usize = 120;
-/// Among at least this many requests, a name that only one has is probably data, such as a prompt or an ID.
+/// Among at least this many requests, a name that only one or two have is probably data, such as a prompt or an ID.
 const REQUEST_COUNT_MIN: usize = 20;
 
 /// An index into [`Labels`]. Zero is the empty label.
@@ -32,7 +32,7 @@ pub(super) struct Labels {
     of_names: BTreeMap<(Noun, Name), Label>,
     of_texts: BTreeMap<(Noun, String), Label>,
     counts: [usize; 5],
-    /// The names that occur in a single request of many.
+    /// The names that occur in one or two requests of many.
     is_rare: BTreeMap<Name, bool>,
     is_anonymous: bool,
 }
@@ -54,11 +54,12 @@ impl Noun {
 impl Labels {
     /// Prepares the labels of `spans`, which are sorted by trace.
     pub(super) fn new(spans: &[Span], is_anonymous: bool) -> Labels {
-        let mut traces: BTreeMap<Name, Option<u64>> = BTreeMap::new();
+        // For each name: the latest trace that has it, and the number of such traces.
+        let mut traces: BTreeMap<Name, (u64, usize)> = BTreeMap::new();
         for span in spans {
             for name in [span.name, span.agent, span.tool] {
-                let only = traces.entry(name).or_insert(Some(span.trace));
-                *only = only.filter(|trace| *trace == span.trace);
+                let (trace, count) = traces.entry(name).or_insert((span.trace, 1));
+                (*trace, *count) = (span.trace, *count + usize::from(*trace != span.trace));
             }
         }
         let are_many =
@@ -68,7 +69,7 @@ impl Labels {
             of_names: BTreeMap::new(),
             of_texts: BTreeMap::new(),
             counts: [0; 5],
-            is_rare: traces.into_iter().map(|(name, only)| (name, are_many && only.is_some())).collect(),
+            is_rare: traces.into_iter().map(|(name, (_, count))| (name, are_many && count <= 2)).collect(),
             is_anonymous,
         }
     }
@@ -80,8 +81,8 @@ impl Labels {
         }
         let text = shortened(noun, names.text(name));
         let is_data = noun != Noun::Model && self.is_rare.get(&name) == Some(&true);
-        let is_host = noun == Noun::Service && public_name(names.text(name)).is_none();
-        let public = public_name(text).filter(|public| !is_data && !is_host && public != "provider");
+        let is_host = noun == Noun::Service && public_span_name(names.text(name)).is_none();
+        let public = public_span_name(text).filter(|public| !is_data && !is_host && public != "provider");
         // A private name is numbered only where it matters that it differs from others.
         let is_numbered = self.is_anonymous || (public.is_none() && !text.is_empty() && noun == Noun::Model);
         let key = match public {
@@ -125,11 +126,37 @@ impl Labels {
 /// Removes the parts of a name that differ between instrumentations or instances, and what starts a formula in CSV.
 fn shortened(noun: Noun, text: &str) -> &str {
     let text = match noun {
-        Noun::Model => text.rsplit(['/', '\\']).next().unwrap_or(text),
+        Noun::Model => model_name(text),
         Noun::Service => {
             text.trim_end_matches(|last: char| last.is_ascii_digit()).trim_end_matches([' ', '-', '_'])
         }
         _ => text.strip_prefix("execute_task ").unwrap_or(text),
     };
     text.trim_start_matches(|first: char| first.is_whitespace() || matches!(first, '=' | '+' | '-' | '@'))
+}
+
+/// Removes the vendor, the owner of a fine-tuned model, and a revision. An address or a path stays, and counts as private.
+fn model_name(text: &str) -> &str {
+    if text.contains("://") || text.starts_with('/') {
+        return text;
+    }
+    let name = text.rsplit('/').next().unwrap_or(text);
+    let name = name.strip_prefix("ft:").and_then(|rest| rest.split(':').next()).unwrap_or(name);
+    let vendors = ["amazon.", "anthropic.", "cohere.", "deepseek.", "meta.", "mistral.", "openai.", "qwen."];
+    let of_bedrock = vendors.into_iter().find_map(|vendor| name.split_once(vendor)?.1.split(':').next());
+    of_bedrock.unwrap_or(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_model_keeps_its_name_but_not_its_owner_or_address() {
+        let public = |text| public_span_name(model_name(text));
+        assert_eq!(public("openai/gpt-4.1").as_deref(), Some("gpt-4.1"));
+        assert_eq!(public("ft:gpt-4o:acme:bob").as_deref(), Some("gpt-4o"));
+        assert_eq!(public("us.anthropic.claude-3-5-sonnet-v1:0").as_deref(), Some("claude-3-5-sonnet-v1"));
+        assert_eq!((public("http://gpu7"), public("/home/alice")), (None, None));
+    }
 }

@@ -147,9 +147,12 @@ impl Finder<'_> {
             let mut limit =
                 found.map_or_else(|| Limit::new(subject, supply, 0), |index| self.limits.remove(index));
             if let (Supply::Slots(slots), false) = (supply, self.groups.is_explained(&group)) {
-                limit.slowdown = self.remove_given_waits(&group, slots);
+                let slowdown = self.remove_given_waits(&group, slots);
+                (limit.slowdown, limit.is_exceeded) = (slowdown.unwrap_or(0.0), slowdown.is_none());
             }
-            self.limits.push(Limit { supply, evidence: Evidence::Given, ..limit });
+            let shown = Some(limit.supply.amount())
+                .filter(|found| (found / supply.amount() - 1.0).abs() > CHANGE_RATIO_MIN);
+            self.limits.push(Limit { supply, evidence: Evidence::Given, shown, ..limit });
         }
     }
 }

@@ -76,7 +76,7 @@ impl Writer<'_> {
             Arrivals::Open { rate_hz, .. } => {
                 match replayed.limits.iter().find(|limit| limit.worker_count().is_some()) {
                     Some(workers) => self.limit(replayed, workers, "agents"),
-                    None => self.line(format!("# As many agents as the load needs. Another number is a limit.\nagents = [{ASSUMED_AGENT_COUNT}]")),
+                    None => self.line(format!("# As many agents as the load needs. Any other value is a number of workers.\nagents = [{ASSUMED_AGENT_COUNT}]")),
                 }
                 (10.0 * structure.session_s.max(latency_s), REQUEST_COUNT / rate_hz.mean.max(1e-6))
             }
@@ -130,7 +130,8 @@ impl Writer<'_> {
             replayed.limits.iter().filter_map(fallback).filter(|label| !labels.contains(label)).collect();
         labels.extend(only_fallbacks);
         labels.dedup();
-        let mut is_provider_used = false;
+        // The quotas of the provider also apply to models with limits of their own.
+        let mut is_provider_used = shared.iter().any(|limit| matches!(limit.supply, Supply::PerMinute(..)));
         for label in labels {
             self.line(format!("[[model]]\nname = {}", quoted(&replayed.names[label.index()])));
             replayed
@@ -252,7 +253,7 @@ impl Writer<'_> {
             self.assume(&caveat.what, &caveat.remedy);
         }
         self.assume(
-            "the system has no further limit; one shows only in a recording that meets it",
+            "the system has no further limit; a limit is visible only in a recording that reaches it",
             "look up the limits of your provider, pools and workers, and set them in the scenario",
         );
         self.assume(

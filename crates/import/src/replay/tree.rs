@@ -131,7 +131,13 @@ impl Branch {
             match children.iter().filter(is_work).collect::<Vec<_>>()[..] {
                 [] => children.clear(),
                 [only] if only.span.kind == SpanKind::Model && span.tokens != (0, 0) => children.clear(),
-                _ => span.kind = SpanKind::Other,
+                _ => {
+                    // Some instrumentations put the tools that a call has requested inside its span.
+                    if !children.iter().any(|child| child.has_calls) {
+                        children.push(Branch::call_beside(span, detail, &children));
+                    }
+                    span.kind = SpanKind::Other;
+                }
             }
         }
         for child in &children {
@@ -144,6 +150,19 @@ impl Branch {
         children.sort_by_key(|child| (child.span.start_ns, child.span.end_ns));
         let has_calls = span.kind == SpanKind::Model || children.iter().any(|child| child.has_calls);
         Branch { span, detail, children, has_calls }
+    }
+
+    /// The part of a model call before or after `tools`, whichever is longer.
+    fn call_beside(span: Span, detail: Detail, tools: &[Branch]) -> Branch {
+        let first_ns =
+            tools.iter().map(|tool| tool.span.start_ns).fold(span.end_ns, i64::min).max(span.start_ns);
+        let last_ns =
+            tools.iter().map(|tool| tool.span.end_ns).fold(span.start_ns, i64::max).min(span.end_ns);
+        let span = match first_ns - span.start_ns >= span.end_ns - last_ns {
+            true => Span { end_ns: first_ns, ..span },
+            false => Span { start_ns: last_ns, ..span },
+        };
+        Branch { span, detail, children: Vec::new(), has_calls: true }
     }
 
     /// A root for the spans of a trace that has none.
@@ -274,7 +293,7 @@ fn classify(
         SpanKind::Other if place.is_phase => Some(label(Noun::Agent, span.name)),
         _ => None,
     };
-    let is_new = agent.is_some_and(|agent| !place.is_top && !(place.is_only && agent == place.agent));
+    let is_new = agent.is_some_and(|agent| !(place.is_top || place.is_only && agent == place.agent));
     let own = match agent {
         Some(agent) if is_new || !is_remote => agent,
         _ if is_remote => label(Noun::Service, span.service),

@@ -4,6 +4,7 @@ mod correlation;
 mod daily_load;
 mod damaged;
 mod desk;
+mod false_limits;
 mod formats;
 mod generator;
 mod helpers;

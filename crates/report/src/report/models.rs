@@ -69,6 +69,18 @@ impl<'a> ModelSummary<'a> {
         }
     }
 
+    /// Adds the sampling error of a recording to the costs.
+    pub(super) fn widened(self, study: &Study<'_>, cell: &CellResult) -> Self {
+        let widened = |cost: Option<Cost>, metric| {
+            cost.map(|cost| Cost { total: study.widened(cell, metric, cost.total), ..cost })
+        };
+        let (cost, cost_per_day) = (
+            widened(self.cost, MetricKey::CostPerRequest),
+            widened(self.cost_per_day, MetricKey::CostPerDay),
+        );
+        ModelSummary { cost, cost_per_day, ..self }
+    }
+
     pub(super) fn has_tokens(&self) -> bool {
         self.tokens.iter().any(|count| *count > 0.0)
     }
@@ -128,8 +140,9 @@ pub(super) fn with_models(mut object: Value, study: &Study<'_>, cell: &CellResul
 type Row<'a> = (&'a CellResult, ModelSummary<'a>);
 
 fn dataset(study: &Study<'_>, cells: &[CellResult]) -> Dataset {
-    let rows =
-        cells.iter().flat_map(|cell| ModelSummary::of_cell(cell).into_iter().map(move |one| (cell, one)));
+    let rows = cells.iter().flat_map(|cell| {
+        ModelSummary::of_cell(cell).into_iter().map(move |one| (cell, one.widened(study, cell)))
+    });
     let mut rows = of_cells(study, rows)
         .text("status", "The worst status among the replicates.", |(cell, _)| cell.status().name())
         .text("model", "The model's name.", |(_, model)| model.name)

@@ -89,10 +89,14 @@ impl<'a> Study<'a> {
 
     /// The estimate of a metric over the replicates of a cell; `None` without data.
     pub fn estimate(&self, cell: &CellResult, metric: MetricKey) -> Option<Estimate> {
-        let estimate = cell.estimate_of(metric)?;
-        let Some(sampling) = SamplingError::of(&self.loaded.scenario) else { return Some(estimate) };
+        Some(self.widened(cell, metric, cell.estimate_of(metric)?))
+    }
+
+    /// Adds the sampling error of the scenario's recording, if it has one, to an estimate of a metric or of a part of it.
+    pub(super) fn widened(&self, cell: &CellResult, metric: MetricKey, estimate: Estimate) -> Estimate {
+        let Some(sampling) = SamplingError::of(&self.loaded.scenario) else { return estimate };
         let error = sampling.of_metric(metric, estimate.mean, fullest_resource(&cell.runs).as_ref());
-        Some(SamplingError::widened(estimate, error))
+        SamplingError::widened(estimate, error)
     }
 
     /// The peak utilization among the resources of type `sort` in a cell; `None` without data.

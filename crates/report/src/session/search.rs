@@ -1,12 +1,12 @@
 //! Searches a study's topologies for ceilings (over the agent count, a load or any other key) and for crossovers.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Loaded, Model, VariedKey};
+use ceiling_scenario::{Limit, Loaded, Model, VariedKey};
 use ceiling_study::experiment::{
     Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling_and_law, find_crossover,
     find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
 };
-use ceiling_study::internal::{is_of_cost, may_deadlock};
+use ceiling_study::internal::{SamplingError, is_of_cost, may_deadlock};
 
 use super::Study;
 use crate::report::{CeilingRow, CrossoverRow, Searched};
@@ -29,9 +29,16 @@ impl Study {
     ) -> Result<CeilingRow, ExperimentError> {
         let scenario = &loaded.scenario;
         let is_of_load = matches!(searched, Searched::Agents) || *searched == Searched::load_of(loaded);
+        // Such a limit is violated at any load.
+        let is_below_work = |limit: &Limit| {
+            let least = SamplingError::of(scenario)
+                .zip(limit.figure())
+                .and_then(|(one, metric)| one.latency_without_waits(metric));
+            least.is_some_and(|least| least.mean > limit.level)
+        };
         if is_of_load
             && scenario.replays_without_limit(&scenario.topologies[topology])
-            && !scenario.ceiling.limits.iter().any(is_of_cost)
+            && !scenario.ceiling.limits.iter().any(|limit| is_of_cost(limit) || is_below_work(limit))
         {
             return Ok(CeilingRow { topology, found: FoundCeiling::unknown() });
         }

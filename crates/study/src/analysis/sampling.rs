@@ -76,7 +76,11 @@ impl<'a> SamplingError<'a> {
                 Subagents => self.of_total(|op| op.is_subagent().into()),
                 InputTokens => per_request(Counted::InputTokens),
                 OutputTokens => per_request(Counted::OutputTokens),
-                Cost | CostPerRequest | CostPerDay => per_request(Counted::Cost),
+                Cost | CostPerRequest => per_request(Counted::Cost),
+                CostPerDay => self.of_ratio(
+                    |request| self.replay.total(request, |op| self.charge(op, Counted::Cost, |_| true)),
+                    |request| self.cycle_s(request).unwrap_or(1.0),
+                ),
                 _ => 0.0,
             }
     }

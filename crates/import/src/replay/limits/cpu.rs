@@ -13,6 +13,7 @@ use crate::correlation::normal_scores;
 use crate::occupancy::Occupancy;
 use crate::replay::labels::Label;
 use crate::replay::requests::{Outcome, Requests};
+use crate::sample::Sample;
 
 /// Shorter gaps are not tested for a plateau, and for a queue.
 const PLATEAU_GAP_NS_MIN: i64 = 300_000;
@@ -20,6 +21,8 @@ const QUEUE_GAP_NS_MIN: i64 = 2_000_000;
 /// Gaps are a lag if they take this fraction of the spans' time, and those of consecutive spans are this correlated.
 const LAG_RATIO_MIN: f64 = 0.05;
 const LAG_CORRELATION_MIN: f64 = 0.3;
+/// Gaps are work if those on an idle core account for this fraction of the busy time. Waits account for less than half.
+const WORK_RATIO_MIN: f64 = 0.7;
 /// The most consecutive gaps that are tested.
 const GAP_COUNT_MAX: usize = 30_000;
 
@@ -84,7 +87,9 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
             false,
         );
         for (span, until_ns, length_ns, is_tail) in [before, (node, node.end_ns, node.own_ns, true)] {
-            if span.process != Label::NONE && length_ns > 0 {
+            if span.process != Label::NONE
+                && (length_ns > 0 || !is_tail && !is_after_rejection && !node.may_wait)
+            {
                 let (lane, owner) = (span.host, owner(requests, node.request));
                 let hold = Hold { lane, from_ns: until_ns - length_ns, until_ns, owner, node: index };
                 all.entry((span.process, recording)).or_default().push(Piece { hold, is_tail });
@@ -121,6 +126,7 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
         evidence,
         ..Limit::new(Subject::Cpu(process), Supply::Slots(cores), count)
     };
+    let is_work = are_work(&holds);
     holds.retain(|hold| hold.until_ns - hold.from_ns >= PLATEAU_GAP_NS_MIN);
     if holds.len() < SPAN_COUNT_MIN {
         return None;
@@ -136,9 +142,21 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
         terms: [1.0, 0.0, 0.0],
         is_scored: requests.request_of(hold.node).is_inner,
     };
-    let largest = lanes(&holds).max_by_key(|lane| lane.len()).filter(|lane| lane.len() >= SPAN_COUNT_MIN)?;
+    let largest =
+        lanes(&holds).max_by_key(|lane| lane.len()).filter(|lane| is_work && lane.len() >= SPAN_COUNT_MIN)?;
     let finding = Calls::new(largest.iter().map(call).collect()).find_server(false, 1..=1)?;
     Some(limit(lane_count(&holds), finding.count, Evidence::Queue))
+}
+
+/// Whether the gaps that begin on an idle core are long enough to explain its busy time. The wait for an untraced pool or
+/// rate limiter also queues, but it is zero whenever a unit is free.
+fn are_work(holds: &[Hold]) -> bool {
+    let lane = lanes(holds).max_by_key(|lane| lane.len()).unwrap_or_default();
+    let occupancy = Occupancy::of(lane.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+    let alone = lane.iter().filter(|hold| occupancy.at(hold.from_ns - 1) == 0);
+    let alone: Sample = alone.map(|hold| (hold.until_ns - hold.from_ns) as f64 / 1e9).collect();
+    alone.count() < SPAN_COUNT_MIN
+        || alone.mean_s() * lane.len() as f64 >= WORK_RATIO_MIN * occupancy.seconds_from(1)
 }
 
 /// Divides the time of each core among the gaps that were open.

@@ -3,6 +3,7 @@
 use ceiling_model::internal::{Counted, PROVIDER, RowKind};
 
 use super::retries::Backoff;
+use crate::formatting::quoted;
 use crate::replay::labels::Label;
 use crate::replay::law::Law;
 use crate::replay::load::Load;
@@ -24,6 +25,10 @@ pub(in crate::replay) struct Limit {
     pub(in crate::replay) response: Response,
     /// Whether the recordings show different values.
     pub(in crate::replay) has_changed: bool,
+    /// Whether it was given, but the recording exceeds it without waiting.
+    pub(in crate::replay) is_exceeded: bool,
+    /// The value that the recording shows, if another one was given.
+    pub(in crate::replay) shown: Option<f64>,
     /// By request: the fraction of a second's supply that it needs.
     pub(in crate::replay) demands: Vec<f32>,
 }
@@ -105,6 +110,11 @@ impl Supply {
     }
 }
 
+/// A name as part of a key. It needs quotes if it contains the separators of keys.
+fn segment(name: &str) -> String {
+    if name.contains(['.', '[', ']']) { quoted(name) } else { name.to_owned() }
+}
+
 /// What a call takes of a quota.
 pub(super) fn charge(call: &Node, counts: Counted) -> f64 {
     match counts {
@@ -126,6 +136,8 @@ impl Limit {
             slowdown: 0.0,
             response,
             has_changed: false,
+            is_exceeded: false,
+            shown: None,
             demands: Vec::new(),
         }
     }
@@ -150,7 +162,7 @@ impl Limit {
         match &self.subject {
             Subject::Models { .. } if self.is_of_provider() => PROVIDER.to_owned(),
             Subject::Models { labels, .. } => format!("model {}", text(&labels[0])),
-            Subject::Spans(labels) if labels.len() > 3 => "pool of all tools".to_owned(),
+            Subject::Spans(labels) if labels.len() > 3 => format!("pool of {} tools", labels.len()),
             Subject::Spans(labels) => {
                 let mut all: Vec<&str> = labels.iter().map(text).collect();
                 all.sort_unstable();
@@ -172,10 +184,10 @@ impl Limit {
         match &self.subject {
             Subject::Models { .. } if self.is_of_provider() => format!("{PROVIDER}.{}", self.supply.key()),
             Subject::Models { labels, .. } => {
-                format!("model.{}.{}", names[labels[0].index()], self.supply.key())
+                format!("model.{}.{}", segment(&names[labels[0].index()]), self.supply.key())
             }
             Subject::Workers { are_agents: true, .. } => "agents".to_owned(),
-            _ => format!("resource.{}.units", self.name(names)),
+            _ => format!("resource.{}.units", segment(&self.name(names))),
         }
     }
 
@@ -193,7 +205,7 @@ impl Limit {
             }
             (Evidence::Plateau, ..) => "at this concurrency, a span started only when another ended",
             (Evidence::Queue, Subject::Cpu(_), _) => "gaps between spans queued for one core",
-            (Evidence::Queue, ..) => "calls queued for a slot inside their spans",
+            (Evidence::Queue, ..) => "calls waited for a slot inside their spans",
             (Evidence::Step, ..) => {
                 "calls that started at this concurrency took longer, as with retries in the client"
             }
@@ -203,7 +215,15 @@ impl Limit {
     pub(in crate::replay) fn sentence(&self, names: &[String]) -> String {
         let (key, amount) = (self.key(names), self.supply.amount());
         match self.evidence {
-            Evidence::Given => format!("Limit given: {key} = {amount}."),
+            Evidence::Given => match self.shown {
+                Some(shown) => {
+                    format!("Limit given: {key} = {amount}, although the recording shows {shown}.")
+                }
+                None if self.is_exceeded => {
+                    format!("Limit given: {key} = {amount}, although the recording exceeds it.")
+                }
+                None => format!("Limit given: {key} = {amount}."),
+            },
             _ => format!("Limit found: {key} = {amount} ({}).", self.source()),
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! With c slots in FIFO order, the service of a call begins when fewer than c earlier calls remain. Each c therefore
 //! gives a service time for every call. The right c is the one whose service times are most likely under a lognormal
-//! distribution around their [`Law`].
+//! distribution around their [`Law`] and a moving level.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -33,6 +33,8 @@ const WAITED_COUNT_MIN: usize = 20;
 const SERVICE_RATIO_MIN: f64 = 0.75;
 /// The fraction of the service times that may be anywhere.
 const OUTLIER_RATIO: f64 = 0.005;
+/// The weight of the latest call in the moving level of the service times.
+const LEVEL_WEIGHT: f64 = 0.2;
 /// The least standard deviation of the logarithm of a service time.
 const SIGMA_MIN: f64 = 0.01;
 /// The factors by which calls may take longer at the highest concurrency than alone.
@@ -92,21 +94,23 @@ impl Finder<'_> {
         self.accept(all, |requests, nodes, finding| remove_waits(requests, nodes, finding.detail), describe);
     }
 
-    /// Removes the waits for a number of slots that the user has given. Returns the slowdown of the server.
-    pub(super) fn remove_given_waits(&mut self, group: &Group, slots: u32) -> f64 {
+    /// Removes the waits for a number of slots that the user has given. Returns the slowdown of the server, or
+    /// `None` if more calls were in progress without waiting.
+    pub(super) fn remove_given_waits(&mut self, group: &Group, slots: u32) -> Option<f64> {
         let members = self.groups.members(self.requests, group);
         let largest = members.iter().max_by_key(|nodes| nodes.len()).map_or(&[][..], Vec::as_slice);
         let calls = Calls::busiest(self.requests, largest);
         let is_fitted = calls.list.len() >= SPAN_COUNT_MIN && calls.is_feasible(slots);
         let server =
             if is_fitted { calls.with_best_slowdown(slots).0 } else { Server { slots, slowdown: 0.0 } };
+        let mut has_applied = true;
         for nodes in &members {
             match Calls::of(self.requests, nodes).is_feasible(slots) {
                 true => remove_waits(self.requests, nodes, server),
-                false => step::remove_waits(self.requests, nodes, slots),
+                false => has_applied &= step::remove_waits(self.requests, nodes, slots),
             }
         }
-        server.slowdown
+        has_applied.then_some(server.slowdown)
     }
 }
 
@@ -260,7 +264,7 @@ impl Calls {
         let log_ratio = |(call, _, work_s): &(&Call, bool, f64)| {
             libm::log(work_s / laws[&call.label].seconds(call.terms))
         };
-        let logs: Vec<f64> = services.iter().map(log_ratio).collect();
+        let logs = without_level(services.iter().map(log_ratio).collect());
         let finite = || logs.iter().filter(|log| log.is_finite());
         let count = finite().count().max(1) as f64;
         let mean = finite().sum::<f64>() / count;
@@ -302,6 +306,25 @@ impl Calls {
         };
         (waited.count() >= WAITED_COUNT_MIN && is_plausible).then_some(waited.count())
     }
+}
+
+/// Subtracts from each value what the values before it predict. A provider has slow periods, in which more calls are open,
+/// and these would otherwise look like a queue or a slowdown.
+fn without_level(mut logs: Vec<f64>) -> Vec<f64> {
+    let finite = || logs.iter().filter(|log| log.is_finite());
+    let mean = finite().sum::<f64>() / finite().count().max(1) as f64;
+    let (mut level, mut product, mut square) = (0.0, 0.0, f64::MIN_POSITIVE);
+    let mut levels = Vec::with_capacity(logs.len());
+    for log in &logs {
+        levels.push(level);
+        if log.is_finite() {
+            (product, square) = (product + level * (log - mean), square + level * level);
+            level += LEVEL_WEIGHT * (log - mean - level);
+        }
+    }
+    let slope = (product / square).clamp(0.0, 1.0);
+    logs.iter_mut().zip(levels).for_each(|(log, level)| *log -= slope * level);
+    logs
 }
 
 /// The law of each name, from calls with their seconds.

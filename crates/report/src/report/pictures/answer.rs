@@ -37,7 +37,7 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == largest);
             let cells: Vec<CellResult> = cells.cloned().collect();
-            Some(as_bars(headline(&Study { loaded, cells: &cells })?, largest))
+            Some(as_bars(headline(&Study { loaded, cells: &cells })?, &super::size(study, largest)))
         }
         _ => headline(study),
     }

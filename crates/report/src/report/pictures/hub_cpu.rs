@@ -26,6 +26,10 @@ pub(super) fn hub_cpu(study: &Study<'_>) -> Option<Chart> {
         if values.any(|value| value >= VISIBLE_MIN) { lines } else { Vec::new() }
     };
     let mut hub = busy(MetricKey::HubCpu);
+    // Without a hub, the stations of a replay are its limits, which are no CPUs and have their own chart.
+    if hub.is_empty() && study.loaded.scenario.recording.is_some() {
+        return None;
+    }
     if !hub.is_empty() {
         hub.extend(forms);
     }

@@ -32,7 +32,9 @@ use ceiling_scenario::Model;
 pub(super) use provider::TITLE_OF_MODELS;
 pub use sensitivity::sensitivity_pictures;
 
-use super::charts::{Chart, ChartError, Heading, Size, render_png, render_svg};
+use super::charts::{
+    Body, Chart, ChartError, Heading, IntervalBars, LineChart, Size, render_png, render_svg,
+};
 use super::replicates::replicates;
 use super::turnover::turnover;
 use super::{OutputFile, Study};
@@ -51,7 +53,7 @@ pub fn pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
 
 /// Renders the overview chart as SVG. Returns `None` unless several topologies ran at several agent counts.
 pub(crate) fn ceiling_svg(study: &Study<'_>) -> Option<String> {
-    render_svg(&ceiling::ceiling(study)?).ok()
+    render_svg(&in_users(study, ceiling::ceiling(study)?)).ok()
 }
 
 /// Renders the latency breakdown as SVG and PNG. Returns no files if there is no data.
@@ -59,15 +61,16 @@ pub(crate) fn ceiling_svg(study: &Study<'_>) -> Option<String> {
 /// # Errors
 /// Fails if the chart cannot be drawn.
 pub fn time_parts_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
-    let files =
-        latency_breakdown::time_parts(study).map(|chart| rendered("time_parts", chart)).transpose()?;
+    let files = latency_breakdown::time_parts(study)
+        .map(|chart| rendered("time_parts", in_users(study, chart)))
+        .transpose()?;
     Ok(files.into_iter().flatten().collect())
 }
 
 /// Renders the cost by model as SVG and PNG. Returns no files if no prices are known.
 #[cfg(feature = "files")]
 pub(crate) fn cost_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
-    let files = cost::cost(study).map(|chart| rendered("cost", chart)).transpose()?;
+    let files = cost::cost(study).map(|chart| rendered("cost", in_users(study, chart))).transpose()?;
     Ok(files.into_iter().flatten().collect())
 }
 
@@ -134,10 +137,36 @@ fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
     let learning = LEARNING_CHARTS.into_iter().filter(|_| study.has_problems());
     let all = CHARTS.into_iter().chain(learning);
     let fitting = |name, chart| match study.loaded.scenario.agent_counts[..] {
-        [agent_count] if AS_BARS.contains(&name) => single_agent_count::as_bars(chart, agent_count),
+        [agent_count] if AS_BARS.contains(&name) => {
+            single_agent_count::as_bars(chart, &size(study, agent_count))
+        }
         _ => chart,
     };
-    all.filter_map(|(name, picture)| Some((name, fitting(name, picture(study)?)))).collect()
+    all.filter_map(|(name, picture)| Some((name, in_users(study, fitting(name, picture(study)?))))).collect()
+}
+
+/// An agent count as text, or the load that it stands for in a replay.
+fn size(study: &Study<'_>, agent_count: u32) -> String {
+    match study.loaded.scenario.recording {
+        Some(_) => super::replayed::load(&study.loaded.scenario, agent_count),
+        None => super::phrases::agents(agent_count),
+    }
+}
+
+/// Relabels the agent count of a chart if it is the number of users.
+fn in_users(study: &Study<'_>, mut chart: Chart) -> Chart {
+    if study.loaded.scenario.counts_users() {
+        let label = match &mut chart.body {
+            Body::Lines(LineChart { x, .. }) | Body::Intervals(IntervalBars { x, .. }) => Some(&mut x.label),
+            Body::Bars(bars) => Some(&mut bars.category_label),
+            Body::Map(_) => None,
+        };
+        label.into_iter().filter(|label| *label == "agents").for_each(|label| *label = "users".to_owned());
+        for text in [&mut chart.heading.title, &mut chart.heading.subtitle] {
+            *text = text.replace("number of agents", "number of users");
+        }
+    }
+    chart
 }
 
 /// A heading with the scenario's question as subtitle, and the version, seed and replicates in the footer.

@@ -8,8 +8,8 @@ use crate::report::panel_bars::{grouped_bars, single_bars};
 /// The title suffix that is replaced by the agent count.
 const TITLE_SUFFIX: &str = " by number of agents";
 
-/// Converts the chart to bars if its x axis is the agent count and all panels share a y axis.
-pub(super) fn as_bars(chart: Chart, agent_count: u32) -> Chart {
+/// Converts the chart to bars if its x axis is the agent count and all panels share a y axis. `size` names that count.
+pub(super) fn as_bars(chart: Chart, size: &str) -> Chart {
     let Body::Lines(lines) = &chart.body else { return chart };
     let bars = match &lines.panels[..] {
         _ if lines.x != agents() => return chart,
@@ -19,7 +19,6 @@ pub(super) fn as_bars(chart: Chart, agent_count: u32) -> Chart {
         }
         _ => return chart,
     };
-    let size = crate::report::phrases::agents(agent_count);
     let Heading { title, subtitle, source } = chart.heading;
     let [title, subtitle] = [title, subtitle].map(|text| text.replace(TITLE_SUFFIX, &format!(", {size}")));
     Chart::intervals(Heading { title, subtitle, source: format!("{source} · {size}") }, bars)

@@ -24,7 +24,7 @@ struct Column {
 
 /// Formats a row per cell and model, with notes on any cost that is unknown. Returns `None` if there is neither.
 pub(in crate::report) fn cost(study: &Study<'_>) -> Option<String> {
-    let mut rows: Vec<Row<'_>> = study.cells.iter().flat_map(rows_of).collect();
+    let mut rows: Vec<Row<'_>> = study.cells.iter().flat_map(|cell| rows_of(study, cell)).collect();
     let is_priced = rows.iter().any(|row| row.model.cost.is_some());
     let mut notes = gaps(study, is_priced);
     if !is_priced && rows.iter().all(|row| row.model.name == rows[0].model.name) {
@@ -75,10 +75,10 @@ pub(in crate::report) fn cost(study: &Study<'_>) -> Option<String> {
 }
 
 /// A row for each model that is used, and one for their sum if there are several.
-fn rows_of(cell: &CellResult) -> Vec<Row<'_>> {
+fn rows_of<'a>(study: &Study<'_>, cell: &'a CellResult) -> Vec<Row<'a>> {
     let models = ModelSummary::used_in(cell);
     let total = (models.len() > 1).then(|| ModelSummary::total(cell, &models));
-    models.into_iter().chain(total).map(|model| Row { cell, model }).collect()
+    models.into_iter().chain(total).map(|model| Row { cell, model: model.widened(study, cell) }).collect()
 }
 
 /// Whether a run uses a quota clearly faster than it is restored, which the allowance at the start permits for a while.

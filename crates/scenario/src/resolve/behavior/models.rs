@@ -57,6 +57,9 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) 
         } else {
             model.server = models.servers.len() as u16;
             models.servers.push(server(context, &path, written, model.timeout.is_some()));
+            // For a recording, the provider's quotas count the calls of all models.
+            let of_provider = shorthand.as_ref().filter(|_| file.recording.is_some());
+            model.quotas.extend(of_provider.iter().flat_map(|one| &one.list[0].quotas));
             for quota in quotas::own(context, &path, written) {
                 model.quotas.push(models.quotas.len() as u16);
                 models.quotas.push(quota);
@@ -82,7 +85,9 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) 
         models.list.push(model);
     }
     let shorthand_route = shorthand.as_ref().map(|shorthand| shorthand.routes[0].clone());
-    models.list.extend(shorthand.filter(|_| is_shorthand_called(context)).map(|mut one| one.list.remove(0)));
+    models
+        .list
+        .extend(shorthand.filter(|one| is_shorthand_called(context, one)).map(|mut one| one.list.remove(0)));
     routes::add_routes(context, &mut models, shorthand_route.and_then(|route| route.retry))?;
     Some(Some(models))
 }
@@ -105,14 +110,15 @@ fn shorthand(context: &mut Context<'_>, provider: Option<&ProviderLaw>) -> Model
 }
 
 /// Whether calls can go to the model that `[provider]` stands for. Reports a provider that has no effect.
-fn is_shorthand_called(context: &mut Context<'_>) -> bool {
+fn is_shorthand_called(context: &mut Context<'_>, shorthand: &Models) -> bool {
     let file = context.file;
     let calls = file.body.iter().flat_map(BodyFile::all_actions).filter_map(|action| action.call.as_ref());
     let fallbacks = file.model.iter().filter_map(|model| model.fallback.as_ref());
     let of_routes = file.route.iter().flat_map(|route| route.models.iter().chain(&route.fallback));
     let is_called =
         file.model.is_empty() || calls.chain(fallbacks).chain(of_routes).any(|name| name == PROVIDER);
-    if !is_called && !file.model.iter().any(|model| model.shares_provider(file)) {
+    let counts_all = file.recording.is_some() && !shorthand.quotas.is_empty();
+    if !is_called && !counts_all && !file.model.iter().any(|model| model.shares_provider(file)) {
         let message = "`[provider]` has no effect: every model has its own limits";
         context.reject(PROVIDER, message, "set the limit in a `[[model]]`, such as `model.NAME.concurrency`");
     }

@@ -1,0 +1,68 @@
+//! Tests patterns that resemble a limit but are none, or are another one.
+
+use ceiling_import::{Import, told};
+
+use crate::generator::{Pool, Rng, span};
+use crate::helpers::{Files, assert_lacks, assert_part, imported};
+
+#[test]
+fn the_wait_for_an_untraced_pool_is_not_cpu_time() {
+    for seed in 0..3 {
+        let (mut rng, mut pool, mut text) = (Rng(seed), Pool::of(4), String::new());
+        for (number, at_s) in rng.arrivals(1.1, 900.0).into_iter().enumerate() {
+            // The pool is held over a model call and a tool. Another call follows without it.
+            let (call_s, tool_s) = (rng.lognormal(2.0, 0.5), rng.lognormal(1.0, 0.5));
+            let held = pool.serve(at_s, call_s + tool_s);
+            let (called_s, end_s) = (held.start_s + call_s, held.end_s + rng.lognormal(2.0, 0.5));
+            text += &span(number, "r", "", "app", "invoke_agent bot", at_s..end_s, false);
+            text += &span(number, "a", "r", "app", "chat m", held.start_s..called_s, false);
+            text += &span(number, "t", "r", "app", "execute_tool save", called_s..held.end_s, false);
+            text += &span(number, "b", "r", "app", "chat m", held.end_s..end_s, false);
+        }
+        let imported = imported(text);
+        assert_lacks(&imported, "app CPU");
+        assert!(told(&imported).contains("a pool or a rate limiter"), "{}", told(&imported));
+    }
+}
+
+/// Generates single calls of about 4 s, which take twice as long in one of five periods of 40 s.
+fn calls_with_slow_periods(seed: u64) -> String {
+    let mut rng = Rng(seed);
+    let call = |(number, at_s): (usize, f64)| {
+        let factor = if Rng(seed * 1_000 + (at_s / 40.0) as u64).uniform() < 0.2 { 2.0 } else { 1.0 };
+        span(number, "c", "", "app", "chat m", at_s..at_s + factor * rng.lognormal(4.0, 0.1), false)
+    };
+    Rng(seed + 100).arrivals(2.0, 1_000.0).into_iter().enumerate().map(call).collect()
+}
+
+#[test]
+fn slow_periods_of_regular_calls_are_no_queue() {
+    for seed in 0..6 {
+        assert_lacks(&imported(calls_with_slow_periods(seed)), "concurrency =");
+    }
+}
+
+#[test]
+fn a_given_limit_that_the_recording_exceeds_is_questioned() {
+    let files = Files::of(&[("record", calls_with_slow_periods(0).as_bytes())]);
+    let limit =
+        Import::default().with_limit("provider.concurrency", std::num::NonZeroU32::MIN.saturating_add(1));
+    let report = told(&files.imported(limit.expect("the key is known")));
+    assert!(
+        report.starts_with("Limit given: provider.concurrency = 2, although")
+            && !report.contains("overloaded"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_model_call_around_a_tool_is_kept() {
+    let request = |number: usize| {
+        let at_s = 10.0 * number as f64;
+        span(number, "c", "", "app", "chat m", at_s..at_s + 3.0, false)
+            + &span(number, "t", "c", "app", "execute_tool search", at_s + 2.0..at_s + 3.0, false)
+    };
+    let imported = imported((0..40).map(request).collect::<String>());
+    assert_part(&imported, "chat", "mean_s", 2.0, 0.0);
+    assert_part(&imported, "search", "mean_s", 1.0, 0.0);
+}
