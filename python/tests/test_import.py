@@ -52,3 +52,11 @@ def test_columns_can_be_mapped_to_custom_names() -> None:
         ceiling.import_traces(frame, columns={"begun": "went off"})
     with pytest.raises(ValueError, match="there is no format `csvv`"):
         ceiling.import_traces(frame, format="csvv")
+
+
+def test_traces_are_replayed_against_a_given_limit() -> None:
+    spans = Path(__file__).parents[2] / "tests/data/recordings/langgraph_openinference_3users.jsonl.gz"
+    imported = ceiling.import_traces(spans, holdout=0, limits={"provider.concurrency": 4})
+    assert "users. Bottleneck: provider (calls)" in imported.study.find().answer
+    with pytest.raises(ValueError, match="cannot set this key"):
+        ceiling.import_traces(spans, limits={"agents": 4})
