@@ -174,7 +174,9 @@ fn model_use_adds_up(trial: &ModelTrial<'_>) -> Result<(), String> {
         ensure(amounts.all(|amount| amount.is_finite() && amount >= 0.0), || {
             format!("the use is {model:?}")
         })?;
-        let has_cache = configs().any(|config| config.name == model.name && config.cache.is_some());
+        // Recorded calls bring their own cached tokens.
+        let has_cache = trial.loaded.scenario.recording.is_some()
+            || configs().any(|config| config.name == model.name && config.cache.is_some());
         ensure(has_cache || model.tokens.cache_read + model.tokens.cache_write == 0.0, || {
             format!("the model {} has no cache, but bills cached tokens", model.name)
         })?;

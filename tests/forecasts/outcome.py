@@ -54,10 +54,11 @@ class Outcome:
         if answer.is_rate != (self.unit == "/s"):
             raise ProductError(f"the load is not in {self.unit}: {answer.text}")
         self.forecast = forecast
-        if self.truth and not self.is_upper_bound and answer.ceiling:
+        if self.truth and answer.ceiling:
             # The interval of the capacity has the same relative width as that of the ceiling.
             half_width = (answer.half_width or 0) * forecast / answer.ceiling
-            self.interval_holds = abs(forecast - self.truth) <= half_width
+            error = forecast - self.truth
+            self.interval_holds = (error if self.is_upper_bound else abs(error)) <= half_width
 
     def require(self, miss: str, *, unless: bool) -> None:
         """Add a miss unless a condition holds."""

@@ -72,8 +72,8 @@ def _capacity(outcome: Outcome, scenario: Scenario, recording: Recording) -> Non
     )
     outcome.take(answer, of_capacity=True)
     outcome.require_close()
-    if outcome.is_upper_bound and outcome.forecast and outcome.truth:
-        outcome.require("the capacity is above its bound", unless=round(outcome.forecast, 2) <= outcome.truth)
+    if outcome.is_upper_bound and outcome.forecast:
+        outcome.require("the whole interval is above the bound", unless=bool(outcome.interval_holds))
     if is_given:
         outcome.require_known()
         return

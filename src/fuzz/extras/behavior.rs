@@ -1,4 +1,4 @@
-//! The keys of models, quotas, routes, bodies, sessions and admission control.
+//! The keys of models, quotas, routes, bodies, sessions, recordings and admission control.
 //!
 //! These keys depend on each other, so a scenario tries all rows in order, each with its own probability.
 
@@ -157,12 +157,21 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     extra("body", "1/3", &["shared_prompt = $(0..1200)"]),
     extra("body", "1/3", &["continues_session = true"]),
     extra("body", "1/3", &["compact = { above = $(1300..3000), to = $(0..1200)$(|, summary = $(1..200)) }"]),
-    // Sessions, recordings and admission control.
+    // Sessions and admission control.
     extra("", "2/3 closed continues_session", &["session = { $(turns = $(1..9)|mean_turns = $(1..9)) }"]),
     extra("", "1/3 !closed !bursts !trace !backlog", &[
         "session = { $(turns = $(number 10)|mean_turns = $(1..9))$(|, think = $(time 1000)) }",
     ]),
-    extra("", "1/2 !body !model !route !quota !session !role !workload.workflow !trace !workload.kind", &[
+    extra("", "1/4", &["admission.max_in_progress = $(1..30)"]),
+    extra("admission", "1/2", &["queue_capacity = $(0..9)"]),
+    extra("admission", "1/2", &[r#"max_wait = "$(10..9000) ms""#]),
+    extra("closed", "admission.queue_capacity", &["think = $(time 1000)"]),
+];
+
+/// The rows of a recording, which replaces models and bodies.
+#[rustfmt::skip]
+pub(super) const RECORDING: &[Extra] = &[
+    extra("", "!body !model !route !quota !session !role !workload.workflow !trace !workload.kind", &[
         r#"recording = { file = "requests.csv", peak_calls = $(0..40) }"#, r#"model += { name = "recorded" }"#,
     ]),
     extra("recording", "!closed", &["assumed_agents = $(1..40)"]),
@@ -170,8 +179,4 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     extra("", "2/3 recording", &[
         r#"resource += { name = "slots", units = $(1..12) }"#, r#"recording.$(holds.search|holds.helper|opens.connect|cpu.app) = "slots""#,
     ]),
-    extra("", "1/4", &["admission.max_in_progress = $(1..30)"]),
-    extra("admission", "1/2", &["queue_capacity = $(0..9)"]),
-    extra("admission", "1/2", &[r#"max_wait = "$(10..9000) ms""#]),
-    extra("closed", "admission.queue_capacity", &["think = $(time 1000)"]),
 ];

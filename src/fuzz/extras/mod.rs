@@ -13,9 +13,10 @@ mod template;
 use proptest::prelude::*;
 use toml::Table;
 
-use self::behavior::BEHAVIOR;
+use self::behavior::{BEHAVIOR, RECORDING};
 use self::catalogue::EXTRAS;
 use self::template::Dice;
+use crate::random::mixed;
 
 /// The maximum number of extras in a scenario. About half of them match no table.
 const COUNT_MAX: usize = 30;
@@ -77,6 +78,12 @@ impl Extras {
         }
         for (row, seed) in BEHAVIOR.iter().zip(self.behavior.iter().rev()) {
             is_changed |= seed.is_some_and(|seed| row.apply(&mut root, &mut Dice::new(seed, times)));
+        }
+        // These rows share one seed, so that shrinking removes a recording as a whole.
+        if let Some(Some(seed)) = self.behavior.first() {
+            for (index, row) in (0..).zip(RECORDING) {
+                is_changed |= row.apply(&mut root, &mut Dice::new(mixed(*seed, index), times));
+            }
         }
         fitting::remove_replaced_keys(&mut root);
         if is_changed { document::text(&root) } else { text }

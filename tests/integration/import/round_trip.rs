@@ -21,7 +21,7 @@ pub(super) fn ceiling(directory: &Path, arguments: &[&str]) -> String {
 fn the_cores_of_a_hub_and_the_work_of_a_request_are_recovered() {
     // Each case has the end of its spans, the cores of the hub, and the seconds of a request without waits.
     for (file, topology, agents, until, cores, latency_s) in [
-        ("oracles/closed_hub", "with_result", "20", "1100 s", 1.0, 6.078 + 0.195),
+        ("oracles/closed_hub", "with_result", "200", "640 s", 8.0, 6.078 + 0.195),
         ("oracles/mm1", "hub", "20", "900 s", 1.0, 0.1 + 0.1),
         ("oracles/mg1", "lognormal", "20", "900 s", 1.0, 0.1 + 0.1),
         ("oracles/gi_m1", "hub", "30", "1100 s", 1.0, 0.1 + 0.1),

@@ -27,6 +27,9 @@ const OVERLOAD_RATIO: f64 = 0.98;
 pub(super) const SATURATED_RATIO: f64 = 0.95;
 /// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
 const ABANDONED_RATIO_MIN: f64 = 0.01;
+/// So it is if the median request takes this many times as long as without waits, at this utilization or more.
+const SLOWDOWN_MAX: f64 = 12.0;
+const BUSY_RATIO: f64 = 0.85;
 /// A pause of this many mean latencies ends a session of open arrivals, so that runs need not cover idle days.
 const PAUSE_FACTOR: f64 = 100.0;
 /// The least fall in the demand of a request that is reported.
@@ -65,8 +68,9 @@ pub(super) struct Strain {
 
 impl Deck {
     pub(super) fn of(requests: &Requests, recordings: &[Recording], load: &Load, limits: &[Limit]) -> Deck {
+        let lengths_ns = requests.lengths_ns();
         let strains: Vec<Strain> =
-            recordings.iter().map(|one| Strain::of(requests, one, load, limits)).collect();
+            recordings.iter().map(|one| Strain::of(requests, &lengths_ns, one, load, limits)).collect();
         let is_usable = |index: usize| !strains[index].is_overloaded;
         let usable_count: usize = (0..recordings.len())
             .filter(|index| is_usable(*index))
@@ -142,7 +146,13 @@ impl Deck {
 }
 
 impl Strain {
-    fn of(requests: &Requests, recording: &Recording, load: &Load, limits: &[Limit]) -> Strain {
+    fn of(
+        requests: &Requests,
+        lengths_ns: &[i64],
+        recording: &Recording,
+        load: &Load,
+        limits: &[Limit],
+    ) -> Strain {
         let demands = limits
             .iter()
             .filter(|limit| !limit.is_exceeded && limit.shown.is_none())
@@ -150,9 +160,17 @@ impl Strain {
         let utilization = recording.rate_hz() * demands.map(|demand| demand.mean).fold(0.0, f64::max);
         let abandoned_count =
             recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();
+        // The offered load looks too low if many requests are still queued at the end.
+        let slowdown = |one: &Workflow| {
+            (one.end_ns - one.start_ns) as f64
+                / lengths_ns[requests.nodes_of(one.request).start as usize].max(1) as f64
+        };
+        let has_long_queues = utilization >= BUSY_RATIO
+            && recording.workflows.iter().map(slowdown).collect::<Sample>().quantile(0.5) >= SLOWDOWN_MAX;
         let is_overloaded = recording.workflows.len() >= REQUEST_COUNT_MIN
             && (abandoned_count as f64 >= ABANDONED_RATIO_MIN * recording.workflows.len() as f64
                 || utilization >= if load.is_closed() { SATURATED_RATIO } else { OVERLOAD_RATIO }
+                || has_long_queues
                 || !load.is_closed() && has_growing_latency(recording));
         Strain { utilization, is_overloaded }
     }
@@ -227,7 +245,22 @@ fn cards(requests: &Requests, recording: &Recording, is_closed: bool) -> Vec<Car
             cards.extend(is_open.then_some(Card { request: workflow.request, think_ns, starts_session }));
         }
     }
+    if is_closed {
+        lengthen_think_times(&mut cards, (recording.until_ns - recording.from_ns) as f64);
+    }
     cards
+}
+
+/// Corrects the think times for the length of their recording, which contains a long one less often than a short one.
+fn lengthen_think_times(cards: &mut [Card], length_ns: f64) {
+    let thinks_ns: Sample =
+        cards.iter().filter_map(|card| card.think_ns).map(|think_ns| think_ns as f64).collect();
+    let weight = |think_ns: &f64| 1.0 / (1.0 - think_ns / length_ns).max(0.5);
+    let weighted_ns: f64 = thinks_ns.values().iter().map(|think_ns| think_ns * weight(think_ns)).sum();
+    let factor = weighted_ns / thinks_ns.values().iter().map(weight).sum::<f64>() / thinks_ns.mean_s();
+    for think_ns in cards.iter_mut().filter_map(|card| card.think_ns.as_mut()).filter(|_| factor > 1.0) {
+        *think_ns = ((*think_ns as f64 * factor) as i64).min(TRACE_NS_MAX);
+    }
 }
 
 /// Replaces each request that a rejection has ended with a complete one that has made more model calls than it got to.

@@ -136,7 +136,7 @@ impl Branch {
                     if !children.iter().any(|child| child.has_calls) {
                         children.push(Branch::call_beside(span, detail, &children));
                     }
-                    span.kind = SpanKind::Other;
+                    (span.kind, span.name) = (SpanKind::Other, Name::NONE);
                 }
             }
         }

@@ -26,7 +26,7 @@ fn date(ms: i64) -> String {
     format!("2026-05-29T12:{minute:02}:{second:02}.{:03}", ms % 1_000)
 }
 
-/// Returns the mean duration of the first step, in seconds.
+/// Returns the mean duration of the first job, or of a replayed request, in seconds.
 fn solve_s(imported: &Imported) -> f64 {
     let (_, seconds) = imported.system.times().next().expect("a step was timed");
     seconds.mean().expect("it has times").mean
@@ -83,7 +83,7 @@ fn all_tracing_formats_give_the_same_durations() {
     ] {
         let imported = imported(text);
         assert_eq!(imported.record.formats, [format_name]);
-        assert!((solve_s(&imported) - 2.5).abs() < 1e-9, "{format_name}: {}", imported.scenario.text);
+        assert!((solve_s(&imported) - 3.0).abs() < 1e-9, "{format_name}: {}", imported.scenario.text);
     }
 }
 

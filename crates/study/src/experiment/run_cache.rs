@@ -183,7 +183,8 @@ mod tests {
 
     /// The scenario keys that affect runs, and are hashed as written. Every new key must be added here or to
     /// `UNHASHED_KEYS`.
-    const HASHED_KEYS: [&str; 19] = [
+    const HASHED_KEYS: [&str; 20] = [
+        "recording",
         "admission",
         "body",
         "model",

@@ -117,7 +117,8 @@ impl Finder<'_> {
         let detail = Found { plateau, shape, is_sticky: 2 * beside_free_count > plateau.handover_count };
         Some(Finding {
             supply: Supply::Slots(total),
-            score: plateau.score,
+            // The children of a span show the plateau of their first one, whose name says more.
+            score: if shape == Shape::Children { 0.8 * plateau.score } else { plateau.score },
             count: plateau.handover_count,
             detail,
         })

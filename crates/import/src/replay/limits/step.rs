@@ -81,7 +81,7 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
 }
 
 /// Shortens the calls that found all slots taken, so that on average they take as long as the others. Returns
-/// `false`, and changes nothing, if they were not longer.
+/// `false`, and changes nothing, if they were not longer, or if the slots could not have served them.
 pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -> bool {
     let (calls, levels) = (Calls::of(requests, nodes), levels(requests, nodes));
     let is_done = |node: &u32| requests.node(*node).outcome == Outcome::Done;
@@ -97,7 +97,9 @@ pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -
     let waited = || of_side(true).filter(|(_, call, _)| laws.contains_key(&call.label));
     let expected_s: f64 = waited().map(|(_, call, _)| laws[&call.label].seconds(call.terms)).sum();
     let factor = (expected_s / waited().map(|(.., seconds)| seconds).sum::<f64>()).min(1.0);
-    if factor * (1.0 + JUMP_RATIO_MIN) > 1.0 {
+    let work_s = factor * calls.occupancy.total_s();
+    let is_possible = work_s <= (1.0 + JUMP_RATIO_MIN) * f64::from(slots) * calls.occupancy.seconds_from(0);
+    if factor * (1.0 + JUMP_RATIO_MIN) > 1.0 || !is_possible {
         return false;
     }
     for node in waited().map(|(node, ..)| node).collect::<Vec<u32>>() {
