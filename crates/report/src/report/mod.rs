@@ -35,8 +35,8 @@ mod rate_unit;
 pub(crate) mod recorded;
 mod records;
 pub(crate) mod remedies;
-#[cfg(feature = "charts")]
 mod replayed;
+#[cfg(feature = "charts")]
 mod replicates;
 mod resource_types;
 pub(crate) mod result_folder;
