@@ -54,8 +54,12 @@ pub(super) fn has_choices(file: &ScenarioFile) -> bool {
 /// Renames everything but tools, reversing the alphabetical order where `maps` allows it.
 pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
     let keeps_steps = maps == Maps::KeepOrder && has_choices(file);
-    let callees = rename_models(file);
-    let ScenarioFile { role, resource, workload, body, .. } = file;
+    // The table of a recording names its models, so they keep their names.
+    let callees = match file.recording {
+        Some(_) => Names::replace("callee", std::iter::empty::<&mut String>(), false),
+        None => rename_models(file),
+    };
+    let ScenarioFile { role, resource, workload, body, recording, .. } = file;
     let roles = Names::replace("role", role.iter_mut().map(|role| &mut role.name), false);
     let resources = Names::replace("resource", resource.iter_mut().map(|one| &mut one.name), false);
     // A body is linked to a step or a kind by its name.
@@ -71,6 +75,11 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
             work.update(&mut action.spawn);
             resources.update(&mut action.holds);
         });
+    }
+    if let Some(recording) = recording {
+        for table in [&mut recording.holds, &mut recording.opens, &mut recording.cpu] {
+            resources.update(table.values_mut());
+        }
     }
     resources.update(&mut workload.task.holds);
     resources.update_keys(&mut workload.task.holds_for);
