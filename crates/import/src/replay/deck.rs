@@ -27,9 +27,6 @@ const OVERLOAD_RATIO: f64 = 0.98;
 pub(super) const SATURATED_RATIO: f64 = 0.95;
 /// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
 const ABANDONED_RATIO_MIN: f64 = 0.01;
-/// So it is if the median request takes this many times as long as without waits, at this utilization or more.
-const SLOWDOWN_MAX: f64 = 12.0;
-const BUSY_RATIO: f64 = 0.85;
 /// A pause of this many mean latencies ends a session of open arrivals, so that runs need not cover idle days.
 const PAUSE_FACTOR: f64 = 100.0;
 /// The least fall in the demand of a request that is reported.
@@ -68,9 +65,8 @@ pub(super) struct Strain {
 
 impl Deck {
     pub(super) fn of(requests: &Requests, recordings: &[Recording], load: &Load, limits: &[Limit]) -> Deck {
-        let lengths_ns = requests.lengths_ns();
         let strains: Vec<Strain> =
-            recordings.iter().map(|one| Strain::of(requests, &lengths_ns, one, load, limits)).collect();
+            recordings.iter().map(|one| Strain::of(requests, one, load, limits)).collect();
         let is_usable = |index: usize| !strains[index].is_overloaded;
         let usable_count: usize = (0..recordings.len())
             .filter(|index| is_usable(*index))
@@ -146,13 +142,7 @@ impl Deck {
 }
 
 impl Strain {
-    fn of(
-        requests: &Requests,
-        lengths_ns: &[i64],
-        recording: &Recording,
-        load: &Load,
-        limits: &[Limit],
-    ) -> Strain {
+    fn of(requests: &Requests, recording: &Recording, load: &Load, limits: &[Limit]) -> Strain {
         let demands = limits
             .iter()
             .filter(|limit| !limit.is_exceeded && limit.shown.is_none())
@@ -160,17 +150,9 @@ impl Strain {
         let utilization = recording.rate_hz() * demands.map(|demand| demand.mean).fold(0.0, f64::max);
         let abandoned_count =
             recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();
-        // The offered load looks too low if many requests are still queued at the end.
-        let slowdown = |one: &Workflow| {
-            (one.end_ns - one.start_ns) as f64
-                / lengths_ns[requests.nodes_of(one.request).start as usize].max(1) as f64
-        };
-        let has_long_queues = utilization >= BUSY_RATIO
-            && recording.workflows.iter().map(slowdown).collect::<Sample>().quantile(0.5) >= SLOWDOWN_MAX;
         let is_overloaded = recording.workflows.len() >= REQUEST_COUNT_MIN
             && (abandoned_count as f64 >= ABANDONED_RATIO_MIN * recording.workflows.len() as f64
                 || utilization >= if load.is_closed() { SATURATED_RATIO } else { OVERLOAD_RATIO }
-                || has_long_queues
                 || !load.is_closed() && has_growing_latency(recording));
         Strain { utilization, is_overloaded }
     }
