@@ -25,6 +25,11 @@ const REQUEST_COUNT_MIN: usize = 30;
 const OVERLOAD_RATIO: f64 = 0.98;
 /// From this utilization upward, a limit counts as saturated. Closed-loop users cannot offer more.
 pub(super) const SATURATED_RATIO: f64 = 0.95;
+/// Sessions that wait for responses throttle themselves, and so hide an overload. From this utilization upward, a
+/// recording therefore also counts as overloaded if its requests take this many times as long as without waits.
+const THROTTLED: (f64, f64) = (0.9, 5.0);
+/// Below this utilization, the unrecorded requests at both ends of a recording have hardly delayed the recorded ones.
+const LIGHT_RATIO: f64 = 0.5;
 /// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
 const ABANDONED_RATIO_MIN: f64 = 0.01;
 /// A pause of this many mean latencies ends a session of open arrivals, so that runs need not cover idle days.
@@ -65,8 +70,9 @@ pub(super) struct Strain {
 
 impl Deck {
     pub(super) fn of(requests: &Requests, recordings: &[Recording], load: &Load, limits: &[Limit]) -> Deck {
+        let lengths_ns = requests.lengths_ns();
         let strains: Vec<Strain> =
-            recordings.iter().map(|one| Strain::of(requests, one, load, limits)).collect();
+            recordings.iter().map(|one| Strain::of(requests, &lengths_ns, one, load, limits)).collect();
         let is_usable = |index: usize| !strains[index].is_overloaded;
         let usable_count: usize = (0..recordings.len())
             .filter(|index| is_usable(*index))
@@ -79,8 +85,9 @@ impl Deck {
             if fall.is_some() { *index == load.busiest } else { is_of_overload || is_usable(*index) }
         };
         let chosen = (0..recordings.len()).filter(is_chosen);
-        let mut cards: Vec<Card> =
-            chosen.flat_map(|index| cards(requests, &recordings[index], load.is_closed())).collect();
+        let mut cards: Vec<Card> = chosen
+            .flat_map(|index| cards(requests, &recordings[index], strains[index], load.is_closed()))
+            .collect();
         replace_abandoned(requests, &mut cards);
         let deck = Deck { cards, strains, fall, is_of_overload, sampled_from: None };
         deck.sampled(requests).with_all_names(&deck, requests)
@@ -142,7 +149,14 @@ impl Deck {
 }
 
 impl Strain {
-    fn of(requests: &Requests, recording: &Recording, load: &Load, limits: &[Limit]) -> Strain {
+    /// `lengths_ns` has the duration of each node without waits.
+    fn of(
+        requests: &Requests,
+        lengths_ns: &[i64],
+        recording: &Recording,
+        load: &Load,
+        limits: &[Limit],
+    ) -> Strain {
         let demands = limits
             .iter()
             .filter(|limit| !limit.is_exceeded && limit.shown.is_none())
@@ -150,9 +164,15 @@ impl Strain {
         let utilization = recording.rate_hz() * demands.map(|demand| demand.mean).fold(0.0, f64::max);
         let abandoned_count =
             recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();
+        let total_ns = |length_ns: &dyn Fn(&Workflow) -> i64| {
+            recording.settled().map(|one| length_ns(one) as f64).sum::<f64>()
+        };
+        let slowdown = total_ns(&|one| one.end_ns - one.start_ns)
+            / total_ns(&|one| lengths_ns[requests.nodes_of(one.request).start as usize]);
         let is_overloaded = recording.workflows.len() >= REQUEST_COUNT_MIN
             && (abandoned_count as f64 >= ABANDONED_RATIO_MIN * recording.workflows.len() as f64
                 || utilization >= if load.is_closed() { SATURATED_RATIO } else { OVERLOAD_RATIO }
+                || utilization >= THROTTLED.0 && slowdown >= THROTTLED.1
                 || !load.is_closed() && has_growing_latency(recording));
         Strain { utilization, is_overloaded }
     }
@@ -202,11 +222,15 @@ fn fall(
     limits.iter().enumerate().find_map(of_limit)
 }
 
-/// The inner requests of a recording by session, or all of them if it is short.
-fn cards(requests: &Requests, recording: &Recording, is_closed: bool) -> Vec<Card> {
-    let is_inner = |request: u32| requests.list[request as usize].is_inner;
+/// The representative requests of a recording by session, or all of them if it is short.
+fn cards(requests: &Requests, recording: &Recording, strain: Strain, is_closed: bool) -> Vec<Card> {
+    let settled_ns = recording.until_ns - recording.margin_ns();
+    let is_usable = |workflow: &Workflow| match strain.utilization < LIGHT_RATIO {
+        true => workflow.start_ns <= settled_ns,
+        false => requests.list[workflow.request as usize].is_inner,
+    };
     let is_short =
-        recording.workflows.iter().filter(|workflow| is_inner(workflow.request)).count() < REQUEST_COUNT_MIN;
+        recording.workflows.iter().filter(|workflow| is_usable(workflow)).count() < REQUEST_COUNT_MIN;
     let total_ns: f64 =
         recording.workflows.iter().map(|workflow| (workflow.end_ns - workflow.start_ns) as f64).sum();
     let pause_ns =
@@ -222,7 +246,7 @@ fn cards(requests: &Requests, recording: &Recording, is_closed: bool) -> Vec<Car
             // A request that overlaps the previous one has not waited for its response.
             let think_ns = think_ns.filter(|think_ns| (0.0..pause_ns).contains(&(*think_ns as f64)));
             let starts_session = !is_open || think_ns.is_none();
-            is_open = is_short || is_inner(workflow.request);
+            is_open = is_short || is_usable(workflow);
             let think_ns = think_ns.filter(|_| is_closed || !starts_session);
             cards.extend(is_open.then_some(Card { request: workflow.request, think_ns, starts_session }));
         }

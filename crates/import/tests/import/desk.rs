@@ -21,8 +21,7 @@ fn eighty_researchers_are_forecast_from_up_to_forty() {
             .iter()
             .find(|comparison| comparison.what == metric)
             .expect("it was compared");
-        // The mean latency of the training recordings is itself 2.4 % above that of the holdout.
-        let limit = if matches!(metric, "throughput" | "latency, mean") { 0.05 } else { 0.12 };
+        let limit = if matches!(metric, "throughput" | "latency, mean") { 0.025 } else { 0.1 };
         assert!(comparison.error().abs() < limit, "{comparison:?}");
         assert!(comparison.half_width < 0.2 * comparison.forecast, "{comparison:?}");
         assert!(comparison.is_covered(), "{comparison:?}");
