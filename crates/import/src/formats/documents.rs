@@ -53,7 +53,11 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
                 if !self.lines.advance()? {
                     return Ok(if text.is_empty() { Next::End } else { Next::Broken });
                 }
-                self.line = self.lines.text().into_owned().into_bytes();
+                let line = self.lines.text();
+                if let Some(document) = whole(&line).filter(|_| scanner.open.is_empty()) {
+                    return Ok(Next::Document(document));
+                }
+                self.line = line.into_owned().into_bytes();
                 self.line.push(b'\n');
                 self.at = 0;
                 if scanner.is_truncated_before(&self.line) {
@@ -165,6 +169,12 @@ impl Scanner {
         let can_be_value = matches!(self.last, b'[' | b':') || self.last == b',' && *innermost == b'[';
         self.is_quoted || begins_object && !can_be_value
     }
+}
+
+/// The document of a line that is exactly one. Most lines are, and they need no scan.
+fn whole(line: &str) -> Option<Value> {
+    let is_candidate = line.len() <= PORTION_BYTES_MAX && line.starts_with('{') && line.ends_with('}');
+    is_candidate.then(|| serde_json::from_str(line).ok())?
 }
 
 fn parsed(text: &[u8]) -> Next {
