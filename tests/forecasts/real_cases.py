@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from outcome import Outcome, importer, is_same_limit
+from outcome import TOLERANCE_RATIO, Outcome, importer, is_same_limit
 from product import Scenario
 from system import Limit, settings
 
@@ -74,6 +74,10 @@ def _capacity(outcome: Outcome, scenario: Scenario, recording: Recording) -> Non
     outcome.require_close()
     if outcome.is_upper_bound and outcome.forecast:
         outcome.require("the whole interval is above the bound", unless=bool(outcome.interval_holds))
+        excess_ratio = outcome.forecast / (recording.capacity or 0) - 1
+        outcome.require(
+            f"the error is {100 * excess_ratio:+.1f} %", unless=abs(excess_ratio) <= TOLERANCE_RATIO
+        )
     if is_given:
         outcome.require_known()
         return
