@@ -1,11 +1,33 @@
 //! Maps library errors to exit codes and hints.
 
 use ceiling_core::quantities::did_you_mean;
+use ceiling_report::internal::RequestError;
 use ceiling_report::report::OutputError;
+use ceiling_report::session::StudyError;
 use ceiling_sim::RunError;
 use ceiling_study::experiment::{ExperimentError, PlanError};
 
 use super::exit::Failure;
+
+impl From<StudyError> for Failure {
+    fn from(error: StudyError) -> Failure {
+        match error {
+            StudyError::Mistakes(errors) => Failure::invalid(errors.render(true)).rendered(),
+            StudyError::Plan(error) => unknown_topology(&error),
+            StudyError::Search(error) => failed(&error, ""),
+            error => Failure::input_output(error),
+        }
+    }
+}
+
+impl From<RequestError> for Failure {
+    fn from(error: RequestError) -> Failure {
+        match error {
+            RequestError::Usage { message, help } => Failure::usage(message).help(help),
+            RequestError::Study(error) => error.into(),
+        }
+    }
+}
 
 pub(super) fn unknown_topology(error: &PlanError) -> Failure {
     let PlanError::UnknownTopology { name, known } = error;

@@ -2,9 +2,7 @@
 
 mod cheapest;
 mod files;
-mod key;
 mod memory;
-mod metric;
 
 use std::io::IsTerminal;
 use std::num::NonZeroUsize;
@@ -14,10 +12,10 @@ use std::sync::Arc;
 use ceiling_core::kernel::TieOrder;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::PROVIDER;
+use ceiling_report::internal::metric_named;
 use ceiling_report::report::{CeilingStudy, OutputFolder, Searched};
 use ceiling_report::session::crossovers;
-use ceiling_scenario::document::Sources;
-use ceiling_scenario::{Loaded, Model, VariedKey};
+use ceiling_scenario::{Loaded, Model};
 use ceiling_study::experiment::{Execution, Keeping, Plan};
 use ceiling_study::internal::{is_of_cost, may_deadlock};
 use clap::Args;
@@ -27,7 +25,7 @@ use super::arguments::{Changes, Format, job_count, whole};
 use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, unknown_topology, unwritable};
-use super::input::{Input, load_text, overrides, read};
+use super::input::{Input, load};
 use super::interrupt::Interrupt;
 use super::notes::{note_ignored_options, note_trace_issues};
 use super::output::eprint;
@@ -134,13 +132,12 @@ fn search(
     mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputFolder, &str) -> Outcome,
 ) -> Outcome {
     let changes = options.question.added_to(&options.changes);
-    let text = ScenarioText { sources: read(&options.scenario)?, path: &options.scenario };
-    let input = text.with(&changes)?;
+    let input = load(&options.scenario, &changes)?;
     let loaded = input.loaded.base();
     topologies(&loaded.scenario, &options.question.topology)?;
-    let metrics =
-        options.crossover.iter().map(|label| metric::named(label)).collect::<Result<Vec<_>, _>>()?;
-    let searched = searched(options, &text, &input, &changes)?;
+    let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
+    let knob = options.knob.first().map(String::as_str);
+    let searched = input.search_variable(options.over.as_deref(), knob, !metrics.is_empty())?;
     check_format_for_sweep(&input, options)?;
     check_backlog_has_deadline(&loaded.scenario)?;
     check_prices(&loaded.scenario)?;
@@ -255,18 +252,6 @@ fn check_prices(scenario: &Model) -> Outcome {
         .help(format!("set your prices, such as `--set '{setting}'`")))
 }
 
-/// The text of the scenario. It is read only once, since it may come from a pipe or be edited during the search.
-struct ScenarioText<'a> {
-    sources: Sources,
-    path: &'a Path,
-}
-
-impl ScenarioText<'_> {
-    fn with(&self, changes: &Changes) -> Result<Input, Failure> {
-        load_text(self.sources.clone(), &overrides(changes)?, self.path)
-    }
-}
-
 /// The inputs of a search that all topologies share.
 struct Search<'a> {
     input: &'a Input,
@@ -306,64 +291,6 @@ impl<'a> Search<'a> {
         }
         Ok(study)
     }
-}
-
-/// Determines the search variable from the options: the agent count, a load (`--over`) or a setting (`--knob`).
-fn searched(
-    options: &FindOptions,
-    text: &ScenarioText<'_>,
-    input: &Input,
-    changes: &Changes,
-) -> Result<Searched, Failure> {
-    let agent_counts = &input.loaded.base().scenario.agent_counts;
-    let searched = match (&options.over, options.knob.first()) {
-        (None, None) => match Searched::load_of(input.loaded.base()) {
-            Searched::Agents => return Ok(Searched::Agents),
-            rate => rate,
-        },
-        (None, Some(knob)) if VariedKey::is_size(knob.split('=').next().unwrap_or_default()) => {
-            let (key, ends) = key::between(&input.loaded.base().file, knob)?;
-            return Ok(Searched::Need(VariedKey { is_whole: true, ..key }, ends));
-        }
-        _ if input.loaded.combination_count() > 1 => return Err(sweep_error(input)),
-        (Some(over), _) => {
-            let key = key::of(&input.loaded.base().file, over)?;
-            text.with(&key::with(changes, &key, key.value))?;
-            Searched::Load(key)
-        }
-        (None, Some(knob)) => {
-            let (key, ends) = key::between(&input.loaded.base().file, knob)?;
-            // Load both ends of the range, so that a mistyped key or an invalid value is reported with its location.
-            for value in [ends.0, ends.1] {
-                text.with(&key::with(changes, &key, value))?;
-            }
-            Searched::Need(key, ends)
-        }
-    };
-    if agent_counts.len() > 1 {
-        let message = format!(
-            "a search over a rate or another key needs a single agent count, but the scenario has {}",
-            agent_counts.len()
-        );
-        return Err(Failure::usage(message)
-            .help(format!("choose one, such as `--agents {}`", agent_counts[agent_counts.len() - 1])));
-    }
-    if !options.crossover.is_empty() {
-        let message = "`--crossover` searches over the agent count, so it cannot be combined with `--over` or \
-             `--knob`";
-        return Err(Failure::usage(message).help("remove `--crossover`, or remove `--over` and `--knob`"));
-    }
-    Ok(searched)
-}
-
-/// The error for `--over` or `--knob` on a sweep. Both need a single combination.
-fn sweep_error(input: &Input) -> Failure {
-    let axes = input.loaded.axes().iter().enumerate();
-    let settings =
-        axes.map(|(index, axis)| format!("--set 'sweep.axis[{index}].values=[{}]'", axis.values[0].toml()));
-    let settings: Vec<String> = settings.collect();
-    Failure::usage("`--over` and `--knob` cannot search a scenario that has a sweep")
-        .help(format!("fix each axis to one value, such as `{}`", settings.join(" ")))
 }
 
 /// The indices of the topologies in `names`, or of all.

@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::session::{Study, StudyError};
+use ceiling_report::session::Study;
 use ceiling_scenario::document::{Mistakes, Sources};
 
 use super::arguments::Changes;
@@ -46,10 +46,7 @@ pub(super) fn load_text(
         sources.with_flag(flag, text)
     };
     let sources = changes.iter().fold(sources, with_change);
-    Study::from_sources(sources, path).map_err(|error| match error {
-        StudyError::Mistakes(errors) => Failure::invalid(errors.render(true)).rendered(),
-        error => Failure::input_output(error),
-    })
+    Ok(Study::from_sources(sources, path)?)
 }
 
 /// Loads all scenarios, or reports the errors in all of them.

@@ -1,8 +1,10 @@
 //! Tests an imported scenario against the holdout: recorded data that was not used to fit the scenario.
 
+use std::path::Path;
+
 use ceiling_core::metrics::{MetricKey, Observations};
-use ceiling_report::report::{reason, write_file};
 use ceiling_report::session::{Study, StudyError};
+use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
@@ -169,9 +171,6 @@ fn forecast(
     measured: &HoldoutMetrics,
     table_name: &str,
 ) -> Result<Backtest, ImportError> {
-    let write_error = |error: std::io::Error| ImportError::TemporaryFile(reason(&error));
-    let directory = tempfile::tempdir().map_err(write_error)?;
-    write_file(&directory.path().join(table_name), scenario.table.as_bytes()).map_err(write_error)?;
     let warm_up_s = (measured.latency_s.max(system.round_s().unwrap_or(0.0)) * 10.0).max(1.0);
     let mut changes = vec![
         format!("agents=[{}]", measured.agent_count),
@@ -185,7 +184,8 @@ fn forecast(
     let sources = Sources::from_text("the imported scenario", &scenario.text);
     let sources = changes.iter().fold(sources, |sources, change| sources.with_override(change));
     let failed = |error: StudyError| ImportError::Scenario(error.to_string());
-    let study = Study::from_sources(sources, &directory.path().join("scenario.toml")).map_err(failed)?;
+    let files = FilesIn::new("").with_table(table_name, scenario.table.as_bytes());
+    let study = Study::with_files(sources, Path::new("scenario.toml"), files).map_err(failed)?;
     let results = study.run_topologies(&["recorded".to_owned()]).map_err(failed)?;
     let comparisons = comparisons_for(measured, &results.cells()[0][0], system);
     let (agent_count, work_count, length_s) = (measured.agent_count, measured.work_count, measured.length_s);

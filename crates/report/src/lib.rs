@@ -19,4 +19,5 @@ pub mod internal {
     pub use crate::report::remedies::{against_deadlock, deadlock_of_run};
     pub use crate::report::result_folder::{FolderScan, scan_result_folders};
     pub use crate::report::table::aligned;
+    pub use crate::session::variable::{RequestError, knob_range, metric_named};
 }

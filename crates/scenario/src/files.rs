@@ -8,6 +8,7 @@ use ceiling_core::random::{ColumnReader, PreparedTables};
 use ceiling_model::internal::RecordedRequests;
 use ceiling_model::workload::trace::{TraceError, TraceFormat, TraceReader, TraceSummary};
 use ceiling_tables::internal::reopen;
+use ceiling_tables::source::Source;
 
 /// Opens a trace at its start. It can be called any number of times.
 pub type TraceOpener = Arc<dyn Fn() -> Result<TraceReader, TraceError> + Send + Sync>;
@@ -120,6 +121,8 @@ pub struct FilesIn {
     folder: std::path::PathBuf,
     /// If set, absolute paths are resolved under this directory.
     root: Option<std::path::PathBuf>,
+    /// The files that are held in memory, by their names in the scenario. They take precedence over the disk.
+    contents: BTreeMap<String, Arc<[u8]>>,
     tables: TablesRead,
     failures: CallsFailed,
     /// Shared with all copies, because a search loads the scenario again for each value.
@@ -157,10 +160,9 @@ impl TablesRead {
     }
 
     /// Records the hash of a table. An unreadable table is skipped, because its reader reports the error.
-    fn record(&self, file: &str, path: &std::path::Path) {
+    fn record(&self, file: &str, source: Result<Source<'_>, String>) {
         let mut hasher = blake3::Hasher::new();
-        let read = reopen(path).map(|bytes| hasher.update_reader(bytes).is_ok());
-        if let Ok(true) = read {
+        if source.is_ok_and(|bytes| hasher.update_reader(bytes).is_ok()) {
             let mut tables = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
             tables.insert(file.to_owned(), *hasher.finalize().as_bytes());
         }
@@ -173,6 +175,7 @@ impl FilesIn {
         FilesIn {
             folder: folder.into(),
             root: None,
+            contents: BTreeMap::new(),
             tables: TablesRead::default(),
             failures: CallsFailed::default(),
             requests: Arc::default(),
@@ -185,11 +188,34 @@ impl FilesIn {
         FilesIn { root: Some(root.into()), ..self }
     }
 
+    /// Provides the table `file` from memory.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_table(mut self, file: &str, bytes: &[u8]) -> Self {
+        self.contents.insert(file.to_owned(), bytes.into());
+        self
+    }
+
+    /// Opens the table `file`.
+    ///
+    /// # Errors
+    /// Fails if the table cannot be read. The message includes a hint.
+    #[doc(hidden)]
+    pub fn open(&self, file: &str) -> Result<Source<'static>, String> {
+        match self.contents.get(file) {
+            Some(bytes) => Ok(Box::new(std::io::Cursor::new(Arc::clone(bytes)))),
+            None => {
+                reopen(&self.place(file)).map_err(|error| with_help(format!("{file}: {error}"), error.help()))
+            }
+        }
+    }
+
     /// Returns a copy with the same directories and no recorded tables or failed calls.
     #[must_use]
     pub fn renewed(&self) -> Self {
         FilesIn {
             root: self.root.clone(),
+            contents: self.contents.clone(),
             requests: Arc::clone(&self.requests),
             ..FilesIn::new(&self.folder)
         }
@@ -221,24 +247,20 @@ impl FilesIn {
 impl ColumnReader for FilesIn {
     fn cells(&mut self, file: &str, column: &str) -> Result<Vec<Option<f64>>, String> {
         use ceiling_tables::column::read_cells;
-        let path = self.place(file);
-        self.tables.record(file, &path);
-        let reader = reopen(&path).map_err(|error| with_help(format!("{file}: {error}"), error.help()))?;
-        read_cells(file, reader, column).map_err(|error| with_help(error.to_string(), error.help()))
+        self.tables.record(file, self.open(file));
+        read_cells(file, self.open(file)?, column).map_err(|error| with_help(error.to_string(), error.help()))
     }
 }
 
 impl ScenarioFiles for FilesIn {
     fn recorded_requests(&mut self, file: &str) -> Result<Arc<RecordedRequests>, String> {
-        let path = self.place(file);
-        self.tables.record(file, &path);
+        self.tables.record(file, self.open(file));
         let hash = self.tables.hashes().get(file).copied();
         let mut latest = self.requests.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         if let Some((_, requests)) = latest.as_ref().filter(|(known, _)| Some(*known) == hash) {
             return Ok(Arc::clone(requests));
         }
-        let reader = reopen(&path).map_err(|error| with_help(format!("{file}: {error}"), error.help()))?;
-        let requests = Arc::new(RecordedRequests::read(file, reader)?);
+        let requests = Arc::new(RecordedRequests::read(file, self.open(file)?)?);
         *latest = hash.map(|hash| (hash, Arc::clone(&requests)));
         Ok(requests)
     }

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use ceiling_report::internal::aligned;
+use ceiling_report::internal::{aligned, knob_range};
 use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::experiment::FoundCeiling;
 
@@ -11,7 +11,7 @@ use super::super::exit::{Failure, Outcome};
 use super::super::interrupt::Interrupt;
 use super::super::output::{eprint, print};
 use super::files::write_files;
-use super::{FindOptions, key, search, suffix};
+use super::{FindOptions, search, suffix};
 
 /// A `--knob` argument, split into `KEY=FROM..TO` and the price per unit.
 struct Knob {
@@ -101,7 +101,7 @@ fn need(loaded: &Loaded, found: &FoundCeiling, knob: &Knob, topology: String) ->
             "adding agents cannot help, because the load in this scenario grows with the agent count";
         return Err(Failure::usage(message).help(format!("remove `--knob {}`", knob.text)));
     }
-    let (_, ends) = key::between(&loaded.file, &knob.text)?;
+    let (_, ends) = knob_range(&loaded.file, &knob.text)?;
     let (current, unit) = match VariedKey::is_size(&key) {
         true => (loaded.scenario.agent_counts[0].into(), String::new()),
         false => VariedKey::in_file(&loaded.file, &key)

@@ -8,6 +8,7 @@ mod program;
 mod results;
 mod search;
 mod study;
+pub(crate) mod variable;
 
 pub use ceilings::Ceilings;
 #[cfg(feature = "files")]
