@@ -61,7 +61,13 @@ class Study:
         progress: Progress | None = None,
     ) -> Results: ...
     def find(
-        self, topologies: Sequence[str], jobs: int | None = None, progress: Progress | None = None
+        self,
+        topologies: Sequence[str],
+        jobs: int | None = None,
+        progress: Progress | None = None,
+        over: str | None = None,
+        knob: str | None = None,
+        crossover: Sequence[str] = (),
     ) -> Results: ...
     def explain(
         self,
@@ -76,6 +82,25 @@ class Study:
     def compute(
         self, topologies: Sequence[str], decisions: bool, portions: Sequence[tuple[int, int, int]]
     ) -> list[Records]: ...
+
+@final
+class Plan:
+    def __new__(
+        cls,
+        study: Study,
+        scale: float | None,
+        users: int | None,
+        rate: float | None,
+        topology: str | None,
+        report: str | None,
+        jobs: int | None,
+        progress: Progress | None,
+    ) -> Plan: ...
+    def text(self) -> str: ...
+    def json(self) -> str: ...
+    def markdown(self) -> str: ...
+    def junit(self) -> str: ...
+    def html(self) -> str: ...
 
 @final
 class Imported:

@@ -138,23 +138,33 @@ class Study:
         limits: str | Sequence[str] | None = None,
         precision: float | None = None,
         agents_max: int | None = None,
+        over: str | None = None,
+        knob: str | None = None,
+        crossover: str | Sequence[str] | None = None,
+        agents: int | None = None,
         jobs: int | None = None,
         progress: Progress | None = None,
     ) -> Results:
         """Find how many agents each topology supports, and its bottleneck, as `ceiling find` does.
 
-        `limits`, such as "p99 latency < 30 s", replace the scenario's limits.
+        `limits`, such as "p99 latency < 30 s", replace the scenario's limits. `over` searches for the
+        largest value of a key, such as "workload.arrivals.rate". `knob` searches a range for the value that
+        is needed, such as "provider.concurrency=1..256". Both keep the number of `agents` fixed. `crossover`
+        also finds the agent count at which topologies swap rank in a metric, such as "p99 latency".
         """
+        if over is not None and knob is not None:
+            raise ValueError("`over` cannot be combined with `knob`; pass one of them")
         given = {"limits": _names(limits) or None, "precision": precision, "agents_max": agents_max}
         changes = [assignment(f"ceiling.{key}", value) for key, value in given.items() if value is not None]
-        study = self._study.changed(changes) if changes else self._study
+        study = self._sized(agents, None, None)
+        study = study.changed(changes) if changes else study
         count = len(study.combinations())
         if count > 1:
             raise ValueError(
                 f"the scenario sweeps {count} combinations; search each one separately with "
                 "{label: one.find() for label, one in study.combinations().items()}"
             )
-        return Results(study.find(_names(topologies), _threads(jobs), progress))
+        return Results(study.find(_names(topologies), _threads(jobs), progress, over, knob, _names(crossover)))
 
     def explain(
         self,

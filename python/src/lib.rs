@@ -8,6 +8,7 @@ mod background;
 mod cache;
 mod command;
 mod import;
+mod plan;
 mod results;
 mod router;
 mod study;
@@ -31,6 +32,8 @@ mod native {
     use super::command::command;
     #[pymodule_export]
     use super::import::{Imported, import_files};
+    #[pymodule_export]
+    use super::plan::Plan;
     #[pymodule_export]
     use super::results::Results;
     #[pymodule_export]

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_report::report::{
-    self, CeilingRow, CeilingStudy, OutputFile, OutputFolder, SweepStudy, ceiling_table, explanation_json,
-    explanation_table, run_answers, sensitivity_table,
+    self, CeilingRow, CeilingStudy, CrossoverRow, OutputFile, OutputFolder, SweepStudy, ceiling_table,
+    explanation_json, explanation_table, run_answers, sensitivity_table,
 };
 use ceiling_report::session::{
     NamedTable, Study, StudyError, ceiling_tables, explanation_tables, run_tables,
@@ -24,9 +24,16 @@ pub(crate) enum Found {
     /// From `run`.
     Runs { cells: Vec<Vec<CellResult>>, searched: Searched, precision: Option<Precision> },
     /// From `find`.
-    Ceilings(Vec<CeilingRow>),
+    Ceilings(Searches),
     /// From `explain`.
     Explanation { cells: Vec<CellResult>, sensitivities: Option<Vec<Sensitivity>> },
+}
+
+/// The results of `find`.
+pub(crate) struct Searches {
+    pub(crate) searched: report::Searched,
+    pub(crate) ceilings: Vec<CeilingRow>,
+    pub(crate) crossovers: Vec<CrossoverRow>,
 }
 
 /// The results of a study.
@@ -45,12 +52,12 @@ impl Results {
         SweepStudy { loaded: self.study.loaded(), results: cells, searched: Some(searched) }
     }
 
-    fn ceilings(&self, rows: &[CeilingRow]) -> CeilingStudy<'_> {
+    fn ceilings(&self, rows: &Searches) -> CeilingStudy<'_> {
         CeilingStudy {
             loaded: self.study.base(),
-            searched: report::Searched::load_of(self.study.base()),
-            ceilings: rows.to_vec(),
-            crossovers: Vec::new(),
+            searched: rows.searched.clone(),
+            ceilings: rows.ceilings.clone(),
+            crossovers: rows.crossovers.clone(),
         }
     }
 

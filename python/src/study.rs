@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_core::quantities::did_you_mean;
+use ceiling_report::internal::{RequestError, metric_named};
 use ceiling_report::session::{self, StudyError, execution};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
@@ -19,14 +20,14 @@ use pyo3::prelude::*;
 use crate::ScenarioError;
 use crate::background::{CancelOnly, Watch, run_in_background};
 use crate::cache::{Cache, Record, records};
-use crate::results::{Found, Results};
+use crate::results::{Found, Results, Searches};
 
 /// A portion of a plan, for Python: cell index, first replicate, end replicate (exclusive) and cost.
 type PortionParts = (usize, u32, u32, u64);
 
 /// A scenario, ready to be run.
 #[pyclass(frozen, module = "ceiling._native")]
-pub(crate) struct Study(Arc<session::Study>);
+pub(crate) struct Study(pub(crate) Arc<session::Study>);
 
 /// An error that can be created without the GIL, and converted to a Python exception later.
 #[derive(Debug)]
@@ -66,6 +67,17 @@ fn load_error(error: StudyError) -> PyErr {
     }
 }
 
+/// The Python exception for an invalid request. It names keywords in place of the command's flags.
+pub(crate) fn request_error(error: RequestError) -> PyErr {
+    match error {
+        RequestError::Usage { message, help } => {
+            PyValueError::new_err(format!("{message}; {help}").replace("`--", "`"))
+        }
+        RequestError::Study(StudyError::Plan(error)) => CallError::from(error).into(),
+        RequestError::Study(error) => load_error(error),
+    }
+}
+
 /// The Python exception for a scenario file that cannot be opened.
 fn open_error(error: &std::io::Error, message: String) -> PyErr {
     match error.kind() {
@@ -75,7 +87,7 @@ fn open_error(error: &std::io::Error, message: String) -> PyErr {
 }
 
 /// Execution on `jobs` threads, or on all cores by default.
-fn watched_execution(watch: &Watch, jobs: Option<usize>) -> Execution<'_> {
+pub(crate) fn watched_execution(watch: &Watch, jobs: Option<usize>) -> Execution<'_> {
     let default = execution();
     Execution {
         job_count: jobs.map_or(default.job_count, |jobs| jobs.max(1)),
@@ -221,22 +233,39 @@ impl Study {
         Ok(Results::new(Arc::clone(&self.0), found))
     }
 
-    /// Finds how many agents each topology supports.
-    #[pyo3(signature = (topologies, jobs=None, progress=None))]
+    /// Finds how many agents each topology supports, or the value of the key `over` or `knob`.
+    #[pyo3(signature = (topologies, jobs=None, progress=None, over=None, knob=None, crossover=Vec::new()))]
     fn find(
         &self,
         py: Python<'_>,
         topologies: Vec<String>,
         jobs: Option<usize>,
         progress: Option<Bound<'_, PyAny>>,
+        over: Option<&str>,
+        knob: Option<&str>,
+        crossover: Vec<String>,
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
+        let metrics: Vec<_> = crossover
+            .iter()
+            .map(|label| metric_named(label))
+            .collect::<Result<_, _>>()
+            .map_err(request_error)?;
+        let searched = study.search_variable(over, knob, !metrics.is_empty()).map_err(request_error)?;
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
-            let plan = Plan::new(&study.base().scenario, &topologies)?;
+            let (loaded, execution) = (study.base(), watched_execution(watch, jobs));
+            let plan = Plan::new(&loaded.scenario, &topologies)?;
             let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
             indices.dedup();
-            let found = study.search_topologies(indices, &watched_execution(watch, jobs)).map_err(failed)?;
-            Ok(Found::Ceilings(found.ceilings))
+            let search = |index: &usize| study.search_topology(loaded, *index, &searched, &execution);
+            let ceilings = indices.iter().map(search).collect::<Result<_, _>>().map_err(failed)?;
+            let mut crossovers = Vec::new();
+            for metric in metrics {
+                crossovers.extend(
+                    session::crossovers(&loaded.scenario, &indices, metric, &execution).map_err(failed)?,
+                );
+            }
+            Ok(Found::Ceilings(Searches { searched, ceilings, crossovers }))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }

@@ -45,6 +45,17 @@ pub(super) enum CliCommand {
         #[arg(long)]
         force: bool,
     },
+    /// Say whether a system holds at a target load, and at what cost.
+    ///
+    /// Reads recordings or a scenario. Prints the verdict, the headroom of each limit, latency and cost today and at the
+    /// target, and what to change. Exits with 0 if the verdict is yes, and with 99 if it is no or unknown.
+    #[command(
+        mut_arg("agents", |arg| arg.help("Today's number of users, workers or agents. [default: the recorded number, or the scenario's first]").long_help(None).value_name("N")),
+        mut_arg("set", |arg| arg.help("Set any scenario key, such as provider.requests_per_minute=500. Can be repeated.").long_help(None)),
+        after_help = "Example:\n  ceiling plan traces.jsonl --scale 10 --limit \"p95 latency < 30 s\" --set provider.requests_per_minute=500\n\
+            Prints the plan, and writes its page to results/traces_plan/plan.html."
+    )]
+    Plan(super::plan::PlanOptions),
     /// Simulate scenarios, and write tables, CSV files and charts.
     #[command(
         after_help = "Example:\n  ceiling run scenarios/hub_ceiling.toml --agents 10,100,1000 --replicates 3\n\

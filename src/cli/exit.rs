@@ -17,7 +17,7 @@ pub(super) const CODES: &str = concat!(
     "  75  interrupted with finished runs cached; repeat the command to resume\n",
     "  97  no comparable baseline, or the new results lack some of its cells\n",
     "  98  regression against the baseline\n",
-    "  99  an expectation in the scenario failed or has no data\n",
+    "  99  an expectation failed or has no data, or the verdict of a plan is not yes\n",
     " 130  interrupted by Ctrl-C with no runs cached (143 for SIGTERM)",
 );
 
@@ -93,7 +93,7 @@ impl Failure {
         Self::new(FailureKind::Regression, message)
     }
 
-    /// An expectation in a scenario failed or has no data.
+    /// An expectation in a scenario failed or has no data, or a plan does not confirm its target.
     pub(super) fn expectation(message: impl Display) -> Self {
         Self::new(FailureKind::Expectation, message)
     }
@@ -120,7 +120,7 @@ impl Failure {
     /// Prints the message on stderr and returns the exit code.
     pub(super) fn report(&self) -> u8 {
         if self.is_rendered {
-            eprint(self.message.trim_end());
+            Some(self.message.trim_end()).filter(|text| !text.is_empty()).into_iter().for_each(eprint);
         } else {
             let style = Style::new().bold().fg_color(Some(AnsiColor::BrightRed.into()));
             eprint(format_args!("{style}error:{style:#} {}", self.message));

@@ -5,14 +5,15 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
-use ceiling_import::{Format, HOLDOUT_MAX, Import, ImportError, Imported, System, told, told_to_programs};
+use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
+use ceiling_report::plan::companion_path;
 use ceiling_report::report::{OutputFile, reason};
-use ceiling_tables::files_below;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};
 use super::output::{eprint, print};
 use super::overwrite::{FileType, is_same_file};
+use super::recordings::{ReadingOptions, all_files, failure};
 use super::shell_quote;
 
 /// Options of `import`.
@@ -22,10 +23,8 @@ pub(super) struct ImportOptions {
     /// or a directory.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// Read the files as FORMAT instead of detecting it: otel, mlflow, langfuse, langsmith, phoenix, claude, codex,
-    /// atif, github, jobs, k6, locust or vllm.
-    #[arg(long = "as", value_name = "FORMAT", value_parser = Format::named)]
-    format: Option<Format>,
+    #[command(flatten)]
+    reading: ReadingOptions,
     /// Write the scenario to FILE. The recorded requests or durations (CSV), a JSON summary and the backtest chart go in the same
     /// directory.
     #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
@@ -37,20 +36,10 @@ pub(super) struct ImportOptions {
     /// Run the backtest against a separate recording instead of the end of this one.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     holdout_file: Vec<PathBuf>,
-    /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,
-    /// wait, duration, worker, kind, parent or outcome. Can be repeated.
-    #[arg(long, value_name = "COLUMN=NAME", value_parser = column)]
-    column: Vec<(String, String)>,
-    /// Time zone for timestamps that have none, such as Europe/Berlin. [default: UTC]
-    #[arg(long, value_name = "ZONE")]
-    zone: Option<String>,
     /// A limit that the provider had during a recording of spans, so that the waits for it are removed. KEY is
     /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. Can be repeated.
     #[arg(long, value_name = "KEY=N", value_parser = limit)]
     set: Vec<(String, NonZeroU32)>,
-    /// Replace all recorded names with numbers.
-    #[arg(long)]
-    anonymous: bool,
     /// Overwrite existing output files.
     #[arg(long)]
     force: bool,
@@ -73,11 +62,6 @@ fn holdout_fraction(text: &str) -> Result<f64, String> {
     Some(parsed).filter(|share| *share <= HOLDOUT_MAX).ok_or_else(|| message.to_owned())
 }
 
-fn column(text: &str) -> Result<(String, String), String> {
-    let (column, name) = text.split_once('=').ok_or("expected COLUMN=NAME, such as started=began_at")?;
-    Ok((column.trim().to_owned(), name.trim().to_owned()))
-}
-
 fn limit(text: &str) -> Result<(String, NonZeroU32), String> {
     let expected = "expected KEY=N with a whole number above zero, such as provider.concurrency=32";
     let (key, value) = text.split_once('=').ok_or(expected)?;
@@ -86,7 +70,11 @@ fn limit(text: &str) -> Result<(String, NonZeroU32), String> {
 
 /// Imports the files, and writes the scenario and its companion files.
 pub(super) fn import(options: &ImportOptions) -> Outcome {
-    let import = settings(options)?;
+    let mut import = options.reading.import()?.with_holdout(options.holdout);
+    for (key, value) in &options.set {
+        let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
+        import = import.with_limit(key, *value).map_err(invalid)?;
+    }
     if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {
         let message = format!("{} is not a valid name for a scenario file", options.out.display());
         return Err(Failure::usage(message)
@@ -121,46 +109,6 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     Ok(())
 }
 
-fn all_files(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
-    let unreadable = |(path, error): (PathBuf, std::io::Error)| {
-        Failure::input_output(format!("{}: {}", path.display(), reason(&error)))
-    };
-    files_below(paths).map_err(unreadable)
-}
-
-fn settings(options: &ImportOptions) -> Result<Import, Failure> {
-    let mut import = Import::default().with_holdout(options.holdout);
-    if let Some(format) = options.format {
-        import = import.with_format(format);
-    }
-    for (column, name) in &options.column {
-        import = import.with_column(column, name).map_err(Failure::usage)?;
-    }
-    for (key, value) in &options.set {
-        let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
-        import = import.with_limit(key, *value).map_err(invalid)?;
-    }
-    if let Some(zone) = &options.zone {
-        import = import.with_zone(zone).map_err(Failure::usage)?;
-    }
-    Ok(if options.anonymous { import.anonymous() } else { import })
-}
-
-fn failure(error: &ImportError) -> Failure {
-    let failure = match error {
-        ImportError::Scenario(_) => Failure::internal(error),
-        ImportError::TemporaryFile(_) => Failure::input_output(error),
-        ImportError::File { message, .. } if message.starts_with("there is no such file") => {
-            Failure::input_output(error)
-        }
-        _ => Failure::invalid(error),
-    };
-    match error.help() {
-        Some(help) => failure.help(help),
-        None => failure,
-    }
-}
-
 /// Writes the scenario, its table of durations, the JSON summary and the chart.
 fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome {
     let mut files = vec![(
@@ -189,15 +137,6 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
         };
         Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error))).help(help)
     })
-}
-
-/// The path of a scenario's companion file. Unless the scenario has the default name, its stem is a prefix, so that
-/// several scenarios can share a directory.
-fn companion_path(scenario: &Path, name: &str) -> PathBuf {
-    match scenario.file_stem().unwrap_or_default().to_string_lossy() {
-        stem if stem == "scenario" => scenario.with_file_name(name),
-        stem => scenario.with_file_name(format!("{stem}_{name}")),
-    }
 }
 
 #[cfg(feature = "charts")]
@@ -256,16 +195,4 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     format!(
         "\nnext:\n  ceiling run {path}\n  {find}\nto test twice the load:\n  ceiling {command} {path} --set {twice}\n"
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn scenarios_in_one_directory_get_distinct_companion_files() {
-        let name = |scenario: &str| companion_path(Path::new(scenario), "backtest.png");
-        assert_eq!(name("a/scenario.toml"), Path::new("a/backtest.png"));
-        assert_eq!(name("a/mine.toml"), Path::new("a/mine_backtest.png"));
-    }
 }

@@ -33,7 +33,9 @@ mod missing_glyphs;
 mod notes;
 mod output;
 mod overwrite;
+mod plan;
 mod progress;
+mod recordings;
 mod replacement_warning;
 mod report;
 mod reproduce;
@@ -96,6 +98,7 @@ fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> exit::Outcome
         CliCommand::Verify(options) => verify::verify(&options),
         CliCommand::Fuzz(options) => fuzz::fuzz(&options),
         CliCommand::Find(options) => find::find(&options),
+        CliCommand::Plan(options) => plan::plan(&options),
         CliCommand::Coverage(options) => coverage::coverage(&options),
         CliCommand::Compare(options) => compare::compare(&options),
         CliCommand::Cell(options) => cell::cell(&options),

@@ -80,7 +80,8 @@ fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
     Ok(())
 }
 
-fn show(path: &Path) -> Outcome {
+/// Opens a page in a browser.
+pub(super) fn show(path: &Path) -> Outcome {
     open::that_detached(path).map_err(|error| {
         Failure::input_output(format!("cannot start a browser: {error}"))
             .help(format!("open {} manually", path.display()))

@@ -1,13 +1,16 @@
 /** An ECharts chart with buttons to save it as SVG, PNG and CSV. */
 
 import { BarChart, CustomChart, LineChart } from "echarts/charts";
-import { AriaComponent, DataZoomComponent, GridComponent, TooltipComponent } from "echarts/components";
+import { AriaComponent, DataZoomComponent, GridComponent, MarkAreaComponent, MarkLineComponent, TooltipComponent } from "echarts/components";
 import * as echarts from "echarts/core";
 import type { EChartsCoreOption, EChartsType } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
 import { button, h, saveAs } from "./dom";
 
-echarts.use([AriaComponent, BarChart, CustomChart, DataZoomComponent, GridComponent, LineChart, SVGRenderer, TooltipComponent]);
+echarts.use([
+  AriaComponent, BarChart, CustomChart, DataZoomComponent, GridComponent, LineChart, MarkAreaComponent, MarkLineComponent,
+  SVGRenderer, TooltipComponent,
+]);
 
 /** The topology colors of the charts that the CLI draws. */
 const COLORS = [
@@ -23,7 +26,8 @@ export function hasOwnColor(index: number): boolean {
   return index < COLORS.length;
 }
 
-function styleOf(name: string): string {
+/** The value of a CSS variable in the page's light or dark theme. */
+export function styleOf(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 }
 

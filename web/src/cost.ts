@@ -1,9 +1,9 @@
 /** The cost of each model by kind of token, at one x value, as a stacked bar chart and a table. */
 
 import { axis, Chart, namesAxis } from "./chart";
-import { choice, h, section, table } from "./dom";
+import { choice, h, legend, section, table } from "./dom";
 import { count, formatValue } from "./notation";
-import { type Row, rowsOf, type Study } from "./study";
+import { cellKey, type Row, rowsOf, type Study } from "./study";
 import { seriesOf } from "./sweep";
 
 /** The kinds of token, with their colors in the charts of the CLI. */
@@ -18,11 +18,6 @@ const MONEY = { name: "", unit: "currency" };
 
 const label = (kind: { name: string }) => kind.name.replace("_", " ");
 const hasTokens = (row: Row) => KINDS.some(({ name }) => Number(row[`${name}_tokens_per_request`]) > 0);
-
-/** Identifies the cell of a row, by the columns up to `agents`. */
-function cellKey(row: Row): string {
-  return JSON.stringify(Object.values(row).slice(0, Object.keys(row).indexOf("agents") + 1));
-}
 
 function money(row: Row, column: string): string {
   const half = row[`${column}_half_width`];
@@ -68,8 +63,7 @@ export function cost(study: Study): HTMLElement | undefined {
   };
   const first = xValues.at(-1) ?? "";
   draw(first);
-  const mark = (color: string) => h("span", { class: "mark", style: `background:${color}` });
-  const keys = h("ul", { class: "keys" }, ...kinds.map((kind) => h("li", {}, mark(kind.color), label(kind))));
+  const keys = legend(kinds.map((kind) => [kind.color, label(kind)]));
   const isOverAgents = study.axis === "agents";
   const options = xValues.map((one): [string, string] => [one, isOverAgents ? count(Number(one)) : one]);
   const size = choice(isOverAgents ? "Agents" : study.axis, options, first, draw);

@@ -1,5 +1,7 @@
 /** The types of the data embedded in the page, and functions to decode it. */
 
+import type { PlanView } from "./plan/data";
+
 export interface Metric {
   name: string;
   words: string;
@@ -42,6 +44,8 @@ export interface PageData {
   scenario: string;
   /** Whether results come from `ceiling watch`. */
   watches: boolean;
+  /** The plan of `ceiling plan`, which replaces the results. */
+  plan: PlanView | null;
 }
 
 export async function unpacked(id: string): Promise<ArrayBuffer> {

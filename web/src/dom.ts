@@ -1,6 +1,6 @@
 /** DOM helpers. Strings become text nodes, so markup in user input is never interpreted. */
 
-type Child = Node | string | false | undefined;
+export type Child = Node | string | false | undefined;
 type Attributes = Record<string, string | number | boolean | ((event: Event) => void) | undefined>;
 
 export function h<Tag extends keyof HTMLElementTagNameMap>(
@@ -53,15 +53,21 @@ export function saveAs(name: string, content: BlobPart, type: string): void {
 }
 
 /** A table whose first column holds the row headers. */
-export function table(caption: string, header: string[], rows: Child[][]): HTMLElement {
+export function table(caption: string, header: string[], rows: Child[][], showsCaption = true): HTMLElement {
   const line = (cells: Child[]) =>
     h("tr", {}, ...cells.map((cell, index) => h(index === 0 ? "th" : "td", index === 0 ? { scope: "row" } : {}, cell)));
   const whole = h(
     "table",
     {},
-    h("caption", {}, caption),
+    showsCaption && h("caption", {}, caption),
     h("thead", {}, h("tr", {}, ...header.map((name) => h("th", { scope: "col" }, name)))),
     h("tbody", {}, ...rows.map(line)),
   );
   return h("div", { class: "scrolls", tabindex: "0", role: "region", "aria-label": caption }, whole);
+}
+
+/** A legend of colors and their meanings. */
+export function legend(entries: [color: string, label: string][]): HTMLElement {
+  const entry = ([color, label]: [string, string]) => h("li", {}, h("span", { class: "mark", style: `background:${color}` }), label);
+  return h("ul", { class: "keys" }, ...entries.map(entry));
 }

@@ -185,7 +185,7 @@ export class Live {
   private showErrors(message: string | undefined): boolean {
     this.errors.hidden = !message;
     const readsFile = message?.includes(NO_FILES);
-    this.errors.textContent = readsFile ? "This scenario reads a file, which is not possible in the browser. Run it with `ceiling run`." : (message ?? "");
+    this.errors.textContent = readsFile ? "This scenario reads a file, which is not possible in the browser. Run it with `ceiling run`, or use the page of `ceiling plan`, which includes recorded requests." : (message ?? "");
     return message !== undefined;
   }
 

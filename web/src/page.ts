@@ -6,8 +6,10 @@ import { cost } from "./cost";
 import { type PageData, type Results, unpacked, unpackedText } from "./data";
 import { button, choice, h, saveAs, section } from "./dom";
 import { explore, type View } from "./explore";
+import { searchedLatency, timeline, utilization } from "./history";
 import { Live } from "./live";
 import { quoted, withRateUnit } from "./notation";
+import { showPlan } from "./plan/page";
 import { replay } from "./replay";
 import { Simulator } from "./simulator";
 import { Study } from "./study";
@@ -42,7 +44,7 @@ class Page {
   private stored = 0;
 
   constructor(private readonly data: PageData, root: HTMLElement) {
-    root.append(this.head, this.shown, this.live.element, h("footer", {}, `Coordination Ceiling ${data.version}`));
+    root.append(this.head, this.shown, this.live.element);
   }
 
   async begin(): Promise<void> {
@@ -74,7 +76,8 @@ class Page {
     document.title = question;
     const selects = () => [...this.head.querySelectorAll("select")];
     const focused = selects().findIndex((select) => select === document.activeElement);
-    this.head.replaceChildren(h("h1", {}, question), ...further, ...sentences.map((sentence) => h("p", { class: "answer" }, sentence)));
+    const banner = h("div", { class: "banner" }, ...sentences.map((sentence) => h("p", { class: "answer" }, sentence)));
+    this.head.replaceChildren(h("h1", {}, question), ...further, banner);
     selects()[focused]?.focus();
   }
 
@@ -84,15 +87,19 @@ class Page {
     const { parts } = this.data;
     const metrics = withRateUnit(this.data.metrics, results.manifest.rate_unit);
     const sweep = study.sweep.controls(() => this.show(results, command, isLive));
-    const opening = [...this.choices(results, isLive), ...overrides(results), ...figure(results), ...sweep];
+    const opening = [...this.choices(results, isLive), ...overrides(results), ...sweep];
     this.title(results.question || results.name, answers(study, metrics), ...opening);
     const hasRuns = study.cells.length > 0;
     const found = [
+      verdicts(study, metrics),
+      ...figure(results),
       ceilings(study),
       hasRuns ? explore(study, metrics, this.view) : undefined,
       hasRuns ? timeParts(study, parts) : undefined,
+      searchedLatency(study),
       cost(study),
-      verdicts(study, metrics),
+      utilization(study),
+      timeline(study),
       this.replayed(results),
       this.origin(study, command),
     ];
@@ -182,4 +189,7 @@ class Page {
 
 const packed = await unpacked("data");
 const root = document.getElementById("page");
-if (root) await new Page(JSON.parse(new TextDecoder().decode(packed)) as PageData, root).begin();
+const data = JSON.parse(new TextDecoder().decode(packed)) as PageData;
+root?.after(h("footer", {}, `Coordination Ceiling ${data.version}`));
+if (root && data.plan) showPlan(root, data.plan);
+else if (root) await new Page(data, root).begin();

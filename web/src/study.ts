@@ -38,6 +38,11 @@ export function rowsOf(csv: string | undefined): Row[] {
   return rows.map((row) => Object.fromEntries(header.map((name, column) => [name, unescaped(row[column] ?? "")])));
 }
 
+/** Identifies the cell of a row, by the columns up to `agents`. */
+export function cellKey(row: Row): string {
+  return JSON.stringify(Object.values(row).slice(0, Object.keys(row).indexOf("agents") + 1));
+}
+
 /** Formats rows as CSV, and escapes fields that look like spreadsheet formulas, as the CLI does. */
 export function csvOf(rows: (string | number | undefined)[][]): string {
   const field = (value: string | number | undefined) =>

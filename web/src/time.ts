@@ -1,7 +1,7 @@
 /** A stacked bar chart of the latency components of each topology, at one x value. */
 
 import { axis, Chart, namesAxis } from "./chart";
-import { choice, h, section } from "./dom";
+import { choice, h, legend, section } from "./dom";
 import { count, formatValue } from "./notation";
 import { csvOf, type Study } from "./study";
 
@@ -73,13 +73,7 @@ export function timeParts(study: Study, parts: [string, string][]): HTMLElement 
     );
   };
   draw();
-  const keys = h(
-    "ul",
-    { class: "keys" },
-    ...shown.map(([, label], index) =>
-      h("li", {}, h("span", { class: "mark", style: `background:${COLORS[index % COLORS.length]}` }), label),
-    ),
-  );
+  const keys = legend(shown.map(([, label], index) => [COLORS[index % COLORS.length] ?? "", label]));
   const label = (one: string) => (study.axis === "agents" ? count(Number(one)) : one);
   const options = xValues.map((one): [string, string] => [one, label(one)]);
   const name = study.axis === "agents" ? "Agents" : study.axis;

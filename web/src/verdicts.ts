@@ -1,7 +1,7 @@
-/** Lists the verdicts on a scenario's expectations and claims. */
+/** Lists thresholds: the limits that a search has met, and the verdicts on expectations and claims. */
 
 import { h, section } from "./dom";
-import { formatValue } from "./notation";
+import { count, formatValue } from "./notation";
 import type { Metric } from "./data";
 import type { Row, Study } from "./study";
 
@@ -9,11 +9,26 @@ const MARKS: Record<string, [string, string]> = {
   holds: ["✓", "holds"],
   does_not_hold: ["✗", "does not hold"],
   undecided: ["?", "undecided"],
+  reached: ["▲", "sets the ceiling"],
   no_data: ["–", "no data"],
 };
 
+/** One line of a list of thresholds. `standing` is a key of `MARKS`. */
+export function threshold(standing: string, name: string, ...details: (string | undefined)[]): HTMLElement {
+  const [mark, label] = MARKS[standing] ?? ["–", standing || "not measured"];
+  const lines = details.map((detail) => detail && h("p", { class: "quiet" }, detail));
+  const sign = h("span", { class: "sign", role: "img", "aria-label": label }, mark);
+  return h("li", { class: `verdict ${standing}` }, sign, h("div", {}, h("p", {}, name), ...lines));
+}
+
+/** The limit that sets the ceiling of a topology. */
+function reached(row: Row): HTMLElement[] {
+  const { topology, broke_first: limit = "", ceiling, station, unit, searched } = row;
+  const detail = `${topology}: reached at ${count(Number(ceiling))} ${unit || searched}${station ? `; busiest: ${station}` : ""}`;
+  return ceiling ? [threshold("reached", limit.replace("busiest resource", "peak utilization"), detail)] : [];
+}
+
 function verdict(row: Row, metrics: Metric[], topologies: Set<string>): HTMLElement {
-  const [mark, label] = MARKS[row["verdict"] ?? ""] ?? ["–", row["verdict"] || "not measured"];
   // Slopes have no unit, and neither do ratios of two topologies, which are written `one / other`.
   const plain = { name: "", unit: "" };
   const topology = row["topology"] ?? "";
@@ -26,23 +41,19 @@ function verdict(row: Row, metrics: Metric[], topologies: Set<string>): HTMLElem
   const size = row["agents"] ? `agents: ${row["agents"]}` : "";
   const measured = row["value"] ? formatValue(Number(row["value"]), Number(row["half_width"]) || null, metric) : "no data";
   const detail = [topology, size, row["combination"]].filter(Boolean).join(", ");
-  return h(
-    "li",
-    { class: `verdict ${row["verdict"] ?? ""}` },
-    h("span", { class: "sign", role: "img", "aria-label": label }, mark),
-    h(
-      "div",
-      {},
-      h("p", {}, row["says"] ?? ""),
-      h("p", { class: "quiet" }, `${detail ? `${detail}: ` : ""}measured ${measured}; must be ${bounds}`),
-      row["source"] ? h("p", { class: "quiet" }, `— ${row["source"]}`) : undefined,
-    ),
-  );
+  const observed = `${detail ? `${detail}: ` : ""}measured ${measured}; must be ${bounds}`;
+  return threshold(row["verdict"] ?? "", row["says"] ?? "", observed, row["source"] ? `— ${row["source"]}` : undefined);
 }
 
+/** A longer list starts collapsed, so that the charts stay near the top. */
+const OPEN_COUNT_MAX = 6;
+
 export function verdicts(study: Study, metrics: Metric[]): HTMLElement | undefined {
-  if (study.verdicts.length === 0) return undefined;
   const topologies = new Set(study.cells.map((cell) => cell.topology));
-  const all = study.verdicts.map((row) => verdict(row, metrics, topologies));
-  return section("Expectations and claims", h("ul", { class: "verdicts" }, ...all));
+  const all = [...study.ceilings.flatMap(reached), ...study.verdicts.map((row) => verdict(row, metrics, topologies))];
+  if (all.length === 0) return undefined;
+  const list = h("ul", { class: "verdicts" }, ...all);
+  const failedCount = study.verdicts.filter((row) => row["verdict"] === "does_not_hold").length;
+  const summary = `${all.length} thresholds, expectations and claims; ${failedCount} ${failedCount === 1 ? "does" : "do"} not hold`;
+  return section("Thresholds", all.length > OPEN_COUNT_MAX ? h("details", {}, h("summary", {}, summary), list) : list);
 }

@@ -48,22 +48,22 @@ test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
   const charts = shown.locator(".chart");
-  assert.equal(await charts.count(), 3);
+  assert.ok((await charts.count()) >= 4);
   for (const chart of await charts.all()) {
     assert.ok((await chart.locator("svg path").count()) > 5, await chart.getAttribute("aria-label") ?? "");
   }
 });
 
-test("the page opens with the overview chart, and lists overrides", async () => {
+test("the overview chart follows the answer, and overrides are listed", async () => {
   const scenario = `agents = [10, 30]
 duration = "200 s"
 topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]
 `;
   ceiling("run", write("changed.toml", scenario), "--set", "agent.send=1ms", "--out", "changed");
   const shown = await opened(page("changed.html", "changed"));
-  const figure = shown.locator("header img");
+  const figure = shown.locator("img");
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
-  assert.ok(((await figure.boundingBox())?.y ?? Infinity) < 300);
+  assert.ok(((await figure.boundingBox())?.y ?? Infinity) < 450);
   assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
 });
 

@@ -38,7 +38,7 @@ pub enum ImportError {
     /// The generated scenario cannot be run.
     #[error("the generated scenario cannot be run: {0}")]
     Scenario(String),
-    /// The temporary table of durations for the backtest cannot be written.
+    /// Unused, because the backtest needs no temporary file. The variant remains for compatibility.
     #[error("cannot write a temporary file for the forecast: {0}")]
     TemporaryFile(String),
 }

@@ -38,6 +38,7 @@ mod privacy;
 mod profile;
 mod record;
 mod recording;
+mod repetition;
 mod replay;
 mod report;
 mod runs;
@@ -200,9 +201,9 @@ impl Import {
         let mut record = self.record(files)?;
         let has_calls = record.spans.iter().any(|span| span.kind == SpanKind::Model);
         if self.given != GivenLimits::default() && !has_calls {
-            record
-                .notes
-                .push("the given limits are ignored, because the input has no model calls".to_owned());
+            record.notes.push(
+                "the input has no model calls, so no waits for the given limits are removed".to_owned(),
+            );
         }
         if record.spans.iter().any(|span| span.kind != SpanKind::Job) {
             let holdout = match held_back {

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use super::repetition::Inputs;
 use super::runs::JobLink;
 
 /// The type of activity that a span represents.
@@ -214,6 +215,8 @@ pub struct Record {
     pub(crate) users: BTreeMap<u64, u64>,
     /// What is known about spans in addition to their [`Span`], in no particular order.
     pub(crate) details: Vec<Detail>,
+    /// The hashes of the requests' inputs.
+    pub(crate) inputs: Inputs,
     /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
     /// Whether notes must omit names.

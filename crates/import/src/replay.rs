@@ -17,6 +17,8 @@ mod table;
 mod text;
 mod tree;
 
+use ceiling_scenario::internal::RepetitionFile;
+
 pub(crate) use self::caveats::Caveat;
 use self::deck::Deck;
 pub(crate) use self::limits::GivenLimits;
@@ -50,6 +52,7 @@ pub(crate) struct Replayed {
     pub(crate) table: String,
     /// Whether the table has the think times of closed-loop users.
     has_think_times: bool,
+    repetition: Option<RepetitionFile>,
 }
 
 /// The data against which the replay is tested.
@@ -78,6 +81,7 @@ pub(crate) fn import(
         caveats: caveats::of(&requests, &recordings, &deck, &limits, &structure),
         table: table::csv(&requests, deck.sessions()),
         has_think_times: load.has_named_users(),
+        repetition: std::mem::take(&mut record.inputs).repetition(structure.request_count),
         names: requests.labels.texts().to_vec(),
         structure,
         limits,

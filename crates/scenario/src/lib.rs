@@ -73,7 +73,7 @@ pub mod internal {
     pub use crate::document::spelling::Spelling;
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
     pub use crate::file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
-    pub use crate::file::recording::{CaveatFile, RecordingFile};
+    pub use crate::file::recording::{CaveatFile, RecordingFile, RepetitionFile};
     pub use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
     pub use crate::file::session::{AdmissionFile, SessionFile};
     pub use crate::presets::{Preset, Presets};

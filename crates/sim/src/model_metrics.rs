@@ -99,7 +99,7 @@ impl Measurements<'_, '_> {
         let counts = [
             (
                 MetricKey::ToolCalls,
-                has(|action| matches!(action, Tool(tool) if !tool.is_cpu)) || replays(ReplayOp::is_tool_call),
+                has(|action| matches!(action, Tool(tool) if !tool.is_cpu)) || replays(ReplayOp::is_tool),
                 totals.tool_call_count,
             ),
             (

@@ -2,9 +2,7 @@
 
 use std::path::Path;
 
-use ceiling_report::report::{
-    append_to_file, byte_count, comparison_annotations, comparison_junit, comparison_markdown, reason,
-};
+use ceiling_report::report::{comparison_annotations, comparison_junit, comparison_markdown};
 use ceiling_scenario::TopologyLines;
 use ceiling_scenario::document::Sources;
 use ceiling_study::analysis::Comparison;
@@ -12,13 +10,8 @@ use ceiling_study::analysis::Comparison;
 use super::CompareOptions;
 use crate::cli::exit::{Failure, Outcome};
 use crate::cli::github;
-use crate::cli::output::{eprint, eprint_annotation, print_annotation, write_to};
+use crate::cli::output::{eprint_annotation, print_annotation, write_to};
 use crate::cli::overwrite::FileType;
-
-/// GitHub's size limit for a step summary. A longer summary is not shown.
-const SUMMARY_BYTES_MAX: usize = 1024 * 1024;
-/// The comparison is skipped if the step summary has fewer bytes left than this.
-const SUMMARY_BYTES_MIN: usize = 1024;
 
 /// Finds the line of each topology in the `--scenario` files, for annotations.
 ///
@@ -40,29 +33,11 @@ pub(super) fn deliver(
     if let Some(path) = &options.junit {
         write_to(path, &comparison_junit(comparison), FileType::Junit, "--junit")?;
     }
-    if let Some(path) = github::step_summary() {
-        append_summary(comparison, &path)?;
-    }
+    github::add_to_summary(|free_bytes| comparison_markdown(comparison, free_bytes))?;
     if github::is_active() {
         annotate(comparison, options.json, scenarios)?;
     }
     Ok(())
-}
-
-/// Appends the comparison to the step summary, truncated to the remaining space.
-fn append_summary(comparison: &Comparison, path: &Path) -> Outcome {
-    let used_bytes = usize::try_from(byte_count(path)).unwrap_or(usize::MAX);
-    let free_bytes = SUMMARY_BYTES_MAX.saturating_sub(used_bytes);
-    if free_bytes < SUMMARY_BYTES_MIN {
-        eprint("the step summary has reached GitHub's size limit, so the comparison was not added");
-        return Ok(());
-    }
-    let text = comparison_markdown(comparison, free_bytes - 1) + "\n";
-    append_to_file(path, &text).map_err(|error| {
-        let message = format!("cannot write {}: {}", path.display(), reason(&error));
-        Failure::input_output(message)
-            .help("this path comes from GITHUB_STEP_SUMMARY; make the file writable, or unset the variable")
-    })
 }
 
 /// Prints the annotations on stdout, or on stderr if stdout carries JSON: GitHub reads both.

@@ -86,6 +86,11 @@ impl<'v> Attributes<'v> {
         flat.or_else(|| self.nested.iter().find_map(|object| field(object, names))).map(unquoted)
     }
 
+    /// Whether the name of any flat attribute starts with one of `prefixes`.
+    pub(super) fn has_prefix(&self, prefixes: &[&str]) -> bool {
+        self.pairs.iter().any(|(key, _)| prefixes.iter().any(|prefix| key.starts_with(prefix)))
+    }
+
     pub(super) fn text(&self, names: &[&str]) -> Option<Cow<'v, str>> {
         match self.get(names)? {
             Cow::Borrowed(value) => plain_text(value),

@@ -5,6 +5,7 @@ mod documents;
 mod event_log;
 mod fields;
 mod format;
+mod input_text;
 mod job_columns;
 mod job_names;
 mod job_numbers;

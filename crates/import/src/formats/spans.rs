@@ -4,6 +4,7 @@
 use serde_json::Value;
 
 use super::fields::{Attributes, field, number, text};
+use super::input_text;
 use crate::clock::{Clock, parse_in_unit};
 use crate::record::{Detail, LeftOut, Name, Record, Span, SpanKind, id_of};
 use crate::tokens::Tokens;
@@ -137,6 +138,9 @@ fn add(value: &Value, origin: Option<Origin>, clock: &Clock, record: &mut Record
     let (attributes, name) = (Attributes::of(value), text(value, &["name"]).unwrap_or_default());
     let (kind, origin) =
         (kind(value, &attributes, &name), origin.unwrap_or_else(|| Origin::of_span(value, record)));
+    if kind != SpanKind::Tool {
+        record.inputs.offer(trace, (start_ns, end_ns), || input_text::of_span(value, &attributes));
+    }
     let is_client = is_client(value);
     let agent = attributes.text(&AGENT).or_else(|| named_agent(&name, kind).map(Into::into));
     // A client span is attributed to the called service, which may record no spans itself.

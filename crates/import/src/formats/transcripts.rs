@@ -2,7 +2,7 @@
 //!
 //! Transcripts have timestamps but no durations. A model call runs from its latest input to the last line of its
 //! response, and a tool runs from its call to its result. Each user prompt starts a workflow (a turn), and the time
-//! between turns is think time. Message texts, paths and commands are not read.
+//! between turns is think time. Only the first prompt of a session is read, to measure repetition.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +10,7 @@ use ceiling_core::random::mixed;
 use serde_json::Value;
 
 use super::fields::{field, number, text};
+use super::input_text;
 use crate::clock::Clock;
 use crate::record::{Detail, LeftOut, Name, Record, Span, SpanKind, id_of};
 use crate::tokens::Tokens;
@@ -88,6 +89,9 @@ struct Transcript {
     /// The model of the latest call.
     model: Name,
     spans: Vec<(Span, Detail)>,
+    /// The prompt of the current turn, if it is the first that gets an answer.
+    message: Option<String>,
+    has_answered: bool,
 }
 
 /// A model call whose response is still being read.
@@ -128,12 +132,13 @@ impl Transcript {
     }
 
     /// Handles a prompt from the user or from the parent agent.
-    fn prompt(&mut self, ns: i64, record: &mut Record) {
+    fn prompt(&mut self, ns: i64, message: Option<&Value>, record: &mut Record) {
         if self.is_subagent && self.turn.is_some() {
             return self.on_input(ns);
         }
         self.end_turn(record);
         (self.turn, self.input_ns) = (Some((ns, ns)), ns);
+        self.message = message.filter(|_| !self.has_answered).and_then(input_text::of_value);
     }
 
     /// Handles further input to the model within a turn.
@@ -199,6 +204,11 @@ impl Transcript {
             let (parent, kind) =
                 if self.is_subagent { (SUBAGENT, SpanKind::Other) } else { (0, SpanKind::Workflow) };
             record.add(Span { id: self.trace(), parent, kind, ..root });
+            match std::mem::replace(&mut self.has_answered, true) {
+                _ if self.is_subagent => (),
+                true => record.inputs.add_follow_up(root.trace, from_ns),
+                false => record.inputs.offer(root.trace, (from_ns, until_ns), || self.message.take()),
+            }
             for (span, detail) in self.spans.drain(..) {
                 let agent = if span.agent == Name::NONE { lead } else { span.agent };
                 record.add_detailed(Span { agent, ..span }, detail);
@@ -251,7 +261,7 @@ impl Transcript {
                 if results.is_empty() && is_added && self.turn.is_some() && self.call.is_none() {
                     self.on_input(at_ns);
                 } else if results.is_empty() {
-                    self.prompt(at_ns, record);
+                    self.prompt(at_ns, field(line, &["message.content"]), record);
                 } else {
                     results.iter().for_each(|id| self.tool_result(at_ns, id));
                 }
@@ -263,7 +273,7 @@ impl Transcript {
     fn codex(&mut self, line: &Value, at_ns: i64, record: &mut Record) {
         let text_of = |name: &str| text(line, &[name]).unwrap_or_default();
         match (&*text_of("type"), &*text_of("payload.type")) {
-            ("event_msg", "user_message") => self.prompt(at_ns, record),
+            ("event_msg", "user_message") => self.prompt(at_ns, field(line, &["payload.message"]), record),
             ("turn_context", _) => {
                 self.model = record.names.of(&text_of("payload.model"));
                 record.skip(LeftOut::Aside);
@@ -315,7 +325,8 @@ impl Transcript {
                 self.model = record.names.of(&model.unwrap_or_default());
                 self.answer(at.ns, at.ns as u64, Some(including_cached(input, cached, output)));
             } else {
-                self.prompt(at.ns, record);
+                let is_user = text(step, &["source"]).is_some_and(|source| source == "user");
+                self.prompt(at.ns, field(step, &["message"]).filter(|_| is_user), record);
             }
         }
     }

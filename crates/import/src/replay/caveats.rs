@@ -36,11 +36,17 @@ pub(crate) struct Caveat {
     pub(crate) remedy: String,
     /// For an assumption: the resource that it concerns. A warning concerns every answer.
     pub(crate) about: Option<String>,
+    /// Whether the capacity may be too high by an unknown amount.
+    pub(crate) overestimates: bool,
 }
 
 impl Caveat {
     fn warning(what: impl Into<String>, remedy: &str) -> Caveat {
-        Caveat { what: what.into(), remedy: remedy.to_owned(), about: None }
+        Caveat { what: what.into(), remedy: remedy.to_owned(), about: None, overestimates: false }
+    }
+
+    fn overestimating(self) -> Caveat {
+        Caveat { overestimates: true, ..self }
     }
 
     /// The caveat as sentences.
@@ -62,7 +68,7 @@ pub(super) fn of(
     let warnings = [
         overload(deck),
         failures(limits, structure),
-        contention(requests, limits, structure).or_else(|| lag(requests, limits)),
+        contention(requests, limits, structure).or_else(|| lag(requests, limits)).map(Caveat::overestimating),
         fall(deck, limits, names),
         shortness(recordings, structure),
         heavy_tail(requests, deck, limits),
@@ -79,7 +85,7 @@ fn overload(deck: &Deck) -> Option<Caveat> {
             "the system was overloaded during the recording. Long requests then fail or stay unfinished, so the \
              capacity may be too high",
             "import a recording at a lower load together with this one",
-        ),
+        ).overestimating(),
         false => Caveat::warning(
             "the system was overloaded during one recording, so only the requests of the others are replayed",
             "compare the ceiling with the load of that recording",
@@ -95,7 +101,7 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
             "{rejected_count} calls were rate-limited and {failed}, but the rejections fit no limit. Retries inside a \
              client library may hide the limit, and the forecast leaves these failures out"
         );
-        return Some(Caveat::warning(what, "pass your limits to `ceiling import --set`"));
+        return Some(Caveat::warning(what, "pass your limits to `ceiling import --set`").overestimating());
     }
     (100 * failed_count >= request_count).then(|| match rejected_count {
         0 => Caveat::warning(
@@ -343,6 +349,7 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
         what,
         remedy: remedy.to_owned(),
         about: Some(name.clone()),
+        overestimates: false,
     };
     all.into_iter().filter(|(applies, ..)| *applies).map(caveat).collect()
 }

@@ -1,5 +1,6 @@
 //! Writes the scenario that replays the requests.
 
+use ceiling_scenario::internal::RepetitionFile;
 use ceiling_study::analysis::Estimate;
 
 use super::limits::{Backoff, Evidence, Limit, Response, Subject, Supply};
@@ -100,6 +101,18 @@ impl Writer<'_> {
             structure.replayed_count
         ));
         self.line(format!("file = {}\npeak_calls = {}", quoted(self.table_name), structure.peak_call_count));
+        let load =
+            self.system.scenario_rate_hz().or(self.system.agent_counts().last().copied().map(f64::from));
+        if let Some(load) = load.filter(|load| *load > 0.0) {
+            self.line(format!("load = {}", ceiling_numbers::rounded(load, 4)));
+        }
+        if let Some(RepetitionFile { requests, identical, similar, similarity }) = replayed.repetition {
+            let similarity =
+                similarity.map(|share| format!(", similarity = {}", share.get())).unwrap_or_default();
+            self.line(format!(
+                "repetition = {{ requests = {requests}, identical = {identical}, similar = {similar}{similarity} }}"
+            ));
+        }
         if self.system.is_open() && replayed.worker_count().is_none() {
             self.line(format!("assumed_agents = {ASSUMED_AGENT_COUNT}"));
         }
@@ -116,6 +129,9 @@ impl Writer<'_> {
         for caveat in &replayed.caveats {
             self.line(format!("\n[[recording.caveat]]\ntext = {}", quoted(&caveat.text())));
             caveat.about.iter().for_each(|about| self.line(format!("about = {}", quoted(about))));
+            if caveat.overestimates {
+                self.line("overestimates = true");
+            }
         }
         self.line("");
     }

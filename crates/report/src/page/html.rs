@@ -23,6 +23,8 @@ pub struct Page {
     results: Vec<Shown>,
     scenario: String,
     watches: bool,
+    /// The title and the data of a plan, which replaces the results.
+    plan: Option<(String, Value)>,
 }
 
 #[derive(Template)]
@@ -54,6 +56,10 @@ impl Page {
         Page { scenario: scenario.into(), ..Page::default() }
     }
 
+    pub(crate) fn of_plan(title: String, data: Value) -> Page {
+        Page { plan: Some((title, data)), ..Page::default() }
+    }
+
     /// Makes the page poll its server for new results.
     #[must_use]
     pub fn watching(self) -> Page {
@@ -62,8 +68,9 @@ impl Page {
 
     /// Renders the complete HTML file.
     pub fn to_html(&self) -> String {
-        let title = match &self.results[..] {
-            [only] => only.title(),
+        let title = match (&self.plan, &self.results[..]) {
+            (Some((title, _)), _) => title,
+            (None, [only]) => only.title(),
             _ => "Coordination Ceiling",
         };
         let template = PageTemplate {
@@ -95,6 +102,7 @@ impl Page {
             "results": self.results,
             "scenario": self.scenario,
             "watches": self.watches,
+            "plan": self.plan.as_ref().map(|(_, data)| data),
         })
     }
 }

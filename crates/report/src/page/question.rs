@@ -4,8 +4,10 @@
 //! { "ask": "run", "text": "agents = [10, 100] …", "set": ["topology.coordination.hub.cores=4"] }
 //! ```
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
+use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -13,7 +15,9 @@ use serde_json::{Value, json};
 use super::Shown;
 use super::replay::replay;
 use super::sliders::slider_parameters;
-use crate::session::Study;
+use crate::plan::{CapacityPlan, PlanRequest};
+use crate::session::variable::RequestError;
+use crate::session::{Study, execution};
 
 /// A request about a scenario.
 #[derive(Deserialize)]
@@ -27,6 +31,11 @@ struct Question {
     /// The index of the topology to replay.
     #[serde(default)]
     topology: usize,
+    /// The tables that the scenario reads, by name.
+    #[serde(default)]
+    files: BTreeMap<String, String>,
+    #[serde(default)]
+    plan: PlanRequest,
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -42,6 +51,8 @@ enum Ask {
     Find,
     /// Record the jobs of a short run for the animation.
     Replay,
+    /// Plan the capacity.
+    Plan,
 }
 
 /// Handles a JSON request and returns a JSON response. On failure, the field `mistakes` has the errors as the CLI
@@ -56,8 +67,12 @@ impl Question {
     fn answer(&self) -> Result<Value, String> {
         let sources = Sources::from_text("scenario", &*self.text);
         let sources = self.set.iter().fold(sources, |sources, change| sources.with_override(change));
-        let study =
-            Study::from_sources(sources, Path::new("scenario.toml")).map_err(|error| error.to_string())?;
+        let files = self
+            .files
+            .iter()
+            .fold(FilesIn::new(""), |files, (name, text)| files.with_table(name, text.as_bytes()));
+        let study = Study::with_files(sources, Path::new("scenario.toml"), files)
+            .map_err(|error| error.to_string())?;
         match self.ask {
             Ask::Check => Ok(contents(&study)),
             Ask::Numbers => Ok(json!({ "numbers": slider_parameters(&study) })),
@@ -72,6 +87,11 @@ impl Question {
                 Ok(json!({ "results": Shown::from_search(&found.0) }))
             }
             Ask::Replay => replay(&study, self.topology),
+            Ask::Plan => match CapacityPlan::of(&study, &self.plan, &execution(), &|_| ()) {
+                Ok(plan) => Ok(plan.view()),
+                Err(RequestError::Usage { message, .. }) => Err(message),
+                Err(RequestError::Study(error)) => Err(error.to_string()),
+            },
         }
     }
 }

@@ -7,7 +7,7 @@ use serde_json::Value;
 use toml::Table;
 
 use crate::report::models::MODELS;
-use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, manifest};
+use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, evaluations_csv, manifest, timeline};
 use crate::session::Results;
 
 /// The manifest and the tables of a scenario's results.
@@ -78,7 +78,8 @@ impl Shown {
         let summary = ("summary.csv", results.summary().to_csv());
         let verdicts = results.verdicts().map(|verdicts| ("verdicts.csv", verdicts.to_csv()));
         let models = results.models().map(|models| (MODELS, models.to_csv()));
-        let tables = [summary].into_iter().chain(verdicts).chain(models);
+        let timeline = ("timeline.csv", results.study().dataset(&timeline).to_csv());
+        let tables = [summary, timeline].into_iter().chain(verdicts).chain(models);
         let mut shown = Shown::of_study(&results.study().first(), tables);
         shown.manifest["answer"] = results.answer().trim_end().into();
         if let Some(unit) = results.study().rate_unit().manifest_value() {
@@ -94,7 +95,10 @@ impl Shown {
     /// Uses the results of a search.
     pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
         let runs = Study { loaded: study.loaded, cells: &[] };
-        Shown::of_study(&runs, [("ceilings.csv", ceilings_csv(study))])
+        Shown::of_study(
+            &runs,
+            [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],
+        )
     }
 
     fn of_study(study: &Study<'_>, tables: impl IntoIterator<Item = (&'static str, Vec<u8>)>) -> Shown {

@@ -38,7 +38,7 @@ pub(super) fn labeled_parts(study: &Study<'_>) -> [(MetricKey, &'static str); 10
 }
 
 /// The label of a component in tables and charts.
-pub(super) fn label(part: Part) -> &'static str {
+pub(crate) fn label(part: Part) -> &'static str {
     let metric = MetricKey::PARTS[part as usize];
     PARTS.iter().find(|(of, _)| *of == metric).map_or("", |(_, label)| label)
 }

@@ -1,7 +1,7 @@
 //! Escapes user-supplied text for Markdown reports.
 
 /// Escapes every character that has a meaning in Markdown or HTML.
-pub(super) fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     let mut safe = String::new();
     for character in text.chars() {
         match character {

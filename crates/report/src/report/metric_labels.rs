@@ -25,7 +25,7 @@ pub(super) fn phrase(metric: MetricKey) -> String {
 }
 
 /// Formats a value of `metric` with its unit. Rates are converted to `rate_unit`.
-pub(super) fn value(metric: MetricKey, value: f64, rate_unit: RateUnit) -> String {
+pub(crate) fn value(metric: MetricKey, value: f64, rate_unit: RateUnit) -> String {
     match metric.unit() {
         "s" => Notation::Seconds.number(value, 3),
         _ if is_event_rate(metric) => {

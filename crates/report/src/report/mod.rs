@@ -19,24 +19,24 @@ mod groups;
 mod headline_chart;
 mod headline_metric;
 pub(crate) mod junit;
-mod latency_components;
+pub(crate) mod latency_components;
 pub(crate) mod manifest;
-mod markdown_text;
-mod metric_labels;
+pub(crate) mod markdown_text;
+pub(crate) mod metric_labels;
 pub(crate) mod models;
 mod output_folder;
 #[cfg(feature = "files")]
 pub(crate) mod overview;
 #[cfg(feature = "charts")]
 mod panel_bars;
-mod phrases;
+pub(crate) mod phrases;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
-mod rate_unit;
+pub(crate) mod rate_unit;
 pub(crate) mod recorded;
 mod records;
 pub(crate) mod remedies;
-mod replayed;
+pub(crate) mod replayed;
 #[cfg(feature = "charts")]
 mod replicates;
 mod resource_types;

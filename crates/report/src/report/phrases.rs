@@ -18,12 +18,12 @@ pub(super) fn agents(count: impl Into<f64>) -> String {
 }
 
 /// Formats an integer with thousands separators.
-pub(super) fn integer(count: impl Into<f64>) -> String {
+pub(crate) fn integer(count: impl Into<f64>) -> String {
     with_separators(&count.into().to_string())
 }
 
 /// The text of a limit for readers. The default limit is stored under the metric's old name, which CSV files contain.
-pub(super) fn limit_label(text: &str) -> String {
+pub(crate) fn limit_label(text: &str) -> String {
     text.replace("busiest resource", "peak utilization")
 }
 
@@ -33,12 +33,12 @@ pub(super) fn agents_are(count: impl Into<f64>) -> String {
     format!("{} {}", agents(count), if count == 1.0 { "is" } else { "are" })
 }
 
-pub(super) fn percent(ratio: f64) -> String {
+pub(crate) fn percent(ratio: f64) -> String {
     Notation::Percent.number(ratio, 3)
 }
 
 /// The name of a resource: `hub CPU`, `provider (tokens)`.
-pub(super) fn resource(load: &ResourceLoad) -> String {
+pub(crate) fn resource(load: &ResourceLoad) -> String {
     match load.kind {
         ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox => format!("{} CPU", load.name),
         _ => load.name.clone(),
@@ -81,7 +81,7 @@ pub(super) fn cause_of_deadlock(deadlock: &Deadlock) -> String {
 }
 
 /// Joins the violations into one clause.
-pub(super) fn violations(all: &[Violation]) -> String {
+pub(crate) fn violations(all: &[Violation]) -> String {
     stated(all).map(violation).collect::<Vec<_>>().join("; ")
 }
 
@@ -188,7 +188,7 @@ pub(super) fn measured(check: &LimitCheck) -> String {
 }
 
 /// The reason for a verdict, as a clause.
-pub(super) fn reason(judgement: &Judgement) -> String {
+pub(crate) fn reason(judgement: &Judgement) -> String {
     let bottleneck = judgement.bottleneck.as_ref();
     let peak =
         bottleneck.map(|load| format!("{} at {} utilization", resource(load), percent(load.busy_ratio)));
@@ -218,7 +218,7 @@ pub(super) fn reason(judgement: &Judgement) -> String {
 }
 
 /// States why the runs cannot decide, as a clause.
-pub(super) fn doubt(doubt: Doubt) -> String {
+pub(crate) fn doubt(doubt: Doubt) -> String {
     match doubt {
         Doubt::OverBudget => "a run needs more events or messages than `[budget]` allows".to_owned(),
         Doubt::SearchBudgetSpent => {

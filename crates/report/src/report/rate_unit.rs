@@ -72,7 +72,7 @@ impl RateUnit {
     }
 
     /// The unit at the end of `text`, such as `throughput >= 30 /min`.
-    pub(super) fn written_in(text: &str) -> Option<RateUnit> {
+    pub(crate) fn written_in(text: &str) -> Option<RateUnit> {
         let unit = text.rsplit(|character: char| character.is_ascii_digit()).next()?;
         let one_hz = format!("1{unit}").parse::<Rate>().ok()?.as_hz();
         let units = [RateUnit::PerSecond, RateUnit::PerMinute, RateUnit::PerHour, RateUnit::PerDay];

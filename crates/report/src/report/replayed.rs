@@ -5,6 +5,7 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::internal::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
+use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 use ceiling_study::internal::{Judgement, Support};
 
@@ -31,7 +32,7 @@ pub(super) fn with_workers(scenario: &Model, agent_count: u32) -> String {
 }
 
 /// Formats a count with the singular or the plural of `noun`.
-pub(super) fn counted(count: f64, noun: &str) -> String {
+pub(crate) fn counted(count: f64, noun: &str) -> String {
     format!("{} {noun}{}", integer(count), if count == 1.0 { "" } else { "s" })
 }
 
@@ -40,7 +41,7 @@ fn rate(rate_hz: f64) -> String {
     format!("{} requests/{symbol}", amount(rate_hz * unit_s))
 }
 
-fn amount(value: f64) -> String {
+pub(crate) fn amount(value: f64) -> String {
     with_separators(&Notation::Plain.number(ceiling_numbers::rounded(value, 3), 3))
 }
 
@@ -56,7 +57,7 @@ pub(super) fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, 
 }
 
 /// States as a clause that the capacity is unknown.
-pub(super) fn no_limit(scenario: &Model) -> String {
+pub(crate) fn no_limit(scenario: &Model) -> String {
     match scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count) {
         0 => "no limit seen; capacity unknown".to_owned(),
         count => format!("no limit seen up to {} at once; capacity unknown", counted(count.into(), "call")),
@@ -92,11 +93,7 @@ pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f6
     let Some(recording) = &scenario.recording else { return String::new() };
     let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
     let mut text = needs(&recording.replay, load, rate_hz);
-    let unlimited_s = recording.replay.mean_total(|op| match op {
-        ReplayOp::Call { route, time, .. } if !scenario.is_route_limited(*route) => time.as_s(),
-        _ => 0.0,
-    });
-    if rate_hz * unlimited_s > recording.peak_call_count.into() {
+    if exceeds_recorded_calls(scenario, rate_hz) {
         text += &format!(
             "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
              once. Set `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.",
@@ -130,7 +127,7 @@ fn needs(replay: &Replay, load: &str, rate_hz: f64) -> String {
 }
 
 /// An indented line if recorded cache hits are billed like new input.
-fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
+pub(crate) fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
     let Some(models) = &scenario.behavior.models else { return String::new() };
     let model = replay.ops.iter().find_map(|op| match op {
         ReplayOp::Call { route, tokens, .. } if tokens.cache_read > 0 => Some(models.first_of(*route))
@@ -148,13 +145,27 @@ fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
     })
 }
 
-/// The import's warnings, and its assumptions about `bottleneck`, as indented lines.
-pub(super) fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
-    let is_bottleneck = |about: &String| {
+/// Whether a caveat is a warning, or an assumption about `bottleneck`.
+pub(crate) fn applies(caveat: &CaveatFile, bottleneck: Option<&ResourceLoad>) -> bool {
+    caveat.about.as_ref().is_none_or(|about| {
         let rest = bottleneck.and_then(|load| load.name.strip_prefix(about));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(" ("))
-    };
+    })
+}
+
+/// Whether `rate_hz` requests per second need more calls at once of the models without a limit than were recorded.
+pub(crate) fn exceeds_recorded_calls(scenario: &Model, rate_hz: f64) -> bool {
+    let Some(recording) = &scenario.recording else { return false };
+    let unlimited_s = recording.replay.mean_total(|op| match op {
+        ReplayOp::Call { route, time, .. } if !scenario.is_route_limited(*route) => time.as_s(),
+        _ => 0.0,
+    });
+    rate_hz * unlimited_s > recording.peak_call_count.into()
+}
+
+/// The import's warnings, and its assumptions about `bottleneck`, as indented lines.
+pub(super) fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
     let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
-    let relevant = all.filter(|caveat| caveat.about.as_ref().is_none_or(is_bottleneck));
+    let relevant = all.filter(|caveat| applies(caveat, bottleneck));
     relevant.map(|caveat| format!("\n  {}", caveat.text.replace(char::is_control, " "))).collect()
 }

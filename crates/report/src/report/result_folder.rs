@@ -18,6 +18,9 @@ const SUMMARY: &str = "summary.csv";
 /// The tables that the page shows.
 const TABLES: [&str; 4] = [SUMMARY, "ceilings.csv", "verdicts.csv", MODELS];
 
+/// The tables that the page shows if they are there. A repository may not commit them.
+const OPTIONAL_TABLES: [&str; 2] = ["timeline.csv", "evaluations.csv"];
+
 /// The chart that the page shows first.
 const OVERVIEW_CHART: &str = "ceiling.svg";
 
@@ -106,6 +109,10 @@ impl FolderScan {
         // `explain` writes the table of models too, but the page cannot show its results.
         if tables.keys().all(|name| name == MODELS) {
             return Err(ResultsError::Missing { path: folder.to_owned() });
+        }
+        for name in OPTIONAL_TABLES.into_iter().filter(|name| folder.join(name).exists()) {
+            let Some(hash) = manifest[HASHED][name].as_str() else { continue };
+            tables.insert(name.to_owned(), verified_text(folder.join(name), Some(hash))?);
         }
         let mut figure = None;
         if manifest[OTHERS].as_array().is_some_and(|names| names.contains(&OVERVIEW_CHART.into())) {

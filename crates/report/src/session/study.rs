@@ -206,6 +206,13 @@ impl Study {
         &self.path
     }
 
+    /// The text of a table that the scenario reads, or `None` if it is not UTF-8.
+    #[cfg(feature = "files")]
+    pub(crate) fn table_text(&self, file: &str) -> Option<String> {
+        let source = ceiling_tables::source::decompressed(self.input_files.open(file).ok()?).ok()?;
+        std::io::read_to_string(source).ok()
+    }
+
     /// Resolves a file name in the scenario to a path.
     #[doc(hidden)]
     pub fn place(&self, file: &str) -> PathBuf {

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
+use ceiling_core::quantities::{Positive, Share};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Recorded requests, which `ceiling import` writes. Each arrival replays one of them, or a whole session.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Recording")]
 pub struct RecordingFile {
@@ -19,6 +20,11 @@ pub struct RecordingFile {
     /// The most model calls that were in progress at once. An answer reports if it needs more of a model without a
     /// limit. Default: 0.
     pub peak_calls: Option<u32>,
+    /// The recorded load: the number of users, or the requests per second. `ceiling plan` takes the users as today's
+    /// load. Default: unknown.
+    pub load: Option<Positive>,
+    /// How often the input of a request repeated that of a recent one. Default: not measured.
+    pub repetition: Option<RepetitionFile>,
     /// For the name of a span: the resource of which it holds one unit. Default: none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub holds: BTreeMap<String, String>,
@@ -35,6 +41,21 @@ pub struct RecordingFile {
     pub caveat: Vec<CaveatFile>,
 }
 
+/// How often the input of a request repeated that of a recent one.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "Repetition")]
+pub struct RepetitionFile {
+    /// The number of requests that were compared.
+    pub requests: NonZeroU32,
+    /// The number of those whose input was identical to a recent one.
+    pub identical: u32,
+    /// The number of the others whose input was similar to a recent one.
+    pub similar: u32,
+    /// The mean similarity of a similar input to its best match. Default: 96 %.
+    pub similarity: Option<Share>,
+}
+
 /// A warning or an assumption of an import.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -45,6 +66,10 @@ pub struct CaveatFile {
     /// The name of a resource, such as `provider`. The text is repeated only if that is the bottleneck. Default: the
     /// text is always repeated.
     pub about: Option<String>,
+    /// Whether the scenario may overestimate the capacity by an unknown amount. `ceiling plan` then confirms no load
+    /// above the recorded one. Default: false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub overestimates: bool,
 }
 
 impl RecordingFile {

@@ -15,7 +15,7 @@ mod plan;
 mod pool;
 mod portion;
 mod precise;
-mod results;
+pub(crate) mod results;
 mod run_cache;
 mod searched;
 mod sensitivity;

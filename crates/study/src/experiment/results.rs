@@ -94,7 +94,7 @@ pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
 }
 
 /// The mean utilization of each resource over the runs.
-pub(super) fn mean_resources(runs: &[RunResult]) -> Vec<ResourceLoad> {
+pub fn mean_resources(runs: &[RunResult]) -> Vec<ResourceLoad> {
     let mean = |first: &ResourceLoad| {
         let loads = runs.iter().flat_map(|run| run.summary.figures.resources());
         let same: Vec<&ResourceLoad> = loads.filter(|load| load.sort() == first.sort()).collect();

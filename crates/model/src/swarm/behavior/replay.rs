@@ -122,6 +122,20 @@ impl Replay {
         self.ops.iter().map(amount).sum::<f64>() / self.requests.len() as f64
     }
 
+    /// The mean number of uncached input tokens in the first model call of a request.
+    pub fn first_prompt_tokens(&self) -> f64 {
+        self.mean(|request| {
+            let ops = &self.ops[request.ops.start as usize..request.ops.end as usize];
+            let input = |op: &ReplayOp| match op {
+                ReplayOp::Call { tokens, .. } => {
+                    Some(f64::from(tokens.input) + f64::from(tokens.cache_write))
+                }
+                _ => None,
+            };
+            ops.iter().find_map(input).unwrap_or(0.0)
+        })
+    }
+
     /// Whether any instruction satisfies `is_wanted`.
     pub fn has(&self, is_wanted: impl Fn(&ReplayOp) -> bool) -> bool {
         self.ops.iter().any(is_wanted)
@@ -137,11 +151,6 @@ impl ReplayOp {
     /// Whether the instruction is a model call.
     pub fn is_call(&self) -> bool {
         matches!(self, ReplayOp::Call { .. })
-    }
-
-    /// Whether the instruction is a tool call.
-    pub fn is_tool_call(&self) -> bool {
-        matches!(self, ReplayOp::Work { activity: Activity::Tool, .. })
     }
 
     /// Whether the instruction starts a subagent.

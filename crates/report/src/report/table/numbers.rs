@@ -7,7 +7,7 @@ use crate::report::rate_unit::RateUnit;
 
 /// How a number is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::report) enum Notation {
+pub(crate) enum Notation {
     Plain,
     /// A rate, followed by its unit.
     Rate(RateUnit),
@@ -42,7 +42,7 @@ impl Notation {
     }
 
     /// Formats a value with `digits` significant digits and a suitable unit.
-    pub(in crate::report) fn number(self, value: f64, digits: usize) -> String {
+    pub(crate) fn number(self, value: f64, digits: usize) -> String {
         let (factor, symbol) = self.unit(value);
         format!("{}{symbol}", significant(value * factor, digits))
     }
@@ -74,7 +74,7 @@ impl Notation {
 }
 
 /// Formats a ceiling, with its half-width rounded to the same decimals but never to zero: `119 ± 1`, `27.8 ± 0.3`.
-pub(in crate::report) fn ceiling_estimate(estimate: Estimate) -> String {
+pub(crate) fn ceiling_estimate(estimate: Estimate) -> String {
     let mean = significant(estimate.mean, MEAN_DIGITS);
     let Some(half_width) = estimate.half_width.filter(|half_width| *half_width > 0.0) else {
         return with_separators(&mean);
@@ -86,7 +86,7 @@ pub(in crate::report) fn ceiling_estimate(estimate: Estimate) -> String {
 }
 
 /// Formats an amount of money, with its half-width rounded to the same decimals: `0.0630 ± 0.0012`, `1,544 ± 31`.
-pub(in crate::report) fn money(estimate: Estimate) -> String {
+pub(crate) fn money(estimate: Estimate) -> String {
     let mean = if estimate.mean < 100.0 { price(estimate.mean) } else { format!("{:.0}", estimate.mean) };
     let decimals = mean.split_once('.').map_or(0, |(_, fraction)| fraction.len());
     let half_width = estimate.half_width.map(|half_width| format!("{half_width:.decimals$}"));
@@ -97,7 +97,7 @@ pub(in crate::report) fn money(estimate: Estimate) -> String {
 }
 
 /// Inserts thousands separators into a formatted number: `12345.6` becomes `12,345.6`.
-pub(in crate::report) fn with_separators(number: &str) -> String {
+pub(crate) fn with_separators(number: &str) -> String {
     let start = usize::from(number.starts_with('-'));
     let mut end = start + number[start..].bytes().take_while(u8::is_ascii_digit).count();
     let mut text = number.to_owned();
@@ -113,7 +113,7 @@ fn is_nonzero(number: &str) -> bool {
 }
 
 /// Abbreviates a count to three digits: 63,493 becomes `63.5k`.
-pub(in crate::report) fn count(value: f64) -> String {
+pub(crate) fn count(value: f64) -> String {
     let units = [(1e9, "G"), (1e6, "M"), (1e3, "k")];
     match units.into_iter().find(|(size, _)| value >= *size) {
         Some((size, symbol)) => format!("{}{symbol}", significant(value / size, MEAN_DIGITS)),

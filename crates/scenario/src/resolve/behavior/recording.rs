@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::HELP_SEPARATOR;
+use ceiling_core::quantities::{HELP_SEPARATOR, Number};
 use ceiling_core::random::Distribution;
 use ceiling_model::internal::{
     Action, Bodies, Body, DrawnCount, LOCAL_CPU, Models, NameUse, PROVIDER, Replay, ReplayOp, RowKind,
@@ -74,9 +74,12 @@ pub(super) fn bodies(
         );
         return None;
     }
+    // Only a reuse reads the body's prompt. It is as long as that of a request's first call.
+    let prompt =
+        context.file.workload.problems.as_ref().and_then(|_| Number::new(replay.first_prompt_tokens()));
     let body = Body {
         name: BODY.to_owned(),
-        prompt: None,
+        prompt: context.optional("recording", "file", prompt.map(Distribution::Constant).as_ref()),
         shared_prompt: 0,
         continues_session: false,
         compaction: None,

@@ -1,0 +1,127 @@
+//! Finds what a user has asked in the input of a span. The text is used only to measure repetition.
+//!
+//! System prompts, earlier turns and the keys of JSON are left out, because they would make all requests look similar.
+
+use serde_json::Value;
+
+use super::fields::{Attributes, field};
+
+const ATTRIBUTES: [&str; 7] = [
+    "input.value",
+    "gen_ai.input.messages",
+    "traceloop.entity.input",
+    "mlflow.spanInputs",
+    "langfuse.observation.input",
+    "pydantic_ai.all_messages",
+    "gen_ai.prompt",
+];
+/// The prefix and the infix of messages that are flattened into numbered attributes.
+const NUMBERED: [(&str, &str); 2] = [("llm.input_messages", ".message"), ("gen_ai.prompt", "")];
+/// What instrumentations write in place of a hidden input.
+const PLACEHOLDERS: [&str; 4] = ["__REDACTED__", "[REDACTED]", "<redacted>", "null"];
+/// The keys whose values describe a message, and differ between identical ones.
+const METADATA: [&str; 8] = ["id", "role", "type", "timestamp", "metadata", "config", "tags", "lc"];
+
+/// The text of a span's input, if it has one.
+pub(super) fn of_span(span: &Value, attributes: &Attributes<'_>) -> Option<String> {
+    match attributes.get(&ATTRIBUTES) {
+        Some(input) => of_value(&input),
+        None => field(span, &["input", "inputs"]).and_then(of_value).or_else(|| numbered(attributes)),
+    }
+}
+
+/// The text of the last message from the user in `input`, or else all its text.
+pub(super) fn of_value(input: &Value) -> Option<String> {
+    let encoded = input.as_str().filter(|text| text.starts_with(['[', '{']));
+    let parsed: Option<Value> = encoded.and_then(|text| serde_json::from_str(text).ok());
+    let input = parsed.as_ref().unwrap_or(input);
+    let mut text = String::new();
+    append_text(last_from_user(input).unwrap_or(input), &mut text);
+    Some(text).filter(|text| !PLACEHOLDERS.iter().any(|hidden| text.trim().eq_ignore_ascii_case(hidden)))
+}
+
+fn numbered(attributes: &Attributes<'_>) -> Option<String> {
+    let of_user = |(prefix, infix): &(&str, &str)| {
+        let part = |index: usize, key: &str| attributes.get(&[&format!("{prefix}.{index}{infix}.{key}")]);
+        let roles = (0..).map_while(|index| Some((index, part(index, "role")?)));
+        of_value(&*part(roles.filter(|(_, role)| is_user(role)).last()?.0, "content")?)
+    };
+    attributes.has_prefix(&NUMBERED.map(|(prefix, _)| prefix)).then(|| NUMBERED.iter().find_map(of_user))?
+}
+
+fn is_user(role: &Value) -> bool {
+    matches!(role.as_str(), Some("user" | "human"))
+}
+
+fn last_from_user(value: &Value) -> Option<&Value> {
+    match value {
+        Value::Array(list) => match &list[..] {
+            [role, content] if is_user(role) => Some(content),
+            _ => list.iter().rev().find_map(last_from_user),
+        },
+        Value::Object(map) if ["role", "type"].iter().any(|key| map.get(*key).is_some_and(is_user)) => {
+            field(value, &["content", "parts", "data.content", "text"])
+                .filter(|content| !is_tool_result(content))
+        }
+        Value::Object(map) => map.values().rev().find_map(last_from_user),
+        _ => None,
+    }
+}
+
+/// Some providers return the results of tools in messages from the user.
+fn is_tool_result(content: &Value) -> bool {
+    matches!(content[0]["type"].as_str(), Some("tool_result" | "tool_call_response"))
+}
+
+fn append_text(value: &Value, text: &mut String) {
+    match value {
+        Value::String(own) => text.extend([own, " "]),
+        Value::Number(number) => *text += &format!("{number} "),
+        Value::Array(list) => list.iter().for_each(|inner| append_text(inner, text)),
+        Value::Object(map) => {
+            let is_content = |key: &str| !METADATA.contains(&key) && !IDS.contains(&key);
+            map.iter().filter(|(key, _)| is_content(key)).for_each(|(_, inner)| append_text(inner, text));
+        }
+        Value::Bool(_) | Value::Null => (),
+    }
+}
+
+/// The IDs that say who asks. Others, such as that of an order, are part of the problem.
+const IDS: [&str; 7] =
+    ["request_id", "run_id", "trace_id", "thread_id", "session_id", "conversation_id", "user_id"];
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn text(attributes: &Value) -> Option<String> {
+        let span = json!({ "attributes": attributes });
+        of_span(&span, &Attributes::of(&span)).map(|text| text.trim().to_owned())
+    }
+
+    #[test]
+    fn the_question_is_found_in_each_layout() {
+        let chat = json!([{ "role": "system", "content": "Be brief" }, { "role": "user", "content": "why" }]);
+        let parts = json!([{ "role": "user", "parts": [{ "type": "text", "content": "why" }] }]);
+        let graph = json!({ "messages": [{ "type": "human", "data": { "content": "why", "id": "7" } }] });
+        for attributes in [
+            json!({ "input.value": "why" }),
+            json!({ "input.value": chat.to_string() }),
+            json!({ "gen_ai.input.messages": parts.to_string() }),
+            json!({ "input.value": graph.to_string() }),
+            json!({ "input.value": r#"{"messages": [["user", "why"]]}"# }),
+            json!({ "traceloop.entity.input": r#"{"inputs": {"question": "why", "thread_id": 3}}"# }),
+            json!({ "gen_ai.prompt.0.role": "system", "gen_ai.prompt.1.role": "user", "gen_ai.prompt.1.content": "why" }),
+        ] {
+            assert_eq!(text(&attributes).as_deref(), Some("why"), "{attributes}");
+        }
+    }
+
+    #[test]
+    fn a_hidden_input_is_no_input() {
+        assert_eq!(text(&json!({ "input.value": "__REDACTED__" })), None);
+        assert_eq!(text(&json!({ "gen_ai.operation.name": "chat" })), None);
+    }
+}

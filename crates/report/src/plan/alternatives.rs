@@ -1,0 +1,136 @@
+//! Tries the changes that raise no limit: a cap on subagents, a longer cache lifetime, a fallback, or another topology.
+
+use ceiling_core::metrics::ResourceKind;
+use ceiling_model::swarm::Assignment;
+use ceiling_scenario::internal::ActionFile;
+
+use super::changes::{Change, Trial};
+use super::runner::Variant;
+use super::sharing::Sharing;
+use super::survey::Survey;
+use super::verdict::Verdict;
+use crate::session::StudyError;
+
+const SUBAGENT_CAPS: [u32; 9] = [64, 32, 16, 8, 6, 4, 3, 2, 1];
+const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];
+/// The most other topologies, and the most fallbacks, that are tried.
+const OTHER_COUNT_MAX: usize = 12;
+
+/// The steps of one change, from the smallest to the largest. Each has a clause that describes it.
+type Ladder = Vec<(String, Variant)>;
+
+/// For each change that applies: its smallest step that reaches the target, or else its largest.
+pub(super) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
+    let shared_cache = sharing
+        .and_then(Sharing::cache)
+        .map(|variant| ("share outcomes through a cache".to_owned(), variant.clone()));
+    let singles =
+        fallbacks(survey).into_iter().chain(topologies(survey)).chain(shared_cache).map(|step| vec![step]);
+    let (trial, mut changes) = (Trial::of(survey), Vec::new());
+    for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
+        let Some(mut step) = ladder.pop() else { continue };
+        let Some(is_enough) = trial.passes(&step.1)? else { continue };
+        while let Some(smaller) = ladder.pop().filter(|_| is_enough) {
+            if trial.passes(&smaller.1)? != Some(true) {
+                break;
+            }
+            step = smaller;
+        }
+        changes.push(trial.change(step.0, step.1, if is_enough { Verdict::Yes } else { Verdict::No })?);
+    }
+    Ok(changes)
+}
+
+fn with(settings: Vec<String>) -> Variant {
+    Variant { settings, ..Variant::default() }
+}
+
+fn subagent_caps(survey: &Survey<'_>) -> Ladder {
+    let mut spawns = Vec::new();
+    for (index, body) in survey.runner.study.base().file.body.iter().enumerate() {
+        find_spawns(&format!("body[{index}].do"), &body.actions, &mut spawns);
+    }
+    let step = |cap: u32| {
+        let above = spawns.iter().filter(|(_, written)| *written > cap);
+        let settings: Vec<String> = above.map(|(path, _)| format!("{path}.max_running={cap}")).collect();
+        let what = format!("cap the subagents of a step at {cap}, which leaves out the work of the others");
+        (!settings.is_empty()).then(|| (what, with(settings)))
+    };
+    SUBAGENT_CAPS.into_iter().filter_map(step).collect()
+}
+
+/// Adds the path and the cap of each action that starts subagents.
+fn find_spawns(path: &str, actions: &[ActionFile], spawns: &mut Vec<(String, u32)>) {
+    for (index, action) in actions.iter().enumerate() {
+        let path = format!("{path}[{index}]");
+        let ActionFile { repeated, one_of, parallel, sequence, .. } = action;
+        for (key, inner) in [("loop", repeated), ("one_of", one_of), ("parallel", parallel), ("do", sequence)]
+        {
+            find_spawns(&format!("{path}.{key}"), inner.as_deref().unwrap_or_default(), spawns);
+        }
+        if action.spawn.is_some() {
+            spawns.push((path, action.max_running.map_or(u32::MAX, std::num::NonZeroU32::get)));
+        }
+    }
+}
+
+/// A replay has the recorded cache hits at any lifetime.
+fn lifetimes(survey: &Survey<'_>) -> Ladder {
+    let loaded = survey.runner.study.base();
+    let models = loaded.scenario.behavior.models.iter().filter(|_| loaded.scenario.recording.is_none());
+    let caches: Vec<(usize, f64)> = models
+        .flat_map(|models| &models.list)
+        .filter_map(|model| {
+            Some((
+                loaded.file.model.iter().position(|file| file.name == model.name)?,
+                model.cache?.lifetime.as_s(),
+            ))
+        })
+        .collect();
+    let step = |minutes: u32| {
+        let shorter = caches.iter().filter(|(_, lifetime_s)| *lifetime_s < f64::from(60 * minutes));
+        let settings: Vec<String> =
+            shorter.map(|(index, _)| format!("model[{index}].cache.lifetime={minutes}min")).collect();
+        let what = format!("keep cached prompts for {minutes} min, at the same prices");
+        (!settings.is_empty()).then(|| (what, with(settings)))
+    };
+    LIFETIMES_MIN.into_iter().filter_map(step).collect()
+}
+
+/// Sends the calls that the bottleneck's model rejects to each other model.
+fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Variant)> {
+    let (loaded, Some(bottleneck)) = (survey.runner.study.base(), survey.bottleneck()) else {
+        return Vec::new();
+    };
+    let models = &loaded.file.model;
+    let limited =
+        models.iter().position(|model| bottleneck.name.starts_with(&format!("model {} (", model.name)));
+    let Some(index) = limited.filter(|index| models[*index].fallback.is_none()) else { return Vec::new() };
+    let no_queue = bottleneck.server().map(|_| format!("model[{index}].queue_capacity=0"));
+    let caveat = if loaded.scenario.recording.is_some() { ", whose latency is assumed" } else { "" };
+    let fallback = |other: &str| {
+        let settings = [format!("model[{index}].fallback={other:?}")].into_iter().chain(no_queue.clone());
+        (format!("fall back from {} to {other}{caveat}", models[index].name), with(settings.collect()))
+    };
+    let others = models.iter().map(|model| model.name.as_str()).filter(|name| *name != models[index].name);
+    others.take(OTHER_COUNT_MAX).map(fallback).collect()
+}
+
+/// The scenario's other topologies, and late binding if work waits for particular agents.
+fn topologies(survey: &Survey<'_>) -> Vec<(String, Variant)> {
+    let (all, own) = (&survey.runner.scenario().topologies, survey.runner.topology);
+    let other = |index: usize| {
+        (
+            format!("use the topology {}", all[index].name),
+            Variant { topology: Some(index), ..Variant::default() },
+        )
+    };
+    let waits_for_agents = survey.bottleneck().is_some_and(|resource| resource.kind == ResourceKind::Agents);
+    let late_binding = (waits_for_agents && all[own].assignment != Assignment::AnyIdle).then(|| {
+        ("give work to any idle agent".to_owned(), with(vec![format!("topology[{own}].assignment=any_idle")]))
+    });
+    late_binding
+        .into_iter()
+        .chain((0..all.len()).filter(|index| *index != own).take(OTHER_COUNT_MAX).map(other))
+        .collect()
+}

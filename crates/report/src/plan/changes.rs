@@ -1,0 +1,235 @@
+//! Finds the smallest limits with which the system reaches the target.
+
+use ceiling_study::internal::{Doubt, Standing};
+use serde::Serialize;
+
+use super::figures::Figures;
+use super::headroom::LimitRow;
+use super::load::{Unit, times};
+use super::runner::{Pace, Point, Variant};
+use super::setting::Setting;
+use super::survey::Survey;
+use super::verdict::{self, Verdict};
+use crate::report::phrases;
+use crate::session::StudyError;
+
+/// The most replicates of a run that confirms a change.
+const REPLICATE_COUNT_MAX: u32 = 5;
+/// The margin of a change covers the error of the ceiling, up to this fraction, and that of the next search.
+const ERROR_RATIO_MAX: f64 = 0.3;
+const SEARCH_ERROR_RATIO: f64 = 0.015;
+/// A limit is raised at most this often beyond the first estimate, and lowered at most this often again.
+const RAISE_COUNT_MAX: i32 = 7;
+const BISECTION_COUNT_MAX: usize = 5;
+/// Raising a resource whose utilization is below this does not help.
+const RELEVANT_RATIO_MIN: f64 = 0.05;
+
+/// One way to reach the target.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Change {
+    /// What to do, as a clause.
+    pub(super) what: String,
+    /// The overrides, in the syntax of `--set`.
+    pub(super) settings: Vec<String>,
+    pub(super) topology: Option<String>,
+    /// What a run has shown. It is unknown if the target is too large to simulate.
+    pub(super) reaches_target: Verdict,
+    /// What follows, as a sentence.
+    pub(super) remark: Option<String>,
+    pub(super) at_target: Option<Figures>,
+}
+
+/// Whether the known limits fail at the target, or may.
+pub(super) fn are_needed(survey: &Survey<'_>) -> bool {
+    let is_below_ceiling = survey.ceiling().is_some_and(|ceiling| survey.target <= ceiling.lower);
+    !survey.found.is_unknown() && !is_below_ceiling && verdict::decided(survey).0 != Verdict::Yes
+}
+
+/// Runs variants a little above the target, so that a change also holds within the margin of error.
+pub(super) struct Trial<'a> {
+    survey: &'a Survey<'a>,
+    load: f64,
+}
+
+impl<'a> Trial<'a> {
+    pub(super) fn of(survey: &'a Survey<'a>) -> Self {
+        let intervals = survey.ceiling().into_iter().chain(survey.capacity()).filter(|load| load.value > 0.0);
+        let error_ratio = intervals.map(|load| 1.0 - load.lower / load.value).fold(0.0, f64::max);
+        let load = survey.target / (1.0 - error_ratio.min(ERROR_RATIO_MAX) - SEARCH_ERROR_RATIO);
+        Trial { survey, load: if survey.runner.axis.unit == Unit::Rate { load } else { load.ceil() } }
+    }
+
+    fn run_at(&self, variant: &Variant, load: f64) -> Result<Option<Point>, StudyError> {
+        let (runner, pace) = (self.survey.runner, Pace { capacity_hz: f64::INFINITY, ..self.survey.pace });
+        runner.run(variant, load, Some(pace), runner.replicate_count.min(REPLICATE_COUNT_MAX))
+    }
+
+    pub(super) fn passes(&self, variant: &Variant) -> Result<Option<bool>, StudyError> {
+        Ok(self.run_at(variant, self.load)?.map(|point| self.holds(&point)))
+    }
+
+    fn holds(&self, point: &Point) -> bool {
+        let judgement = &point.judgement;
+        let is_decided = matches!(judgement.doubt, None | Some(Doubt::MeanOnly | Doubt::NoSmallestSwarm));
+        // The allowance of a quota can hide an overload, and phases can hide the utilization at the peak.
+        let most = self.survey.runner.utilization_max().unwrap_or(if self.survey.runner.is_closed() {
+            f64::MAX
+        } else {
+            0.98
+        });
+        is_decided
+            && judgement.violations.is_empty()
+            && [Standing::Broken, Standing::Borderline]
+                .into_iter()
+                .all(|standing| judgement.first(standing).is_none())
+            && point.is_steady()
+            && point.peak_utilization() <= most
+    }
+
+    /// Describes a variant, with its figures at the target itself if it reaches that.
+    pub(super) fn change(
+        &self,
+        what: String,
+        variant: Variant,
+        reaches_target: Verdict,
+    ) -> Result<Change, StudyError> {
+        let target = self.survey.target;
+        let point = if reaches_target == Verdict::Yes { self.run_at(&variant, target)? } else { None };
+        let topologies = &self.survey.runner.scenario().topologies;
+        Ok(Change {
+            what,
+            topology: variant.topology.map(|index| topologies[index].name.clone()),
+            settings: variant.settings,
+            reaches_target,
+            remark: None,
+            at_target: point.map(|point| Figures::of(self.survey, target, Some(&point))),
+        })
+    }
+}
+
+/// A limit while it is being raised.
+#[derive(Clone)]
+struct Raise<'a> {
+    row: &'a LimitRow,
+    written: &'a Setting,
+    new: Setting,
+    /// A value that is too low.
+    floor: f64,
+}
+
+/// The limits of the system, in the order of the survey's demands.
+struct Raises<'a>(Vec<Option<Raise<'a>>>);
+
+/// Raises the limits that the target exceeds. Returns `None` if no key sets any of them.
+pub(super) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Option<Change>, StudyError> {
+    let trial = Trial::of(survey);
+    let mut raises = Raises::estimated(&trial, rows);
+    let (reaches_target, obstacle) = raises.raise_until_enough(&trial)?;
+    if reaches_target == Verdict::Yes {
+        raises.lower(&trial)?;
+    }
+    if raises.changed().next().is_none() {
+        return Ok(None);
+    }
+    let describe = |raise: &Raise<'_>| {
+        format!("{} from {} to {}", raise.new.key, raise.written.amount(), raise.new.amount())
+    };
+    let what = format!("raise {}", raises.changed().map(describe).collect::<Vec<_>>().join(", and "));
+    let is_raised = |row: &&LimitRow| raises.changed().any(|raise| raise.row.name == row.name);
+    let next = rows.iter().filter(|row| !is_raised(row)).find_map(|row| {
+        let factor = times(row.saturates_at?.value / survey.today);
+        Some(format!("Then {} is next: it saturates at {factor} today's load.", row.name))
+    });
+    Ok(Some(Change { remark: obstacle.or(next), ..trial.change(what, raises.variant(), reaches_target)? }))
+}
+
+impl<'a> Raises<'a> {
+    /// Sizes each limit so that its utilization is just allowed.
+    fn estimated(trial: &Trial<'_>, rows: &'a [LimitRow]) -> Self {
+        let (survey, level) = (trial.survey, trial.survey.runner.utilization_max());
+        let raise = |(row, demand): (&'a LimitRow, &super::headroom::Demand)| {
+            let written = row.setting.as_ref()?;
+            let needed =
+                written.value * demand.at(trial.load * survey.pace.hz_per_load) / level.unwrap_or(0.95);
+            // Closed-loop clients send less while they wait, so they may need less.
+            let floor = match (level, survey.runner.is_closed()) {
+                (None, true) => 0.0,
+                (Some(_), true) => 0.9 * needed,
+                (_, false) => 0.97 * needed,
+            };
+            let new = if needed > written.value { written.at_least(needed) } else { written.clone() };
+            Some(Raise { row, written, new, floor })
+        };
+        let mut raises: Vec<Option<Raise<'a>>> = rows.iter().zip(&survey.demands).map(raise).collect();
+        // Several roles share the key `agents`. The first needs the most.
+        for index in (1..raises.len()).rev() {
+            if rows[..index].iter().any(|earlier| earlier.key == rows[index].key) {
+                raises[index] = None;
+            }
+        }
+        Raises(raises)
+    }
+
+    fn changed(&self) -> impl Iterator<Item = &Raise<'a>> {
+        self.0.iter().flatten().filter(|raise| raise.new != *raise.written)
+    }
+
+    fn variant(&self) -> Variant {
+        Variant {
+            settings: self.changed().map(|raise| raise.new.assignment()).collect(),
+            ..Variant::default()
+        }
+    }
+
+    /// Raises the busiest resource until a run passes. Otherwise also returns a sentence on what still fails.
+    fn raise_until_enough(&mut self, trial: &Trial<'_>) -> Result<(Verdict, Option<String>), StudyError> {
+        for round in 0.. {
+            let Some(point) = trial.run_at(&self.variant(), trial.load)? else { break };
+            if trial.holds(&point) {
+                return Ok((Verdict::Yes, None));
+            }
+            let busiest = point.fullest().filter(|resource| resource.busy_ratio >= RELEVANT_RATIO_MIN);
+            let mut demands = trial.survey.demands.iter();
+            // A run that exceeded its budget has no utilizations.
+            let index = match busiest {
+                Some(busiest) => demands.position(|demand| demand.resource.sort() == busiest.sort()),
+                None => point.resources.is_empty().then_some(0),
+            };
+            let raise =
+                index.and_then(|index| self.0.get_mut(index)?.as_mut()).filter(|_| round < RAISE_COUNT_MAX);
+            let Some(raise) = raise else {
+                let reason = phrases::reason(&point.judgement);
+                return Ok((Verdict::No, Some(format!("Even then, {reason}."))));
+            };
+            raise.floor = raise.new.value;
+            raise.new = raise.new.at_least(raise.new.value * (1.0 + 0.04 * libm::pow(2.0, round.into())));
+        }
+        Ok((Verdict::Unknown, None))
+    }
+
+    /// Lowers each raised limit by bisection, as far as the runs pass.
+    fn lower(&mut self, trial: &Trial<'_>) -> Result<(), StudyError> {
+        for index in 0..self.0.len() {
+            for _ in 0..BISECTION_COUNT_MAX {
+                let Some(raise) = &self.0[index] else { break };
+                let candidate = match raise.floor < raise.written.value && index > 0 {
+                    true => raise.written.clone(),
+                    false => raise
+                        .new
+                        .at_least(raise.floor.max(raise.written.value).midpoint(raise.new.value).floor()),
+                };
+                if candidate.value >= raise.new.value || candidate.value <= raise.floor {
+                    break;
+                }
+                let (too_low, mut lowered) =
+                    (Raise { floor: candidate.value, ..raise.clone() }, Raises(self.0.clone()));
+                lowered.0[index] = Some(Raise { new: candidate, ..raise.clone() });
+                match trial.passes(&lowered.variant())? {
+                    Some(true) => *self = lowered,
+                    _ => self.0[index] = Some(too_low),
+                }
+            }
+        }
+        Ok(())
+    }
+}

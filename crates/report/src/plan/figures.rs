@@ -1,0 +1,80 @@
+//! The latency, the failures, the tokens and the cost at one load.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_study::analysis::Estimate;
+use serde::Serialize;
+
+use super::runner::{Point, peak_to_mean};
+use super::survey::Survey;
+
+const DAY_S: f64 = 86_400.0;
+
+/// A value with its 95 % interval.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub(super) struct Interval {
+    pub(super) value: f64,
+    pub(super) lower: f64,
+    pub(super) upper: f64,
+}
+
+impl Interval {
+    pub(super) fn around(value: f64, half_width: f64) -> Interval {
+        Interval { value, lower: (value - half_width).max(0.0), upper: value + half_width }
+    }
+
+    pub(super) fn of(estimate: Estimate) -> Interval {
+        Interval::around(estimate.mean, estimate.half_width.unwrap_or(0.0))
+    }
+}
+
+/// The figures of the system at one load. If it is overloaded or too large to simulate, the rates and the costs are
+/// those that the load would need, and latencies and failures are missing.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Figures {
+    pub(super) load: f64,
+    pub(super) is_overloaded: bool,
+    pub(super) throughput_hz: f64,
+    pub(super) p50_s: Option<Interval>,
+    pub(super) p95_s: Option<Interval>,
+    pub(super) failure_ratio: Option<f64>,
+    pub(super) calls_at_once: Option<f64>,
+    pub(super) calls_per_minute: Option<f64>,
+    pub(super) tokens_per_minute: Option<f64>,
+    pub(super) cost_per_request: Option<f64>,
+    pub(super) cost_per_day: Option<f64>,
+}
+
+impl Figures {
+    /// `point` has the runs at `load`, if they are steady.
+    pub(super) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Figures {
+        let (offered_hz, source) = (load * survey.pace.hz_per_load, point.unwrap_or(survey.reference()));
+        let throughput_hz = match (point, survey.runner.is_closed()) {
+            (Some(point), true) => point.throughput_hz,
+            (None, true) => offered_hz.min(survey.pace.capacity_hz),
+            (_, false) => offered_hz * (1.0 - point.map_or(0.0, Point::failure_ratio)),
+        };
+        let per_request = |metrics: &[MetricKey]| {
+            Some(metrics.iter().filter_map(|metric| source.mean(*metric)).sum::<f64>())
+                .filter(|sum| *sum > 0.0)
+        };
+        let per_minute =
+            |metrics: &[MetricKey]| per_request(metrics).map(|amount| 60.0 * throughput_hz * amount);
+        let latency = |metric| point?.estimate(metric).map(Interval::of);
+        let cost_per_request = source.mean(MetricKey::CostPerRequest);
+        let daily_count = DAY_S * throughput_hz / peak_to_mean(survey.runner.scenario());
+        let growth = throughput_hz * peak_to_mean(&source.model) / source.throughput_hz;
+        Figures {
+            load,
+            is_overloaded: point.is_none() && survey.is_overloaded(load),
+            throughput_hz,
+            p50_s: latency(MetricKey::TaskLatencyP50),
+            p95_s: latency(MetricKey::TaskLatencyP95),
+            failure_ratio: point.map(Point::failure_ratio),
+            calls_at_once: per_request(&[MetricKey::CallsInService]).map(|calls| calls * growth),
+            calls_per_minute: per_minute(&[MetricKey::ModelCalls]),
+            tokens_per_minute: per_minute(&[MetricKey::InputTokens, MetricKey::OutputTokens]),
+            cost_per_request,
+            cost_per_day: cost_per_request.map(|cost| cost * daily_count),
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Formats a plan for the terminal, as JSON, as Markdown and as JUnit XML.
+
+use super::CapacityPlan;
+use super::thresholds::Threshold;
+use super::verdict::Verdict;
+use crate::report::junit::{self, Case, CaseOutcome, Suite};
+use crate::report::markdown_text::escaped;
+use crate::report::table::aligned;
+
+impl CapacityPlan {
+    /// The text that `ceiling plan` prints.
+    pub fn text(&self) -> String {
+        let indented = |text: &str| text.lines().map(|line| format!("  {line}\n")).collect::<String>();
+        let threshold = |one: &Threshold| {
+            let holds = match one.holds {
+                Verdict::Yes => "holds",
+                Verdict::No => "fails",
+                Verdict::Unknown => "unknown",
+            };
+            vec![holds.to_owned(), one.limit.clone(), one.observed.clone()]
+        };
+        let rows: Vec<Vec<String>> =
+            self.loads().map(Vec::from).into_iter().chain(self.thresholds.iter().map(threshold)).collect();
+        let mut text = format!("{}\n{}", self.answer, indented(&aligned(&rows, &[true, true])));
+        for section in self.sections() {
+            // The last column is aligned to the left, so an empty one follows the numbers.
+            let table: Vec<Vec<String>> =
+                section.table.iter().map(|row| [&row[..], &[String::new()]].concat()).collect();
+            let body = aligned(&table, &[true]) + &section.sentences.join("\n");
+            text += &format!("\n{}\n{}", section.title, indented(&body));
+        }
+        text
+    }
+
+    /// The plan for programs.
+    pub fn json(&self) -> String {
+        serde_json::to_string_pretty(self).expect("a plan has only text and numbers") + "\n"
+    }
+
+    /// The plan as GitHub-flavored Markdown.
+    pub fn markdown(&self) -> String {
+        let mark = |verdict| match verdict {
+            Verdict::Yes => "✅",
+            Verdict::No => "❌",
+            Verdict::Unknown => "⚠️",
+        };
+        let mut text = format!("### {} ceiling: {}\n", mark(self.verdict), escaped(&self.answer));
+        let header = ["", "load", "95 % interval and cause"].map(str::to_owned);
+        text += &table(&[header].into_iter().chain(self.loads()).map(Vec::from).collect::<Vec<_>>(), 3);
+        text += "\n";
+        for one in &self.thresholds {
+            text += &format!("- {} {}: {}\n", mark(one.holds), escaped(&one.limit), escaped(&one.observed));
+        }
+        for section in self.sections() {
+            text +=
+                &format!("\n#### {}\n{}", section.title, table(&section.table, section.text_column_count));
+            text.extend(section.sentences.iter().map(|sentence| format!("\n{}\n", escaped(sentence))));
+        }
+        text
+    }
+
+    /// A JUnit report with a test case for the verdict and for each threshold. Only the verdict fails if it is unknown.
+    pub fn junit(&self) -> String {
+        let outcome = match self.verdict {
+            Verdict::Yes => CaseOutcome::Passed,
+            Verdict::No => CaseOutcome::Failed("no", vec![self.answer.clone()]),
+            Verdict::Unknown => CaseOutcome::Failed("unknown", vec![self.answer.clone()]),
+        };
+        let of_threshold = |one: &Threshold| {
+            let outcome = match one.holds {
+                Verdict::Yes => CaseOutcome::Passed,
+                Verdict::No => CaseOutcome::Failed("limit", vec![one.observed.clone()]),
+                Verdict::Unknown => CaseOutcome::Skipped(format!("unknown: {}", one.observed)),
+            };
+            Case { name: one.limit.clone(), outcome }
+        };
+        let verdict = Case { name: "supports the target".to_owned(), outcome };
+        let cases = [verdict].into_iter().chain(self.thresholds.iter().map(of_threshold)).collect();
+        junit::report(
+            "ceiling plan",
+            &[Suite { name: format!("{}: {}", self.scenario, self.topology), cases }],
+        )
+    }
+}
+
+/// A Markdown table after an empty line, or nothing without rows.
+fn table(rows: &[Vec<String>], text_column_count: usize) -> String {
+    let Some((header, body)) = rows.split_first() else { return String::new() };
+    let line = |row: &Vec<String>| {
+        row.iter().map(|cell| format!("| {} ", escaped(cell))).collect::<String>() + "|\n"
+    };
+    let rule: String = (0..header.len())
+        .map(|column| if column < text_column_count { "| --- " } else { "| ---: " })
+        .collect();
+    format!("\n{}{rule}|\n{}", line(header), body.iter().map(line).collect::<String>())
+}

@@ -1,0 +1,124 @@
+//! The demand on each limited resource, and the load at which it saturates.
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_scenario::internal::DefaultValue;
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::RunResult;
+use ceiling_study::internal::SamplingError;
+use serde::Serialize;
+
+use super::ImportReport;
+use super::figures::Interval;
+use super::runner::Point;
+use super::setting::Setting;
+use super::survey::Survey;
+use crate::report::phrases;
+
+/// A utilization that grows by less than this fraction of the throughput's growth does not depend on the load.
+const GROWTH_RATIO_MIN: f64 = 0.1;
+/// The least relative error of a saturation, which also covers the pace of closed-loop clients.
+const ERROR_RATIO_MIN: f64 = 0.01;
+
+/// The utilization of a resource as a linear function of the throughput.
+#[derive(Clone, Debug)]
+pub(super) struct Demand {
+    /// The resource, with its utilization at `throughput_hz`.
+    pub(super) resource: ResourceLoad,
+    throughput_hz: f64,
+    /// The utilization that each further request per second adds.
+    slope_s: f64,
+    /// The load at which the utilization is 100 %, unless it does not grow.
+    pub(super) saturation: Option<Interval>,
+}
+
+impl Demand {
+    pub(super) fn of(resource: &ResourceLoad, light: &Point, reference: &Point, hz_per_load: f64) -> Demand {
+        let offered_hz = |point: &Point| point.throughput_hz / (1.0 - point.failure_ratio()).max(0.01);
+        let throughput_hz = offered_hz(reference);
+        let proportional_s = resource.busy_ratio / throughput_hz;
+        // Heartbeats and polls add a constant. A faster growth is due to waits for other resources, and is left out.
+        let between_s =
+            (resource.busy_ratio - light.utilization(resource)) / (throughput_hz - offered_hz(light));
+        let has_constant = throughput_hz >= 2.0 * offered_hz(light) && between_s < 0.9 * proportional_s;
+        let slope_s = if has_constant { between_s.max(0.0) } else { proportional_s };
+        let load = (throughput_hz + (1.0 - resource.busy_ratio) / slope_s) / hz_per_load;
+        let saturation = (slope_s >= GROWTH_RATIO_MIN * proportional_s)
+            .then(|| Interval::around(load, load * error_ratio(resource, reference)));
+        Demand { resource: resource.clone(), throughput_hz, slope_s, saturation }
+    }
+
+    pub(super) fn at(&self, throughput_hz: f64) -> f64 {
+        (self.resource.busy_ratio + self.slope_s * (throughput_hz - self.throughput_hz)).max(0.0)
+    }
+}
+
+/// The relative error of a resource's demand per request, due to the simulation and to the recording.
+fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
+    let pair = |run: &RunResult| {
+        let figures = &run.summary.figures;
+        let own = figures.resources().iter().find(|own| own.sort() == resource.sort())?;
+        Some((own.busy_ratio, figures.value(MetricKey::Throughput)?))
+    };
+    let demand = Estimate::of_ratio(&point.runs.iter().filter_map(pair).collect::<Vec<_>>());
+    let of_runs = demand.and_then(|demand| Some(demand.half_width? / demand.mean)).unwrap_or(0.0);
+    let of_recording = SamplingError::of(&point.model).map_or(0.0, |error| error.of_utilization(resource));
+    libm::hypot(of_runs, of_recording).max(ERROR_RATIO_MIN)
+}
+
+/// How the size of a resource is known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Source {
+    /// An import has found it.
+    Measured,
+    /// The scenario or the command line sets it.
+    Given,
+    /// It is a default.
+    Assumed,
+}
+
+/// One limited resource.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct LimitRow {
+    pub(super) name: String,
+    pub(super) key: Option<String>,
+    pub(super) value: Option<f64>,
+    pub(super) source: Source,
+    pub(super) utilization_today: f64,
+    pub(super) utilization_at_target: f64,
+    pub(super) saturates_at: Option<Interval>,
+    #[serde(skip)]
+    pub(super) setting: Option<Setting>,
+}
+
+/// A row for each of the survey's demands.
+pub(super) fn rows(survey: &Survey<'_>, report: Option<&ImportReport>) -> Vec<LimitRow> {
+    let row = |demand: &Demand| {
+        let setting = Setting::of(survey.runner, &demand.resource);
+        let last = |key: &str| key.rsplit('.').next().map(str::to_owned);
+        let is_size =
+            |default: &DefaultValue| setting.as_ref().is_none_or(|own| last(&own.key) == last(&default.key));
+        let source = match report.zip(setting.as_ref()) {
+            Some((report, setting)) if report.has_measured(&setting.key, setting.value) => Source::Measured,
+            _ if defaults(survey, &demand.resource).iter().any(is_size) => Source::Assumed,
+            _ => Source::Given,
+        };
+        LimitRow {
+            name: phrases::resource(&demand.resource),
+            key: setting.as_ref().map(|setting| setting.key.clone()),
+            value: setting.as_ref().map(|setting| setting.value),
+            source,
+            utilization_today: survey.utilization(demand, survey.today),
+            utilization_at_target: survey.utilization(demand, survey.target),
+            saturates_at: demand.saturation,
+            setting,
+        }
+    };
+    survey.demands.iter().map(row).collect()
+}
+
+/// The default values that determine the utilization of a resource.
+pub(super) fn defaults(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<DefaultValue> {
+    let (study, cpu_s) = (&survey.runner.study, survey.reference().mean(MetricKey::CoordinationCpu));
+    study.loaded.defaults(study.base(), survey.runner.topology, resource, cpu_s.unwrap_or(0.0))
+}

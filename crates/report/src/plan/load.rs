@@ -1,0 +1,159 @@
+//! The load of a scenario in the user's unit, and the key that sets it.
+
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{Loaded, VariedKey};
+use serde::{Deserialize, Serialize};
+
+use super::ImportReport;
+use crate::report::replayed::{amount, counted};
+use crate::session::variable::RequestError;
+
+/// The largest target, in any unit.
+const LOAD_MAX: f64 = 1e9;
+
+/// The load to plan for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Target {
+    /// Today's load.
+    #[default]
+    Today,
+    /// A multiple of today's load.
+    Scale(f64),
+    /// A number of users or agents.
+    Users(u64),
+    /// Requests per second.
+    Rate(f64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Unit {
+    Users,
+    Agents,
+    #[serde(rename = "requests/s")]
+    Rate,
+}
+
+/// How a scenario's load is varied. With phases, a rate is that of the peak.
+#[derive(Clone, Debug)]
+pub(super) struct LoadAxis {
+    pub(super) unit: Unit,
+    pub(super) today: f64,
+    /// Today's number of agents.
+    pub(super) agent_count: u32,
+    /// The key to which the rate is proportional. Without one, the load is the number of agents.
+    pub(super) key: Option<VariedKey>,
+}
+
+impl Unit {
+    /// Formats a load: `6 users`, `5.84 users`, `1.20 requests/s`.
+    pub(super) fn format(self, load: f64) -> String {
+        let noun = if self == Unit::Users { "user" } else { "agent" };
+        match self {
+            Unit::Rate => format!("{} requests/s", amount(load)),
+            _ if load.fract() == 0.0 => counted(load, noun),
+            _ => format!("{} {noun}s", amount(load)),
+        }
+    }
+
+    /// The nearest load that can be simulated.
+    pub(super) fn nearest(self, load: f64) -> f64 {
+        if self == Unit::Rate { ceiling_numbers::rounded(load, 6) } else { load.round().max(1.0) }
+    }
+}
+
+impl LoadAxis {
+    pub(super) fn of(loaded: &Loaded, report: Option<&ImportReport>) -> Result<LoadAxis, RequestError> {
+        let scenario = &loaded.scenario;
+        let recorded = loaded.file.recording.as_ref().and_then(|recording| recording.load);
+        let recorded = recorded.filter(|_| scenario.counts_users()).map(|users| users.get() as u32);
+        let recorded = recorded.or(report.and_then(|report| report.agents));
+        let agent_count = recorded
+            .filter(|count| scenario.agent_counts.contains(count))
+            .unwrap_or(scenario.agent_counts[0]);
+        let arrivals = &scenario.workload.arrivals;
+        if scenario.grows_with_agents() && !scenario.lasts_until_done() {
+            let is_imported = scenario.recording.is_some() || report.is_some();
+            let are_users =
+                matches!(arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, .. });
+            let unit = if is_imported && are_users { Unit::Users } else { Unit::Agents };
+            return Ok(LoadAxis { unit, today: agent_count.into(), agent_count, key: None });
+        }
+        let key = match arrivals {
+            ArrivalPlan::Bursts { .. } => "workload.arrivals.bursts.count",
+            ArrivalPlan::Trace(_) => "workload.arrivals.trace.speed",
+            _ => "workload.arrivals.rate",
+        };
+        let today = arrivals.rate_hz(agent_count).unwrap_or(0.0) * scenario.peak_load().unwrap_or(1.0);
+        match VariedKey::in_file(&loaded.file, key).filter(|_| today > 0.0 && !scenario.lasts_until_done()) {
+            Some(key) => Ok(LoadAxis {
+                unit: Unit::Rate,
+                today: Unit::Rate.nearest(today),
+                agent_count,
+                key: Some(key),
+            }),
+            None => Err(RequestError::usage(
+                "a plan needs a load that keeps arriving, but this scenario has none",
+                "use `ceiling find` to size a system for a backlog",
+            )),
+        }
+    }
+
+    /// The load that `target` stands for.
+    pub(super) fn load(&self, target: Target) -> Result<f64, RequestError> {
+        let today = self.unit.format(self.today);
+        let load = match (target, self.unit) {
+            (Target::Today, _) => self.today,
+            (Target::Scale(factor), _) => factor * self.today,
+            (Target::Users(count), Unit::Users | Unit::Agents) => count as f64,
+            (Target::Rate(hz), Unit::Rate) => hz,
+            (Target::Users(_), Unit::Rate) => {
+                let message =
+                    format!("the load of this system is a rate ({today} today), not a number of users");
+                return Err(RequestError::usage(message, "use `--rate` or `--scale`"));
+            }
+            (Target::Rate(_), _) => {
+                let message = format!("the load of this system is a count ({today} today), not a rate");
+                return Err(RequestError::usage(message, "use `--users` or `--scale`"));
+            }
+        };
+        match load > 0.0 && load <= LOAD_MAX {
+            true => Ok(self.unit.nearest(load)),
+            false => Err(RequestError::usage(
+                format!("the target must be above zero and at most {}", self.unit.format(LOAD_MAX)),
+                format!("today's load is {today}"),
+            )),
+        }
+    }
+
+    /// The load at a value of the searched variable.
+    pub(super) fn of_searched(&self, value: f64) -> f64 {
+        self.key.as_ref().map_or(value, |key| value / key.value * self.today)
+    }
+
+    /// The override that sets a rate.
+    pub(super) fn assignment(&self, load: f64) -> Option<String> {
+        let key = self.key.as_ref()?;
+        let value = key.value * load / self.today;
+        Some(key.assignment(if key.is_whole {
+            value.round().max(1.0)
+        } else {
+            ceiling_numbers::rounded(value, 6)
+        }))
+    }
+
+    /// Formats a load with its ratio to today's: `60 users (10 × today)`.
+    pub(super) fn with_scale(&self, load: f64) -> String {
+        match load == self.today {
+            true => format!("today's {}", self.unit.format(load)),
+            false => format!("{} ({} today)", self.unit.format(load), times(load / self.today)),
+        }
+    }
+}
+
+/// Formats a factor: `1.2 ×`.
+pub(super) fn times(factor: f64) -> String {
+    let text = amount(factor);
+    format!("{} ×", if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { &text })
+}

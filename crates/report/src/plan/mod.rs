@@ -1,0 +1,159 @@
+//! Answers whether a system holds at a target load, what breaks first, what to change, and what it will cost.
+//!
+//! A search finds the ceiling, which decides the verdict. Runs at a few loads give the headroom, the latency and the
+//! cost, and further runs confirm each change. These items are not public API and may change in any release.
+
+mod alternatives;
+mod changes;
+mod diagram;
+mod figures;
+mod formats;
+mod headroom;
+mod import_report;
+mod load;
+mod runner;
+mod sections;
+mod setting;
+mod sharing;
+mod survey;
+mod thresholds;
+mod unknowns;
+mod verdict;
+mod view;
+mod waterfall;
+
+use ceiling_study::experiment::Execution;
+use serde::{Deserialize, Serialize};
+
+use self::changes::Change;
+use self::diagram::Node;
+use self::figures::{Figures, Interval};
+use self::headroom::LimitRow;
+pub use self::import_report::{ImportReport, companion_path};
+pub use self::load::Target;
+use self::load::Unit;
+use self::runner::Runner;
+use self::sharing::Sharing;
+use self::survey::Survey;
+use self::thresholds::Threshold;
+use self::unknowns::Unknown;
+pub use self::verdict::Verdict;
+use self::waterfall::Waterfall;
+use crate::report::phrases::limit_label;
+use crate::session::Study;
+use crate::session::variable::RequestError;
+
+/// What a plan is asked.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct PlanRequest {
+    /// The load to plan for.
+    pub target: Target,
+    /// The name of the topology in use. The default is the scenario's first.
+    pub topology: Option<String>,
+    /// What the import that wrote the scenario has reported.
+    pub report: Option<ImportReport>,
+    /// Whether to make fewer runs, and leave out the changes and the sharing of outcomes.
+    pub is_quick: bool,
+}
+
+/// The answer to a [`PlanRequest`]. Its serialized form is the JSON of `ceiling plan`.
+#[derive(Clone, Debug, Serialize)]
+pub struct CapacityPlan {
+    verdict: Verdict,
+    /// The verdict and its reason, as sentences.
+    answer: String,
+    scenario: String,
+    topology: String,
+    unit: Unit,
+    today: f64,
+    target: f64,
+    ceiling: Option<Interval>,
+    /// The limit that sets the ceiling.
+    limited_by: Option<String>,
+    capacity: Option<Interval>,
+    bottleneck: Option<String>,
+    cost_per_request: Option<f64>,
+    thresholds: Vec<Threshold>,
+    limits: Vec<LimitRow>,
+    at_today: Figures,
+    at_target: Figures,
+    changes: Vec<Change>,
+    sharing: Option<Sharing>,
+    unknowns: Vec<Unknown>,
+    /// The figures at each simulated load.
+    curve: Vec<Figures>,
+    /// The highest utilization that the limits allow.
+    #[serde(skip)]
+    utilization_max: Option<f64>,
+    #[serde(skip)]
+    diagram: Vec<Node>,
+    #[serde(skip)]
+    waterfalls: Vec<Waterfall>,
+    #[serde(skip)]
+    request: PlanRequest,
+}
+
+impl CapacityPlan {
+    /// Plans the scenario of `study`. `on_stage` is told what the next runs are for.
+    ///
+    /// # Errors
+    /// Fails if the scenario has no load that fits the target, or if a run fails.
+    pub fn of(
+        study: &Study,
+        request: &PlanRequest,
+        execution: &Execution<'_>,
+        on_stage: &dyn Fn(&str),
+    ) -> Result<CapacityPlan, RequestError> {
+        let runner = Runner::new(study, request, execution)?;
+        let survey = Survey::of(&runner, request, on_stage)?;
+        let limits = headroom::rows(&survey, request.report.as_ref());
+        let (verdict, answer) = verdict::of(&survey);
+        let (mut changes, mut sharing) = (Vec::new(), None);
+        if !request.is_quick {
+            on_stage("simulating shared outcomes");
+            sharing = Sharing::of(&survey)?;
+            if changes::are_needed(&survey) {
+                on_stage("confirming changes");
+                changes.extend(changes::raised_limits(&survey, &limits)?);
+                changes.extend(alternatives::tried(&survey, sharing.as_ref())?);
+            }
+        }
+        let (at_today, at_target) = (survey.figures(survey.today), survey.figures(survey.target));
+        Ok(CapacityPlan {
+            verdict,
+            answer,
+            scenario: runner.scenario().name.clone(),
+            topology: runner.scenario().topologies[runner.topology].name.clone(),
+            unit: runner.axis.unit,
+            today: survey.today,
+            target: survey.target,
+            ceiling: survey.ceiling(),
+            limited_by: survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text())),
+            capacity: survey.capacity(),
+            bottleneck: survey.bottleneck().map(crate::report::phrases::resource),
+            cost_per_request: at_target.cost_per_request,
+            thresholds: thresholds::at_target(&survey),
+            unknowns: unknowns::of(&survey, request.report.as_ref(), &at_target),
+            curve: survey.points.iter().map(|point| survey.figures(point.load)).collect(),
+            utilization_max: runner.utilization_max(),
+            diagram: diagram::nodes(&survey, &limits),
+            waterfalls: waterfall::typical_and_slow(&survey),
+            request: request.clone(),
+            limits,
+            at_today,
+            at_target,
+            changes,
+            sharing,
+        })
+    }
+
+    /// Whether the system holds at the target.
+    pub fn verdict(&self) -> Verdict {
+        self.verdict
+    }
+
+    /// The verdict and its reason, as sentences.
+    pub fn answer(&self) -> &str {
+        &self.answer
+    }
+}

@@ -1,0 +1,284 @@
+//! Runs a scenario at one load, for about as long as a plan needs.
+
+use std::num::NonZeroU32;
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{CeilingFile, Model};
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::{Cell, Execution, FoundCeiling, Plan, RunResult, execute, pooled_estimate};
+use ceiling_study::internal::{Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources};
+
+use super::PlanRequest;
+use super::load::LoadAxis;
+use crate::report::Searched;
+use crate::session::variable::RequestError;
+use crate::session::{Study, StudyError};
+
+/// The requests that one run measures, if its length can be chosen.
+const REQUEST_COUNT: f64 = 2_000.0;
+/// A window is not shortened below this, so that a quota per minute takes effect.
+const WINDOW_S_MIN: f64 = 300.0;
+/// A load is not simulated if two runs would take more events.
+const EVENT_COUNT_MAX: f64 = 40e6;
+/// The search for the ceiling has this many events, unless the scenario sets them.
+const SEARCH_EVENT_COUNT: u64 = 100_000_000;
+/// The precision of that search for a replay, whose sampling error is larger anyway, and for a quick plan.
+const REPLAY_PRECISION: f64 = 0.015;
+const QUICK_PRECISION: f64 = 0.04;
+const QUICK_REPLICATE_COUNT: u32 = 3;
+
+/// Runs a scenario and its variants.
+pub(super) struct Runner<'a> {
+    /// The scenario at today's load, without its checks.
+    pub(super) study: Study,
+    pub(super) axis: LoadAxis,
+    pub(super) topology: usize,
+    pub(super) replicate_count: u32,
+    /// Whether the scenario lists other agent counts than today's.
+    pub(super) has_several_counts: bool,
+    is_quick: bool,
+    execution: &'a Execution<'a>,
+}
+
+/// A change to the scenario.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Variant {
+    /// Overrides in the syntax of `--set`.
+    pub(super) settings: Vec<String>,
+    /// Another topology.
+    pub(super) topology: Option<usize>,
+    /// The fewest requests that the warm-up needs.
+    pub(super) warm_up_count: f64,
+}
+
+/// What a run at a light load has shown, from which the length and the cost of other runs follow.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Pace {
+    /// The requests per second that one unit of load offers if nothing waits.
+    pub(super) hz_per_load: f64,
+    /// The highest throughput.
+    pub(super) capacity_hz: f64,
+    pub(super) events_per_request: f64,
+}
+
+/// The runs at one load.
+pub(super) struct Point {
+    pub(super) load: f64,
+    pub(super) model: Model,
+    pub(super) cell: Cell,
+    pub(super) runs: Vec<RunResult>,
+    pub(super) judgement: Judgement,
+    /// The utilizations and the throughput in the peak phase.
+    pub(super) resources: Vec<ResourceLoad>,
+    pub(super) throughput_hz: f64,
+}
+
+impl<'a> Runner<'a> {
+    pub(super) fn new(
+        study: &Study,
+        request: &PlanRequest,
+        execution: &'a Execution<'a>,
+    ) -> Result<Self, RequestError> {
+        if study.loaded.combination_count() > 1 {
+            return Err(study.sweep_error("a plan needs a single system, but this scenario has a sweep"));
+        }
+        let scenario = &study.base().scenario;
+        let selected = Plan::new(scenario, request.topology.as_slice()).map_err(StudyError::Plan)?;
+        let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
+        let today = format!("agents=[{}]", axis.agent_count);
+        let sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]", &today]);
+        let replicate_count =
+            if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
+        let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
+        let has_several_counts = scenario.agent_counts.len() > 1;
+        Ok(Runner {
+            study,
+            axis,
+            topology,
+            replicate_count,
+            has_several_counts,
+            is_quick: request.is_quick,
+            execution,
+        })
+    }
+
+    pub(super) fn scenario(&self) -> &Model {
+        &self.study.base().scenario
+    }
+
+    pub(super) fn is_closed(&self) -> bool {
+        matches!(self.scenario().workload.arrivals, ArrivalPlan::Closed { .. })
+    }
+
+    /// The highest utilization that the limits allow any resource.
+    pub(super) fn utilization_max(&self) -> Option<f64> {
+        let limits = self.scenario().ceiling.limits.iter();
+        let of_all = limits
+            .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());
+        of_all.map(|limit| limit.level).reduce(f64::min)
+    }
+
+    /// Searches for the ceiling, as `ceiling find` does.
+    pub(super) fn search(&self) -> Result<FoundCeiling, StudyError> {
+        let (mut loaded, default) = (self.study.base().clone(), CeilingFile::default());
+        let mut question = loaded.scenario.ceiling.clone();
+        if question.event_count_max == default.events_max {
+            question.event_count_max = SEARCH_EVENT_COUNT;
+        }
+        if self.is_quick {
+            question.precision = question.precision.max(QUICK_PRECISION);
+        } else if loaded.scenario.recording.is_some() && question.precision == default.precision.get() {
+            question.precision = REPLAY_PRECISION;
+        }
+        loaded.scenario.set_ceiling(question);
+        let searched = self.axis.key.clone().map_or(Searched::Agents, Searched::Load);
+        let row = self.study.search_topology(&loaded, self.topology, &searched, self.execution);
+        Ok(row.map_err(StudyError::Search)?.found)
+    }
+
+    /// Runs a variant at a load. Returns `None` if the variant or the load is invalid, or would take too long.
+    pub(super) fn run(
+        &self,
+        variant: &Variant,
+        load: f64,
+        pace: Option<Pace>,
+        replicate_count: u32,
+    ) -> Result<Option<Point>, StudyError> {
+        let Some((mut model, agent_count)) = self.model(variant, load) else { return Ok(None) };
+        let event_count = pace.map(|pace| self.resize(&mut model, variant, load, pace));
+        let affordable_count = event_count.map_or(f64::MAX, |count| EVENT_COUNT_MAX / count);
+        if affordable_count < 2.0 {
+            return Ok(None);
+        }
+        model.replicate_count = replicate_count.min(affordable_count as u32);
+        // An overloaded run may retry calls without end.
+        let event_count_max =
+            event_count.map_or(EVENT_COUNT_MAX, |count| 20.0 * count + 2e6).min(EVENT_COUNT_MAX);
+        model.budget.events = model.budget.events.min(event_count_max as u64);
+        let cell = Cell { topology: variant.topology.unwrap_or(self.topology), agent_count };
+        let cells = execute(&Plan { scenario: &model, cells: vec![cell] }, self.execution)
+            .map_err(StudyError::Search)?;
+        Ok(Some(Point::of(load, model, cell, cells.into_iter().flat_map(|cell| cell.runs).collect())))
+    }
+
+    /// The scenario that a search simulates at a load, and its number of agents.
+    fn model(&self, variant: &Variant, load: f64) -> Option<(Model, u32)> {
+        let settings: Vec<String> =
+            variant.settings.iter().cloned().chain(self.axis.assignment(load)).collect();
+        let sources = self.study.sources().clone().with_overrides(settings.iter().map(String::as_str));
+        let changed = if settings.is_empty() { None } else { Some(self.study.with_sources(sources).ok()?) };
+        let scenario = &changed.as_ref().unwrap_or(&self.study).base().scenario;
+        let agent_count = if self.axis.key.is_some() {
+            scenario.agent_counts[0]
+        } else {
+            NonZeroU32::new(load as u32)?.get()
+        };
+        scenario
+            .can_hold(agent_count)
+            .then(|| (scenario.as_searched(&scenario.ceiling).into_owned(), agent_count))
+    }
+
+    /// Fits the length of a run to the load, and returns the expected number of its events.
+    fn resize(&self, model: &mut Model, variant: &Variant, load: f64, pace: Pace) -> f64 {
+        let offered_hz = load * pace.hz_per_load;
+        let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
+        let written_s = model.closes_at(self.axis.agent_count).as_s();
+        let mut warm_up_s = model.horizon.warm_up.map_or(0.0, SimDuration::as_s);
+        let mut window_s = written_s - warm_up_s;
+        let is_resizable = is_stationary(self.scenario()) && model.workload.phases.is_empty();
+        if is_resizable {
+            let longest_s = if model.recording.is_some() { 10.0 * window_s } else { window_s };
+            window_s = (REQUEST_COUNT / hz).clamp(window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s)), longest_s);
+        }
+        // Beyond the capacity, each closed-loop client waits for all others.
+        let is_saturated = hz < offered_hz;
+        if is_saturated {
+            let cycle_s = model.workload.arrivals.client_count(load as u32) as f64 / hz;
+            (warm_up_s, window_s) = (warm_up_s.max(3.0 * cycle_s), window_s.max(5.0 * cycle_s));
+        }
+        warm_up_s = warm_up_s.max(variant.warm_up_count / hz);
+        let event_count = hz * (warm_up_s + window_s) * pace.events_per_request;
+        if (is_resizable || is_saturated || variant.warm_up_count > 0.0) && event_count < EVENT_COUNT_MAX {
+            model.horizon.warm_up = Some(SimDuration::from_s(warm_up_s));
+            model.horizon.duration = Some(SimDuration::from_s(warm_up_s + window_s));
+        }
+        event_count
+    }
+}
+
+/// Whether a longer or a shorter window measures the same system.
+fn is_stationary(scenario: &Model) -> bool {
+    let quotas = LongQuotas::of(scenario);
+    let has_history =
+        scenario.knowledge.is_some() || scenario.behavior.sessions.is_some() && scenario.recording.is_none();
+    matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. } | ArrivalPlan::Open { .. })
+        && scenario.horizon.warm_up.is_some()
+        && scenario.faults.is_empty()
+        && scenario.workload.backlog.is_none()
+        && !has_history
+        && quotas.restored.len() + quotas.never_restored.len() == 0
+}
+
+/// The load of the peak phase as a multiple of the mean load.
+pub(super) fn peak_to_mean(scenario: &Model) -> f64 {
+    let Some(peak) = scenario.peak_load() else { return 1.0 };
+    peak / scenario.workload.phases.mean_load(SimTime::ZERO, SimTime::MAX)
+}
+
+impl Point {
+    fn of(load: f64, model: Model, cell: Cell, runs: Vec<RunResult>) -> Point {
+        let Cell { topology, agent_count } = cell;
+        let judgement =
+            judge(Sample { scenario: &model, topology, agent_count, runs: &runs, solo_throughput_hz: None });
+        let (mut resources, factor) = (mean_resources(&runs), peak_to_mean(&model));
+        resources.retain(|resource| resource.is_limit() && resource.busy_ratio > 0.0);
+        resources.iter_mut().for_each(|resource| resource.busy_ratio *= factor);
+        let throughput_hz = pooled_estimate(&runs, MetricKey::Throughput).map_or(0.0, |hz| factor * hz.mean);
+        Point { load, model, cell, runs, judgement, resources, throughput_hz }
+    }
+
+    pub(super) fn mean(&self, metric: MetricKey) -> Option<f64> {
+        let values: Option<Vec<f64>> =
+            self.runs.iter().map(|run| run.summary.figures.value(metric)).collect();
+        Some(Estimate::of(&values?)?.mean)
+    }
+
+    /// The estimate of a metric, with the sampling error of a recording.
+    pub(super) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
+        Some(self.widened(metric, pooled_estimate(&self.runs, metric)?))
+    }
+
+    pub(super) fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
+        let error =
+            SamplingError::of(&self.model).map(|one| one.of_metric(metric, estimate.mean, self.fullest()));
+        SamplingError::widened(estimate, error.unwrap_or(0.0))
+    }
+
+    pub(super) fn fullest(&self) -> Option<&ResourceLoad> {
+        ResourceLoad::fullest(&self.resources)
+    }
+
+    pub(super) fn peak_utilization(&self) -> f64 {
+        self.fullest().map_or(0.0, |resource| resource.busy_ratio)
+    }
+
+    pub(super) fn utilization(&self, resource: &ResourceLoad) -> f64 {
+        self.resources.iter().find(|own| own.sort() == resource.sort()).map_or(0.0, |own| own.busy_ratio)
+    }
+
+    /// The fraction of the requests that are lost, abandoned or rejected.
+    pub(super) fn failure_ratio(&self) -> f64 {
+        [MetricKey::GivenUp, MetricKey::Lost]
+            .into_iter()
+            .filter_map(|metric| self.mean(metric))
+            .fold(0.0, |sum, ratio| sum + ratio)
+    }
+
+    /// Whether work completes, and the queues do not grow.
+    pub(super) fn is_steady(&self) -> bool {
+        let growing_count = self.runs.iter().filter(|run| run.summary.is_growing).count();
+        self.throughput_hz > 0.0 && 2 * growing_count <= self.runs.len()
+    }
+}

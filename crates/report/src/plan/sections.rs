@@ -1,0 +1,310 @@
+//! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
+
+use ceiling_study::analysis::Estimate;
+use serde::Serialize;
+
+use super::CapacityPlan;
+use super::changes::Change;
+use super::figures::{Figures, Interval};
+use super::headroom::{LimitRow, Source};
+use super::import_report::Compared;
+use super::load::times;
+use super::sharing::Saving;
+use super::verdict::{Verdict, sentence_case};
+use crate::report::phrases::{integer, percent};
+use crate::report::replayed::amount;
+use crate::report::table::{Notation, money, with_separators};
+
+const MISSING: &str = "–";
+
+/// A part of a plan. The first row of its table is the header.
+#[derive(Clone, Debug, Default, Serialize)]
+pub(super) struct Section {
+    pub(super) title: &'static str,
+    pub(super) table: Vec<Vec<String>>,
+    /// The number of columns at the left that hold text. The others hold numbers.
+    pub(super) text_column_count: usize,
+    pub(super) sentences: Vec<String>,
+}
+
+impl Section {
+    fn new(title: &'static str, header: &[&str], rows: Vec<Vec<String>>, sentences: Vec<String>) -> Section {
+        let header = (!rows.is_empty()).then(|| header.iter().map(|name| (*name).to_owned()).collect());
+        Section { title, table: header.into_iter().chain(rows).collect(), text_column_count: 1, sentences }
+    }
+
+    fn of_sentences(title: &'static str, sentences: Vec<String>) -> Section {
+        Section { title, sentences, ..Section::default() }
+    }
+}
+
+fn or_missing(text: Option<String>) -> String {
+    text.unwrap_or_else(|| MISSING.to_owned())
+}
+
+/// Formats a fraction as a whole percentage, unless it is tiny.
+fn share(ratio: f64) -> String {
+    match ratio.abs() {
+        0.0 => "0 %".to_owned(),
+        ..0.1 => format!("{:.1} %", 100.0 * ratio),
+        _ => format!("{} %", with_separators(&format!("{:.0}", 100.0 * ratio))),
+    }
+}
+
+fn cost(value: f64) -> String {
+    money(Estimate { mean: value, half_width: None, count: 1 })
+}
+
+impl CapacityPlan {
+    /// Today's load, the target, the ceiling and the capacity: each with its name, its value and a remark.
+    pub(super) fn loads(&self) -> [[String; 3]; 4] {
+        let estimate = |name: &str, load: Option<Interval>, cause: Option<String>| match load {
+            Some(load) => {
+                let interval = format!("{} to {}", amount(load.lower), amount(load.upper));
+                let remarks = [(load.upper > 0.0).then_some(interval), cause];
+                [
+                    name.to_owned(),
+                    self.unit.format(load.value),
+                    remarks.into_iter().flatten().collect::<Vec<_>>().join("; "),
+                ]
+            }
+            None => [name.to_owned(), "unknown".to_owned(), String::new()],
+        };
+        [
+            ["today".to_owned(), self.unit.format(self.today), String::new()],
+            [
+                "target".to_owned(),
+                self.unit.format(self.target),
+                format!("{} today", times(self.target / self.today)),
+            ],
+            estimate(
+                "ceiling",
+                self.ceiling,
+                self.limited_by.as_ref().map(|limit| format!("limited by {limit}")),
+            ),
+            estimate(
+                "capacity",
+                self.capacity,
+                self.bottleneck.as_ref().map(|name| format!("{name} saturates")),
+            ),
+        ]
+    }
+
+    /// The sections that follow the verdict.
+    pub(super) fn sections(&self) -> [Section; 5] {
+        [
+            self.headroom(),
+            self.comparison(),
+            self.what_to_change(),
+            self.sharing_outcomes(),
+            self.what_is_unknown(),
+        ]
+    }
+
+    pub(super) fn headroom(&self) -> Section {
+        let row = |limit: &LimitRow| {
+            let source = match limit.source {
+                Source::Measured => "measured",
+                Source::Given => "given",
+                Source::Assumed => "assumed",
+            };
+            let saturation = limit.saturates_at.map(|load| load.value);
+            vec![
+                limit.name.clone(),
+                or_missing(limit.value.map(integer)),
+                share(limit.utilization_today),
+                share(limit.utilization_at_target),
+                or_missing(saturation.map(|load| self.unit.format(ceiling_numbers::rounded(load, 3)))),
+                or_missing(saturation.map(|load| times(ceiling_numbers::rounded(load / self.today, 2)))),
+                source.to_owned(),
+            ]
+        };
+        let header = ["limit", "size", "today", "target", "saturates at", "headroom", "source"];
+        let remark = match self
+            .limits
+            .iter()
+            .any(|limit| limit.utilization_at_target.max(limit.utilization_today) > 1.0)
+        {
+            _ if self.limits.is_empty() => Some("No limit is known."),
+            true => Some("A utilization above 100 % is what the load would need."),
+            false => None,
+        };
+        let sentences = remark.into_iter().map(str::to_owned).collect();
+        Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
+    }
+
+    pub(super) fn comparison(&self) -> Section {
+        let changed = self.changes.iter().find_map(|change| change.at_target.as_ref());
+        let columns: Vec<&Figures> = [&self.at_today, &self.at_target].into_iter().chain(changed).collect();
+        let latency = |figures: &Figures, latency: Option<Interval>| match latency {
+            Some(latency) => Some(Notation::Seconds.number(latency.value, 3)),
+            None => figures.is_overloaded.then(|| "unbounded".to_owned()),
+        };
+        let row = |name: &str, text: &dyn Fn(&Figures) -> Option<String>| {
+            let cells: Vec<Option<String>> = columns.iter().map(|figures| text(figures)).collect();
+            let is_known = cells.iter().any(Option::is_some);
+            is_known.then(|| [name.to_owned()].into_iter().chain(cells.into_iter().map(or_missing)).collect())
+        };
+        let unknown = |value: Option<String>| value.or_else(|| Some("unknown".to_owned()));
+        let rows = [
+            row("p50 latency", &|figures| latency(figures, figures.p50_s)),
+            row("p95 latency", &|figures| latency(figures, figures.p95_s)),
+            row("failures", &|figures| figures.failure_ratio.map(share)),
+            row("model calls per minute", &|figures| figures.calls_per_minute.map(amount)),
+            row("tokens per minute", &|figures| figures.tokens_per_minute.map(amount)),
+            row("cost per request", &|figures| unknown(figures.cost_per_request.map(cost))),
+            row("cost per day", &|figures| figures.cost_per_day.map(cost)),
+        ];
+        let header = &["", "today", "target", "after the change"][..=columns.len()];
+        let remark = match &self.at_target {
+            Figures { is_overloaded: true, .. } => {
+                Some("At the target, the rates and costs are those that the load would need.")
+            }
+            Figures { p50_s: None, .. } => {
+                Some("The target is too large to simulate, so its rates and costs are extrapolated.")
+            }
+            _ => None,
+        };
+        let sentences = remark.into_iter().map(str::to_owned).collect();
+        Section::new("Today and the target", header, rows.into_iter().flatten().collect(), sentences)
+    }
+
+    pub(super) fn what_to_change(&self) -> Section {
+        let sentence = |change: &Change| {
+            let outcome = match change.reaches_target {
+                Verdict::Yes => "A run confirms that this reaches the target.",
+                Verdict::Unknown => "This is an estimate, because the target is too large to simulate.",
+                Verdict::No => "This is not enough.",
+            };
+            let remark = change.remark.as_ref().map(|remark| format!(" {remark}")).unwrap_or_default();
+            format!("{}. {outcome}{remark}", sentence_case(&change.what))
+        };
+        let is_listed = |change: &&Change| change.reaches_target != Verdict::No || change.remark.is_some();
+        let (listed, others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
+        let mut sentences: Vec<String> = listed.into_iter().map(sentence).collect();
+        if !others.is_empty() {
+            let others: Vec<&str> = others.iter().map(|change| change.what.as_str()).collect();
+            sentences.push(format!("Not enough alone: {}.", others.join("; ")));
+        }
+        if sentences.is_empty() {
+            sentences.push(match self.verdict {
+                Verdict::Yes => "Nothing needs to change.".to_owned(),
+                Verdict::No => "No setting that was tried reaches the target.".to_owned(),
+                Verdict::Unknown => {
+                    self.needs().unwrap_or_else(|| "No known limit needs to change.".to_owned())
+                }
+            });
+        }
+        Section::of_sentences("What to change", sentences)
+    }
+
+    /// What the models must allow at the target, so that they stay within the limit on utilization.
+    fn needs(&self) -> Option<String> {
+        let (figures, level) = (&self.at_target, self.utilization_max.unwrap_or(1.0));
+        let least = |value: f64| integer(ceiling_numbers::rounded((value / level).ceil(), 3));
+        let tokens = figures.tokens_per_minute.map(|tokens| format!(" and {} tokens", least(tokens)));
+        Some(format!(
+            "To stay within {} utilization, the models must allow {} calls at once, and {} requests{} per minute.",
+            share(level),
+            least(figures.calls_at_once?),
+            least(figures.calls_per_minute?),
+            tokens.unwrap_or_default()
+        ))
+    }
+
+    pub(super) fn sharing_outcomes(&self) -> Section {
+        const TITLE: &str = "Would sharing outcomes pay?";
+        let Some(sharing) = &self.sharing else {
+            return Section::of_sentences(
+                TITLE,
+                vec!["Unknown: this needs traces that include the inputs of the requests.".to_owned()],
+            );
+        };
+        let row = |saving: &Saving| {
+            let shares = [
+                Some(saving.reuse_ratio),
+                saving.success_ratio,
+                saving.calls_saved_ratio,
+                saving.cost_saved_ratio,
+            ];
+            let shares = shares.map(|ratio| or_missing(ratio.map(share)));
+            [saving.strategy.to_owned()]
+                .into_iter()
+                .chain(shares)
+                .chain([or_missing(saving.saved_per_day_at_target.map(cost))])
+                .collect()
+        };
+        let mut sentences = vec![format!(
+            "Of {} requests, {} were identical to a recent one, and another {} were similar.",
+            integer(sharing.requests),
+            share(sharing.identical_ratio),
+            share(sharing.similar_ratio)
+        )];
+        sentences.push(match sharing.identical_ratio + sharing.similar_ratio {
+            ..0.01 => "That is too little for sharing to pay.".to_owned(),
+            0.95.. => "Almost all inputs repeat, as in a load test or with a long template. Real savings may be far lower.".to_owned(),
+            _ => "Assumed: an outcome stays valid, and a reuse replaces the whole request with one short model call.".to_owned(),
+        });
+        let header =
+            ["strategy", "reused", "assumed success", "calls saved", "cost saved", "per day at target"];
+        Section::new(TITLE, &header, sharing.savings.iter().map(row).collect(), sentences)
+    }
+
+    pub(super) fn what_is_unknown(&self) -> Section {
+        let mut sentences: Vec<String> = self.unknowns.iter().map(|unknown| unknown.what.clone()).collect();
+        sentences.push(match self.unknowns.first() {
+            Some(first) => format!("What would help most: {}", first.measure),
+            None => {
+                "The plan covers only the limits above. To test it, record the system at the target load."
+                    .to_owned()
+            }
+        });
+        Section::of_sentences("What is not known", sentences)
+    }
+
+    /// The backtest of the import, if there was one.
+    pub(super) fn backtest(&self) -> Option<Section> {
+        let backtest = self.request.report.as_ref()?.backtest.as_ref()?;
+        let row = |compared: &Compared| {
+            let value = |value: f64| match compared.unit.as_str() {
+                "s" => Notation::Seconds.number(value, 3),
+                "1/s" => format!("{} /s", amount(value)),
+                _ => percent(value),
+            };
+            vec![
+                compared.what.clone(),
+                or_missing(compared.measured.map(value)),
+                or_missing(compared.forecast.map(value)),
+                or_missing(compared.error.map(|ratio| format!("{:+.1} %", 100.0 * ratio))),
+                (if compared.is_covered { "yes" } else { "no" }).to_owned(),
+            ]
+        };
+        let scope = format!(
+            "The simulation was compared with {} recorded requests that it had not seen. This tests it at their load, and does not test the capacity.",
+            integer(backtest.workflows as f64)
+        );
+        let sentences =
+            [scope].into_iter().chain(backtest.likely_cause.as_deref().map(sentence_case)).collect();
+        let header = ["", "measured", "simulated", "error", "within the interval"];
+        Some(Section::new("Backtest", &header, backtest.compared.iter().map(row).collect(), sentences))
+    }
+
+    /// Everything that is unknown or assumed, with the way to check it.
+    pub(super) fn assumptions(&self) -> Section {
+        let unknowns =
+            self.unknowns.iter().map(|unknown| vec![unknown.what.clone(), unknown.measure.clone()]);
+        let assumed = self.request.report.iter().flat_map(|report| &report.assumed);
+        let assumed =
+            assumed.filter(|one| self.unknowns.iter().all(|unknown| !unknown.what.contains(&one.what)));
+        let assumed =
+            assumed.map(|one| vec![format!("Assumed: {}.", one.what), sentence_case(&one.measure) + "."]);
+        let most_helpful = self.what_is_unknown().sentences.pop().into_iter().collect();
+        let section = Section::new(
+            "What is not known, and what is assumed",
+            &["what", "how to check it"],
+            unknowns.chain(assumed).collect(),
+            most_helpful,
+        );
+        Section { text_column_count: 2, ..section }
+    }
+}

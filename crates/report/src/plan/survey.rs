@@ -1,0 +1,238 @@
+//! Measures the system as it is: its ceiling, the demand on each resource, and its behavior at a range of loads.
+
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_study::experiment::FoundCeiling;
+
+use super::PlanRequest;
+use super::figures::{Figures, Interval};
+use super::headroom::Demand;
+use super::runner::{Pace, Point, Runner, Variant};
+use crate::session::StudyError;
+use crate::session::variable::RequestError;
+
+/// Up to this utilization, requests hardly wait.
+const LIGHT_RATIO: f64 = 0.35;
+/// The load is lowered at most this often to find a light one.
+const LOWERING_COUNT_MAX: usize = 6;
+/// Demands are measured at the highest load with at most this utilization, and at most this fraction of failures.
+const REFERENCE_RATIO_MAX: f64 = 0.82;
+pub(super) const FAILURE_RATIO_MAX: f64 = 0.01;
+/// The loads of the curve, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
+const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
+const CURVE_REPLICATE_COUNT: u32 = 3;
+
+/// The measurements of the unchanged system.
+pub(super) struct Survey<'a> {
+    pub(super) runner: &'a Runner<'a>,
+    pub(super) today: f64,
+    pub(super) target: f64,
+    pub(super) found: FoundCeiling,
+    pub(super) pace: Pace,
+    /// The simulated loads, in ascending order.
+    pub(super) points: Vec<Point>,
+    /// The index of the point at which the demands were measured.
+    reference: usize,
+    /// The demand on each resource. The first saturates first.
+    pub(super) demands: Vec<Demand>,
+}
+
+impl<'a> Survey<'a> {
+    pub(super) fn of(
+        runner: &'a Runner<'a>,
+        request: &PlanRequest,
+        on_stage: &dyn Fn(&str),
+    ) -> Result<Self, RequestError> {
+        let (today, target) = (runner.axis.today, runner.axis.load(request.target)?);
+        on_stage("searching for the ceiling");
+        let found = runner.search()?;
+        on_stage("simulating today's load and the target");
+        let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
+        let light = light_point(
+            runner,
+            ceiling.map_or(today, |value| today.min(LIGHT_RATIO * runner.axis.of_searched(value))),
+        )?;
+        let hz_per_load = match runner.scenario().workload.arrivals.rate_hz(light.cell.agent_count) {
+            _ if runner.axis.key.is_some() => 1.0,
+            Some(hz) => hz * runner.scenario().peak_load().unwrap_or(1.0) / light.load,
+            None => light.throughput_hz / (1.0 - light.failure_ratio()).max(0.01) / light.load,
+        };
+        let counts = light.runs[0].summary.counts;
+        let request_count = hz_per_load * light.load * light.model.closes_at(light.cell.agent_count).as_s();
+        let pace = Pace {
+            hz_per_load,
+            capacity_hz: f64::INFINITY,
+            events_per_request: counts.events as f64 / request_count,
+        };
+        let mut survey = Survey {
+            runner,
+            today,
+            target,
+            found,
+            pace,
+            points: vec![light],
+            reference: 0,
+            demands: Vec::new(),
+        };
+        survey.measure_demands();
+        survey.add_curve(request.is_quick)?;
+        for load in [today, target] {
+            survey.add(load, runner.replicate_count)?;
+        }
+        survey.measure_demands();
+        Ok(survey)
+    }
+
+    fn add_curve(&mut self, is_quick: bool) -> Result<(), StudyError> {
+        let is_closed = self.runner.is_closed();
+        // The estimate from a light load may be far off, so the first loads refine it.
+        for ratio in CURVE_RATIOS.into_iter().filter(|ratio| is_closed || *ratio < 1.0) {
+            let scale = self.capacity().map_or(self.today.max(self.target), |capacity| capacity.value);
+            let load = self.runner.axis.unit.nearest(ratio * scale);
+            if load != self.today && load != self.target {
+                self.add(load, if is_quick { 2 } else { CURVE_REPLICATE_COUNT })?;
+                self.measure_demands();
+            }
+        }
+        Ok(())
+    }
+
+    /// Simulates a load, unless it has enough runs.
+    fn add(&mut self, load: f64, replicate_count: u32) -> Result<(), StudyError> {
+        if self.at(load).is_some_and(|point| point.runs.len() >= replicate_count as usize) {
+            return Ok(());
+        }
+        if let Some(point) = self.runner.run(&Variant::default(), load, Some(self.pace), replicate_count)? {
+            self.points.retain(|known| known.load != load);
+            self.points.insert(self.points.partition_point(|known| known.load < load), point);
+        }
+        Ok(())
+    }
+
+    fn measure_demands(&mut self) {
+        let is_usable = |point: &Point| {
+            point.is_steady()
+                && point.peak_utilization() <= REFERENCE_RATIO_MAX
+                && point.failure_ratio() < FAILURE_RATIO_MAX
+        };
+        let first_steady = self.points.iter().position(Point::is_steady).unwrap_or(0);
+        self.reference = self.points.iter().rposition(is_usable).unwrap_or(first_steady);
+        let (light, reference) = (&self.points[first_steady], &self.points[self.reference]);
+        if self.runner.is_closed() {
+            // All light loads together measure the cycle of a client more precisely than one.
+            let light = self
+                .points
+                .iter()
+                .filter(|point| is_usable(point) && point.peak_utilization() <= LIGHT_RATIO);
+            let paces: Vec<f64> = light.map(|point| point.throughput_hz / point.load).collect();
+            if !paces.is_empty() {
+                self.pace.hz_per_load = paces.iter().sum::<f64>() / paces.len() as f64;
+            }
+        }
+        // Every agent has an inbox, which matters only if it is among the busiest resources.
+        let matters = |resource: &&ResourceLoad| {
+            resource.kind != ResourceKind::Inbox || resource.busy_ratio >= reference.peak_utilization() / 2.0
+        };
+        let demand = |resource| Demand::of(resource, light, reference, self.pace.hz_per_load);
+        let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
+        let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
+        demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
+        self.demands = demands;
+        self.pace.capacity_hz =
+            self.capacity().map_or(f64::INFINITY, |load| load.value * self.pace.hz_per_load);
+    }
+
+    pub(super) fn at(&self, load: f64) -> Option<&Point> {
+        self.points.iter().find(|point| point.load == load)
+    }
+
+    /// The highest simulated load at which the system works normally.
+    pub(super) fn reference(&self) -> &Point {
+        &self.points[self.reference]
+    }
+
+    /// The runs at a load, if they show a state that can last.
+    pub(super) fn steady(&self, load: f64) -> Option<&Point> {
+        self.at(load).filter(|_| !self.is_overloaded(load))
+    }
+
+    /// Whether queues grow without bound. The allowance of a quota can hide that for a whole run.
+    pub(super) fn is_overloaded(&self, load: f64) -> bool {
+        let exceeds_capacity =
+            !self.runner.is_closed() && self.capacity().is_some_and(|capacity| load >= capacity.value);
+        match self.at(load) {
+            Some(point) => {
+                !point.is_steady() || exceeds_capacity && point.failure_ratio() < FAILURE_RATIO_MAX
+            }
+            None => exceeds_capacity,
+        }
+    }
+
+    /// The largest load within all limits, if the search has found it. It is 0 if no load meets them.
+    pub(super) fn ceiling(&self) -> Option<Interval> {
+        let (found, load) = (&self.found, |value| self.runner.axis.of_searched(value));
+        let interval = match (found.estimate, found.holds_at, found.breaks_at) {
+            (_, Some(holds_at), Some(breaks_at)) if breaks_at < holds_at => return None,
+            (_, None, Some(_)) => Interval::around(0.0, 0.0),
+            _ if found.violation().is_some() => return None,
+            (Some(estimate), ..) => Interval::of(estimate),
+            (None, Some(holds_at), Some(breaks_at)) => {
+                Interval { value: holds_at, lower: holds_at, upper: breaks_at }
+            }
+            (None, _, None) => return None,
+        };
+        Some(Interval {
+            value: load(interval.value),
+            lower: load(interval.lower),
+            upper: load(interval.upper),
+        })
+    }
+
+    /// The load at which the bottleneck saturates.
+    pub(super) fn capacity(&self) -> Option<Interval> {
+        self.demands.first()?.saturation
+    }
+
+    pub(super) fn bottleneck(&self) -> Option<&ResourceLoad> {
+        self.demands.first().filter(|demand| demand.saturation.is_some()).map(|demand| &demand.resource)
+    }
+
+    /// The utilization of a resource at a load. From the capacity upward, it is what the load would need.
+    pub(super) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
+        let is_served = self.capacity().is_none_or(|capacity| load < capacity.value);
+        let measured = self.at(load).filter(|_| is_served && self.runner.is_closed());
+        measured.map_or_else(
+            || demand.at(load * self.pace.hz_per_load),
+            |point| point.utilization(&demand.resource),
+        )
+    }
+
+    pub(super) fn figures(&self, load: f64) -> Figures {
+        Figures::of(self, load, self.steady(load))
+    }
+}
+
+/// Lowers the load from `start` until requests hardly wait.
+fn light_point(runner: &Runner<'_>, start: f64) -> Result<Point, RequestError> {
+    let least = if runner.axis.key.is_some() { 0.0 } else { runner.scenario().agent_count_min().into() };
+    let (mut load, mut best): (f64, Option<Point>) = (runner.axis.unit.nearest(start).max(least), None);
+    for _ in 0..LOWERING_COUNT_MAX {
+        let point = runner.run(&Variant::default(), load, None, 2)?.filter(|point| point.throughput_hz > 0.0);
+        let utilization = point.as_ref().map_or(1.0, Point::peak_utilization);
+        // The agents of a load that grows with their number are equally busy at any load.
+        let is_constant = best.as_ref().is_some_and(|last| {
+            last.is_steady() && utilization < 0.9 && utilization > 0.9 * last.peak_utilization()
+        });
+        let is_light = point.as_ref().is_some_and(|point| point.is_steady() && utilization <= LIGHT_RATIO);
+        best = point.or(best);
+        if is_light || is_constant || load <= least {
+            break;
+        }
+        load = runner.axis.unit.nearest(load / 3.0).max(least);
+    }
+    best.ok_or_else(|| {
+        RequestError::usage(
+            "no request completes in this scenario, even at a low load",
+            "use `ceiling run` to see why",
+        )
+    })
+}

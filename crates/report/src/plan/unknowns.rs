@@ -1,0 +1,144 @@
+//! Lists what a plan does not know, with the most decisive first.
+
+use ceiling_core::quantities::Positive;
+use ceiling_scenario::internal::CaveatFile;
+use serde::Serialize;
+
+use super::ImportReport;
+use super::figures::Figures;
+use super::headroom::defaults;
+use super::load::times;
+use super::survey::Survey;
+use super::verdict::{Verdict, is_recorded, sentence_case};
+use crate::report::phrases::integer;
+use crate::report::replayed::{applies, counted, exceeds_recorded_calls, unpriced_cache};
+
+const SET_LIMITS: &str = "look up the provider's limits, and pass them with `--set provider.concurrency=N`, \
+    `provider.requests_per_minute` or `provider.tokens_per_minute`";
+
+/// Something that is not known, and the measurement that would settle it. Both are sentences.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Unknown {
+    pub(super) what: String,
+    pub(super) measure: String,
+}
+
+impl Unknown {
+    fn new(what: &str, measure: &str) -> Unknown {
+        let sentence = |clause: &str| {
+            sentence_case(&clause.trim().trim_end_matches('.').replace(char::is_control, " ")) + "."
+        };
+        Unknown { what: sentence(what), measure: sentence(measure) }
+    }
+
+    /// Splits the text of a warning before its last sentence, which says what to do.
+    fn of_warning(text: &str) -> Unknown {
+        let text = text.trim().trim_start_matches("Warning: ");
+        let (what, measure) =
+            text.rsplit_once(". ").unwrap_or((text, "check whether this affects the target"));
+        Unknown::new(what, measure)
+    }
+}
+
+pub(super) fn of(survey: &Survey<'_>, report: Option<&ImportReport>, at_target: &Figures) -> Vec<Unknown> {
+    let scenario = survey.runner.scenario();
+    let caveats = |is_wanted: fn(&CaveatFile) -> bool| {
+        let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
+        let relevant = all.filter(move |caveat| is_wanted(caveat) && applies(caveat, survey.bottleneck()));
+        relevant.map(|caveat| Unknown::of_warning(&caveat.text))
+    };
+    let of_job_log =
+        report.and_then(|report| report.warning.as_deref()).filter(|_| scenario.recording.is_none());
+    let cache = scenario.recording.as_ref().map(|recording| unpriced_cache(scenario, &recording.replay));
+    let no_prices =
+        (at_target.cost_per_request.is_none() && at_target.tokens_per_minute.is_some()).then(|| {
+            let prices =
+                "pass them with `--set 'workload.prices={input_per_million=3,output_per_million=15}'`";
+            Unknown::new(
+                "the cost is unknown, because no prices are set",
+                &format!("look up your prices, and {prices}"),
+            )
+        });
+    caveats(|caveat| caveat.overestimates)
+        .chain(missing_limit(survey))
+        .chain(too_close(survey))
+        .chain(caveats(|caveat| !caveat.overestimates))
+        .chain(of_job_log.map(Unknown::of_warning))
+        .chain(report.and_then(missed_backtest))
+        .chain(assumed_values(survey))
+        .chain(unreached_limits(survey, report))
+        .chain(first_count(survey, report))
+        .chain(no_prices)
+        .chain(cache.filter(|text| !text.is_empty()).map(|text| Unknown::of_warning(&text)))
+        .collect()
+}
+
+fn missing_limit(survey: &Survey<'_>) -> Option<Unknown> {
+    let scenario = survey.runner.scenario();
+    let peak = scenario.recording.as_ref()?.peak_call_count;
+    if survey.found.is_unknown() && peak == 0 {
+        return Some(Unknown::new("the recording shows no limit", "record the system at a higher load"));
+    }
+    let is_missing = survey.found.is_unknown()
+        || exceeds_recorded_calls(scenario, survey.target * survey.pace.hz_per_load);
+    let what = format!(
+        "no limit of the models is known; the recording has up to {} at once",
+        counted(peak.into(), "call")
+    );
+    is_missing.then(|| Unknown::new(&what, SET_LIMITS))
+}
+
+fn too_close(survey: &Survey<'_>) -> Option<Unknown> {
+    let measure = match &survey.runner.scenario().recording {
+        Some(recording) => {
+            format!(
+                "record {} requests, which halves the margin",
+                integer(4.0 * recording.replay.requests.len() as f64)
+            )
+        }
+        None => "narrow the margin with `--set ceiling.precision=0.3%`".to_owned(),
+    };
+    (Verdict::of_load(survey.target, survey.ceiling()?) == Verdict::Unknown).then(|| {
+        Unknown::new("the target is so close to the ceiling that it may be on either side", &measure)
+    })
+}
+
+fn missed_backtest(report: &ImportReport) -> Option<Unknown> {
+    let backtest = report.backtest.as_ref()?;
+    let missed: Vec<&str> =
+        backtest.compared.iter().filter(|one| !one.is_covered).map(|one| one.what.as_str()).collect();
+    let what = format!("the backtest misses the recorded {}", missed.join("; "));
+    (!missed.is_empty())
+        .then(|| Unknown::new(&what, "record the system again, for longer and at a steady load"))
+}
+
+fn assumed_values(survey: &Survey<'_>) -> Option<Unknown> {
+    let defaults = defaults(survey, survey.bottleneck()?);
+    let values: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
+    let what = format!("the bottleneck depends on default values: {}", values.join(", "));
+    (!values.is_empty()).then(|| Unknown::new(&what, "measure those values in your system, and set them"))
+}
+
+fn unreached_limits(survey: &Survey<'_>, report: Option<&ImportReport>) -> Option<Unknown> {
+    let recording = survey.runner.study.base().file.recording.as_ref();
+    let recorded = recording.and_then(|recording| recording.load).map_or(survey.today, Positive::get);
+    let is_beyond =
+        (recording.is_some() || report.is_some()) && survey.target > recorded && !is_recorded(survey);
+    let what = format!(
+        "the target is {} the recorded load, and a limit that the recording did not reach is not visible",
+        times(survey.target / recorded)
+    );
+    let measure = "look up the remaining limits of your provider, pools and workers, or record a load closer to the target";
+    (is_beyond && !survey.found.is_unknown()).then(|| Unknown::new(&what, measure))
+}
+
+/// The assumption that is made if a scenario lists several agent counts and none was recorded.
+fn first_count(survey: &Survey<'_>, report: Option<&ImportReport>) -> Option<Unknown> {
+    let is_guessed =
+        survey.runner.has_several_counts && report.is_none() && survey.runner.scenario().recording.is_none();
+    let what = format!(
+        "today's system is assumed to have {}, the first value of `agents`",
+        counted(survey.runner.axis.agent_count.into(), "agent")
+    );
+    is_guessed.then(|| Unknown::new(&what, "pass today's number with `--agents N`"))
+}

@@ -1,0 +1,103 @@
+//! Traces a typical and a slow request, for the page.
+
+use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
+use ceiling_model::internal::LOCAL_CPU;
+use ceiling_model::swarm::{CompletedTask, Fate, Part};
+use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
+use serde::Serialize;
+
+use super::survey::Survey;
+use crate::report::latency_components::label;
+
+/// The most rows of a waterfall. The shortest are left out.
+const ROW_COUNT_MAX: usize = 30;
+/// A row takes at least this fraction of the latency.
+const ROW_RATIO_MIN: f64 = 0.005;
+const JOB_COUNT_MAX: usize = 20_000;
+
+/// The critical path of one request.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Waterfall {
+    title: String,
+    latency_s: f64,
+    /// The total time that the request has waited.
+    wait_s: f64,
+    rows: Vec<Row>,
+}
+
+/// A wait for a station, followed by the work there.
+#[derive(Clone, Debug, Serialize)]
+struct Row {
+    name: String,
+    start_s: f64,
+    wait_s: f64,
+    work_s: f64,
+}
+
+/// The requests with the median and the 95th percentile of the latency: at the target, or else at the highest load
+/// below it that has a steady state.
+pub(super) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
+    let point = survey.steady(survey.target).or(survey.steady(survey.today)).unwrap_or(survey.reference());
+    let (scenario, agent_count) = (&point.model, point.cell.agent_count);
+    let opens_at = SimTime::ZERO + SimDuration::from_s(point.runs[0].summary.warm_up_s);
+    let run = RunRequest {
+        scenario,
+        topology: &scenario.topologies[point.cell.topology],
+        agent_count,
+        replicate: 0,
+        opens_at,
+        timeline_bin_count: 0,
+        logs_decisions: false,
+        queue_kind: QueueKind::Auto,
+        tie_order: TieOrder::Schedule,
+    };
+    let request =
+        TraceRequest { run, task: None, finds_lost: false, from: None, until: None, job_count_max: 0 };
+    let until = Some(scenario.closes_at(agent_count));
+    let whole = trace(&TraceRequest { from: Some(opens_at), until, job_count_max: JOB_COUNT_MAX, ..request });
+    let mut tasks: Vec<CompletedTask> = whole.ok().flatten().map(|trace| trace.tasks).unwrap_or_default();
+    tasks.retain(|task| task.fate == Fate::Open && task.released_at >= opens_at);
+    tasks.sort_by_key(|task| task.completed_at - task.released_at);
+    let load = survey.runner.axis.unit.format(point.load);
+    let waterfall = |(name, ratio): (&str, f64)| {
+        let task = tasks.get((ratio * tasks.len() as f64) as usize)?.task;
+        let traced = trace(&TraceRequest { task: Some(task), ..request }).ok()??;
+        Some(Waterfall::of(format!("{name} at {load}"), &traced))
+    };
+    [("A typical request (p50)", 0.5), ("A slow request (p95)", 0.95)]
+        .into_iter()
+        .filter_map(waterfall)
+        .collect()
+}
+
+impl Waterfall {
+    fn of(title: String, trace: &Trace) -> Waterfall {
+        let (mut rows, mut start_s): (Vec<Row>, f64) = (Vec::new(), 0.0);
+        for entry in &trace.entries {
+            let until_s = (entry.until - trace.task.released_at).as_s();
+            let is_work =
+                matches!(entry.part, Part::Decide | Part::StationService | Part::Wire | Part::Human);
+            let station = entry.station.filter(|_| !matches!(entry.part, Part::WaitForAgent | Part::Wire));
+            let name = match station.map(|station| trace.station(station)) {
+                Some(LOCAL_CPU) => "between calls",
+                Some("provider") => "model call",
+                Some(name) if name.starts_with("mind ") => "agent",
+                Some(name) => name.strip_prefix("tool ").unwrap_or(name),
+                None => label(entry.part),
+            };
+            if rows.last().is_none_or(|last| last.name != name || last.work_s > 0.0) {
+                rows.push(Row { name: name.to_owned(), start_s, wait_s: 0.0, work_s: 0.0 });
+            }
+            if let Some(row) = rows.last_mut() {
+                *(if is_work { &mut row.work_s } else { &mut row.wait_s }) += until_s - start_s;
+            }
+            start_s = until_s;
+        }
+        let (latency_s, wait_s) = (start_s, rows.iter().fold(0.0, |sum, row| sum + row.wait_s));
+        rows.retain(|row| row.wait_s + row.work_s >= ROW_RATIO_MIN * latency_s);
+        rows.sort_by(|one, other| (other.wait_s + other.work_s).total_cmp(&(one.wait_s + one.work_s)));
+        rows.truncate(ROW_COUNT_MAX);
+        rows.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
+        Waterfall { title, latency_s, wait_s, rows }
+    }
+}

@@ -1,0 +1,139 @@
+"""Plan the capacity of a system, from its recordings or its scenario."""
+
+from __future__ import annotations
+
+import json
+from functools import cached_property
+from html import escape
+from os import PathLike
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from ceiling import _native
+from ceiling._import import Imported, import_traces
+from ceiling._study import Study, _names, _threads
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from ceiling._import import Frame
+    from ceiling._native import Progress
+
+# The limits whose waits an import removes from a recording.
+_PROVIDER_KEYS = ("provider.concurrency", "provider.requests_per_minute", "provider.tokens_per_minute")
+
+
+class Plan:
+    """Whether a system holds at a target load, what breaks first, and what it will cost."""
+
+    def __init__(self, planned: _native.Plan, study: Study) -> None:
+        """Wrap the native plan."""
+        self._plan = planned
+        self.study = study
+        """The scenario that was planned."""
+
+    @cached_property
+    def report(self) -> dict[str, Any]:
+        """All numbers of the plan, as in the command's `plan.json`."""
+        report: dict[str, Any] = json.loads(self._plan.json())
+        return report
+
+    @property
+    def verdict(self) -> str:
+        """Whether the system holds at the target: "yes", "no" or "unknown"."""
+        return str(self.report["verdict"])
+
+    @property
+    def answer(self) -> str:
+        """The verdict and its reason, as sentences."""
+        return str(self.report["answer"])
+
+    @property
+    def unit(self) -> str:
+        """The unit of all loads: "users", "agents" or "requests/s"."""
+        return str(self.report["unit"])
+
+    @property
+    def ceiling(self) -> dict[str, float] | None:
+        """The largest load within all limits, as `value`, `lower` and `upper`; `None` if unknown."""
+        interval: dict[str, float] | None = self.report["ceiling"]
+        return interval
+
+    @property
+    def capacity(self) -> dict[str, float] | None:
+        """The load at which the bottleneck saturates, in the form of `ceiling`."""
+        interval: dict[str, float] | None = self.report["capacity"]
+        return interval
+
+    @property
+    def bottleneck(self) -> str | None:
+        """The resource that saturates first; `None` if no limit is known."""
+        name: str | None = self.report["bottleneck"]
+        return name
+
+    @property
+    def cost_per_request(self) -> float | None:
+        """The cost of a request at the target; `None` without prices."""
+        cost: float | None = self.report["cost_per_request"]
+        return cost
+
+    def to_markdown(self) -> str:
+        """Return the plan as Markdown."""
+        return self._plan.markdown()
+
+    def to_junit(self) -> str:
+        """Return a JUnit report with the verdict and the thresholds."""
+        return self._plan.junit()
+
+    def to_html(self) -> str:
+        """Return the page, as one HTML file that works offline."""
+        return self._plan.html()
+
+    def save(self, folder: str | PathLike[str]) -> None:
+        """Write `plan.html` and `plan.json` to the directory `folder`."""
+        Path(folder).mkdir(parents=True, exist_ok=True)
+        Path(folder, "plan.json").write_bytes(self._plan.json().encode())
+        Path(folder, "plan.html").write_bytes(self.to_html().encode())
+
+    def __str__(self) -> str:
+        """Return the text that `ceiling plan` prints."""
+        return self._plan.text()
+
+    __repr__ = __str__
+
+    def _repr_html_(self) -> str:
+        return f'<pre style="overflow-x: auto">{escape(str(self))}</pre>'
+
+
+def plan(
+    system: Study | Imported | str | PathLike[str] | Iterable[str | PathLike[str]] | Frame,
+    *,
+    scale: float | None = None,
+    users: int | None = None,
+    rate: float | None = None,
+    limits: str | Sequence[str] | None = None,
+    changes: Mapping[str, Any] | None = None,
+    topology: str | None = None,
+    jobs: int | None = None,
+    progress: Progress | None = None,
+) -> Plan:
+    """Say whether a system holds at a target load, as `ceiling plan` does.
+
+    `system` is a study, an import, a `.toml` file, or whatever `import_traces` reads. The target is `scale`
+    times today's load, a number of `users`, or a `rate` per second; without one it is today's load.
+    `limits`, such as "p95 latency < 30 s", replace the scenario's. `changes` overrides keys, as `--set` does.
+    """
+    if sum(target is not None for target in (scale, users, rate)) > 1:
+        raise ValueError("a plan has one target; pass only one of `scale`, `users` and `rate`")
+    if users is not None and users < 1:
+        raise ValueError("`users` must be 1 or more")
+    overrides = {**({"ceiling.limits": _names(limits)} if limits else {}), **(changes or {})}
+    if isinstance(system, str | PathLike) and Path(system).suffix.lower() == ".toml":
+        system = Study(system)
+    elif not isinstance(system, Study | Imported):
+        given = {key: overrides[key] for key in _PROVIDER_KEYS if isinstance(overrides.get(key), int)}
+        system = import_traces(system, limits=given)
+    report = json.dumps(system.report) if isinstance(system, Imported) else None
+    study = (system.study if isinstance(system, Imported) else system).changed(overrides)
+    native = study._study  # noqa: SLF001
+    return Plan(_native.Plan(native, scale, users, rate, topology, report, _threads(jobs), progress), study)

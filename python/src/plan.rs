@@ -1,0 +1,65 @@
+//! Plans the capacity of a system.
+
+use std::sync::Arc;
+
+use ceiling_report::plan::{CapacityPlan, ImportReport, PlanRequest, Target};
+use ceiling_report::session;
+use pyo3::prelude::*;
+
+use crate::background::run_in_background;
+use crate::study::{Study, request_error, watched_execution};
+
+/// A plan, in the formats of `ceiling plan`.
+#[pyclass(frozen, module = "ceiling._native")]
+pub(crate) struct Plan {
+    study: Arc<session::Study>,
+    plan: CapacityPlan,
+}
+
+#[pymethods]
+impl Plan {
+    /// Plans `study` for the target that is given. `report` is the JSON report of the import that made the study.
+    #[new]
+    fn new(
+        py: Python<'_>,
+        study: &Study,
+        scale: Option<f64>,
+        users: Option<u64>,
+        rate: Option<f64>,
+        topology: Option<String>,
+        report: Option<&str>,
+        jobs: Option<usize>,
+        progress: Option<Bound<'_, PyAny>>,
+    ) -> PyResult<Plan> {
+        let study = Arc::clone(&study.0);
+        let target = scale.map(Target::Scale).or(users.map(Target::Users)).or(rate.map(Target::Rate));
+        let report = report.and_then(|json| ImportReport::of(serde_json::from_str(json).ok()?));
+        let report = report.or_else(|| ImportReport::beside(&study));
+        let request = PlanRequest { target: target.unwrap_or_default(), topology, report, is_quick: false };
+        let planned = run_in_background(py, progress.as_ref(), move |watch| {
+            let plan = CapacityPlan::of(&study, &request, &watched_execution(watch, jobs), &|_| ())?;
+            Ok(Plan { study, plan })
+        })?;
+        planned.map_err(request_error)
+    }
+
+    fn text(&self) -> String {
+        self.plan.text()
+    }
+
+    fn json(&self) -> String {
+        self.plan.json()
+    }
+
+    fn markdown(&self) -> String {
+        self.plan.markdown()
+    }
+
+    fn junit(&self) -> String {
+        self.plan.junit()
+    }
+
+    fn html(&self) -> String {
+        self.plan.html(&self.study)
+    }
+}

@@ -1,0 +1,123 @@
+//! Reads the system that `plan` is asked about, from a scenario or from recordings.
+
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+use ceiling_import::told_to_programs;
+use ceiling_report::plan::ImportReport;
+use ceiling_report::report::OutputFile;
+use ceiling_report::session::Study;
+use ceiling_scenario::FilesIn;
+use ceiling_scenario::document::Sources;
+
+use super::PlanOptions;
+use crate::cli::arguments::Changes;
+use crate::cli::exit::{Failure, Outcome};
+use crate::cli::input::{load, overrides};
+use crate::cli::overwrite::is_same_file;
+use crate::cli::recordings::{ReadingOptions, all_files, failure};
+
+/// The files of an imported scenario in the output directory.
+const SCENARIO: &str = "plan.toml";
+const TABLE: &str = "plan.csv";
+const REPORT: &str = "plan_import.json";
+
+/// A scenario, and what is known about its origin.
+pub(super) struct System {
+    pub(super) study: Study,
+    pub(super) report: Option<ImportReport>,
+    /// The output directory.
+    pub(super) folder: PathBuf,
+    /// The files and the notes of an import.
+    pub(super) files: Vec<OutputFile>,
+    pub(super) notes: Vec<String>,
+}
+
+impl System {
+    pub(super) fn read(options: &PlanOptions, on_stage: &dyn Fn(&str)) -> Result<System, Failure> {
+        let limits = (!options.limit.is_empty()).then(|| format!("ceiling.limits={:?}", options.limit));
+        let set = limits.into_iter().chain(options.changes.set.iter().cloned()).collect();
+        let changes = Changes { set, ..options.changes.clone() };
+        let is_scenario =
+            |path: &PathBuf| path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"));
+        match &options.files[..] {
+            files if !files.iter().any(is_scenario) => {
+                on_stage("reading the recording");
+                System::imported(options, &changes)
+            }
+            [path] if options.reading == ReadingOptions::default() => {
+                let study = load(path, &changes)?;
+                let folder = folder(options, &study.base().scenario.name);
+                check_folder(&folder, &["plan.json"], &[])?;
+                Ok(System {
+                    report: ImportReport::beside(&study),
+                    study,
+                    folder,
+                    files: Vec::new(),
+                    notes: Vec::new(),
+                })
+            }
+            [_] => Err(Failure::usage(
+                "`--as`, `--column`, `--zone` and `--anonymous` apply to recordings, not to a scenario",
+            )
+            .help("remove them")),
+            _ => Err(Failure::usage("a plan takes either one scenario or the recordings of one system")
+                .help("pass only the .toml file, or only the recordings")),
+        }
+    }
+
+    fn imported(options: &PlanOptions, changes: &Changes) -> Result<System, Failure> {
+        let mut import = options.reading.import()?;
+        // The recording may have met a given limit of the provider, so the import removes the waits for it.
+        for (key, value) in changes.set.iter().filter_map(|setting| setting.split_once('=')) {
+            let value = value.trim().replace('_', "").parse::<NonZeroU32>().ok();
+            import =
+                value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import);
+        }
+        let name =
+            if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
+        let (files, folder) = (all_files(&options.files)?, folder(options, &name));
+        check_folder(&folder, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
+        let imported = import.run(&files, &[], TABLE).map_err(|error| failure(&error))?;
+        let (report, scenario) = (told_to_programs(&imported), imported.scenario);
+        let sources = Sources::from_text("the imported scenario", &scenario.text);
+        let sources =
+            overrides(changes)?.iter().fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
+        let tables = FilesIn::new("").with_table(TABLE, scenario.table.as_bytes());
+        let study = Study::with_files(sources, Path::new(&format!("{name}.toml")), tables)?;
+        let written = [(SCENARIO, scenario.text), (TABLE, scenario.table), (REPORT, format!("{report:#}\n"))];
+        let file =
+            |(name, text): (&str, String)| OutputFile { name: name.to_owned(), bytes: text.into_bytes() };
+        let files = written.into_iter().filter(|(_, text)| !text.is_empty()).map(file).collect();
+        let notes = [format!("{}: {}", imported.record.formats.join(", "), imported.record.counts())]
+            .into_iter()
+            .chain(imported.record.notes);
+        Ok(System { study, report: ImportReport::of(report), folder, files, notes: notes.collect() })
+    }
+}
+
+/// The name of a recording, without its extensions.
+fn name_of(path: &Path) -> String {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.split('.').find(|part| !part.is_empty()).unwrap_or("recording").to_owned()
+}
+
+fn folder(options: &PlanOptions, name: &str) -> PathBuf {
+    options.out.clone().unwrap_or_else(|| Path::new("results").join(format!("{name}_plan")))
+}
+
+/// Rejects a directory in which the files with these `names` would overwrite an input, or are not of an earlier plan.
+fn check_folder(folder: &Path, names: &[&str], inputs: &[PathBuf]) -> Outcome {
+    let has_plan = std::fs::read_to_string(folder.join("plan.json"))
+        .is_ok_and(|text| text.starts_with("{\n  \"verdict\""));
+    let is_foreign =
+        |path: &PathBuf| path.exists() && (!has_plan || inputs.iter().any(|input| is_same_file(path, input)));
+    match names.iter().chain(&["plan.html"]).map(|name| folder.join(name)).find(is_foreign) {
+        Some(path) => Err(Failure::input_output(format!(
+            "refusing to overwrite {}, which no plan has written",
+            path.display()
+        ))
+        .help("choose another directory with `--out DIR`")),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,93 @@
+/** The data of a plan, as `crates/report/src/plan/view.rs` writes it. The page computes no verdicts of its own. */
+
+export type Verdict = "yes" | "no" | "unknown";
+
+export interface Interval {
+  value: number;
+  lower: number;
+  upper: number;
+}
+
+export interface Figures {
+  load: number;
+  is_overloaded: boolean;
+  p50_s: Interval | null;
+  p95_s: Interval | null;
+  calls_at_once: number | null;
+  calls_per_minute: number | null;
+  tokens_per_minute: number | null;
+  cost_per_day: number | null;
+}
+
+export interface Limit {
+  name: string;
+  key: string | null;
+  value: number | null;
+  utilization_today: number;
+  utilization_at_target: number;
+}
+
+export interface Plan {
+  verdict: Verdict;
+  answer: string;
+  scenario: string;
+  unit: "users" | "agents" | "requests/s";
+  today: number;
+  target: number;
+  ceiling: Interval | null;
+  capacity: Interval | null;
+  thresholds: { limit: string; holds: Verdict; observed: string }[];
+  limits: Limit[];
+  at_today: Figures;
+  at_target: Figures;
+  changes: { settings: string[]; at_target: Figures | null }[];
+  curve: Figures[];
+}
+
+/** A table, whose first row is the header, and the sentences below it. */
+export interface Section {
+  title: string;
+  table: string[][];
+  text_column_count: number;
+  sentences: string[];
+}
+
+export interface Component {
+  name: string;
+  detail: string;
+  layer: number;
+  from: number[];
+  utilization: number | null;
+  is_bottleneck: boolean;
+}
+
+export interface Waterfall {
+  title: string;
+  latency_s: number;
+  wait_s: number;
+  rows: { name: string; start_s: number; wait_s: number; work_s: number }[];
+}
+
+export interface Question {
+  set: string[];
+  plan: Record<string, unknown>;
+}
+
+export interface PlanView {
+  plan: Plan;
+  /** Today's load, the target, the ceiling and the capacity. */
+  loads: [name: string, value: string, remark: string][];
+  utilization_max: number | null;
+  /** The limits on p50 and p95 latency. */
+  latency_limits: [text: string, seconds: number][];
+  diagram: Component[];
+  waterfalls: Waterfall[];
+  headroom: Section;
+  comparison: Section;
+  changes: Section;
+  sharing: Section;
+  backtest: Section | null;
+  assumptions: Section;
+  /** The request that repeats the plan. It is missing if the page does not have the scenario's files. */
+  question?: Question | null;
+}

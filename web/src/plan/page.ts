@@ -1,0 +1,75 @@
+/** The page of `ceiling plan`: the verdict and the thresholds first, then the evidence. */
+
+import { utilizationBars } from "../bars";
+import { type Child, h, section, table } from "../dom";
+import { threshold } from "../verdicts";
+import { curves } from "./curves";
+import type { PlanView, Section, Verdict } from "./data";
+import { diagram } from "./diagram";
+import { Sliders } from "./sliders";
+import { waterfalls } from "./waterfalls";
+
+const STANDINGS: Record<Verdict, string> = { yes: "holds", no: "does_not_hold", unknown: "undecided" };
+
+/** A sentence, with the parts between backquotes as code. */
+function sentence(text: string): Child[] {
+  return text.split("`").map((part, index) => (index % 2 === 1 ? h("code", {}, part) : part));
+}
+
+function worded({ title, table: rows, text_column_count, sentences }: Section, ...before: Child[]): HTMLElement {
+  const [header, ...body] = rows;
+  const isText = text_column_count > 1;
+  const item = ([what = "", check = ""]: string[]) => h("li", {}, ...sentence(what), h("p", { class: "quiet" }, "To check: ", ...sentence(check)));
+  const cells = header && (isText ? h("ul", {}, ...body.map(item)) : table(`${title}: table`, header.map((name) => name || "metric"), body, false));
+  const paragraphs = sentences.map((text) => h("p", {}, ...sentence(text)));
+  return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
+}
+
+function verdict({ plan, loads }: PlanView): HTMLElement[] {
+  const [, heading = plan.answer, reason = ""] = /^(.*?\.) (.*)$/.exec(plan.answer) ?? [];
+  const tile = ([name, value, remark]: PlanView["loads"][number]) =>
+    h("div", { class: "tile" }, h("dt", {}, name), h("dd", {}, h("strong", {}, value), h("span", { class: "quiet" }, remark)));
+  const all = plan.thresholds.map(({ limit, holds, observed }) => threshold(STANDINGS[holds], limit, observed));
+  const terms = "The ceiling is the largest load within all thresholds. At the capacity, the bottleneck saturates. Ranges are 95 % intervals.";
+  return [
+    h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason))),
+    h("dl", { class: "tiles" }, ...loads.map(tile)),
+    h("p", { class: "quiet" }, terms),
+    section("Thresholds at the target", h("ul", { class: "verdicts" }, ...all)),
+  ];
+}
+
+function headroom({ plan, utilization_max, headroom: words }: PlanView): HTMLElement {
+  const groups = plan.limits.map(({ name, utilization_today, utilization_at_target }) => ({
+    name,
+    bars: [{ label: "today", ratio: utilization_today }, { label: "target", ratio: utilization_at_target }],
+  }));
+  return worded(words, groups.length > 0 && utilizationBars(groups, utilization_max));
+}
+
+export function showPlan(root: HTMLElement, stored: PlanView): void {
+  const [above, below] = [h("div"), h("div")];
+  const show = (view: PlanView = stored) => {
+    const isStored = view === stored;
+    const note = !isStored && h("p", { class: "note" }, "This plan was simulated in your browser, with the settings of the sliders.");
+    const fill = (part: HTMLElement, ...children: Child[]) => part.replaceChildren(h("div", {}, ...children));
+    fill(above, note, ...verdict(view), ...curves(view), headroom(view));
+    fill(
+      below,
+      worded(view.comparison),
+      isStored && worded(view.changes),
+      isStored && worded(view.sharing),
+      diagram(view.diagram),
+      waterfalls(view.waterfalls),
+      view.backtest ? worded(view.backtest) : undefined,
+      worded(view.assumptions),
+    );
+  };
+  const sliders = stored.question
+    ? new Sliders(stored.plan, stored.question, show).element
+    : h("p", { class: "quiet" }, "This page has no sliders, because it does not include the request log that the scenario replays.");
+  root.append(h("h1", {}, document.title), above, sliders, below);
+  show();
+  // The charts have the colors of the theme in which they were drawn.
+  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => location.reload());
+}
