@@ -164,7 +164,9 @@ class Study:
                 f"the scenario sweeps {count} combinations; search each one separately with "
                 "{label: one.find() for label, one in study.combinations().items()}"
             )
-        return Results(study.find(_names(topologies), _threads(jobs), progress, over, knob, _names(crossover)))
+        return Results(
+            study.find(_names(topologies), _threads(jobs), progress, over, knob, _names(crossover))
+        )
 
     def explain(
         self,

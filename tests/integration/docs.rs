@@ -86,7 +86,9 @@ fn transcript(block: &str) -> Vec<(String, String)> {
 #[ignore = "needs bash and GNU sed"]
 fn documented_commands_print_the_output_shown_with_tools() {
     for page in [
+        "README.md",
         "docs/tutorial.md",
+        "docs/how-to/plan-capacity.md",
         "docs/how-to/model-an-agent.md",
         "docs/how-to/compare-in-ci.md",
         "docs/how-to/import-your-system.md",
@@ -105,7 +107,8 @@ fn documented_commands_print_the_output_shown_with_tools() {
             let output = bash(directory.path(), &format!("exec 2>&1; {command}"));
             assert_eq!(String::from_utf8_lossy(&output.stdout), shown, "{command}");
         }
-        for script in blocks(page).into_iter().filter(|block| block.language == "sh") {
+        // README's scripts build and test the project.
+        for script in blocks(page).into_iter().filter(|block| block.language == "sh" && page != "README.md") {
             assert_success(&run(directory.path(), &script.text), &script.text);
         }
     }

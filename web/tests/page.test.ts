@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { type Browser, chromium, type Page } from "playwright-core";
-import { ceiling, page, ROOT, write } from "./program";
+import { ceiling, failingPlan, page, ROOT, write } from "./program";
 
 const axe = readFileSync(createRequire(join(ROOT, "web/")).resolve("axe-core/axe.min.js"), "utf8");
 const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
@@ -44,6 +44,30 @@ async function violations(shown: Page): Promise<string[]> {
 
 const address = page("hub.html", results("hub_ceiling"), results("hub_ceiling_ceilings"));
 
+const recording = join(ROOT, "tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
+const prices = "workload.prices={input_per_million=0.15,output_per_million=0.6}";
+const plan = failingPlan("plan", recording, "--scale", "3", "--replicates", "3", "--set", prices);
+
+test("a plan leads with its verdict, and has all its parts", async () => {
+  const shown = await opened(plan);
+  assert.match((await shown.locator(".answer").textContent()) ?? "", /^No: the system does not support 18 users/);
+  const titles = await shown.locator("h2").allTextContents();
+  assert.deepEqual(titles.slice(0, 4), ["Thresholds at the target", "Latency against load", "Cost against load", "Limits, by headroom"]);
+  assert.ok(titles.includes("Backtest"), String(titles));
+  for (const chart of await shown.locator(".chart").all()) assert.match((await chart.textContent()) ?? "", /today: 6.*target: 18.*capacity: /);
+  assert.match((await shown.locator(".bottleneck").textContent()) ?? "", /provider \(calls\)/);
+  assert.equal(await shown.locator(".waterfall").count(), 2);
+});
+
+test("the sliders of a plan simulate the imported system", async () => {
+  const shown = await opened(plan);
+  await shown.getByRole("slider", { name: /provider.concurrency/ }).focus();
+  await shown.keyboard.press("End");
+  await shown.locator(".banner.yes").waitFor({ timeout: 120_000 });
+  await shown.getByRole("button", { name: "Back to the stored plan" }).click();
+  await shown.locator(".banner.no").waitFor();
+});
+
 test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
@@ -54,7 +78,7 @@ test("all charts are drawn, and the answer comes first", async () => {
   }
 });
 
-test("the overview chart follows the answer, and overrides are listed", async () => {
+test("the overview chart follows the answer, and overrides and the timeline are shown", async () => {
   const scenario = `agents = [10, 30]
 duration = "200 s"
 topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]
@@ -65,6 +89,8 @@ topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordinati
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
   assert.ok(((await figure.boundingBox())?.y ?? Infinity) < 450);
   assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
+  await shown.getByLabel("Quantity").selectOption("throughput_hz");
+  assert.equal(await shown.getByRole("img", { name: /^throughput against simulated time/ }).count(), 1);
 });
 
 test("a topology can be hidden, and another metric can be selected", async () => {
@@ -111,7 +137,7 @@ test("a run can be replayed", async () => {
 });
 
 test("nothing overflows, and no accessibility rule is violated", async () => {
-  const pages = [address, page("all.html", results("every_topology"), results("polling_rate")), page("alone.html")];
+  const pages = [plan, address, page("all.html", results("every_topology"), results("polling_rate")), page("alone.html")];
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
       const shown = await opened(one, settings);

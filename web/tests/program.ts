@@ -1,5 +1,6 @@
 /** Test helpers that run the CLI and the WebAssembly simulator. */
 
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,6 +15,12 @@ export const directory = mkdtempSync(join(tmpdir(), "ceiling-page-"));
 export function ceiling(...args: string[]): void {
   const program = process.env["CEILING"] ?? join(ROOT, "target/debug/ceiling");
   execFileSync(program, args, { cwd: directory, stdio: ["ignore", "ignore", "pipe"] });
+}
+
+/** Writes the page of a plan whose verdict is not yes, and returns its URL. */
+export function failingPlan(name: string, ...args: string[]): string {
+  assert.throws(() => ceiling("plan", ...args, "--out", name), { status: 99 });
+  return `file://${join(directory, name, "plan.html")}`;
 }
 
 /** Writes a page with the given results, if any, and returns its URL. */

@@ -43,7 +43,7 @@ fn exit_codes_lists_the_documented_codes() {
      75  interrupted with finished runs cached; repeat the command to resume
      97  no comparable baseline, or the new results lack some of its cells
      98  regression against the baseline
-     99  an expectation in the scenario failed or has no data
+     99  an expectation failed or has no data, or the verdict of a plan is not yes
     130  interrupted by Ctrl-C with no runs cached (143 for SIGTERM)
     ");
 }

@@ -35,6 +35,7 @@ mod output_directory;
 mod overwriting;
 mod percentiles;
 mod pipes;
+mod plan;
 mod precision;
 mod readme_command;
 mod reproduce;

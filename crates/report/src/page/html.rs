@@ -56,7 +56,7 @@ impl Page {
         Page { scenario: scenario.into(), ..Page::default() }
     }
 
-    pub(crate) fn of_plan(title: String, data: Value) -> Page {
+    pub(super) fn of_plan(title: String, data: Value) -> Page {
         Page { plan: Some((title, data)), ..Page::default() }
     }
 

@@ -5,6 +5,8 @@
 
 #[cfg(feature = "files")]
 mod html;
+#[cfg(feature = "files")]
+mod plan;
 mod question;
 mod replay;
 mod shown;

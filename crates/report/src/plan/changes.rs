@@ -134,10 +134,14 @@ pub(super) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
     let describe = |raise: &Raise<'_>| {
         format!("{} from {} to {}", raise.new.key, raise.written.amount(), raise.new.amount())
     };
-    let what = format!("raise {}", raises.changed().map(describe).collect::<Vec<_>>().join(", and "));
+    let mut parts: Vec<String> = raises.changed().map(describe).collect();
+    if let [_, .., last] = &mut parts[..] {
+        last.insert_str(0, "and ");
+    }
+    let what = format!("raise {}", parts.join(", "));
     let is_raised = |row: &&LimitRow| raises.changed().any(|raise| raise.row.name == row.name);
     let next = rows.iter().filter(|row| !is_raised(row)).find_map(|row| {
-        let factor = times(row.saturates_at?.value / survey.today);
+        let factor = times(ceiling_numbers::rounded(row.saturates_at?.value / survey.today, 2));
         Some(format!("Then {} is next: it saturates at {factor} today's load.", row.name))
     });
     Ok(Some(Change { remark: obstacle.or(next), ..trial.change(what, raises.variant(), reaches_target)? }))

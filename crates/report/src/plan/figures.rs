@@ -5,7 +5,7 @@ use ceiling_study::analysis::Estimate;
 use serde::Serialize;
 
 use super::runner::{Point, peak_to_mean};
-use super::survey::Survey;
+use super::survey::{FAILURE_RATIO_MAX, Survey};
 
 const DAY_S: f64 = 86_400.0;
 
@@ -53,14 +53,13 @@ impl Figures {
             (None, true) => offered_hz.min(survey.pace.capacity_hz),
             (_, false) => offered_hz * (1.0 - point.map_or(0.0, Point::failure_ratio)),
         };
+        let amount = |metric| mean_per_request(survey, source, metric);
         let per_request = |metrics: &[MetricKey]| {
-            Some(metrics.iter().filter_map(|metric| source.mean(*metric)).sum::<f64>())
-                .filter(|sum| *sum > 0.0)
+            Some(metrics.iter().filter_map(|metric| amount(*metric)).sum::<f64>()).filter(|sum| *sum > 0.0)
         };
-        let per_minute =
-            |metrics: &[MetricKey]| per_request(metrics).map(|amount| 60.0 * throughput_hz * amount);
+        let per_minute = |metrics: &[MetricKey]| per_request(metrics).map(|each| 60.0 * throughput_hz * each);
         let latency = |metric| point?.estimate(metric).map(Interval::of);
-        let cost_per_request = source.mean(MetricKey::CostPerRequest);
+        let cost_per_request = amount(MetricKey::CostPerRequest);
         let daily_count = DAY_S * throughput_hz / peak_to_mean(survey.runner.scenario());
         let growth = throughput_hz * peak_to_mean(&source.model) / source.throughput_hz;
         Figures {
@@ -70,11 +69,33 @@ impl Figures {
             p50_s: latency(MetricKey::TaskLatencyP50),
             p95_s: latency(MetricKey::TaskLatencyP95),
             failure_ratio: point.map(Point::failure_ratio),
-            calls_at_once: per_request(&[MetricKey::CallsInService]).map(|calls| calls * growth),
+            calls_at_once: source
+                .mean(MetricKey::CallsInService)
+                .filter(|calls| *calls > 0.0)
+                .map(|calls| calls * growth),
             calls_per_minute: per_minute(&[MetricKey::ModelCalls]),
             tokens_per_minute: per_minute(&[MetricKey::InputTokens, MetricKey::OutputTokens]),
             cost_per_request,
             cost_per_day: cost_per_request.map(|cost| cost * daily_count),
         }
     }
+}
+
+/// What a request takes of the models. A replay does the same work at any load, so all its runs are averaged. Their
+/// random differences would otherwise look like an effect of the load.
+fn mean_per_request(survey: &Survey<'_>, source: &Point, metric: MetricKey) -> Option<f64> {
+    let is_as_recorded = |point: &&Point| {
+        point.model.recording.is_some()
+            && point.model.knowledge.is_none()
+            && point.is_steady()
+            && point.failure_ratio() < FAILURE_RATIO_MAX
+            && point.mean(MetricKey::Fallbacks).is_none_or(|ratio| ratio == 0.0)
+    };
+    let runs = survey.points.iter().filter(is_as_recorded).flat_map(|point| &point.runs);
+    let weighted = runs.filter_map(|run| {
+        let count = run.summary.counts.completed as f64;
+        Some((count * run.summary.figures.value(metric)?, count))
+    });
+    let pooled = Estimate::of_ratio(&weighted.collect::<Vec<_>>()).filter(|_| is_as_recorded(&source));
+    pooled.map(|estimate| estimate.mean).or_else(|| source.mean(metric))
 }

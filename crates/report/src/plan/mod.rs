@@ -85,6 +85,9 @@ pub struct CapacityPlan {
     /// The highest utilization that the limits allow.
     #[serde(skip)]
     utilization_max: Option<f64>,
+    /// The limits on latency, each with its level in seconds.
+    #[serde(skip)]
+    latency_limits: Vec<(String, f64)>,
     #[serde(skip)]
     diagram: Vec<Node>,
     #[serde(skip)]
@@ -110,8 +113,7 @@ impl CapacityPlan {
         let (verdict, answer) = verdict::of(&survey);
         let (mut changes, mut sharing) = (Vec::new(), None);
         if !request.is_quick {
-            on_stage("simulating shared outcomes");
-            sharing = Sharing::of(&survey)?;
+            sharing = Sharing::of(&survey, on_stage)?;
             if changes::are_needed(&survey) {
                 on_stage("confirming changes");
                 changes.extend(changes::raised_limits(&survey, &limits)?);
@@ -136,6 +138,7 @@ impl CapacityPlan {
             unknowns: unknowns::of(&survey, request.report.as_ref(), &at_target),
             curve: survey.points.iter().map(|point| survey.figures(point.load)).collect(),
             utilization_max: runner.utilization_max(),
+            latency_limits: thresholds::on_latency(runner.scenario()),
             diagram: diagram::nodes(&survey, &limits),
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),
@@ -145,6 +148,11 @@ impl CapacityPlan {
             changes,
             sharing,
         })
+    }
+
+    /// What the plan was asked.
+    pub fn request(&self) -> &PlanRequest {
+        &self.request
     }
 
     /// Whether the system holds at the target.

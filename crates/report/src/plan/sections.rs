@@ -85,7 +85,7 @@ impl CapacityPlan {
             estimate(
                 "capacity",
                 self.capacity,
-                self.bottleneck.as_ref().map(|name| format!("{name} saturates")),
+                self.bottleneck.as_ref().map(|name| format!("bottleneck: {name}")),
             ),
         ]
     }
@@ -253,7 +253,7 @@ impl CapacityPlan {
     pub(super) fn what_is_unknown(&self) -> Section {
         let mut sentences: Vec<String> = self.unknowns.iter().map(|unknown| unknown.what.clone()).collect();
         sentences.push(match self.unknowns.first() {
-            Some(first) => format!("What would help most: {}", first.measure),
+            Some(first) => first.recommendation(),
             None => {
                 "The plan covers only the limits above. To test it, record the system at the target load."
                     .to_owned()

@@ -48,7 +48,7 @@ const CACHE: &str = "shared cache";
 
 impl Sharing {
     /// Returns `None` if the repetition was not measured.
-    pub(super) fn of(survey: &Survey<'_>) -> Result<Option<Sharing>, StudyError> {
+    pub(super) fn of(survey: &Survey<'_>, on_stage: &dyn Fn(&str)) -> Result<Option<Sharing>, StudyError> {
         let (runner, loaded) = (survey.runner, survey.runner.study.base());
         let Some(counts) = loaded.file.recording.as_ref().and_then(|recording| recording.repetition) else {
             return Ok(None);
@@ -62,6 +62,7 @@ impl Sharing {
         if identical_ratio + similar_ratio < REPEATED_RATIO_MIN || shares_already {
             return Ok(Some(sharing));
         }
+        on_stage("simulating shared outcomes");
         let problems = sharing.problems(counts.similarity.map_or(SIMILARITY_DEFAULT, Share::get));
         let learning = format!("topology[{}].learning", runner.topology);
         let strategies = [

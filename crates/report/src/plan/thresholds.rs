@@ -1,7 +1,7 @@
 //! Checks each limit of the ceiling at the target.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Limit;
+use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::Criterion;
 use ceiling_study::internal::Violation;
 use serde::Serialize;
@@ -41,10 +41,18 @@ pub(super) fn at_target(survey: &Survey<'_>) -> Vec<Threshold> {
         Threshold { limit: limit_label(&limit.text), holds: by_search.unwrap_or(holds), observed }
     };
     let of_limits = limits.iter().copied().map(of_limit);
-    of_limits
-        .chain(question.is_stability_asked.then(|| stability(survey)))
-        .chain(failures(survey, &limits))
-        .collect()
+    // Closed-loop clients wait for their responses, so their queues cannot grow.
+    let is_asked =
+        question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
+    of_limits.chain(is_asked.then(|| stability(survey))).chain(failures(survey, &limits)).collect()
+}
+
+/// The text and the level of each limit on the percentiles of latency that a plan shows.
+pub(super) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
+    let is_shown = |limit: &&Limit| {
+        matches!(limit.figure(), Some(MetricKey::TaskLatencyP50 | MetricKey::TaskLatencyP95))
+    };
+    scenario.ceiling.limits.iter().filter(is_shown).map(|limit| (limit.text.clone(), limit.level)).collect()
 }
 
 fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
@@ -83,7 +91,6 @@ fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
 fn stability(survey: &Survey<'_>) -> Threshold {
     let by_capacity = survey.capacity().map(|capacity| Verdict::of_load(survey.target, capacity));
     let (holds, observed) = match (survey.is_overloaded(survey.target), by_capacity) {
-        (false, _) if survey.runner.is_closed() => (Verdict::Yes, "users wait for their responses"),
         (_, Some(Verdict::Unknown)) => (Verdict::Unknown, "the target is about the capacity"),
         (true, _) => (Verdict::No, "queues grow without bound"),
         (false, None) if survey.found.is_unknown() => (Verdict::Unknown, "no limit is known"),

@@ -31,6 +31,13 @@ impl Unknown {
         Unknown { what: sentence(what), measure: sentence(measure) }
     }
 
+    /// The sentence that recommends the measurement.
+    pub(super) fn recommendation(&self) -> String {
+        let mut rest = self.measure.chars();
+        let first: String = rest.next().into_iter().flat_map(char::to_lowercase).collect();
+        format!("What would help most: {first}{}", rest.as_str())
+    }
+
     /// Splits the text of a warning before its last sentence, which says what to do.
     fn of_warning(text: &str) -> Unknown {
         let text = text.trim().trim_start_matches("Warning: ");

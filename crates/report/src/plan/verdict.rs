@@ -54,7 +54,10 @@ pub(super) fn of(survey: &Survey<'_>) -> (Verdict, String) {
 pub(super) fn decided(survey: &Survey<'_>) -> (Verdict, String) {
     let unit = survey.runner.axis.unit;
     let Some(ceiling) = survey.ceiling() else { return by_runs(survey) };
-    let stated = format!("the ceiling is {}", unit.format(ceiling.value));
+    let mut stated = format!("the ceiling is {}", unit.format(ceiling.value));
+    if survey.capacity().is_some_and(|capacity| capacity.upper < ceiling.value) {
+        stated += ". That is above the capacity, beyond which more load only adds waiting";
+    }
     match Verdict::of_load(survey.target, ceiling) {
         Verdict::No if ceiling.upper == 0.0 => {
             let limit = survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text()));
@@ -128,7 +131,7 @@ fn blind_spot(survey: &Survey<'_>) -> Option<String> {
 /// Starts a clause with a capital letter, unless it starts with a name such as `p95`.
 pub(super) fn sentence_case(clause: &str) -> String {
     let first = clause.split(' ').next().unwrap_or_default();
-    match !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase()) {
+    match !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'\'') {
         true => clause[..1].to_ascii_uppercase() + &clause[1..],
         false => clause.to_owned(),
     }

@@ -11,6 +11,7 @@ impl CapacityPlan {
             "plan": self,
             "loads": self.loads(),
             "utilization_max": self.utilization_max,
+            "latency_limits": self.latency_limits,
             "diagram": self.diagram,
             "waterfalls": self.waterfalls,
             "headroom": self.headroom(),
@@ -20,30 +21,5 @@ impl CapacityPlan {
             "backtest": self.backtest(),
             "assumptions": self.assumptions(),
         })
-    }
-
-    /// The page of the plan, as one HTML file. `study` is the one that was planned.
-    #[cfg(feature = "files")]
-    pub fn html(&self, study: &crate::session::Study) -> String {
-        let mut data = self.view();
-        data["question"] = self.question(study).into();
-        crate::page::Page::of_plan(format!("Capacity plan: {}", self.scenario), data).to_html()
-    }
-
-    /// The request with which the page repeats the plan. A scenario that replays a request log has none, because the
-    /// log may be private.
-    #[cfg(feature = "files")]
-    fn question(&self, study: &crate::session::Study) -> Option<Value> {
-        let table = |name: &String| Some((name.clone(), Value::from(study.table_text(name)?)));
-        let files = study.traces().is_empty().then(|| study.files().iter().map(|file| table(&file.name)))?;
-        let files: serde_json::Map<String, Value> = files.collect::<Option<_>>()?;
-        // Comments are left out. The resolved scenario would not show which values are defaults.
-        let sources = study.sources();
-        let (text, set): (String, Vec<&str>) = match sources.text().parse::<toml::Table>() {
-            Ok(table) => (table.to_string(), sources.changes().map(|(_, change)| change).collect()),
-            Err(_) => (study.base().as_toml(), Vec::new()),
-        };
-        let plan = super::PlanRequest { is_quick: true, ..self.request.clone() };
-        Some(json!({ "ask": "plan", "text": text, "set": set, "files": files, "plan": plan }))
     }
 }

@@ -1,0 +1,57 @@
+"""`ceiling.plan`, and the searches over other keys than the number of agents."""
+
+from pathlib import Path
+
+import pytest
+
+import ceiling
+
+RECORDING = Path(__file__).parents[2] / "tests/data/recordings/pydantic_ai_limit6.jsonl.gz"
+
+
+def queue() -> ceiling.Study:
+    """Return 10 agents whose tasks take 1 s, so that they saturate at 10 tasks per second."""
+    return ceiling.Study(
+        agents=[10],
+        replicates=3,
+        duration="600 s",
+        warm_up="20 s",
+        workload={"arrivals": {"poisson": {"rate": "2 /s"}}, "task": {"solve": "1 s"}},
+        topology=[{"name": "pool", "coordination": {"independent": {}}, "assignment": "any_idle"}],
+    )
+
+
+def test_a_recording_is_planned(tmp_path: Path) -> None:
+    plan = ceiling.plan(RECORDING, changes={"replicates": 2, "ceiling.precision": "5 %"})
+    assert (plan.verdict, plan.unit, plan.bottleneck) == ("yes", "requests/s", "provider (calls)")
+    assert plan.capacity["value"] == pytest.approx(0.791, rel=0.1)
+    assert plan.report["limits"][0]["source"] == "measured"
+    assert plan.cost_per_request is None
+    assert str(plan).startswith(plan.answer)
+    plan.save(tmp_path)
+    assert (tmp_path / "plan.html").read_text().startswith("<!doctype html>")
+
+
+def test_a_study_is_planned() -> None:
+    plan = ceiling.plan(queue(), rate=20)
+    assert plan.verdict == "no"
+    assert plan.report["changes"][0]["settings"][0] in ("agents=26", "agents=27")
+    with pytest.raises(ValueError, match="one target"):
+        ceiling.plan(queue(), rate=20, scale=2)
+    with pytest.raises(ValueError, match="use `rate` or `scale`"):
+        ceiling.plan(queue(), users=5)
+
+
+def test_find_searches_a_load_and_a_knob() -> None:
+    (load,) = queue().find(over="workload.arrivals.rate").to_pandas().itertuples()
+    assert load.ceiling / {"/s": 1, "/min": 60}[load.unit] == pytest.approx(8, rel=0.03)
+    assert list(queue().find(knob="agents=1..50").to_pandas()["holds_at"]) == [3]
+    with pytest.raises(ValueError, match="in its range"):
+        queue().find(knob="agents=5")
+
+
+def test_find_searches_a_crossover(starter: Path) -> None:
+    found = ceiling.Study(starter).find(crossover="mean latency", precision=0.2, agents_max=50)
+    assert "crossovers" in found.tables
+    with pytest.raises(ValueError, match="unknown metric"):
+        queue().find(crossover="speed")

@@ -1,0 +1,214 @@
+//! Tests `ceiling plan` on systems whose answers follow from arithmetic.
+
+use std::fmt::Write;
+
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use serde_json::{Value, json};
+
+use super::Sandbox;
+
+/// A request makes one call of 2 s with 1,100 tokens, and holds a connection for 0.5 s. The provider saturates at
+/// 5 requests per second, the quota at 10, and the pool at 40.
+const OPEN: &str = r#"
+agents = [1000]
+replicates = 2
+duration = "700 s"
+warm_up = "30 s"
+workload.arrivals.poisson.rate = "1 /s"
+workload.prices = { input_per_million = 3, output_per_million = 15 }
+provider = { concurrency = 10, requests_per_minute = 600 }
+resource = [{ name = "db", units = 20 }]
+topology = [{ name = "plain", coordination.independent = {}, assignment = "any_idle" }]
+[[body]]
+name = "agent"
+do = [{ call = "provider", input = 1000, output = 100, time = "2 s" }, { tool = "query", time = "0.5 s", holds = ["db"] }]
+"#;
+
+/// Returns the JSON of a plan, and asserts that the exit code fits its verdict.
+fn plan(sandbox: &Sandbox, arguments: &[&str]) -> Value {
+    let output =
+        sandbox.ceiling(&[&["plan", "--format", "json", "--quiet", "--out", "out"], arguments].concat());
+    let plan: Value = serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
+    assert_eq!(output.code, Some(if plan["verdict"] == "yes" { 0 } else { 99 }), "{}", plan["answer"]);
+    plan
+}
+
+#[track_caller]
+fn assert_near(value: &Value, expected: f64, ratio: f64) {
+    assert!(
+        value.as_f64().is_some_and(|value| (value / expected - 1.0).abs() <= ratio),
+        "{value} is not {expected}"
+    );
+}
+
+fn settings(change: &Value) -> Vec<&str> {
+    change["settings"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
+}
+
+#[test]
+fn the_limits_the_cost_and_the_change_match_arithmetic() {
+    let sandbox = Sandbox::with(OPEN);
+    let planned = plan(&sandbox, &["scenario.toml", "--scale", "10"]);
+    assert_eq!(
+        [&planned["verdict"], &planned["unit"], &planned["bottleneck"]],
+        ["no", "requests/s", "provider (calls)"]
+    );
+    assert_near(&planned["ceiling"]["value"], 4.0, 0.03);
+    for (index, saturation) in [5.0, 10.0, 40.0].into_iter().enumerate() {
+        assert_near(&planned["limits"][index]["saturates_at"]["value"], saturation, 0.02);
+        assert_near(&planned["limits"][index]["utilization_at_target"], 10.0 / saturation, 0.02);
+    }
+    assert_near(&planned["cost_per_request"], 0.0045, 0.01);
+    assert_near(&planned["at_target"]["cost_per_day"], 0.0045 * 10.0 * 86_400.0, 0.01);
+    assert_near(&planned["at_target"]["tokens_per_minute"], 660_000.0, 0.01);
+    assert!(planned["at_target"]["p95_s"].is_null(), "an overloaded system has no latency");
+
+    let change = &planned["changes"][0];
+    assert!(change["remark"].as_str().is_some_and(|text| text.contains("db is next")), "{change}");
+    let values: Vec<Value> =
+        settings(change).iter().filter_map(|one| one.split_once('=')?.1.parse().ok()).collect();
+    assert_near(&values[0], 26.5, 0.06);
+    assert_near(&values[1], 795.0, 0.06);
+    let changed = settings(change).into_iter().flat_map(|setting| ["--set", setting]);
+    let arguments: Vec<&str> = ["scenario.toml", "--rate", "600/min"].into_iter().chain(changed).collect();
+    assert_eq!(plan(&sandbox, &arguments)["verdict"], "yes");
+}
+
+#[test]
+fn the_bytes_do_not_depend_on_the_threads_and_the_reports_are_written() {
+    let sandbox = Sandbox::with(OPEN);
+    let files = ["1", "2"].map(|jobs| {
+        let arguments = ["scenario.toml", "--jobs", jobs, "--markdown", "plan.md", "--junit", "plan.xml"];
+        assert_eq!(plan(&sandbox, &arguments)["verdict"], "yes");
+        sandbox.contents("out")
+    });
+    assert!(files[0] == files[1] && files[0].keys().eq(["plan.html", "plan.json"]));
+    let read = |name| std::fs::read_to_string(sandbox.path(name)).expect("the report was written");
+    assert!(
+        read("plan.md").starts_with("### ✅ ceiling: Yes") && read("plan.xml").contains("failures=\"0\"")
+    );
+}
+
+#[test]
+fn a_target_at_the_ceiling_is_unknown_and_a_huge_one_is_extrapolated() {
+    let sandbox = Sandbox::with(OPEN);
+    let huge = plan(&sandbox, &["scenario.toml", "--rate", "1000000"]);
+    assert_eq!([&huge["verdict"], &huge["changes"][0]["reaches_target"]], ["no", "unknown"]);
+    let close = plan(&sandbox, &["scenario.toml", "--rate", &huge["ceiling"]["value"].to_string()]);
+    assert_eq!(close["verdict"], "unknown");
+}
+
+#[test]
+fn a_latency_below_that_of_the_work_has_no_remedy() {
+    let planned = plan(&Sandbox::with(OPEN), &["scenario.toml", "--limit", "p95 latency < 1 s"]);
+    assert_eq!(planned["verdict"], "no");
+    assert!(planned["changes"].as_array().is_some_and(Vec::is_empty), "{}", planned["changes"]);
+}
+
+#[test]
+fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
+    let head = "agents = [200]\nreplicates = 2\nduration = \"2 h\"\nwarm_up = \"20 min\"\n\
+        workload.arrivals.poisson.rate = \"0.1 /s\"\n\
+        topology = [{ name = \"plain\", coordination.independent = {}, assignment = \"any_idle\" }]\n";
+    let cap = r#"model = [{ name = "m", concurrency = 8 }]
+        body = [{ name = "lead", do = [{ spawn = "child", count = 8 }] }, { name = "child", do = [{ call = "m", time = "14 s" }] }]"#;
+    let lifetime = r#"model = [{ name = "m", input_tokens_per_minute = 100000, cache = {}, accounting.counts_cached_tokens = false }]
+        body = [{ name = "lead", prompt = 10000, do = [{ call = "m", time = "1 s" }, { tool = "t", time = "7 min" }, { call = "m", time = "1 s" }] }]"#;
+    let fallback = r#"model = [{ name = "m", concurrency = 1 }, { name = "other" }]
+        ceiling.limits = ["p95 latency < 30 s"]
+        body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#;
+    for (tables, expected) in [
+        (cap, "body[0].do[0].max_running=4"),
+        (lifetime, "model[0].cache.lifetime=10min"),
+        (fallback, "model[0].fallback=\"other\""),
+    ] {
+        let planned = plan(&Sandbox::with(format!("{head}{tables}")), &["scenario.toml"]);
+        let mut confirmed =
+            planned["changes"].as_array().into_iter().flatten().filter(|one| one["reaches_target"] == "yes");
+        assert!(
+            confirmed.any(|change| settings(change).contains(&expected)),
+            "{expected}: {}",
+            planned["changes"]
+        );
+    }
+}
+
+/// Spans of 600 requests with four calls each. Returns them with the fractions of identical and of similar inputs.
+fn repeating_requests() -> (String, [f64; 2]) {
+    let mut random = ChaCha8Rng::seed_from_u64(1);
+    let (mut text, mut asked, mut ratios, mut start_s) =
+        (String::new(), Vec::<Vec<u32>>::new(), [0.0; 2], 1.7e9);
+    for request in 1..=600 {
+        let kind = if asked.is_empty() { 9 } else { random.random_range(0..10) };
+        let mut words = match kind {
+            ..5 => asked[random.random_range(0..asked.len())].clone(),
+            _ => (0..80).map(|_| random.random_range(0..9_000)).collect(),
+        };
+        match kind {
+            ..3 => ratios[0] += 1.0 / 600.0,
+            3..5 => (words[40], ratios[1]) = (10_000 + request, ratios[1] + 1.0 / 600.0),
+            _ => asked.push(words.clone()),
+        }
+        let question: String =
+            words.iter().flat_map(|word| ["secret".to_owned(), word.to_string(), " ".to_owned()]).collect();
+        let input = json!([{ "role": "system", "content": "Be helpful. ".repeat(200) }, { "role": "user", "content": question }]);
+        start_s += random.random_range(0.0..6.0);
+        let call = json!({ "gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "gen_ai.usage.input_tokens": 1000, "gen_ai.usage.output_tokens": 50 });
+        let calls = (0..4).map(|index| (2 + index, 1, f64::from(index), 1.0, call.clone()));
+        for (id, parent, offset_s, length_s, attributes) in
+            calls.chain([(1, 0, 0.0, 4.0, json!({ "input.value": input.to_string() }))])
+        {
+            let ns = |seconds: f64| ((start_s + seconds) * 1e6) as u64 * 1_000;
+            let span = json!({
+                "traceId": format!("{request:032x}"), "spanId": format!("{id:016x}"), "parentSpanId": format!("{parent:016x}"), "name": "step",
+                "startTimeUnixNano": ns(offset_s), "endTimeUnixNano": ns(offset_s + length_s), "attributes": attributes,
+            });
+            let _ =
+                writeln!(text, "{}", json!({ "resourceSpans": [{ "scopeSpans": [{ "spans": [span] }] }] }));
+        }
+    }
+    (text, ratios)
+}
+
+#[test]
+fn repetition_is_measured_and_only_its_counts_are_written() {
+    let (sandbox, (spans, [identical, similar])) = (Sandbox::with(""), repeating_requests());
+    sandbox.write("spans.jsonl", spans);
+    let planned = plan(&sandbox, &["spans.jsonl", "--scale", "10", "--replicates", "2"]);
+    assert!(planned["verdict"] == "unknown" && planned["ceiling"].is_null() && planned["capacity"].is_null());
+    let sharing = &planned["sharing"];
+    assert_near(&sharing["identical_ratio"], identical, 0.001);
+    assert_near(&sharing["similar_ratio"], similar, 0.03 / similar);
+    // A reuse replaces four calls with one.
+    assert_near(&sharing["savings"][0]["calls_saved_ratio"], 0.75 * identical, 0.1);
+    assert_near(&sharing["savings"][1]["calls_saved_ratio"], 0.75 * (identical + similar), 0.15);
+    assert!(sandbox.contents("out").values().all(|bytes| !String::from_utf8_lossy(bytes).contains("secret")));
+    let again = plan(&sandbox, &["out/plan.toml", "--scale", "10", "--replicates", "2"]);
+    assert_eq!(again["sharing"], *sharing);
+}
+
+#[test]
+fn bad_input_gets_a_clear_error_and_writes_nothing() {
+    let sandbox = Sandbox::with(OPEN);
+    sandbox.write("broken.jsonl", "{\"a\": ");
+    sandbox.write("plan.html", "my own page");
+    for (arguments, code, text) in [
+        (&["missing.jsonl"][..], 74, "missing.jsonl"),
+        (&["broken.jsonl"], 65, "no complete object"),
+        (&["scenario.toml", "--scale", "2", "--users", "3"], 2, "cannot be used with"),
+        (&["scenario.toml", "--scale", "0"], 2, "above zero"),
+        (&["scenario.toml", "--users", "3"], 2, "use `--rate` or `--scale`"),
+        (&["scenario.toml", "--limit", "p95 latncy < 1 s"], 2, "unknown metric `p95 latncy`"),
+        (&["scenario.toml", "broken.jsonl"], 2, "either one scenario or the recordings"),
+        (&["scenario.toml", "--topology", "hub"], 2, "hub"),
+        (&["scenario.toml", "--out", "."], 74, "refusing to overwrite"),
+    ] {
+        let failure = sandbox.ceiling(&[&["plan", "--quiet"], arguments].concat()).failure();
+        assert!(
+            failure.starts_with(&format!("exit code: {code}\n")) && failure.contains(text),
+            "{arguments:?}: {failure}"
+        );
+    }
+    assert_eq!(sandbox.names(""), ["broken.jsonl", "plan.html", "scenario.toml"]);
+}
