@@ -70,9 +70,9 @@ fn load_error(error: StudyError) -> PyErr {
 /// The Python exception for an invalid request. It names keywords in place of the command's flags.
 pub(crate) fn request_error(error: RequestError) -> PyErr {
     match error {
-        RequestError::Usage { message, help } => {
-            PyValueError::new_err(format!("{message}; {help}").replace("`--", "`"))
-        }
+        RequestError::Usage { message, help } => PyValueError::new_err(
+            format!("{message}; {help}").replace("`--agents ", "`agents=").replace("`--", "`"),
+        ),
         RequestError::Study(StudyError::Plan(error)) => CallError::from(error).into(),
         RequestError::Study(error) => load_error(error),
     }

@@ -23,7 +23,7 @@ use super::output::{eprint, eprint_annotation, print, write_to};
 use super::overwrite::FileType;
 use super::progress::Progress;
 use super::recordings::ReadingOptions;
-use super::{github, report};
+use super::{github, report, shell_quote};
 
 /// Options of `plan`.
 #[derive(Args, Debug)]
@@ -119,7 +119,7 @@ impl PlanOptions {
     fn check(&self) -> Outcome {
         for limit in &self.limit {
             Limit::from_text(limit).map_err(|error| {
-                let help = "write a metric, an operator and a value, such as \"p95 latency < 30 s\"; `ceiling list metrics` lists the metrics";
+                let help = "write a metric, an operator and a value, such as \"p95 latency < 30 s\" or \"abandoned < 1 %\"; `ceiling list metrics` lists the metrics";
                 Failure::usage(format!("`--limit {limit:?}`: {}", error.message())).help(help)
             })?;
         }
@@ -164,6 +164,11 @@ pub(super) fn plan(options: &PlanOptions) -> Outcome {
     deliver(&plan, options)?;
     if !options.quiet {
         system.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
+        if let Some(settings) = plan.first_change() {
+            let flags: Vec<String> =
+                settings.iter().map(|one| format!("--set {}", shell_quote::argument(one))).collect();
+            eprint(format_args!("to plan with the first change, add: {}", flags.join(" ")));
+        }
         eprint(format_args!("wrote {}", page.display()));
     }
     if options.open {

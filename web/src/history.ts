@@ -18,8 +18,8 @@ const UTILIZATIONS = [
 ] as const;
 
 const TIMELINES = [
-  { name: "in_progress_count", words: "tasks in progress", unit: "1" },
   { name: "throughput_hz", words: "throughput", unit: "1/s" },
+  { name: "in_progress_count", words: "tasks in progress", unit: "1" },
   { name: "hub_cpu_ratio", words: "hub CPU", unit: "1" },
   { name: "hub_queue_count", words: "hub queue", unit: "1" },
   { name: "agents_busy_ratio", words: "busy agents", unit: "1" },

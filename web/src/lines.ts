@@ -64,6 +64,7 @@ export function lineChart(chart: Lines): HTMLElement {
   const [xMin, xMax] = range([...points.map(([x]) => x), ...marks.map(({ at }) => at)]);
   const [yMin, yMax] = range([...points.map(([, y]) => y), ...levels.map(({ at }) => at)]);
   const isLog = (min: number, max: number) => !isOverTime && min > 0 && max / min > LOG_FACTOR_MIN;
+  const isLogY = isLog(yMin, isLog(xMin, xMax) ? 4 * yMax : yMax);
   const [isLogX, xEnd] = [isLog(xMin, xMax), isOverTime ? xMax : xMax * (isLog(xMin, xMax) ? 1.3 : 1.06)];
   const fraction = (x: number) => (isLogX ? Math.log(x / xMin) / Math.log(xEnd / xMin) : x / xEnd);
   const labels = (formatter: (value: number) => string) => ({ color: axisText(), fontSize: 12, hideOverlap: true, formatter });
@@ -96,8 +97,8 @@ export function lineChart(chart: Lines): HTMLElement {
         axisLabel: { ...labels(count), showMinLabel: !isLogX, showMaxLabel: false },
       }),
       yAxis: axis({
-        ...(isLog(yMin, yMax) ? { type: "log" } : { type: "value", min: 0 }),
-        name: chart.yName + (isLog(yMin, yMax) ? " (log scale)" : ""),
+        ...(isLogY ? { type: "log" } : { type: "value", min: 0 }),
+        name: chart.yName + (isLogY ? " (log scale)" : ""),
         nameLocation: "middle",
         axisLabel: labels(yText),
       }),

@@ -45,15 +45,18 @@ function verdict(row: Row, metrics: Metric[], topologies: Set<string>): HTMLElem
   return threshold(row["verdict"] ?? "", row["says"] ?? "", observed, row["source"] ? `— ${row["source"]}` : undefined);
 }
 
-/** A longer list starts collapsed, so that the charts stay near the top. */
+/** Of a longer list, only the first that fail or set a ceiling are open, so that the charts stay near the top. */
 const OPEN_COUNT_MAX = 6;
 
 export function verdicts(study: Study, metrics: Metric[]): HTMLElement | undefined {
   const topologies = new Set(study.cells.map((cell) => cell.topology));
   const all = [...study.ceilings.flatMap(reached), ...study.verdicts.map((row) => verdict(row, metrics, topologies))];
   if (all.length === 0) return undefined;
-  const list = h("ul", { class: "verdicts" }, ...all);
-  const failedCount = study.verdicts.filter((row) => row["verdict"] === "does_not_hold").length;
-  const summary = `${all.length} thresholds, expectations and claims; ${failedCount} ${failedCount === 1 ? "does" : "do"} not hold`;
-  return section("Thresholds", all.length > OPEN_COUNT_MAX ? h("details", {}, h("summary", {}, summary), list) : list);
+  const list = (items: HTMLElement[]) => h("ul", { class: "verdicts" }, ...items);
+  const isShown = (item: HTMLElement) => all.length <= OPEN_COUNT_MAX || item.matches(".does_not_hold, .reached");
+  const shown = all.filter(isShown).slice(0, OPEN_COUNT_MAX);
+  const others = all.filter((item) => !shown.includes(item));
+  const holdCount = others.filter((item) => item.matches(".holds")).length;
+  const summary = h("summary", {}, `${others.length} ${shown.length > 0 ? "more" : "in all"}, of which ${holdCount} hold`);
+  return section("Thresholds", shown.length > 0 && list(shown), others.length > 0 && h("details", {}, summary, list(others)));
 }

@@ -1,7 +1,7 @@
 /** Browser tests: the page opens from disk, draws its charts, and is accessible. */
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -72,7 +72,7 @@ test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
   const charts = shown.locator(".chart");
-  assert.ok((await charts.count()) >= 4);
+  assert.equal(await charts.count(), existsSync(join(results("hub_ceiling"), "timeline.csv")) ? 4 : 3);
   for (const chart of await charts.all()) {
     assert.ok((await chart.locator("svg path").count()) > 5, await chart.getAttribute("aria-label") ?? "");
   }
@@ -89,8 +89,8 @@ topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordinati
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
   assert.ok(((await figure.boundingBox())?.y ?? Infinity) < 450);
   assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
-  await shown.getByLabel("Quantity").selectOption("throughput_hz");
-  assert.equal(await shown.getByRole("img", { name: /^throughput against simulated time/ }).count(), 1);
+  await shown.getByLabel("Quantity").selectOption("in_progress_count");
+  assert.equal(await shown.getByRole("img", { name: /^tasks in progress against simulated time/ }).count(), 1);
 });
 
 test("a topology can be hidden, and another metric can be selected", async () => {

@@ -215,6 +215,8 @@ pub struct Record {
     pub(crate) users: BTreeMap<u64, u64>,
     /// What is known about spans in addition to their [`Span`], in no particular order.
     pub(crate) details: Vec<Detail>,
+    /// The highest fraction of failed requests in any load test.
+    pub(crate) load_test_failure_ratio: f64,
     /// The hashes of the requests' inputs.
     pub(crate) inputs: Inputs,
     /// The link to a run or parent for each job ID.
@@ -244,6 +246,11 @@ impl Record {
     /// Counts one entry as skipped.
     pub(crate) fn skip(&mut self, reason: LeftOut) {
         *self.left_out.entry(reason).or_default() += 1;
+    }
+
+    /// Takes the fraction of the requests of a load test that have failed.
+    pub(crate) fn note_failures(&mut self, ratio: f64) {
+        self.load_test_failure_ratio = self.load_test_failure_ratio.max(ratio.clamp(0.0, 1.0));
     }
 
     /// Adds a span, or counts it as skipped if its times are invalid.

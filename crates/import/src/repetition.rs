@@ -5,11 +5,13 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
-use ceiling_core::quantities::Share;
+use ceiling_core::quantities::{Number, Share};
+use ceiling_numbers::rounded;
 use ceiling_outcome::{Policy, Signature};
 use ceiling_scenario::internal::RepetitionFile;
 
-use crate::record::id_of;
+use crate::record::{Span, SpanKind, id_of};
+use crate::sample::Sample;
 
 /// A request is compared with this many requests before it.
 const RECENT_COUNT: usize = 10_000;
@@ -60,34 +62,90 @@ impl Inputs {
         self.0.insert(trace, Input { position: (start_ns, 0), problem: None });
     }
 
-    /// Returns `None` unless at least half of the `request_count` requests have an input.
-    pub(crate) fn repetition(&self, request_count: usize) -> Option<RepetitionFile> {
-        let mut inputs: Vec<Input> = self.0.values().copied().collect();
-        if inputs.len() < INPUT_COUNT_MIN.max(request_count / 2)
-            || inputs.iter().all(|input| input.problem.is_none())
-        {
+    /// Returns `None` unless at least half of the requests in `spans` have an input.
+    pub(crate) fn repetition(&self, spans: &[Span]) -> Option<RepetitionFile> {
+        if self.0.len() < INPUT_COUNT_MIN || self.0.values().all(|input| input.problem.is_none()) {
             return None;
         }
-        inputs.sort_by_key(|input| input.position);
+        let works = works(spans);
+        let of_trace = |(trace, work): (&u64, &Work)| Some((*self.0.get(trace)?, work.avoidable()));
+        let mut inputs: Vec<(Input, [f64; 2])> = works.iter().filter_map(of_trace).collect();
+        if 2 * inputs.len() < works.len() {
+            return None;
+        }
+        inputs.sort_by_key(|(input, _)| input.position);
         let first = inputs.len().saturating_sub(COMPARED_COUNT_MAX);
-        let (mut identical, mut similar, mut total_similarity) = (0, 0, 0.0);
-        for (index, input) in inputs.iter().enumerate().skip(first) {
+        let (mut identical, mut similarities, mut repeated) = (0, Sample::default(), Vec::new());
+        for (index, (input, avoidable)) in inputs.iter().enumerate().skip(first) {
             let Some((hash, signature)) = input.problem else { continue };
-            let recent =
-                || inputs[index.saturating_sub(RECENT_COUNT)..index].iter().filter_map(|input| input.problem);
+            let recent = || {
+                inputs[index.saturating_sub(RECENT_COUNT)..index]
+                    .iter()
+                    .filter_map(|(input, _)| input.problem)
+            };
+            let best = || recent().map(|(_, other)| other).min_by_key(|other| signature.distance(*other));
             if recent().any(|(other, _)| other == hash) {
                 identical += 1;
-            } else if let Some((_, best)) = recent().min_by_key(|(_, other)| signature.distance(*other))
-                && signature.similarity(best) >= Policy::default().similarity_min
+            } else if let Some(best) =
+                best().filter(|best| signature.similarity(*best) >= Policy::default().similarity_min)
             {
-                (similar, total_similarity) = (similar + 1, total_similarity + signature.similarity(best));
+                similarities.push(signature.similarity(best));
+            } else {
+                continue;
             }
+            repeated.push(*avoidable);
         }
-        let similarity =
-            (similar > 0).then(|| ceiling_numbers::rounded(total_similarity / f64::from(similar), 2));
-        let requests = NonZeroU32::new((inputs.len() - first) as u32)?;
-        Some(RepetitionFile { requests, identical, similar, similarity: similarity.and_then(Share::new) })
+        let relative = |index: usize| {
+            let of_all: Sample = inputs[first..].iter().map(|(_, avoidable)| avoidable[index]).collect();
+            let of_repeated: Sample = repeated.iter().map(|avoidable| avoidable[index]).collect();
+            let is_defined = !repeated.is_empty() && of_all.mean_s() > 0.0;
+            is_defined
+                .then(|| Number::new((100.0 * of_repeated.mean_s() / of_all.mean_s()).round() / 100.0))?
+        };
+        let similar = similarities.count() as u32;
+        Some(RepetitionFile {
+            requests: NonZeroU32::new((inputs.len() - first) as u32)?,
+            identical,
+            similar,
+            similarity: (similar > 0).then(|| rounded(similarities.mean_s(), 2)).and_then(Share::new),
+            relative_calls: relative(0),
+            relative_tokens: relative(1),
+        })
     }
+}
+
+/// The model calls of one request.
+#[derive(Clone, Copy, Default)]
+struct Work {
+    call_count: u32,
+    tokens: f64,
+    /// The start and the input tokens of the first call.
+    first: Option<(i64, u32)>,
+}
+
+impl Work {
+    /// The calls and the tokens that a reuse avoids. It makes one call, with the first prompt.
+    fn avoidable(&self) -> [f64; 2] {
+        [
+            self.call_count.saturating_sub(1).into(),
+            self.tokens - self.first.map_or(0.0, |(_, input)| input.into()),
+        ]
+    }
+}
+
+/// The work of each trace.
+fn works(spans: &[Span]) -> BTreeMap<u64, Work> {
+    let mut works: BTreeMap<u64, Work> = BTreeMap::new();
+    for span in spans {
+        let work = works.entry(span.trace).or_default();
+        if span.kind == SpanKind::Model {
+            let (own, tokens) =
+                ((span.start_ns, span.tokens.0), f64::from(span.tokens.0) + f64::from(span.tokens.1));
+            let first = Some(work.first.map_or(own, |first| first.min(own)));
+            *work = Work { call_count: work.call_count + 1, tokens: work.tokens + tokens, first };
+        }
+    }
+    works
 }
 
 fn problem(text: &str) -> (u64, Signature) {

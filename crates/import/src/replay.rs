@@ -69,6 +69,7 @@ pub(crate) fn import(
     given: GivenLimits,
     table_name: &str,
 ) -> Result<Imported, ImportError> {
+    let repetition = std::mem::take(&mut record.inputs).repetition(&record.spans);
     let (mut requests, recordings) = Requests::of(&mut record)?;
     let load = Load::of(&recordings);
     let limits = limits::find(&mut requests, &load, given);
@@ -81,7 +82,7 @@ pub(crate) fn import(
         caveats: caveats::of(&requests, &recordings, &deck, &limits, &structure),
         table: table::csv(&requests, deck.sessions()),
         has_think_times: load.has_named_users(),
-        repetition: std::mem::take(&mut record.inputs).repetition(structure.request_count),
+        repetition,
         names: requests.labels.texts().to_vec(),
         structure,
         limits,

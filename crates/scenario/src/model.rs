@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 
 use ceiling_core::internal::Convert;
 
-use ceiling_model::internal::{Behavior, Feature, Features};
+use ceiling_model::internal::{Behavior, Feature, Features, Quota};
 use ceiling_model::swarm::Budget;
 
 use super::document::{Mistakes, Sources};
@@ -82,8 +82,26 @@ impl Model {
     pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
         match self.scenario.for_search(question) {
             Cow::Borrowed(_) => Cow::Borrowed(self),
-            Cow::Owned(scenario) => Cow::Owned(Model { scenario, ..self.clone() }),
+            Cow::Owned(scenario) => {
+                let mut model = Model { scenario, ..self.clone() };
+                if model.peak_load().is_none() {
+                    let quotas = model.behavior.models.iter_mut().flat_map(|models| &mut models.quotas);
+                    quotas.for_each(|quota| quota.enlarge(1.0 / self.peak_ratio_of(&quota.name)));
+                }
+                Cow::Owned(model)
+            }
         }
+    }
+
+    /// The highest load that the resource with this name must sustain, as a fraction of the peak load. It is below 1 for
+    /// a long quota, whose period averages the peak with the phases around it.
+    #[doc(hidden)]
+    pub fn peak_ratio_of(&self, resource: &str) -> f64 {
+        let mut quotas = self.behavior.models.iter().flat_map(|models| &models.quotas);
+        let period = quotas.find(|quota| quota.name == resource).and_then(Quota::long_period);
+        let sustained =
+            period.and_then(|period| self.workload.phases.load_max(period)).filter(|load| *load > 0.0);
+        sustained.zip(self.peak_load()).map_or(1.0, |(sustained, peak)| (sustained / peak).min(1.0))
     }
 
     /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.

@@ -103,7 +103,38 @@ fn a_target_at_the_ceiling_is_unknown_and_a_huge_one_is_extrapolated() {
 fn a_latency_below_that_of_the_work_has_no_remedy() {
     let planned = plan(&Sandbox::with(OPEN), &["scenario.toml", "--limit", "p95 latency < 1 s"]);
     assert_eq!(planned["verdict"], "no");
-    assert!(planned["changes"].as_array().is_some_and(Vec::is_empty), "{}", planned["changes"]);
+    let change = &planned["changes"][0];
+    assert!(change["reaches_target"] == "no" && settings(change).is_empty(), "{change}");
+}
+
+#[test]
+fn a_long_quota_averages_the_peak_with_the_other_phases() {
+    // The mean load is half the peak, so a day has 43,200 calls.
+    let phases = r#"workload.phase=[{ duration = "100 s", load = 1 }, { duration = "200 s", load = 0.25 }]"#;
+    let scenario = OPEN.replace("call = \"provider\"", "call = \"m\"").replace(
+        "provider = { concurrency = 10, requests_per_minute = 600 }",
+        "model = [{ name = \"m\", requests_per_day = 72000 }]",
+    );
+    let sandbox = Sandbox::with(scenario.replace("700 s", "3030 s"));
+    for limit in ["peak utilization <= 80 %", "p95 latency < 9 s"] {
+        let planned = plan(&sandbox, &["scenario.toml", "--set", phases, "--limit", limit]);
+        assert_eq!(planned["verdict"], "yes", "{}", planned["answer"]);
+        assert_near(&planned["limits"][0]["utilization_today"], 0.6, 0.03);
+        assert_near(&planned["at_today"]["cost_per_day"], 0.0045 * 43_200.0, 0.02);
+    }
+    let run = sandbox.ceiling(&["run", "scenario.toml", "--set", phases, "--quiet"]).stdout;
+    assert!(run.starts_with("plain: 1,000 agents are enough"), "{run}");
+}
+
+#[test]
+fn a_load_test_confirms_neither_an_unseen_load_nor_failed_requests() {
+    let sandbox = Sandbox::with("");
+    let header = "Type,Name,Request Count,Failure Count,Average Response Time,Requests/s,50%,95%,100%";
+    for (failed, scale, verdict) in [(0, "1", "yes"), (0, "2", "unknown"), (900, "1", "unknown")] {
+        sandbox.write("stats.csv", format!("{header}\n,Aggregated,1000,{failed},1000,2,950,1500,2000\n"));
+        let planned = plan(&sandbox, &["stats.csv", "--scale", scale, "--limit", "p95 latency < 5 s"]);
+        assert_eq!(planned["verdict"], verdict, "{}", planned["answer"]);
+    }
 }
 
 #[test]

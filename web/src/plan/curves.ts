@@ -4,7 +4,7 @@ import { color, styleOf } from "../chart";
 import { h, section } from "../dom";
 import { type Line, lineChart, type Mark } from "../lines";
 import { count } from "../notation";
-import type { Figures, Plan, PlanView } from "./data";
+import type { AtLoad, Plan, PlanView } from "./data";
 
 function marks(plan: Plan): Mark[] {
   const all: [string, number | undefined, string][] = [
@@ -16,18 +16,18 @@ function marks(plan: Plan): Mark[] {
   return all.flatMap(([name, at, variable]) => (at ? [{ name: `${name}: ${count(at)}`, at, color: styleOf(variable) }] : []));
 }
 
-function line(name: string, index: number, all: (Figures | null | undefined)[], value: (figures: Figures) => number | null | undefined): Line[] {
-  const points = all.flatMap((figures): [number, number][] => {
-    const y = figures && value(figures);
-    return figures && y ? [[figures.load, y]] : [];
+function line(name: string, index: number, all: (AtLoad | null | undefined)[], value: (performance: AtLoad) => number | null | undefined): Line[] {
+  const points = all.flatMap((performance): [number, number][] => {
+    const y = performance && value(performance);
+    return performance && y ? [[performance.load, y]] : [];
   });
   return points.length > 0 ? [{ name, color: color(index), points }] : [];
 }
 
 export function curves({ plan, latency_limits }: PlanView): HTMLElement[] {
   const changed = [plan.changes.find((change) => change.at_target)?.at_target];
-  const steady = plan.curve.filter((figures) => !figures.is_overloaded);
-  const overloadedFrom = plan.curve.concat(plan.at_target).some((figures) => figures.is_overloaded) ? plan.capacity?.value : undefined;
+  const steady = plan.curve.filter((performance) => !performance.is_overloaded);
+  const overloadedFrom = plan.curve.concat(plan.at_target).some((performance) => performance.is_overloaded) ? plan.capacity?.value : undefined;
   const shared = { xName: plan.unit, marks: marks(plan), overloadedFrom };
   const latency = lineChart({
     ...shared,
@@ -36,14 +36,14 @@ export function curves({ plan, latency_limits }: PlanView): HTMLElement[] {
     metric: { name: "", unit: "s" },
     levels: latency_limits.map(([name, at]) => ({ name, at, color: styleOf("--quiet") })),
     lines: [
-      ...line("p95", 0, steady, (figures) => figures.p95_s?.value),
-      ...line("p50", 1, steady, (figures) => figures.p50_s?.value),
-      ...line("p95 after the change", 2, changed, (figures) => figures.p95_s?.value),
+      ...line("p95", 0, steady, (performance) => performance.p95_s?.value),
+      ...line("p50", 1, steady, (performance) => performance.p50_s?.value),
+      ...line("p95 after the change", 2, changed, (performance) => performance.p95_s?.value),
     ],
   });
   const hasPrices = plan.at_today.cost_per_day !== null;
   const yName = hasPrices ? "cost per day" : "tokens per minute";
-  const amount = (figures: Figures) => (hasPrices ? figures.cost_per_day : figures.tokens_per_minute);
+  const amount = (performance: AtLoad) => (hasPrices ? performance.cost_per_day : performance.tokens_per_minute);
   const lines = [...line(yName, 1, steady, amount), ...line("after the change", 2, changed, amount)];
   const cost = lines.length > 0 && lineChart({ ...shared, file: "cost", yName, metric: { name: "", unit: "1" }, lines });
   const note = !hasPrices && h("p", { class: "quiet" }, "The cost is unknown, because no prices are set.");

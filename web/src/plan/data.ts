@@ -8,7 +8,7 @@ export interface Interval {
   upper: number;
 }
 
-export interface Figures {
+export interface AtLoad {
   load: number;
   is_overloaded: boolean;
   p50_s: Interval | null;
@@ -38,10 +38,10 @@ export interface Plan {
   capacity: Interval | null;
   thresholds: { limit: string; holds: Verdict; observed: string }[];
   limits: Limit[];
-  at_today: Figures;
-  at_target: Figures;
-  changes: { settings: string[]; at_target: Figures | null }[];
-  curve: Figures[];
+  at_today: AtLoad;
+  at_target: AtLoad;
+  changes: { settings: string[]; at_target: AtLoad | null }[];
+  curve: AtLoad[];
 }
 
 /** A table, whose first row is the header, and the sentences below it. */

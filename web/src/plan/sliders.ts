@@ -38,12 +38,12 @@ function slider(settings: Slider, onChange: (value: number | undefined) => void)
 }
 
 /** A slider for each limit of the plan, and for each limit of the provider that is not set. */
-function limitSliders({ limits, at_today: figures, today, target }: Plan): Slider[] {
+function limitSliders({ limits, at_today: performance, today, target }: Plan): Slider[] {
   const scale = Math.max(1, target / today);
   const byKey = new Map(limits.flatMap(({ key, value, utilization_at_target: ratio }): [string, Slider][] =>
     key && value ? [[key, { label: key, value, min: value / 4, max: 4 * value * Math.max(1, ratio), isWhole: Number.isInteger(value) }]] : [],
   ));
-  const needs = { concurrency: figures.calls_at_once, requests_per_minute: figures.calls_per_minute, tokens_per_minute: figures.tokens_per_minute };
+  const needs = { concurrency: performance.calls_at_once, requests_per_minute: performance.calls_per_minute, tokens_per_minute: performance.tokens_per_minute };
   for (const [name, need] of Object.entries(needs)) {
     const label = `provider.${name}`;
     // The provider's limits do not apply to a model that has its own.

@@ -19,7 +19,7 @@ export function waterfalls(all: Waterfall[]): HTMLElement | undefined {
     const heading = `${title}: ${seconds(latency_s)}, ${wait_s > 0 ? `of which ${seconds(wait_s)} waiting` : "without waiting"}`;
     return h("div", { class: "bars waterfall" }, h("h3", {}, heading), ...rows.map(row));
   };
-  const note = "Both are simulated requests, on one time scale. Of parallel branches, only the slowest is shown. Very short steps are left out.";
+  const note = "Both are simulated requests, on one time scale. Of parallel branches, only the slowest is shown. Very short steps are omitted.";
   const keys = legend([["var(--warn)", "waiting"], ["var(--strong)", "working"]]);
   return section("Where the time goes", keys, ...all.map(one), h("p", { class: "quiet" }, note));
 }

@@ -1,8 +1,8 @@
 //! Finds what a user has asked in the input of a span. The text is used only to measure repetition.
 //!
-//! System prompts, earlier turns and the keys of JSON are left out, because they would make all requests look similar.
+//! System prompts, earlier turns and the keys of JSON are excluded, because they would make all requests look similar.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::fields::{Attributes, field};
 
@@ -19,8 +19,31 @@ const ATTRIBUTES: [&str; 7] = [
 const NUMBERED: [(&str, &str); 2] = [("llm.input_messages", ".message"), ("gen_ai.prompt", "")];
 /// What instrumentations write in place of a hidden input.
 const PLACEHOLDERS: [&str; 4] = ["__REDACTED__", "[REDACTED]", "<redacted>", "null"];
-/// The keys whose values describe a message, and differ between identical ones.
-const METADATA: [&str; 8] = ["id", "role", "type", "timestamp", "metadata", "config", "tags", "lc"];
+/// The keys whose values are not the problem: those that describe a message, say who asks, or hold the context.
+const IGNORED_KEYS: [&str; 20] = [
+    "role",
+    "type",
+    "timestamp",
+    "metadata",
+    "config",
+    "tags",
+    "lc",
+    "request_id",
+    "run_id",
+    "trace_id",
+    "thread_id",
+    "session_id",
+    "conversation_id",
+    "user_id",
+    "instructions",
+    "system",
+    "system_prompt",
+    "tools",
+    "history",
+    "chat_history",
+];
+/// The starts of structured text. If it is not valid JSON, it is truncated or a Python literal.
+const STRUCTURED: [&str; 6] = ["{\"", "{'", "[{", "[[", "[\"", "['"];
 
 /// The text of a span's input, if it has one.
 pub(super) fn of_span(span: &Value, attributes: &Attributes<'_>) -> Option<String> {
@@ -34,6 +57,10 @@ pub(super) fn of_span(span: &Value, attributes: &Attributes<'_>) -> Option<Strin
 pub(super) fn of_value(input: &Value) -> Option<String> {
     let encoded = input.as_str().filter(|text| text.starts_with(['[', '{']));
     let parsed: Option<Value> = encoded.and_then(|text| serde_json::from_str(text).ok());
+    if parsed.is_none() && encoded.is_some_and(|text| STRUCTURED.iter().any(|start| text.starts_with(start)))
+    {
+        return None;
+    }
     let input = parsed.as_ref().unwrap_or(input);
     let mut text = String::new();
     append_text(last_from_user(input).unwrap_or(input), &mut text);
@@ -63,7 +90,7 @@ fn last_from_user(value: &Value) -> Option<&Value> {
             field(value, &["content", "parts", "data.content", "text"])
                 .filter(|content| !is_tool_result(content))
         }
-        Value::Object(map) => map.values().rev().find_map(last_from_user),
+        Value::Object(map) => contents(map).rev().find_map(last_from_user),
         _ => None,
     }
 }
@@ -73,22 +100,21 @@ fn is_tool_result(content: &Value) -> bool {
     matches!(content[0]["type"].as_str(), Some("tool_result" | "tool_call_response"))
 }
 
+fn contents(map: &Map<String, Value>) -> impl DoubleEndedIterator<Item = &Value> {
+    map.iter().filter(|(key, _)| !IGNORED_KEYS.contains(&key.as_str())).map(|(_, value)| value)
+}
+
 fn append_text(value: &Value, text: &mut String) {
     match value {
+        // Python writes an object as its address, such as `<app.Agent object at 0x7f…>`.
+        Value::String(own) if own.starts_with('<') && own.contains(" object at 0x") => (),
         Value::String(own) => text.extend([own, " "]),
         Value::Number(number) => *text += &format!("{number} "),
         Value::Array(list) => list.iter().for_each(|inner| append_text(inner, text)),
-        Value::Object(map) => {
-            let is_content = |key: &str| !METADATA.contains(&key) && !IDS.contains(&key);
-            map.iter().filter(|(key, _)| is_content(key)).for_each(|(_, inner)| append_text(inner, text));
-        }
+        Value::Object(map) => contents(map).for_each(|inner| append_text(inner, text)),
         Value::Bool(_) | Value::Null => (),
     }
 }
-
-/// The IDs that say who asks. Others, such as that of an order, are part of the problem.
-const IDS: [&str; 7] =
-    ["request_id", "run_id", "trace_id", "thread_id", "session_id", "conversation_id", "user_id"];
 
 #[cfg(test)]
 mod tests {
@@ -109,6 +135,8 @@ mod tests {
         for attributes in [
             json!({ "input.value": "why" }),
             json!({ "input.value": chat.to_string() }),
+            json!({ "input.value": r#"{"input": "why", "chat_history": [{"role": "user", "content": "hi"}]}"# }),
+            json!({ "input.value": r#"{"instructions": "Be brief", "input": "why"}"# }),
             json!({ "gen_ai.input.messages": parts.to_string() }),
             json!({ "input.value": graph.to_string() }),
             json!({ "input.value": r#"{"messages": [["user", "why"]]}"# }),
@@ -120,7 +148,12 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_input_is_no_input() {
+    fn a_hidden_or_truncated_input_is_no_input() {
+        assert_eq!(text(&json!({ "input.value": r#"[{"role": "system", "content": "Be br"# })), None);
+        assert_eq!(
+            text(&json!({ "input.value": r#"{"args": ["<app.Agent object at 0x7f>"]}"# })).as_deref(),
+            Some("")
+        );
         assert_eq!(text(&json!({ "input.value": "__REDACTED__" })), None);
         assert_eq!(text(&json!({ "gen_ai.operation.name": "chat" })), None);
     }

@@ -23,6 +23,7 @@ pub(super) struct Requests {
     users: Vec<f64>,
     first_ns: Option<i64>,
     last_ns: i64,
+    failed_count: f64,
 }
 
 impl Requests {
@@ -32,7 +33,10 @@ impl Requests {
         match metric {
             "http_req_duration" | "grpc_req_duration" => self.seconds.push((value / 1e3) as f32),
             "vus" => self.users.push(value),
-            _ => return record.skip(LeftOut::Aside),
+            _ => {
+                self.failed_count += if metric == "http_req_failed" { value } else { 0.0 };
+                return record.skip(LeftOut::Aside);
+            }
         }
         if let Some(at_ns) = at_ns {
             self.first_ns.get_or_insert(at_ns);
@@ -46,6 +50,7 @@ impl Requests {
         }
         self.seconds.sort_unstable_by(f32::total_cmp);
         let count = self.seconds.len();
+        record.note_failures(self.failed_count / count as f64);
         let mean_s = self.seconds.iter().map(|seconds| f64::from(*seconds)).sum::<f64>() / count as f64;
         // Timestamps are whole seconds, so include both the first and the last second.
         let length_s = self.first_ns.map_or(0.0, |first_ns| (self.last_ns - first_ns) as f64 / 1e9) + 1.0;
@@ -126,6 +131,9 @@ fn add_k6_summary(metrics: &Value, record: &mut Record) {
         quantile_at(0.95, "p(95)"),
         quantile_at(1.0, "max"),
     ];
+    record.note_failures(
+        value_of("http_req_failed", "rate").or_else(|| value_of("http_req_failed", "value")).unwrap_or(0.0),
+    );
     let users = value_of("vus_max", "value").or_else(|| value_of("vus", "value"));
     record.loads.push(MeasuredLoad {
         concurrency: users.unwrap_or(rate_hz * mean_ms / 1e3),
@@ -169,6 +177,9 @@ pub(super) fn read_locust(
     let count = number("Request Count").or_else(|| number("Total Request Count")).unwrap_or(0.0);
     let mean_ms = number("Average Response Time").or_else(|| number("Total Average Response Time"));
     let Some(mean_ms) = mean_ms.filter(|_| count > 0.0) else { return Ok(()) };
+    record.note_failures(
+        number("Failure Count").or_else(|| number("Total Failure Count")).unwrap_or(0.0) / count,
+    );
     let quantile_at =
         |name: &str| Some((name.strip_suffix('%')?.parse::<f64>().ok()? / 100.0, number(name)? / 1e3));
     let users = users.iter().sum::<f64>() / users.len().max(1) as f64;
@@ -214,6 +225,7 @@ pub(super) fn add_vllm(document: &Value, record: &mut Record) {
     record.read_count += 1;
     let value_of = |name: &str| number(document, &[name]);
     let count = value_of("completed").unwrap_or(0.0);
+    record.note_failures(value_of("num_prompts").map_or(0.0, |sent| 1.0 - count / sent));
     let list = |name: &str| field(document, &[name]).and_then(Value::as_array);
     let of_requests: Option<Vec<f64>> = list("ttfts").zip(list("itls")).map(|(first, others)| {
         let rest = |times: &Value| times.as_array().into_iter().flatten().filter_map(number_of).sum::<f64>();

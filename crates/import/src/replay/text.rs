@@ -1,6 +1,5 @@
 //! Writes the scenario that replays the requests.
 
-use ceiling_scenario::internal::RepetitionFile;
 use ceiling_study::analysis::Estimate;
 
 use super::limits::{Backoff, Evidence, Limit, Response, Subject, Supply};
@@ -106,12 +105,8 @@ impl Writer<'_> {
         if let Some(load) = load.filter(|load| *load > 0.0) {
             self.line(format!("load = {}", ceiling_numbers::rounded(load, 4)));
         }
-        if let Some(RepetitionFile { requests, identical, similar, similarity }) = replayed.repetition {
-            let similarity =
-                similarity.map(|share| format!(", similarity = {}", share.get())).unwrap_or_default();
-            self.line(format!(
-                "repetition = {{ requests = {requests}, identical = {identical}, similar = {similar}{similarity} }}"
-            ));
+        if let Some(Ok(repetition)) = replayed.repetition.map(toml::Value::try_from) {
+            self.line(format!("repetition = {repetition}"));
         }
         if self.system.is_open() && replayed.worker_count().is_none() {
             self.line(format!("assumed_agents = {ASSUMED_AGENT_COUNT}"));

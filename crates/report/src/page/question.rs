@@ -16,7 +16,6 @@ use super::Shown;
 use super::replay::replay;
 use super::sliders::slider_parameters;
 use crate::plan::{CapacityPlan, PlanRequest};
-use crate::session::variable::RequestError;
 use crate::session::{Study, execution};
 
 /// A request about a scenario.
@@ -87,11 +86,9 @@ impl Question {
                 Ok(json!({ "results": Shown::from_search(&found.0) }))
             }
             Ask::Replay => replay(&study, self.topology),
-            Ask::Plan => match CapacityPlan::of(&study, &self.plan, &execution(), &|_| ()) {
-                Ok(plan) => Ok(plan.view()),
-                Err(RequestError::Usage { message, .. }) => Err(message),
-                Err(RequestError::Study(error)) => Err(error.to_string()),
-            },
+            Ask::Plan => CapacityPlan::of(&study, &self.plan, &execution(), &|_| ())
+                .map(|plan| plan.view())
+                .map_err(|error| error.to_string()),
         }
     }
 }

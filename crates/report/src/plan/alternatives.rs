@@ -53,7 +53,7 @@ fn subagent_caps(survey: &Survey<'_>) -> Ladder {
     let step = |cap: u32| {
         let above = spawns.iter().filter(|(_, written)| *written > cap);
         let settings: Vec<String> = above.map(|(path, _)| format!("{path}.max_running={cap}")).collect();
-        let what = format!("cap the subagents of a step at {cap}, which leaves out the work of the others");
+        let what = format!("cap the subagents of a step at {cap}, which skips the work of the others");
         (!settings.is_empty()).then(|| (what, with(settings)))
     };
     SUBAGENT_CAPS.into_iter().filter_map(step).collect()

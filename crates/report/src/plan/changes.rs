@@ -1,11 +1,12 @@
 //! Finds the smallest limits with which the system reaches the target.
 
+use ceiling_core::metrics::ResourceKind;
 use ceiling_study::internal::{Doubt, Standing};
 use serde::Serialize;
 
-use super::figures::Figures;
 use super::headroom::LimitRow;
 use super::load::{Unit, times};
+use super::performance::Performance;
 use super::runner::{Pace, Point, Variant};
 use super::setting::Setting;
 use super::survey::Survey;
@@ -21,6 +22,8 @@ const SEARCH_ERROR_RATIO: f64 = 0.015;
 /// A limit is raised at most this often beyond the first estimate, and lowered at most this often again.
 const RAISE_COUNT_MAX: i32 = 7;
 const BISECTION_COUNT_MAX: usize = 5;
+/// The next limit is named if it saturates below this multiple of the target.
+const NEXT_FACTOR_MAX: f64 = 100.0;
 /// Raising a resource whose utilization is below this does not help.
 const RELEVANT_RATIO_MIN: f64 = 0.05;
 
@@ -36,13 +39,14 @@ pub(super) struct Change {
     pub(super) reaches_target: Verdict,
     /// What follows, as a sentence.
     pub(super) remark: Option<String>,
-    pub(super) at_target: Option<Figures>,
+    pub(super) at_target: Option<Performance>,
 }
 
 /// Whether the known limits fail at the target, or may.
 pub(super) fn are_needed(survey: &Survey<'_>) -> bool {
     let is_below_ceiling = survey.ceiling().is_some_and(|ceiling| survey.target <= ceiling.lower);
-    !survey.found.is_unknown() && !is_below_ceiling && verdict::decided(survey).0 != Verdict::Yes
+    let can_help = !survey.has_no_limit() && survey.runner.unreachable_limit().is_none();
+    can_help && !is_below_ceiling && verdict::decided(survey).0 != Verdict::Yes
 }
 
 /// Runs variants a little above the target, so that a change also holds within the margin of error.
@@ -86,7 +90,7 @@ impl<'a> Trial<'a> {
             && point.peak_utilization() <= most
     }
 
-    /// Describes a variant, with its figures at the target itself if it reaches that.
+    /// Describes a variant, with its performance at the target itself if it reaches that.
     pub(super) fn change(
         &self,
         what: String,
@@ -102,7 +106,7 @@ impl<'a> Trial<'a> {
             settings: variant.settings,
             reaches_target,
             remark: None,
-            at_target: point.map(|point| Figures::of(self.survey, target, Some(&point))),
+            at_target: point.map(|point| Performance::of(self.survey, target, Some(&point))),
         })
     }
 }
@@ -110,7 +114,6 @@ impl<'a> Trial<'a> {
 /// A limit while it is being raised.
 #[derive(Clone)]
 struct Raise<'a> {
-    row: &'a LimitRow,
     written: &'a Setting,
     new: Setting,
     /// A value that is too low.
@@ -124,9 +127,17 @@ struct Raises<'a>(Vec<Option<Raise<'a>>>);
 pub(super) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Option<Change>, StudyError> {
     let trial = Trial::of(survey);
     let mut raises = Raises::estimated(&trial, rows);
-    let (reaches_target, obstacle) = raises.raise_until_enough(&trial)?;
+    let (reaches_target, obstacle) = raises.raise_until_enough(&trial, rows)?;
     if reaches_target == Verdict::Yes {
         raises.lower(&trial)?;
+    }
+    if let Some(obstacle) = obstacle {
+        let change = trial.change(
+            "higher limits do not reach the target".to_owned(),
+            Variant::default(),
+            Verdict::No,
+        )?;
+        return Ok(Some(Change { remark: Some(obstacle), ..change }));
     }
     if raises.changed().next().is_none() {
         return Ok(None);
@@ -139,12 +150,13 @@ pub(super) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
         last.insert_str(0, "and ");
     }
     let what = format!("raise {}", parts.join(", "));
-    let is_raised = |row: &&LimitRow| raises.changed().any(|raise| raise.row.name == row.name);
+    let is_raised = |row: &&LimitRow| raises.changed().any(|raise| row.key.as_ref() == Some(&raise.new.key));
     let next = rows.iter().filter(|row| !is_raised(row)).find_map(|row| {
-        let factor = times(ceiling_numbers::rounded(row.saturates_at?.value / survey.today, 2));
+        let load = row.saturates_at.filter(|load| load.value <= NEXT_FACTOR_MAX * survey.target)?.value;
+        let factor = times(ceiling_numbers::rounded(load / survey.today, 2));
         Some(format!("Then {} is next: it saturates at {factor} today's load.", row.name))
     });
-    Ok(Some(Change { remark: obstacle.or(next), ..trial.change(what, raises.variant(), reaches_target)? }))
+    Ok(Some(Change { remark: next, ..trial.change(what, raises.variant(), reaches_target)? }))
 }
 
 impl<'a> Raises<'a> {
@@ -158,11 +170,17 @@ impl<'a> Raises<'a> {
             // Closed-loop clients send less while they wait, so they may need less.
             let floor = match (level, survey.runner.is_closed()) {
                 (None, true) => 0.0,
+                // The demand on workers and pools includes waits for other limits, which may be raised too.
+                _ if matches!(demand.resource.kind, ResourceKind::Agents | ResourceKind::Held)
+                    && rows.len() > 1 =>
+                {
+                    0.6 * needed
+                }
                 (Some(_), true) => 0.9 * needed,
                 (_, false) => 0.97 * needed,
             };
             let new = if needed > written.value { written.at_least(needed) } else { written.clone() };
-            Some(Raise { row, written, new, floor })
+            Some(Raise { written, new, floor })
         };
         let mut raises: Vec<Option<Raise<'a>>> = rows.iter().zip(&survey.demands).map(raise).collect();
         // Several roles share the key `agents`. The first needs the most.
@@ -186,24 +204,29 @@ impl<'a> Raises<'a> {
     }
 
     /// Raises the busiest resource until a run passes. Otherwise also returns a sentence on what still fails.
-    fn raise_until_enough(&mut self, trial: &Trial<'_>) -> Result<(Verdict, Option<String>), StudyError> {
+    fn raise_until_enough(
+        &mut self,
+        trial: &Trial<'_>,
+        rows: &[LimitRow],
+    ) -> Result<(Verdict, Option<String>), StudyError> {
         for round in 0.. {
             let Some(point) = trial.run_at(&self.variant(), trial.load)? else { break };
             if trial.holds(&point) {
                 return Ok((Verdict::Yes, None));
             }
-            let busiest = point.fullest().filter(|resource| resource.busy_ratio >= RELEVANT_RATIO_MIN);
+            let busiest = point.busiest().filter(|resource| resource.busy_ratio >= RELEVANT_RATIO_MIN);
             let mut demands = trial.survey.demands.iter();
             // A run that exceeded its budget has no utilizations.
             let index = match busiest {
                 Some(busiest) => demands.position(|demand| demand.resource.sort() == busiest.sort()),
                 None => point.resources.is_empty().then_some(0),
             };
-            let raise =
-                index.and_then(|index| self.0.get_mut(index)?.as_mut()).filter(|_| round < RAISE_COUNT_MAX);
+            let key =
+                index.and_then(|index| rows.get(index)?.key.as_ref()).filter(|_| round < RAISE_COUNT_MAX);
+            let raise = self.0.iter_mut().flatten().find(|raise| key == Some(&raise.new.key));
             let Some(raise) = raise else {
                 let reason = phrases::reason(&point.judgement);
-                return Ok((Verdict::No, Some(format!("Even then, {reason}."))));
+                return Ok((Verdict::No, Some(format!("With them, {reason}."))));
             };
             raise.floor = raise.new.value;
             raise.new = raise.new.at_least(raise.new.value * (1.0 + 0.04 * libm::pow(2.0, round.into())));
@@ -218,9 +241,10 @@ impl<'a> Raises<'a> {
                 let Some(raise) = &self.0[index] else { break };
                 let candidate = match raise.floor < raise.written.value && index > 0 {
                     true => raise.written.clone(),
-                    false => raise
-                        .new
-                        .at_least(raise.floor.max(raise.written.value).midpoint(raise.new.value).floor()),
+                    false => raise.new.at_least(
+                        raise.floor.max(raise.written.value).midpoint(raise.new.value)
+                            - raise.new.half_step(),
+                    ),
                 };
                 if candidate.value >= raise.new.value || candidate.value <= raise.floor {
                     break;

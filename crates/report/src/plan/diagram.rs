@@ -73,6 +73,8 @@ pub(super) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
 
 fn activity(survey: &Survey<'_>) -> String {
     let calls = survey.reference().mean(MetricKey::ModelCalls).filter(|count| *count > 0.0);
+    // The models of a replay have their own counts.
+    let calls = calls.filter(|_| survey.runner.scenario().recording.is_none());
     calls.map(|count| format!("{} model calls per request", amount(count))).unwrap_or_default()
 }
 

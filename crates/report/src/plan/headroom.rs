@@ -7,8 +7,7 @@ use ceiling_study::experiment::RunResult;
 use ceiling_study::internal::SamplingError;
 use serde::Serialize;
 
-use super::ImportReport;
-use super::figures::Interval;
+use super::performance::Interval;
 use super::runner::Point;
 use super::setting::Setting;
 use super::survey::Survey;
@@ -55,9 +54,9 @@ impl Demand {
 /// The relative error of a resource's demand per request, due to the simulation and to the recording.
 fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
     let pair = |run: &RunResult| {
-        let figures = &run.summary.figures;
-        let own = figures.resources().iter().find(|own| own.sort() == resource.sort())?;
-        Some((own.busy_ratio, figures.value(MetricKey::Throughput)?))
+        let metrics = &run.summary.figures;
+        let own = metrics.resources().iter().find(|own| own.sort() == resource.sort())?;
+        Some((own.busy_ratio, metrics.value(MetricKey::Throughput)?))
     };
     let demand = Estimate::of_ratio(&point.runs.iter().filter_map(pair).collect::<Vec<_>>());
     let of_runs = demand.and_then(|demand| Some(demand.half_width? / demand.mean)).unwrap_or(0.0);
@@ -92,13 +91,13 @@ pub(super) struct LimitRow {
 }
 
 /// A row for each of the survey's demands.
-pub(super) fn rows(survey: &Survey<'_>, report: Option<&ImportReport>) -> Vec<LimitRow> {
+pub(super) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
     let row = |demand: &Demand| {
         let setting = Setting::of(survey.runner, &demand.resource);
         let last = |key: &str| key.rsplit('.').next().map(str::to_owned);
         let is_size =
             |default: &DefaultValue| setting.as_ref().is_none_or(|own| last(&own.key) == last(&default.key));
-        let source = match report.zip(setting.as_ref()) {
+        let source = match survey.report.zip(setting.as_ref()) {
             Some((report, setting)) if report.has_measured(&setting.key, setting.value) => Source::Measured,
             _ if defaults(survey, &demand.resource).iter().any(is_size) => Source::Assumed,
             _ => Source::Given,

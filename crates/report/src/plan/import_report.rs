@@ -12,6 +12,7 @@ use crate::session::Study;
 pub struct ImportReport {
     /// The recorded number of agents or users.
     pub(super) agents: Option<u32>,
+    pub(super) load_test_failure_ratio: Option<f64>,
     pub(super) warning: Option<String>,
     pub(super) assumed: Vec<Assumed>,
     pub(super) backtest: Option<Backtest>,
@@ -66,6 +67,7 @@ impl ImportReport {
         let plain = |key: &str| key.replace('"', "");
         let is_match = |one: &Parameter| plain(&one.key) == plain(key) && one.mean == Some(value);
         self.parameters.iter().any(|one| one.observed > 0 && is_match(one))
+            || key == "agents" && self.agents.map(f64::from) == Some(value)
     }
 }
 

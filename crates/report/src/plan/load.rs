@@ -5,6 +5,8 @@ use ceiling_scenario::{Loaded, VariedKey};
 use serde::{Deserialize, Serialize};
 
 use super::ImportReport;
+use super::performance::Interval;
+use crate::report::phrases::integer;
 use crate::report::replayed::{amount, counted};
 use crate::session::variable::RequestError;
 
@@ -51,16 +53,30 @@ impl Unit {
     pub(super) fn format(self, load: f64) -> String {
         let noun = if self == Unit::Users { "user" } else { "agent" };
         match self {
-            Unit::Rate => format!("{} requests/s", amount(load)),
+            Unit::Rate => {
+                let (unit_s, symbol) = rate_unit(load);
+                format!("{} requests/{symbol}", amount(load * unit_s))
+            }
             _ if load.fract() == 0.0 => counted(load, noun),
             _ => format!("{} {noun}s", amount(load)),
         }
+    }
+
+    /// Formats the ends of an interval, in the unit of its value: `5.56 to 6.12`.
+    pub(super) fn range(self, load: Interval) -> String {
+        let factor = if self == Unit::Rate { rate_unit(load.value).0 } else { 1.0 };
+        format!("{} to {}", amount(factor * load.lower), amount(factor * load.upper))
     }
 
     /// The nearest load that can be simulated.
     pub(super) fn nearest(self, load: f64) -> f64 {
         if self == Unit::Rate { ceiling_numbers::rounded(load, 6) } else { load.round().max(1.0) }
     }
+}
+
+/// The seconds and the symbol of the unit in which a rate is written.
+fn rate_unit(rate_hz: f64) -> (f64, &'static str) {
+    if rate_hz >= 0.01 || rate_hz == 0.0 { (1.0, "s") } else { (3_600.0, "h") }
 }
 
 impl LoadAxis {
@@ -105,7 +121,9 @@ impl LoadAxis {
         let today = self.unit.format(self.today);
         let load = match (target, self.unit) {
             (Target::Today, _) => self.today,
-            (Target::Scale(factor), _) => factor * self.today,
+            (Target::Scale(factor), Unit::Rate) => factor * self.today,
+            // A count is rounded up, so that a small growth is never taken for none.
+            (Target::Scale(factor), _) => (factor * self.today * (1.0 - 1e-12)).ceil(),
             (Target::Users(count), Unit::Users | Unit::Agents) => count as f64,
             (Target::Rate(hz), Unit::Rate) => hz,
             (Target::Users(_), Unit::Rate) => {
@@ -154,6 +172,5 @@ impl LoadAxis {
 
 /// Formats a factor: `1.2 ×`.
 pub(super) fn times(factor: f64) -> String {
-    let text = amount(factor);
-    format!("{} ×", if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { &text })
+    format!("{} ×", integer(ceiling_numbers::rounded(factor, 3)))
 }

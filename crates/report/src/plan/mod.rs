@@ -6,11 +6,11 @@
 mod alternatives;
 mod changes;
 mod diagram;
-mod figures;
 mod formats;
 mod headroom;
 mod import_report;
 mod load;
+mod performance;
 mod runner;
 mod sections;
 mod setting;
@@ -27,11 +27,11 @@ use serde::{Deserialize, Serialize};
 
 use self::changes::Change;
 use self::diagram::Node;
-use self::figures::{Figures, Interval};
 use self::headroom::LimitRow;
 pub use self::import_report::{ImportReport, companion_path};
 pub use self::load::Target;
 use self::load::Unit;
+use self::performance::{Interval, Performance};
 use self::runner::Runner;
 use self::sharing::Sharing;
 use self::survey::Survey;
@@ -52,7 +52,7 @@ pub struct PlanRequest {
     pub topology: Option<String>,
     /// What the import that wrote the scenario has reported.
     pub report: Option<ImportReport>,
-    /// Whether to make fewer runs, and leave out the changes and the sharing of outcomes.
+    /// Whether to make fewer runs, and omit the changes and the sharing of outcomes.
     pub is_quick: bool,
 }
 
@@ -75,19 +75,22 @@ pub struct CapacityPlan {
     cost_per_request: Option<f64>,
     thresholds: Vec<Threshold>,
     limits: Vec<LimitRow>,
-    at_today: Figures,
-    at_target: Figures,
+    at_today: Performance,
+    at_target: Performance,
     changes: Vec<Change>,
     sharing: Option<Sharing>,
     unknowns: Vec<Unknown>,
-    /// The figures at each simulated load.
-    curve: Vec<Figures>,
+    /// The performance at each simulated load.
+    curve: Vec<Performance>,
     /// The highest utilization that the limits allow.
     #[serde(skip)]
     utilization_max: Option<f64>,
     /// The limits on latency, each with its level in seconds.
     #[serde(skip)]
     latency_limits: Vec<(String, f64)>,
+    /// Whether the runs have several phases, whose latencies are measured together.
+    #[serde(skip)]
+    has_pooled_phases: bool,
     #[serde(skip)]
     diagram: Vec<Node>,
     #[serde(skip)]
@@ -97,7 +100,7 @@ pub struct CapacityPlan {
 }
 
 impl CapacityPlan {
-    /// Plans the scenario of `study`. `on_stage` is told what the next runs are for.
+    /// Plans the scenario of `study`. `on_stage` gets the purpose of the next runs.
     ///
     /// # Errors
     /// Fails if the scenario has no load that fits the target, or if a run fails.
@@ -109,7 +112,7 @@ impl CapacityPlan {
     ) -> Result<CapacityPlan, RequestError> {
         let runner = Runner::new(study, request, execution)?;
         let survey = Survey::of(&runner, request, on_stage)?;
-        let limits = headroom::rows(&survey, request.report.as_ref());
+        let limits = headroom::rows(&survey);
         let (verdict, answer) = verdict::of(&survey);
         let (mut changes, mut sharing) = (Vec::new(), None);
         if !request.is_quick {
@@ -120,7 +123,7 @@ impl CapacityPlan {
                 changes.extend(alternatives::tried(&survey, sharing.as_ref())?);
             }
         }
-        let (at_today, at_target) = (survey.figures(survey.today), survey.figures(survey.target));
+        let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         Ok(CapacityPlan {
             verdict,
             answer,
@@ -135,10 +138,11 @@ impl CapacityPlan {
             bottleneck: survey.bottleneck().map(crate::report::phrases::resource),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey),
-            unknowns: unknowns::of(&survey, request.report.as_ref(), &at_target),
-            curve: survey.points.iter().map(|point| survey.figures(point.load)).collect(),
+            unknowns: unknowns::of(&survey, &at_target),
+            curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
             utilization_max: runner.utilization_max(),
             latency_limits: thresholds::on_latency(runner.scenario()),
+            has_pooled_phases: survey.reference().model.peak_load().is_some(),
             diagram: diagram::nodes(&survey, &limits),
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),
@@ -148,6 +152,12 @@ impl CapacityPlan {
             changes,
             sharing,
         })
+    }
+
+    /// The overrides of the first change that reaches the target.
+    pub fn first_change(&self) -> Option<&[String]> {
+        let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == Verdict::Yes);
+        Some(&confirmed.next()?.settings[..]).filter(|settings| !settings.is_empty())
     }
 
     /// What the plan was asked.

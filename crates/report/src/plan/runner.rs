@@ -5,9 +5,11 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{CeilingFile, Model};
+use ceiling_scenario::{CeilingFile, Limit, Model};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{Cell, Execution, FoundCeiling, Plan, RunResult, execute, pooled_estimate};
+use ceiling_study::experiment::{
+    Cell, Criterion, Ending, Execution, FoundCeiling, Plan, RunResult, execute, pooled_estimate,
+};
 use ceiling_study::internal::{Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources};
 
 use super::PlanRequest;
@@ -122,6 +124,15 @@ impl<'a> Runner<'a> {
 
     /// Searches for the ceiling, as `ceiling find` does.
     pub(super) fn search(&self) -> Result<FoundCeiling, StudyError> {
+        if let Some((limit, _)) = self.unreachable_limit() {
+            let broke_first = Some(Criterion::Limit(limit.clone()));
+            return Ok(FoundCeiling {
+                ending: Ending::NeverHolds,
+                breaks_at: Some(0.0),
+                broke_first,
+                ..FoundCeiling::unknown()
+            });
+        }
         let (mut loaded, default) = (self.study.base().clone(), CeilingFile::default());
         let mut question = loaded.scenario.ceiling.clone();
         if question.event_count_max == default.events_max {
@@ -161,6 +172,21 @@ impl<'a> Runner<'a> {
         let cells = execute(&Plan { scenario: &model, cells: vec![cell] }, self.execution)
             .map_err(StudyError::Search)?;
         Ok(Some(Point::of(load, model, cell, cells.into_iter().flat_map(|cell| cell.runs).collect())))
+    }
+
+    /// The expected events of one run of the unchanged scenario.
+    pub(super) fn event_count(&self, load: f64, pace: Pace) -> f64 {
+        self.resize(&mut self.scenario().clone(), &Variant::default(), load, pace)
+    }
+
+    /// The first limit that the recorded requests violate even if nothing waits, with their latency in seconds.
+    pub(super) fn unreachable_limit(&self) -> Option<(&Limit, f64)> {
+        let recorded = SamplingError::of(self.scenario())?;
+        let mut upper = self.scenario().ceiling.limits.iter().filter(|limit| limit.relation.is_upper());
+        upper.find_map(|limit| {
+            let least_s = recorded.latency_without_waits(limit.figure()?)?.mean;
+            (!limit.holds(least_s) && self.scenario().knowledge.is_none()).then_some((limit, least_s))
+        })
     }
 
     /// The scenario that a search simulates at a load, and its number of agents.
@@ -210,7 +236,6 @@ impl<'a> Runner<'a> {
 
 /// Whether a longer or a shorter window measures the same system.
 fn is_stationary(scenario: &Model) -> bool {
-    let quotas = LongQuotas::of(scenario);
     let has_history =
         scenario.knowledge.is_some() || scenario.behavior.sessions.is_some() && scenario.recording.is_none();
     matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. } | ArrivalPlan::Open { .. })
@@ -218,7 +243,7 @@ fn is_stationary(scenario: &Model) -> bool {
         && scenario.faults.is_empty()
         && scenario.workload.backlog.is_none()
         && !has_history
-        && quotas.restored.len() + quotas.never_restored.len() == 0
+        && LongQuotas::of(scenario).is_empty()
 }
 
 /// The load of the peak phase as a multiple of the mean load.
@@ -234,7 +259,9 @@ impl Point {
             judge(Sample { scenario: &model, topology, agent_count, runs: &runs, solo_throughput_hz: None });
         let (mut resources, factor) = (mean_resources(&runs), peak_to_mean(&model));
         resources.retain(|resource| resource.is_limit() && resource.busy_ratio > 0.0);
-        resources.iter_mut().for_each(|resource| resource.busy_ratio *= factor);
+        resources
+            .iter_mut()
+            .for_each(|resource| resource.busy_ratio *= factor * model.peak_ratio_of(&resource.name));
         let throughput_hz = pooled_estimate(&runs, MetricKey::Throughput).map_or(0.0, |hz| factor * hz.mean);
         Point { load, model, cell, runs, judgement, resources, throughput_hz }
     }
@@ -252,16 +279,16 @@ impl Point {
 
     pub(super) fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
         let error =
-            SamplingError::of(&self.model).map(|one| one.of_metric(metric, estimate.mean, self.fullest()));
+            SamplingError::of(&self.model).map(|one| one.of_metric(metric, estimate.mean, self.busiest()));
         SamplingError::widened(estimate, error.unwrap_or(0.0))
     }
 
-    pub(super) fn fullest(&self) -> Option<&ResourceLoad> {
+    pub(super) fn busiest(&self) -> Option<&ResourceLoad> {
         ResourceLoad::fullest(&self.resources)
     }
 
     pub(super) fn peak_utilization(&self) -> f64 {
-        self.fullest().map_or(0.0, |resource| resource.busy_ratio)
+        self.busiest().map_or(0.0, |resource| resource.busy_ratio)
     }
 
     pub(super) fn utilization(&self, resource: &ResourceLoad) -> f64 {

@@ -5,13 +5,13 @@ use serde::Serialize;
 
 use super::CapacityPlan;
 use super::changes::Change;
-use super::figures::{Figures, Interval};
 use super::headroom::{LimitRow, Source};
 use super::import_report::Compared;
-use super::load::times;
+use super::load::{Unit, times};
+use super::performance::{Interval, Performance};
 use super::sharing::Saving;
 use super::verdict::{Verdict, sentence_case};
-use crate::report::phrases::{integer, percent};
+use crate::report::phrases::integer;
 use crate::report::replayed::amount;
 use crate::report::table::{Notation, money, with_separators};
 
@@ -43,7 +43,7 @@ fn or_missing(text: Option<String>) -> String {
 }
 
 /// Formats a fraction as a whole percentage, unless it is tiny.
-fn share(ratio: f64) -> String {
+pub(super) fn percent(ratio: f64) -> String {
     match ratio.abs() {
         0.0 => "0 %".to_owned(),
         ..0.1 => format!("{:.1} %", 100.0 * ratio),
@@ -60,7 +60,7 @@ impl CapacityPlan {
     pub(super) fn loads(&self) -> [[String; 3]; 4] {
         let estimate = |name: &str, load: Option<Interval>, cause: Option<String>| match load {
             Some(load) => {
-                let interval = format!("{} to {}", amount(load.lower), amount(load.upper));
+                let interval = self.unit.range(load);
                 let remarks = [(load.upper > 0.0).then_some(interval), cause];
                 [
                     name.to_owned(),
@@ -112,8 +112,8 @@ impl CapacityPlan {
             vec![
                 limit.name.clone(),
                 or_missing(limit.value.map(integer)),
-                share(limit.utilization_today),
-                share(limit.utilization_at_target),
+                percent(limit.utilization_today),
+                percent(limit.utilization_at_target),
                 or_missing(saturation.map(|load| self.unit.format(ceiling_numbers::rounded(load, 3)))),
                 or_missing(saturation.map(|load| times(ceiling_numbers::rounded(load / self.today, 2)))),
                 source.to_owned(),
@@ -135,49 +135,56 @@ impl CapacityPlan {
 
     pub(super) fn comparison(&self) -> Section {
         let changed = self.changes.iter().find_map(|change| change.at_target.as_ref());
-        let columns: Vec<&Figures> = [&self.at_today, &self.at_target].into_iter().chain(changed).collect();
-        let latency = |figures: &Figures, latency: Option<Interval>| match latency {
+        let columns: Vec<&Performance> =
+            [&self.at_today, &self.at_target].into_iter().chain(changed).collect();
+        let latency = |performance: &Performance, latency: Option<Interval>| match latency {
             Some(latency) => Some(Notation::Seconds.number(latency.value, 3)),
-            None => figures.is_overloaded.then(|| "unbounded".to_owned()),
+            None => performance.is_overloaded.then(|| "unbounded".to_owned()),
         };
-        let row = |name: &str, text: &dyn Fn(&Figures) -> Option<String>| {
-            let cells: Vec<Option<String>> = columns.iter().map(|figures| text(figures)).collect();
+        let row = |name: &str, text: &dyn Fn(&Performance) -> Option<String>| {
+            let cells: Vec<Option<String>> = columns.iter().map(|performance| text(performance)).collect();
             let is_known = cells.iter().any(Option::is_some);
             is_known.then(|| [name.to_owned()].into_iter().chain(cells.into_iter().map(or_missing)).collect())
         };
         let unknown = |value: Option<String>| value.or_else(|| Some("unknown".to_owned()));
         let rows = [
-            row("p50 latency", &|figures| latency(figures, figures.p50_s)),
-            row("p95 latency", &|figures| latency(figures, figures.p95_s)),
-            row("failures", &|figures| figures.failure_ratio.map(share)),
-            row("model calls per minute", &|figures| figures.calls_per_minute.map(amount)),
-            row("tokens per minute", &|figures| figures.tokens_per_minute.map(amount)),
-            row("cost per request", &|figures| unknown(figures.cost_per_request.map(cost))),
-            row("cost per day", &|figures| figures.cost_per_day.map(cost)),
+            row("p50 latency", &|performance| latency(performance, performance.p50_s)),
+            row("p95 latency", &|performance| latency(performance, performance.p95_s)),
+            row("failures", &|performance| performance.failure_ratio.map(percent)),
+            row("model calls per minute", &|performance| performance.calls_per_minute.map(amount)),
+            row("tokens per minute", &|performance| performance.tokens_per_minute.map(amount)),
+            row("cost per request", &|performance| unknown(performance.cost_per_request.map(cost))),
+            row("cost per day", &|performance| performance.cost_per_day.map(cost)),
         ];
         let header = &["", "today", "target", "after the change"][..=columns.len()];
+        let is_saturated = self.capacity.is_some_and(|capacity| self.target > capacity.upper);
         let remark = match &self.at_target {
-            Figures { is_overloaded: true, .. } => {
+            Performance { is_overloaded: true, .. } => {
                 Some("At the target, the rates and costs are those that the load would need.")
             }
-            Figures { p50_s: None, .. } => {
-                Some("The target is too large to simulate, so its rates and costs are extrapolated.")
+            Performance { failure_ratio: None, .. } => {
+                Some("The target was not simulated, so its rates and costs are extrapolated.")
             }
             _ => None,
         };
-        let sentences = remark.into_iter().map(str::to_owned).collect();
+        let saturated = (is_saturated && self.unit != Unit::Rate && !self.at_target.is_overloaded)
+            .then_some("At the target, the saturated bottleneck holds the rates and the cost per day down.");
+        let pooled = self
+            .has_pooled_phases
+            .then_some("Latencies and failures are those of all phases together. The peak alone is worse.");
+        let sentences = [remark, saturated, pooled].into_iter().flatten().map(str::to_owned).collect();
         Section::new("Today and the target", header, rows.into_iter().flatten().collect(), sentences)
     }
 
     pub(super) fn what_to_change(&self) -> Section {
         let sentence = |change: &Change| {
             let outcome = match change.reaches_target {
-                Verdict::Yes => "A run confirms that this reaches the target.",
-                Verdict::Unknown => "This is an estimate, because the target is too large to simulate.",
-                Verdict::No => "This is not enough.",
+                Verdict::Yes => " A run confirms that this reaches the target.",
+                Verdict::Unknown => " This is an estimate, because the target is too large to simulate.",
+                Verdict::No => "",
             };
             let remark = change.remark.as_ref().map(|remark| format!(" {remark}")).unwrap_or_default();
-            format!("{}. {outcome}{remark}", sentence_case(&change.what))
+            format!("{}.{outcome}{remark}", sentence_case(&change.what))
         };
         let is_listed = |change: &&Change| change.reaches_target != Verdict::No || change.remark.is_some();
         let (listed, others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
@@ -200,14 +207,14 @@ impl CapacityPlan {
 
     /// What the models must allow at the target, so that they stay within the limit on utilization.
     fn needs(&self) -> Option<String> {
-        let (figures, level) = (&self.at_target, self.utilization_max.unwrap_or(1.0));
+        let (performance, level) = (&self.at_target, self.utilization_max.unwrap_or(1.0));
         let least = |value: f64| integer(ceiling_numbers::rounded((value / level).ceil(), 3));
-        let tokens = figures.tokens_per_minute.map(|tokens| format!(" and {} tokens", least(tokens)));
+        let tokens = performance.tokens_per_minute.map(|tokens| format!(" and {} tokens", least(tokens)));
         Some(format!(
-            "To stay within {} utilization, the models must allow {} calls at once, and {} requests{} per minute.",
-            share(level),
-            least(figures.calls_at_once?),
-            least(figures.calls_per_minute?),
+            "To stay within {} utilization, the models must allow at least {} calls at once, and {} requests{} per minute.",
+            percent(level),
+            least(performance.calls_at_once?),
+            least(performance.calls_per_minute?),
             tokens.unwrap_or_default()
         ))
     }
@@ -221,30 +228,26 @@ impl CapacityPlan {
             );
         };
         let row = |saving: &Saving| {
-            let shares = [
+            let ratios = [
                 Some(saving.reuse_ratio),
                 saving.success_ratio,
                 saving.calls_saved_ratio,
                 saving.cost_saved_ratio,
             ];
-            let shares = shares.map(|ratio| or_missing(ratio.map(share)));
+            let ratios = ratios.map(|ratio| or_missing(ratio.map(percent)));
             [saving.strategy.to_owned()]
                 .into_iter()
-                .chain(shares)
+                .chain(ratios)
                 .chain([or_missing(saving.saved_per_day_at_target.map(cost))])
                 .collect()
         };
         let mut sentences = vec![format!(
             "Of {} requests, {} were identical to a recent one, and another {} were similar.",
             integer(sharing.requests),
-            share(sharing.identical_ratio),
-            share(sharing.similar_ratio)
+            percent(sharing.identical_ratio),
+            percent(sharing.similar_ratio)
         )];
-        sentences.push(match sharing.identical_ratio + sharing.similar_ratio {
-            ..0.01 => "That is too little for sharing to pay.".to_owned(),
-            0.95.. => "Almost all inputs repeat, as in a load test or with a long template. Real savings may be far lower.".to_owned(),
-            _ => "Assumed: an outcome stays valid, and a reuse replaces the whole request with one short model call.".to_owned(),
-        });
+        sentences.push(sharing.remark.to_owned());
         let header =
             ["strategy", "reused", "assumed success", "calls saved", "cost saved", "per day at target"];
         Section::new(TITLE, &header, sharing.savings.iter().map(row).collect(), sentences)

@@ -77,6 +77,11 @@ impl Setting {
         Setting { value: ceiling_numbers::rounded((value / step - 1e-9).ceil() * step, 6), ..self.clone() }
     }
 
+    /// The amount that makes [`Setting::at_least`] round a midpoint down.
+    pub(super) fn half_step(&self) -> f64 {
+        if self.is_whole { 0.5 } else { 0.0 }
+    }
+
     pub(super) fn assignment(&self) -> String {
         format!("{}={}", self.key, self.value)
     }

@@ -1,7 +1,7 @@
 //! Simulates a shared cache and outcome routing at the repetition that the import has measured.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_core::quantities::Share;
+use ceiling_core::quantities::{Number, Share};
 use ceiling_model::learning::LearningPlane;
 use serde::Serialize;
 
@@ -11,6 +11,10 @@ use crate::session::StudyError;
 
 /// Below this fraction of repeated requests, nothing is simulated.
 const REPEATED_RATIO_MIN: f64 = 0.01;
+/// Above this fraction, the inputs probably do not distinguish the problems, and nothing is simulated either.
+const REPEATED_RATIO_MAX: f64 = 0.95;
+/// The simulation repeats average requests. It confirms no change if the repeated ones are smaller than this fraction.
+const RELATIVE_WORK_MIN: f64 = 0.9;
 /// The size of the catalog of repeated problems. In the steady state it does not affect the savings, and a small one
 /// needs a short warm-up.
 const PROBLEM_COUNT: f64 = 8.0;
@@ -27,6 +31,11 @@ pub(super) struct Sharing {
     pub(super) identical_ratio: f64,
     pub(super) similar_ratio: f64,
     pub(super) savings: Vec<Saving>,
+    /// What the savings assume, or why there are none.
+    pub(super) remark: &'static str,
+    /// The calls and the tokens that a reuse avoids in a repeated request, relative to the average request.
+    #[serde(skip)]
+    relative_work: [f64; 2],
 }
 
 /// What one way to share outcomes saves.
@@ -45,6 +54,19 @@ pub(super) struct Saving {
 }
 
 const CACHE: &str = "shared cache";
+const ASSUMED: &str =
+    "Assumed: an outcome stays valid, and a reuse replaces the whole request with one short model call.";
+const TOO_LARGE: &str = "The savings could not be simulated.";
+
+fn why_not_simulated(repeated_ratio: f64, shares_already: bool) -> Option<&'static str> {
+    match repeated_ratio {
+        ..REPEATED_RATIO_MIN => Some("That is too little for sharing to pay."),
+        REPEATED_RATIO_MAX.. => Some(
+            "The savings are unknown: almost all inputs look alike, as in a load test or with a long template.",
+        ),
+        _ => shares_already.then_some("The topology already shares outcomes."),
+    }
+}
 
 impl Sharing {
     /// Returns `None` if the repetition was not measured.
@@ -55,12 +77,20 @@ impl Sharing {
         };
         let ratio = |count: u32| (f64::from(count) / f64::from(counts.requests.get())).min(1.0);
         let (identical_ratio, similar_ratio) = (ratio(counts.identical), ratio(counts.similar));
-        let mut sharing =
-            Sharing { requests: counts.requests.get(), identical_ratio, similar_ratio, savings: Vec::new() };
+        let relative_work =
+            [counts.relative_calls, counts.relative_tokens].map(|ratio| ratio.map_or(1.0, Number::get));
+        let mut sharing = Sharing {
+            requests: counts.requests.get(),
+            identical_ratio,
+            similar_ratio,
+            savings: Vec::new(),
+            remark: TOO_LARGE,
+            relative_work,
+        };
         let shares_already =
             !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
-        if identical_ratio + similar_ratio < REPEATED_RATIO_MIN || shares_already {
-            return Ok(Some(sharing));
+        if let Some(remark) = why_not_simulated(identical_ratio + similar_ratio, shares_already) {
+            return Ok(Some(Sharing { remark, ..sharing }));
         }
         on_stage("simulating shared outcomes");
         let problems = sharing.problems(counts.similarity.map_or(SIMILARITY_DEFAULT, Share::get));
@@ -86,14 +116,18 @@ impl Sharing {
         let Some(plain) = run(&Variant { warm_up_count, ..Variant::default() })? else {
             return Ok(Some(sharing));
         };
-        let daily_cost = survey.figures(survey.target).cost_per_day;
+        let daily_cost = survey.performance(survey.target).cost_per_day;
         for (strategy, mut settings, _) in
             strategies.into_iter().filter(|(.., ratio)| *ratio >= REPEATED_RATIO_MIN)
         {
             settings.push(problems.clone());
             let variant = Variant { settings, topology: None, warm_up_count };
             if let Some(point) = run(&variant)? {
-                sharing.savings.push(Saving::of(strategy, variant, &point, &plain, daily_cost));
+                let saving = Saving::of(strategy, variant, &point, &plain, relative_work);
+                let saved_per_day_at_target =
+                    saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
+                sharing.savings.push(Saving { saved_per_day_at_target, ..saving });
+                sharing.remark = ASSUMED;
             }
         }
         Ok(Some(sharing))
@@ -112,7 +146,11 @@ impl Sharing {
 
     /// The scenario with a shared cache, if requests repeat.
     pub(super) fn cache(&self) -> Option<&Variant> {
-        self.savings.iter().find(|saving| saving.strategy == CACHE).map(|saving| &saving.variant)
+        let is_average = self.relative_work.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN);
+        self.savings
+            .iter()
+            .find(|saving| is_average && saving.strategy == CACHE)
+            .map(|saving| &saving.variant)
     }
 }
 
@@ -122,19 +160,21 @@ impl Saving {
         variant: Variant,
         point: &Point,
         plain: &Point,
-        daily_cost: Option<f64>,
+        [calls, tokens]: [f64; 2],
     ) -> Saving {
-        let saved = |metric| Some(1.0 - point.mean(metric)? / plain.mean(metric).filter(|base| *base > 0.0)?);
+        let saved = |metric, relative: f64| {
+            let of_average = 1.0 - point.mean(metric)? / plain.mean(metric).filter(|base| *base > 0.0)?;
+            Some((of_average * relative).min(1.0))
+        };
         let [reuse_ratio, failed_ratio] =
             [MetricKey::Reuse, MetricKey::FailedReuse].map(|metric| point.mean(metric).unwrap_or(0.0));
-        let cost_saved_ratio = saved(MetricKey::CostPerRequest);
         Saving {
             strategy,
             reuse_ratio,
             success_ratio: (reuse_ratio > 0.0).then(|| reuse_ratio / (reuse_ratio + failed_ratio)),
-            calls_saved_ratio: saved(MetricKey::ModelCalls),
-            cost_saved_ratio,
-            saved_per_day_at_target: cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost),
+            calls_saved_ratio: saved(MetricKey::ModelCalls, calls),
+            cost_saved_ratio: saved(MetricKey::CostPerRequest, tokens),
+            saved_per_day_at_target: None,
             variant,
         }
     }

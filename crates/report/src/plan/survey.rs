@@ -3,10 +3,10 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_study::experiment::FoundCeiling;
 
-use super::PlanRequest;
-use super::figures::{Figures, Interval};
 use super::headroom::Demand;
-use super::runner::{Pace, Point, Runner, Variant};
+use super::performance::{Interval, Performance};
+use super::runner::{Pace, Point, Runner, Variant, peak_to_mean};
+use super::{ImportReport, PlanRequest};
 use crate::session::StudyError;
 use crate::session::variable::RequestError;
 
@@ -20,10 +20,13 @@ pub(super) const FAILURE_RATIO_MAX: f64 = 0.01;
 /// The loads of the curve, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
 const CURVE_REPLICATE_COUNT: u32 = 3;
+/// The curve omits a load at which one run takes more events.
+const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
 
 /// The measurements of the unchanged system.
 pub(super) struct Survey<'a> {
     pub(super) runner: &'a Runner<'a>,
+    pub(super) report: Option<&'a ImportReport>,
     pub(super) today: f64,
     pub(super) target: f64,
     pub(super) found: FoundCeiling,
@@ -39,7 +42,7 @@ pub(super) struct Survey<'a> {
 impl<'a> Survey<'a> {
     pub(super) fn of(
         runner: &'a Runner<'a>,
-        request: &PlanRequest,
+        request: &'a PlanRequest,
         on_stage: &dyn Fn(&str),
     ) -> Result<Self, RequestError> {
         let (today, target) = (runner.axis.today, runner.axis.load(request.target)?);
@@ -49,7 +52,9 @@ impl<'a> Survey<'a> {
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
         let light = light_point(
             runner,
-            ceiling.map_or(today, |value| today.min(LIGHT_RATIO * runner.axis.of_searched(value))),
+            ceiling.map_or(today, |value| {
+                (LIGHT_RATIO * runner.axis.of_searched(value)).clamp(today / 30.0, today)
+            }),
         )?;
         let hz_per_load = match runner.scenario().workload.arrivals.rate_hz(light.cell.agent_count) {
             _ if runner.axis.key.is_some() => 1.0,
@@ -65,6 +70,7 @@ impl<'a> Survey<'a> {
         };
         let mut survey = Survey {
             runner,
+            report: request.report.as_ref(),
             today,
             target,
             found,
@@ -88,7 +94,8 @@ impl<'a> Survey<'a> {
         for ratio in CURVE_RATIOS.into_iter().filter(|ratio| is_closed || *ratio < 1.0) {
             let scale = self.capacity().map_or(self.today.max(self.target), |capacity| capacity.value);
             let load = self.runner.axis.unit.nearest(ratio * scale);
-            if load != self.today && load != self.target {
+            let is_cheap = self.runner.event_count(load, self.pace) <= CURVE_EVENT_COUNT_MAX;
+            if load != self.today && load != self.target && is_cheap {
                 self.add(load, if is_quick { 2 } else { CURVE_REPLICATE_COUNT })?;
                 self.measure_demands();
             }
@@ -155,11 +162,25 @@ impl<'a> Survey<'a> {
         self.at(load).filter(|_| !self.is_overloaded(load))
     }
 
+    /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
+    pub(super) fn sustained(&self, load: f64) -> f64 {
+        let model = &self.reference().model;
+        load / (peak_to_mean(model)
+            * self.bottleneck().map_or(1.0, |resource| model.peak_ratio_of(&resource.name)))
+    }
+
+    /// Whether the scenario comes from a real system, and has none of that system's limits.
+    pub(super) fn has_no_limit(&self) -> bool {
+        self.found.is_unknown() || self.report.is_some() && self.demands.is_empty()
+    }
+
     /// Whether queues grow without bound. The allowance of a quota can hide that for a whole run.
     pub(super) fn is_overloaded(&self, load: f64) -> bool {
-        let exceeds_capacity =
-            !self.runner.is_closed() && self.capacity().is_some_and(|capacity| load >= capacity.value);
+        let exceeds_capacity = !self.runner.is_closed()
+            && self.capacity().is_some_and(|capacity| self.sustained(load) >= capacity.value);
         match self.at(load) {
+            // At a very low load, a run may have no request.
+            Some(point) if point.throughput_hz == 0.0 && load < self.reference().load => false,
             Some(point) => {
                 !point.is_steady() || exceeds_capacity && point.failure_ratio() < FAILURE_RATIO_MAX
             }
@@ -206,8 +227,8 @@ impl<'a> Survey<'a> {
         )
     }
 
-    pub(super) fn figures(&self, load: f64) -> Figures {
-        Figures::of(self, load, self.steady(load))
+    pub(super) fn performance(&self, load: f64) -> Performance {
+        Performance::of(self, load, self.steady(load))
     }
 }
 

@@ -6,11 +6,12 @@ use ceiling_study::experiment::Criterion;
 use ceiling_study::internal::Violation;
 use serde::Serialize;
 
-use super::figures::Interval;
+use super::performance::Interval;
+use super::sections::percent;
 use super::survey::Survey;
 use super::verdict::Verdict;
 use crate::report::metric_labels::value;
-use crate::report::phrases::{self, limit_label, percent};
+use crate::report::phrases::{self, limit_label};
 use crate::report::rate_unit::RateUnit;
 
 /// One condition, and what the target does to it.
@@ -38,7 +39,9 @@ pub(super) fn at_target(survey: &Survey<'_>) -> Vec<Threshold> {
         let is_first = survey.found.broke_first.as_ref().is_some_and(|first| first.text() == limit.text);
         let by_search =
             survey.ceiling().filter(|_| is_first).map(|ceiling| Verdict::of_load(survey.target, ceiling));
-        Threshold { limit: limit_label(&limit.text), holds: by_search.unwrap_or(holds), observed }
+        let is_contradicted = holds == Verdict::No && by_search == Some(Verdict::Yes);
+        let holds = if is_contradicted { Verdict::Unknown } else { by_search.unwrap_or(holds) };
+        Threshold { limit: limit_label(&limit.text), holds, observed }
     };
     let of_limits = limits.iter().copied().map(of_limit);
     // Closed-loop clients wait for their responses, so their queues cannot grow.
@@ -64,7 +67,7 @@ fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
     if limit.figure() == Some(MetricKey::BusiestResource) {
         let all = survey.demands.iter().map(|demand| (survey.utilization(demand, survey.target), demand));
         let Some((ratio, demand)) = all.max_by(|one, other| one.0.total_cmp(&other.0)) else {
-            let is_unknown = survey.found.is_unknown();
+            let is_unknown = survey.has_no_limit();
             return if is_unknown {
                 (Verdict::Unknown, "no limit is known".to_owned())
             } else {
@@ -89,11 +92,12 @@ fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
 }
 
 fn stability(survey: &Survey<'_>) -> Threshold {
-    let by_capacity = survey.capacity().map(|capacity| Verdict::of_load(survey.target, capacity));
+    let by_capacity =
+        survey.capacity().map(|capacity| Verdict::of_load(survey.sustained(survey.target), capacity));
     let (holds, observed) = match (survey.is_overloaded(survey.target), by_capacity) {
         (_, Some(Verdict::Unknown)) => (Verdict::Unknown, "the target is about the capacity"),
         (true, _) => (Verdict::No, "queues grow without bound"),
-        (false, None) if survey.found.is_unknown() => (Verdict::Unknown, "no limit is known"),
+        (false, None) if survey.has_no_limit() => (Verdict::Unknown, "no limit is known"),
         (false, _) => (Verdict::Yes, "queues do not grow"),
     };
     Threshold { limit: Criterion::Stability.text().to_owned(), holds, observed: observed.to_owned() }

@@ -1,15 +1,15 @@
 //! Lists what a plan does not know, with the most decisive first.
 
-use ceiling_core::quantities::Positive;
 use ceiling_scenario::internal::CaveatFile;
 use serde::Serialize;
 
 use super::ImportReport;
-use super::figures::Figures;
 use super::headroom::defaults;
+use super::import_report::Compared;
 use super::load::times;
+use super::performance::Performance;
 use super::survey::Survey;
-use super::verdict::{Verdict, is_recorded, sentence_case};
+use super::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
 use crate::report::phrases::integer;
 use crate::report::replayed::{applies, counted, exceeds_recorded_calls, unpriced_cache};
 
@@ -47,8 +47,8 @@ impl Unknown {
     }
 }
 
-pub(super) fn of(survey: &Survey<'_>, report: Option<&ImportReport>, at_target: &Figures) -> Vec<Unknown> {
-    let scenario = survey.runner.scenario();
+pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
+    let (scenario, report) = (survey.runner.scenario(), survey.report);
     let caveats = |is_wanted: fn(&CaveatFile) -> bool| {
         let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
         let relevant = all.filter(move |caveat| is_wanted(caveat) && applies(caveat, survey.bottleneck()));
@@ -66,15 +66,18 @@ pub(super) fn of(survey: &Survey<'_>, report: Option<&ImportReport>, at_target: 
                 &format!("look up your prices, and {prices}"),
             )
         });
-    caveats(|caveat| caveat.overestimates)
+    let untested = untested(survey).map(|(what, measure)| Unknown::new(&what, measure));
+    untested
+        .into_iter()
+        .chain(first_count(survey))
+        .chain(caveats(|caveat| caveat.overestimates))
         .chain(missing_limit(survey))
         .chain(too_close(survey))
         .chain(caveats(|caveat| !caveat.overestimates))
         .chain(of_job_log.map(Unknown::of_warning))
         .chain(report.and_then(missed_backtest))
         .chain(assumed_values(survey))
-        .chain(unreached_limits(survey, report))
-        .chain(first_count(survey, report))
+        .chain(unreached_limits(survey))
         .chain(no_prices)
         .chain(cache.filter(|text| !text.is_empty()).map(|text| Unknown::of_warning(&text)))
         .collect()
@@ -82,8 +85,8 @@ pub(super) fn of(survey: &Survey<'_>, report: Option<&ImportReport>, at_target: 
 
 fn missing_limit(survey: &Survey<'_>) -> Option<Unknown> {
     let scenario = survey.runner.scenario();
-    let peak = scenario.recording.as_ref()?.peak_call_count;
-    if survey.found.is_unknown() && peak == 0 {
+    let peak = scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count);
+    if survey.has_no_limit() && peak == 0 {
         return Some(Unknown::new("the recording shows no limit", "record the system at a higher load"));
     }
     let is_missing = survey.found.is_unknown()
@@ -112,8 +115,8 @@ fn too_close(survey: &Survey<'_>) -> Option<Unknown> {
 
 fn missed_backtest(report: &ImportReport) -> Option<Unknown> {
     let backtest = report.backtest.as_ref()?;
-    let missed: Vec<&str> =
-        backtest.compared.iter().filter(|one| !one.is_covered).map(|one| one.what.as_str()).collect();
+    let describe = |one: &Compared| format!("{} by {:+.0} %", one.what, 100.0 * one.error.unwrap_or(0.0));
+    let missed: Vec<String> = backtest.compared.iter().filter(|one| !one.is_covered).map(describe).collect();
     let what = format!("the backtest misses the recorded {}", missed.join("; "));
     (!missed.is_empty())
         .then(|| Unknown::new(&what, "record the system again, for longer and at a steady load"))
@@ -126,23 +129,21 @@ fn assumed_values(survey: &Survey<'_>) -> Option<Unknown> {
     (!values.is_empty()).then(|| Unknown::new(&what, "measure those values in your system, and set them"))
 }
 
-fn unreached_limits(survey: &Survey<'_>, report: Option<&ImportReport>) -> Option<Unknown> {
-    let recording = survey.runner.study.base().file.recording.as_ref();
-    let recorded = recording.and_then(|recording| recording.load).map_or(survey.today, Positive::get);
-    let is_beyond =
-        (recording.is_some() || report.is_some()) && survey.target > recorded && !is_recorded(survey);
+fn unreached_limits(survey: &Survey<'_>) -> Option<Unknown> {
+    let recorded = recorded_load(survey).filter(|_| !is_recorded(survey))?;
     let what = format!(
         "the target is {} the recorded load, and a limit that the recording did not reach is not visible",
         times(survey.target / recorded)
     );
     let measure = "look up the remaining limits of your provider, pools and workers, or record a load closer to the target";
-    (is_beyond && !survey.found.is_unknown()).then(|| Unknown::new(&what, measure))
+    (!survey.has_no_limit()).then(|| Unknown::new(&what, measure))
 }
 
 /// The assumption that is made if a scenario lists several agent counts and none was recorded.
-fn first_count(survey: &Survey<'_>, report: Option<&ImportReport>) -> Option<Unknown> {
-    let is_guessed =
-        survey.runner.has_several_counts && report.is_none() && survey.runner.scenario().recording.is_none();
+fn first_count(survey: &Survey<'_>) -> Option<Unknown> {
+    let is_guessed = survey.runner.has_several_counts
+        && survey.report.is_none()
+        && survey.runner.scenario().recording.is_none();
     let what = format!(
         "today's system is assumed to have {}, the first value of `agents`",
         counted(survey.runner.axis.agent_count.into(), "agent")

@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::survey::Survey;
 use crate::report::latency_components::label;
 
-/// The most rows of a waterfall. The shortest are left out.
+/// The most rows of a waterfall. The shortest are omitted.
 const ROW_COUNT_MAX: usize = 30;
 /// A row takes at least this fraction of the latency.
 const ROW_RATIO_MIN: f64 = 0.005;
@@ -34,8 +34,8 @@ struct Row {
     work_s: f64,
 }
 
-/// The requests with the median and the 95th percentile of the latency: at the target, or else at the highest load
-/// below it that has a steady state.
+/// The requests with the median and the 95th percentile of the latency: at the target, or else at today's load, or
+/// else at the reference load.
 pub(super) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     let point = survey.steady(survey.target).or(survey.steady(survey.today)).unwrap_or(survey.reference());
     let (scenario, agent_count) = (&point.model, point.cell.agent_count);

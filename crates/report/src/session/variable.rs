@@ -8,9 +8,10 @@ use super::{Study, StudyError};
 use crate::report::Searched;
 
 /// A request that the scenario cannot answer.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum RequestError {
     /// The request itself is invalid.
+    #[error("{message}")]
     Usage {
         /// What is wrong.
         message: String,
@@ -18,18 +19,13 @@ pub enum RequestError {
         help: String,
     },
     /// The request makes the scenario invalid, or a run has failed.
-    Study(StudyError),
+    #[error(transparent)]
+    Study(#[from] StudyError),
 }
 
 impl RequestError {
     pub(crate) fn usage(message: impl Into<String>, help: impl Into<String>) -> RequestError {
         RequestError::Usage { message: message.into(), help: help.into() }
-    }
-}
-
-impl From<StudyError> for RequestError {
-    fn from(error: StudyError) -> RequestError {
-        RequestError::Study(error)
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
-use ceiling_core::quantities::{Positive, Share};
+use ceiling_core::quantities::{Number, Positive, Share};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -54,6 +54,11 @@ pub struct RepetitionFile {
     pub similar: u32,
     /// The mean similarity of a similar input to its best match. Default: 96 %.
     pub similarity: Option<Share>,
+    /// The model calls that a reuse avoids in a repeated request, as a multiple of those in the average request.
+    /// Default: 1.
+    pub relative_calls: Option<Number>,
+    /// The same for the tokens. Default: 1.
+    pub relative_tokens: Option<Number>,
 }
 
 /// A warning or an assumption of an import.

@@ -8,9 +8,6 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad, RunSummary};
 use ceiling_model::internal::Quota;
 use ceiling_scenario::Model;
 
-/// A quota is long if it takes more than this time to restore all of it.
-const PERIOD_S_MIN: f64 = 120.0;
-
 /// A quota that throttles its callers has a utilization of about 1. Above this value, they use up its allowance.
 pub(crate) const OVERDRAWN_RATIO: f64 = 1.02;
 
@@ -35,14 +32,13 @@ impl LongQuotas {
             quotas.filter(|quota| is_wanted(quota)).map(|quota| quota.name.clone()).collect()
         };
         LongQuotas {
-            restored: names(|quota| {
-                quota.renewal != Renewal::Never && quota.allowed_in(PERIOD_S_MIN) < quota.capacity as f64
-            }),
+            restored: names(|quota| quota.renewal != Renewal::Never && quota.long_period().is_some()),
             never_restored: names(|quota| quota.renewal == Renewal::Never),
         }
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    /// Whether there is no long quota.
+    pub fn is_empty(&self) -> bool {
         self.restored.is_empty() && self.never_restored.is_empty()
     }
 

@@ -1,11 +1,15 @@
 //! Quotas, and the rules by which a provider counts a call against them.
 
 use ceiling_core::internal::{ByToken, Renewal};
+use ceiling_core::kernel::SimDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The units of money in 1 of the scenario's currency. Money is counted in integers, so that its sums are exact.
 pub const MONEY_UNITS: f64 = 1e12;
+
+/// A quota is long if it takes more than this time to restore all of it.
+const LONG_PERIOD_S_MIN: f64 = 120.0;
 
 /// A limit on the requests, tokens or cost of one or more models.
 #[derive(Clone, Debug)]
@@ -127,6 +131,21 @@ impl Accounting {
 }
 
 impl Quota {
+    /// The time in which all of the quota is restored, if that takes more than two minutes.
+    pub fn long_period(&self) -> Option<SimDuration> {
+        let period_s = self.capacity as f64 / self.allowed_in(1.0);
+        (period_s > LONG_PERIOD_S_MIN).then(|| SimDuration::from_s(period_s.min(1e9)))
+    }
+
+    /// Multiplies the amounts by `factor`.
+    pub fn enlarge(&mut self, factor: f64) {
+        let enlarged = |amount: u128| amount + (amount as f64 * (factor - 1.0)) as u128;
+        self.capacity = enlarged(self.capacity);
+        if let Renewal::Continuous { amount, .. } = &mut self.renewal {
+            *amount = enlarged(*amount);
+        }
+    }
+
     /// The amount that the quota allows in `seconds` in the long run. It is 0 if the quota is never restored.
     pub fn allowed_in(&self, seconds: f64) -> f64 {
         match self.renewal {

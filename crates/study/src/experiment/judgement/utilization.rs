@@ -164,7 +164,8 @@ impl<'a> SteadyLoad<'a> {
 
     /// Returns the factor that scales a resource's measured utilization to the sustained load.
     fn factor(&self, load: &ResourceLoad) -> f64 {
-        self.peak_ratio * self.lasting_faults().map(|fault| self.fault_factor(fault, load)).product::<f64>()
+        let peak_ratio = (self.peak_ratio * self.sample.scenario.peak_ratio_of(&load.name)).max(1.0);
+        peak_ratio * self.lasting_faults().map(|fault| self.fault_factor(fault, load)).product::<f64>()
     }
 
     /// The faults that begin within a run and last to its end.

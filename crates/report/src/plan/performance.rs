@@ -27,10 +27,10 @@ impl Interval {
     }
 }
 
-/// The figures of the system at one load. If it is overloaded or too large to simulate, the rates and the costs are
+/// The performance of the system at one load. If it is overloaded or too large to simulate, the rates and the costs are
 /// those that the load would need, and latencies and failures are missing.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Figures {
+pub(super) struct Performance {
     pub(super) load: f64,
     pub(super) is_overloaded: bool,
     pub(super) throughput_hz: f64,
@@ -44,9 +44,9 @@ pub(super) struct Figures {
     pub(super) cost_per_day: Option<f64>,
 }
 
-impl Figures {
+impl Performance {
     /// `point` has the runs at `load`, if they are steady.
-    pub(super) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Figures {
+    pub(super) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Performance {
         let (offered_hz, source) = (load * survey.pace.hz_per_load, point.unwrap_or(survey.reference()));
         let throughput_hz = match (point, survey.runner.is_closed()) {
             (Some(point), true) => point.throughput_hz,
@@ -60,9 +60,15 @@ impl Figures {
         let per_minute = |metrics: &[MetricKey]| per_request(metrics).map(|each| 60.0 * throughput_hz * each);
         let latency = |metric| point?.estimate(metric).map(Interval::of);
         let cost_per_request = amount(MetricKey::CostPerRequest);
-        let daily_count = DAY_S * throughput_hz / peak_to_mean(survey.runner.scenario());
+        // The cost per request is an average over the failed requests too.
+        let request_hz = if survey.runner.is_closed() {
+            throughput_hz / (1.0 - point.map_or(0.0, Point::failure_ratio)).max(0.01)
+        } else {
+            offered_hz
+        };
+        let daily_count = DAY_S * request_hz / peak_to_mean(survey.runner.scenario());
         let growth = throughput_hz * peak_to_mean(&source.model) / source.throughput_hz;
-        Figures {
+        Performance {
             load,
             is_overloaded: point.is_none() && survey.is_overloaded(load),
             throughput_hz,
