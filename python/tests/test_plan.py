@@ -17,7 +17,7 @@ def queue() -> ceiling.Study:
         duration="600 s",
         warm_up="20 s",
         workload={"arrivals": {"poisson": {"rate": "2 /s"}}, "task": {"solve": "1 s"}},
-        topology=[{"name": "pool", "coordination": {"independent": {}}, "assignment": "any_idle"}],
+        topology=[{"name": "pool", "coordination": {"hub": {"result": "1 ms"}}}],
     )
 
 

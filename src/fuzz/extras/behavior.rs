@@ -175,7 +175,11 @@ pub(super) const RECORDING: &[Extra] = &[
         r#"recording = { file = "requests.csv", peak_calls = $(0..40) }"#, r#"model += { name = "recorded" }"#,
     ]),
     extra("recording", "!closed", &["assumed_agents = $(1..40)"]),
-    extra("recording", "1/2", &[r#"caveat += { text = "Assumed: it is drawn."$(|, about = "provider") }"#]),
+    extra("recording", "1/2", &[r#"caveat += { text = "Assumed: it is drawn."$(|, about = "provider"|, overestimates = true) }"#]),
+    extra("recording", "1/2", &[
+        "load = $(1..40)",
+        "repetition = { requests = 100, identical = $(0..50), similar = $(0..50), similarity = 0.9, relative_calls = 1, relative_tokens = 0.5 }",
+    ]),
     extra("", "2/3 recording", &[
         r#"resource += { name = "slots", units = $(1..12) }"#, r#"recording.$(holds.search|holds.helper|opens.connect|cpu.app) = "slots""#,
     ]),

@@ -19,7 +19,7 @@ workload.arrivals.poisson.rate = "1 /s"
 workload.prices = { input_per_million = 3, output_per_million = 15 }
 provider = { concurrency = 10, requests_per_minute = 600 }
 resource = [{ name = "db", units = 20 }]
-topology = [{ name = "plain", coordination.independent = {}, assignment = "any_idle" }]
+topology = [{ name = "plain", coordination.hub.result = "1 ms" }]
 [[body]]
 name = "agent"
 do = [{ call = "provider", input = 1000, output = 100, time = "2 s" }, { tool = "query", time = "0.5 s", holds = ["db"] }]
@@ -141,7 +141,7 @@ fn a_load_test_confirms_neither_an_unseen_load_nor_failed_requests() {
 fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
     let head = "agents = [200]\nreplicates = 2\nduration = \"2 h\"\nwarm_up = \"20 min\"\n\
         workload.arrivals.poisson.rate = \"0.1 /s\"\n\
-        topology = [{ name = \"plain\", coordination.independent = {}, assignment = \"any_idle\" }]\n";
+        topology = [{ name = \"plain\", coordination.hub.result = \"1 ms\" }]\n";
     let cap = r#"model = [{ name = "m", concurrency = 8 }]
         body = [{ name = "lead", do = [{ spawn = "child", count = 8 }] }, { name = "child", do = [{ call = "m", time = "14 s" }] }]"#;
     let lifetime = r#"model = [{ name = "m", input_tokens_per_minute = 100000, cache = {}, accounting.counts_cached_tokens = false }]

@@ -47,7 +47,11 @@ impl<'a> Survey<'a> {
     ) -> Result<Self, RequestError> {
         let (today, target) = (runner.axis.today, runner.axis.load(request.target)?);
         on_stage("searching for the ceiling");
-        let found = runner.search()?;
+        // If an import has found no limit, a search would only find the end of its range.
+        let is_fitted = request.report.is_some() && runner.scenario().recording.is_none();
+        let probe = if is_fitted { runner.run(&Variant::default(), today, None, 1)? } else { None };
+        let has_no_limit = probe.is_some_and(|point| point.resources.is_empty());
+        let found = if has_no_limit { FoundCeiling::unknown() } else { runner.search()? };
         on_stage("simulating today's load and the target");
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
         let light = light_point(
@@ -171,7 +175,7 @@ impl<'a> Survey<'a> {
 
     /// Whether the scenario comes from a real system, and has none of that system's limits.
     pub(super) fn has_no_limit(&self) -> bool {
-        self.found.is_unknown() || self.report.is_some() && self.demands.is_empty()
+        self.found.is_unknown()
     }
 
     /// Whether queues grow without bound. The allowance of a quota can hide that for a whole run.
