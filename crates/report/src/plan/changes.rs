@@ -76,11 +76,10 @@ impl<'a> Trial<'a> {
         let judgement = &point.judgement;
         let is_decided = matches!(judgement.doubt, None | Some(Doubt::MeanOnly | Doubt::NoSmallestSwarm));
         // The allowance of a quota can hide an overload, and phases can hide the utilization at the peak.
-        let most = self.survey.runner.utilization_max().unwrap_or(if self.survey.runner.is_closed() {
-            f64::MAX
-        } else {
-            0.98
-        });
+        let most =
+            self.survey.runner.utilization_max().unwrap_or(
+                if self.survey.runner.is_closed() || point.sheds_load() { f64::MAX } else { 0.98 },
+            );
         is_decided
             && judgement.violations.is_empty()
             && [Standing::Broken, Standing::Borderline]

@@ -5,7 +5,7 @@ use ceiling_study::analysis::Estimate;
 use serde::Serialize;
 
 use super::runner::{Point, peak_to_mean};
-use super::survey::{FAILURE_RATIO_MAX, Survey};
+use super::survey::Survey;
 
 const DAY_S: f64 = 86_400.0;
 
@@ -94,8 +94,7 @@ fn mean_per_request(survey: &Survey<'_>, source: &Point, metric: MetricKey) -> O
         point.model.recording.is_some()
             && point.model.knowledge.is_none()
             && point.is_steady()
-            && point.failure_ratio() < FAILURE_RATIO_MAX
-            && point.mean(MetricKey::Fallbacks).is_none_or(|ratio| ratio == 0.0)
+            && !point.sheds_load()
     };
     let runs = survey.points.iter().filter(is_as_recorded).flat_map(|point| &point.runs);
     let weighted = runs.filter_map(|run| {

@@ -14,6 +14,7 @@ use ceiling_study::internal::{Judgement, LongQuotas, Sample, SamplingError, judg
 
 use super::PlanRequest;
 use super::load::LoadAxis;
+use super::survey::FAILURE_RATIO_MAX;
 use crate::report::Searched;
 use crate::session::variable::RequestError;
 use crate::session::{Study, StudyError};
@@ -301,6 +302,12 @@ impl Point {
             .into_iter()
             .filter_map(|metric| self.mean(metric))
             .fold(0.0, |sum, ratio| sum + ratio)
+    }
+
+    /// Whether failures or a fallback take load off the bottleneck, so that more than its capacity can be offered.
+    pub(super) fn sheds_load(&self) -> bool {
+        self.failure_ratio() >= FAILURE_RATIO_MAX
+            || self.mean(MetricKey::Fallbacks).is_some_and(|ratio| ratio > 0.0)
     }
 
     /// Whether work completes, and the queues do not grow.

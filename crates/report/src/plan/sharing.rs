@@ -1,7 +1,9 @@
 //! Simulates a shared cache and outcome routing at the repetition that the import has measured.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{Number, Share};
+use ceiling_model::internal::ReplayOp;
 use ceiling_model::learning::LearningPlane;
 use serde::Serialize;
 
@@ -57,6 +59,18 @@ const CACHE: &str = "shared cache";
 const ASSUMED: &str =
     "Assumed: an outcome stays valid, and a reuse replaces the whole request with one short model call.";
 const TOO_LARGE: &str = "The savings could not be simulated.";
+
+/// The override that makes a reuse as long as a recorded model call, unless the user has set its duration. It is at
+/// most half a request, because an agent reuses an outcome only if that saves time.
+fn reuse_time(survey: &Survey<'_>) -> Option<String> {
+    let (study, replay) = (&survey.runner.study, &survey.runner.scenario().recording.as_ref()?.replay);
+    let calls_s =
+        replay.mean_total(|op| if let ReplayOp::Call { time, .. } = op { time.as_s() } else { 0.0 });
+    let call_s = calls_s / replay.mean_total(|op| op.is_call().into());
+    let time = SimDuration::from_s(call_s.min(replay.mean(|request| request.latency.as_s()) / 2.0));
+    (!study.loaded.sets("knowledge.reuse"))
+        .then(|| format!("knowledge.reuse={}us", time.as_ns().div_ceil(1_000)))
+}
 
 fn why_not_simulated(repeated_ratio: f64, shares_already: bool) -> Option<&'static str> {
     match repeated_ratio {
@@ -120,7 +134,7 @@ impl Sharing {
         for (strategy, mut settings, _) in
             strategies.into_iter().filter(|(.., ratio)| *ratio >= REPEATED_RATIO_MIN)
         {
-            settings.push(problems.clone());
+            settings.extend([Some(problems.clone()), reuse_time(survey)].into_iter().flatten());
             let variant = Variant { settings, topology: None, warm_up_count };
             if let Some(point) = run(&variant)? {
                 let saving = Saving::of(strategy, variant, &point, &plain, relative_work);

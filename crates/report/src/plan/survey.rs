@@ -185,9 +185,7 @@ impl<'a> Survey<'a> {
         match self.at(load) {
             // At a very low load, a run may have no request.
             Some(point) if point.throughput_hz == 0.0 && load < self.reference().load => false,
-            Some(point) => {
-                !point.is_steady() || exceeds_capacity && point.failure_ratio() < FAILURE_RATIO_MAX
-            }
+            Some(point) => !point.is_steady() || exceeds_capacity && !point.sheds_load(),
             None => exceeds_capacity,
         }
     }

@@ -170,6 +170,12 @@ impl LoadedSweep {
         defaults(&document, loaded, topology, bottleneck, cpu_s)
     }
 
+    /// Whether the scenario or an override sets `key`.
+    #[doc(hidden)]
+    pub fn sets(&self, key: &str) -> bool {
+        self.document.has(key)
+    }
+
     /// Returns the `--set` overrides, such as `agent.send=1ms`. It omits agent counts, seed and replicates, which
     /// charts already show, and file paths, on which results must not depend.
     pub fn overrides(&self) -> Vec<&str> {
