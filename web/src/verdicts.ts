@@ -1,7 +1,7 @@
 /** Lists thresholds: the limits that a search has met, and the verdicts on expectations and claims. */
 
 import { h, section } from "./dom";
-import { count, formatValue } from "./notation";
+import { formatValue } from "./notation";
 import type { Metric } from "./data";
 import type { Row, Study } from "./study";
 
@@ -23,8 +23,8 @@ export function threshold(standing: string, name: string, ...details: (string | 
 
 /** The limit that sets the ceiling of a topology. */
 function reached(row: Row): HTMLElement[] {
-  const { topology, broke_first: limit = "", ceiling, station, unit, searched } = row;
-  const detail = `${topology}: reached at ${count(Number(ceiling))} ${unit || searched}${station ? `; busiest: ${station}` : ""}`;
+  const { topology, broke_first: limit = "", ceiling, station } = row;
+  const detail = `sets the ceiling of ${topology}${station ? `; most utilized resource: ${station}` : ""}`;
   return ceiling ? [threshold("reached", limit.replace("busiest resource", "peak utilization"), detail)] : [];
 }
 

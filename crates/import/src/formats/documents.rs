@@ -6,6 +6,7 @@ use ceiling_tables::internal::Lines;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
+use super::otlp_line;
 use super::portions::{Portion, joined, portions};
 
 /// The maximum size of a document, in bytes. The whole text of a document is held in memory.
@@ -174,7 +175,7 @@ impl Scanner {
 /// The document of a line that is exactly one. Most lines are, and they need no scan.
 fn whole(line: &str) -> Option<Value> {
     let is_candidate = line.len() <= PORTION_BYTES_MAX && line.starts_with('{') && line.ends_with('}');
-    is_candidate.then(|| serde_json::from_str(line).ok())?
+    is_candidate.then(|| otlp_line::parsed(line).or_else(|| serde_json::from_str(line).ok()))?
 }
 
 fn parsed(text: &[u8]) -> Next {

@@ -51,7 +51,7 @@ pub(super) fn number(object: &Value, names: &[&str]) -> Option<f64> {
     number_of(field(object, names)?)
 }
 
-/// The attributes of a span or a resource. They may be an OTLP list of keys and typed values, a flat or nested object,
+/// The attributes of a span or a resource. They may be a list of keys and values, a flat or nested object,
 /// or `attributes.*` keys on the span itself.
 pub(super) struct Attributes<'v> {
     pairs: Vec<(&'v str, &'v Value)>,
@@ -64,7 +64,10 @@ impl<'v> Attributes<'v> {
         let mut all = Attributes { pairs: Vec::new(), nested: Vec::new() };
         for container in ["attributes", "metadata", "extra.metadata"].iter().filter_map(|path| at(span, path))
         {
-            let pair = |pair: &'v Value| Some((at(pair, "key")?.as_str()?, typed(at(pair, "value")?)?));
+            let pair = |pair: &'v Value| match pair.as_array().map(Vec::as_slice) {
+                Some([key, value]) => Some((key.as_str()?, value)),
+                _ => Some((at(pair, "key")?.as_str()?, typed(at(pair, "value")?)?)),
+            };
             match container {
                 Value::Array(list) => all.pairs.extend(list.iter().filter_map(pair)),
                 Value::Object(map) if map.values().any(Value::is_object) => all.nested.push(container),

@@ -13,6 +13,7 @@ mod jobs;
 mod json_jobs;
 mod lifecycle;
 mod load_tests;
+mod otlp_line;
 mod portions;
 mod spans;
 mod transcripts;

@@ -8,7 +8,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingFile, Limit, Model};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{
-    Cell, Criterion, Ending, Execution, FoundCeiling, Plan, RunResult, execute, pooled_estimate,
+    Cell, Criterion, Ending, Execution, FoundCeiling, Plan, RunResult, execute, find_ceiling, pooled_estimate,
 };
 use ceiling_study::internal::{Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources};
 
@@ -31,6 +31,9 @@ const SEARCH_EVENT_COUNT: u64 = 100_000_000;
 const REPLAY_PRECISION: f64 = 0.015;
 const QUICK_PRECISION: f64 = 0.04;
 const QUICK_REPLICATE_COUNT: u32 = 3;
+/// The fraction of the window that a quick plan simulates, and that a search by latency does.
+const QUICK_WINDOW_RATIO: f64 = 0.25;
+const SEARCH_WINDOW_RATIO: f64 = 0.5;
 
 /// Runs a scenario and its variants.
 pub(super) struct Runner<'a> {
@@ -92,6 +95,20 @@ impl<'a> Runner<'a> {
         let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
         let today = format!("agents=[{}]", axis.agent_count);
         let sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]", &today]);
+        // A replay's duration suits its recorded rate, but a search by latency spends its runs near the capacity.
+        let is_oversized =
+            scenario.recording.is_some() && axis.key.is_some() && !scenario.ceiling.is_of_busy_shares();
+        let ratio = if request.is_quick { QUICK_WINDOW_RATIO } else { SEARCH_WINDOW_RATIO };
+        let is_shortened =
+            (request.is_quick || is_oversized) && is_stationary(scenario) && scenario.peak_load().is_none();
+        let sources = match scenario.horizon.warm_up.filter(|_| is_shortened).map(SimDuration::as_s) {
+            Some(warm_up_s) => {
+                let window_s = scenario.closes_at(axis.agent_count).as_s() - warm_up_s;
+                let window_s = (ratio * window_s).max(window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s)));
+                sources.with_override(&format!("duration={}ms", (1e3 * (warm_up_s + window_s)).ceil()))
+            }
+            None => sources,
+        };
         let replicate_count =
             if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
         let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
@@ -146,7 +163,7 @@ impl<'a> Runner<'a> {
         }
         loaded.scenario.set_ceiling(question);
         let searched = self.axis.key.clone().map_or(Searched::Agents, Searched::Load);
-        let row = self.study.search_topology(&loaded, self.topology, &searched, self.execution);
+        let row = self.study.search_with(find_ceiling, &loaded, self.topology, &searched, self.execution);
         Ok(row.map_err(StudyError::Search)?.found)
     }
 
@@ -217,7 +234,9 @@ impl<'a> Runner<'a> {
         let is_resizable = is_stationary(self.scenario()) && model.workload.phases.is_empty();
         if is_resizable {
             let longest_s = if model.recording.is_some() { 10.0 * window_s } else { window_s };
-            window_s = (REQUEST_COUNT / hz).clamp(window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s)), longest_s);
+            let request_count =
+                if self.is_quick { QUICK_WINDOW_RATIO * REQUEST_COUNT } else { REQUEST_COUNT };
+            window_s = (request_count / hz).clamp(window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s)), longest_s);
         }
         // Beyond the capacity, each closed-loop client waits for all others.
         let is_saturated = hz < offered_hz;

@@ -1,7 +1,7 @@
 //! Searches a study's topologies for ceilings (over the agent count, a load or any other key) and for crossovers.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::{Limit, Loaded, Model, VariedKey};
+use ceiling_scenario::{CeilingQuestion, Limit, Loaded, Model, VariedKey};
 use ceiling_study::experiment::{
     Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling_and_law, find_crossover,
     find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
@@ -22,6 +22,23 @@ impl Study {
     #[doc(hidden)]
     pub fn search_topology(
         &self,
+        loaded: &Loaded,
+        topology: usize,
+        searched: &Searched,
+        execution: &Execution<'_>,
+    ) -> Result<CeilingRow, ExperimentError> {
+        self.search_with(find_ceiling_and_law, loaded, topology, searched, execution)
+    }
+
+    /// Like [`Study::search_topology`], with `find_agents` as the search over the agent count.
+    pub(crate) fn search_with(
+        &self,
+        find_agents: impl Fn(
+            &Model,
+            usize,
+            &CeilingQuestion,
+            &Execution<'_>,
+        ) -> Result<FoundCeiling, ExperimentError>,
         loaded: &Loaded,
         topology: usize,
         searched: &Searched,
@@ -63,7 +80,7 @@ impl Study {
             topology,
         };
         let found = match searched {
-            Searched::Agents => find_ceiling_and_law(scenario, topology, question, execution),
+            Searched::Agents => find_agents(scenario, topology, question, execution),
             Searched::Load(key) => {
                 find_load(varied(&|value| read(key, value), key), key.value, question, execution)
             }

@@ -26,11 +26,20 @@ pub(super) struct Group {
 pub(super) struct Groups {
     /// By label: its nodes that are not inside another with that label.
     nodes: Vec<Vec<u32>>,
+    /// By label: the starts of those nodes, sorted, so that a group only has to merge them.
+    starts: Vec<Vec<Start>>,
     /// The labels in use with their kinds, in descending order of total time.
     ranked: Vec<(Label, RowKind)>,
     is_explained: Vec<bool>,
     /// By label: the sizes at which a plateau of its spans would only repeat a known one, inside or around them.
     echoes: Vec<Vec<RangeInclusive<f64>>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Start {
+    recording: u16,
+    at_ns: i64,
+    node: u32,
 }
 
 impl Group {
@@ -58,7 +67,20 @@ impl Groups {
             nodes[label.index()].iter().map(|node| i128::from(requests.node(*node).recorded_ns())).sum()
         };
         ranked.sort_by_cached_key(|(label, _)| Reverse(total_ns(*label)));
+        let sorted_starts = |own: &Vec<u32>| {
+            let start = |node: &u32| {
+                Some(Start {
+                    recording: requests.request_of(*node).recording?,
+                    at_ns: requests.node(*node).start_ns,
+                    node: *node,
+                })
+            };
+            let mut starts: Vec<Start> = own.iter().filter_map(start).collect();
+            starts.sort_unstable();
+            starts
+        };
         Groups {
+            starts: nodes.iter().map(sorted_starts).collect(),
             is_explained: vec![false; nodes.len()],
             echoes: vec![Vec::new(); nodes.len()],
             nodes,
@@ -107,14 +129,11 @@ impl Groups {
 
     /// By recording: the nodes of a group, in the order of their starts.
     pub(super) fn members(&self, requests: &Requests, group: &Group) -> Vec<Vec<u32>> {
+        let mut starts: Vec<Start> =
+            group.labels.iter().flat_map(|label| &self.starts[label.index()]).copied().collect();
+        starts.sort_by_key(|start| (start.recording, start.at_ns));
         let mut members = vec![Vec::new(); requests.recording_count];
-        for node in group.labels.iter().flat_map(|label| &self.nodes[label.index()]) {
-            requests
-                .request_of(*node)
-                .recording
-                .inspect(|recording| members[usize::from(*recording)].push(*node));
-        }
-        members.iter_mut().for_each(|nodes| nodes.sort_by_cached_key(|node| requests.node(*node).start_ns));
+        starts.iter().for_each(|start| members[usize::from(start.recording)].push(start.node));
         members
     }
 
