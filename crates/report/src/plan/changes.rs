@@ -64,11 +64,23 @@ impl<'a> Trial<'a> {
     }
 
     fn run_at(&self, variant: &Variant, load: f64) -> Result<Option<Point>, StudyError> {
-        let (runner, pace) = (self.survey.runner, Pace { capacity_hz: f64::INFINITY, ..self.survey.pace });
-        runner.run(variant, load, Some(pace), runner.replicate_count.min(REPLICATE_COUNT_MAX))
+        let runner = self.survey.runner;
+        runner.run(variant, load, Some(self.pace()), runner.replicate_count.min(REPLICATE_COUNT_MAX))
+    }
+
+    /// The capacity of a variant is not known.
+    fn pace(&self) -> Pace {
+        Pace { capacity_hz: f64::INFINITY, ..self.survey.pace }
     }
 
     pub(super) fn passes(&self, variant: &Variant) -> Result<Option<bool>, StudyError> {
+        // An overloaded run is expensive, and one is enough to reject a variant.
+        let first = self.survey.runner.run(variant, self.load, Some(self.pace()), 1)?;
+        if first.is_some_and(|point| {
+            point.throughput_hz == 0.0 || !point.is_steady() && point.peak_utilization() > 0.98
+        }) {
+            return Ok(Some(false));
+        }
         Ok(self.run_at(variant, self.load)?.map(|point| self.holds(&point)))
     }
 

@@ -19,6 +19,8 @@ const REFERENCE_RATIO_MAX: f64 = 0.82;
 pub(super) const FAILURE_RATIO_MAX: f64 = 0.01;
 /// The loads of the curve, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
+/// From this multiple of the capacity upward, a load gets only two runs.
+const HOPELESS_RATIO: f64 = 1.3;
 const CURVE_REPLICATE_COUNT: u32 = 3;
 /// The curve omits a load at which one run takes more events.
 const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
@@ -86,7 +88,11 @@ impl<'a> Survey<'a> {
         survey.measure_demands();
         survey.add_curve(request.is_quick)?;
         for load in [today, target] {
-            survey.add(load, runner.replicate_count)?;
+            // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
+            let is_hopeless = !runner.is_closed()
+                && survey.sustained(load) * survey.pace.hz_per_load
+                    > HOPELESS_RATIO * survey.pace.capacity_hz;
+            survey.add(load, if is_hopeless { 2 } else { runner.replicate_count })?;
         }
         survey.measure_demands();
         Ok(survey)
