@@ -24,6 +24,7 @@ def queue() -> ceiling.Study:
 def test_a_recording_is_planned(tmp_path: Path) -> None:
     plan = ceiling.plan(RECORDING, changes={"replicates": 2, "ceiling.precision": "5 %"})
     assert (plan.verdict, plan.unit, plan.bottleneck) == ("yes", "requests/s", "provider (calls)")
+    assert plan.capacity is not None
     assert plan.capacity["value"] == pytest.approx(0.791, rel=0.1)
     assert plan.report["limits"][0]["source"] == "measured"
     assert plan.cost_per_request is None
@@ -43,8 +44,8 @@ def test_a_study_is_planned() -> None:
 
 
 def test_find_searches_a_load_and_a_knob() -> None:
-    (load,) = queue().find(over="workload.arrivals.rate").to_pandas().itertuples()
-    assert load.ceiling / {"/s": 1, "/min": 60}[load.unit] == pytest.approx(8, rel=0.03)
+    (load,) = queue().find(over="workload.arrivals.rate").to_arrow().to_pylist()
+    assert load["ceiling"] / {"/s": 1, "/min": 60}[load["unit"]] == pytest.approx(8, rel=0.03)
     assert list(queue().find(knob="agents=1..50").to_pandas()["holds_at"]) == [3]
     with pytest.raises(ValueError, match="in its range"):
         queue().find(knob="agents=5")
