@@ -27,7 +27,8 @@ def test_a_recording_is_planned(tmp_path: Path) -> None:
     assert plan.capacity is not None
     assert plan.capacity["value"] == pytest.approx(0.791, rel=0.1)
     assert plan.report["limits"][0]["source"] == "measured"
-    assert plan.cost_per_request is None
+    # The `operation.cost` attributes of the 351 recorded requests sum to 0.4788.
+    assert plan.cost_per_request == pytest.approx(0.4788 / 351, rel=0.02)
     assert str(plan).startswith(plan.answer)
     plan.save(tmp_path)
     assert (tmp_path / "plan.html").read_text().startswith("<!doctype html>")
