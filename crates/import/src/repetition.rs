@@ -15,7 +15,7 @@ use crate::sample::Sample;
 
 /// A request is compared with this many requests before it.
 const RECENT_COUNT: usize = 10_000;
-/// Of a longer recording, only this many requests at its end are compared.
+/// The analysis compares at most this many requests, taken from the end of the recording.
 const COMPARED_COUNT_MAX: usize = 50_000;
 /// With fewer inputs, nothing is measured.
 const INPUT_COUNT_MIN: usize = 30;
