@@ -77,6 +77,12 @@ pub use self::scenario_text::{Assumption, ImportedScenario, Parameter};
 use self::schedule::Schedule;
 pub use self::system::System;
 
+/// For the other crates of the workspace. These items are not public API and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::formats::{SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute};
+}
+
 /// The minimum number of workflows for which a holdout is split off.
 const HOLDOUT_WORKFLOWS_MIN: usize = 30;
 
@@ -264,6 +270,9 @@ impl Import {
             let name = path.display().to_string();
             let open = || reopen(path).map_err(|error| file_error(path, &error.to_string(), &error.help()));
             read_file(&name, &open, &self.options, &mut record)?;
+            if let Some((message, help)) = record.refusal.take() {
+                return Err(file_error(path, &message, &help));
+            }
             record.file_count = record.file_count.checked_add(1).ok_or_else(|| {
                 file_error(
                     path,

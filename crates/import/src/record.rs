@@ -221,6 +221,10 @@ pub struct Record {
     pub(crate) inputs: Inputs,
     /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
+    /// The losses and the guesses that change the answer. The report starts with them.
+    pub(crate) warnings: Vec<String>,
+    /// The reason why the current file cannot be used, and advice on how to fix it.
+    pub(crate) refusal: Option<(String, String)>,
     /// Whether notes must omit names.
     pub is_anonymous: bool,
 }
@@ -246,6 +250,19 @@ impl Record {
     /// Counts one entry as skipped.
     pub(crate) fn skip(&mut self, reason: LeftOut) {
         *self.left_out.entry(reason).or_default() += 1;
+    }
+
+    /// Adds a clause, once, to the first lines of the report.
+    pub(crate) fn warn(&mut self, text: impl Into<String>) {
+        let text = text.into();
+        if !self.warnings.contains(&text) {
+            self.warnings.push(text);
+        }
+    }
+
+    /// Makes the import fail after the current file. The first reason is reported.
+    pub(crate) fn refuse(&mut self, message: impl Into<String>, help: impl Into<String>) {
+        self.refusal.get_or_insert((message.into(), help.into()));
     }
 
     /// Takes the fraction of the requests of a load test that have failed.

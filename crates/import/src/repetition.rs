@@ -30,9 +30,13 @@ pub(crate) struct Inputs(BTreeMap<u64, Input>);
 struct Input {
     /// The start and the negated end of its span. The outermost span of a trace has the least.
     position: (i64, i64),
-    /// The hash and the signature. An input that depends on earlier turns has none, and never counts as repeated.
-    problem: Option<(u64, Signature)>,
+    /// An input that depends on earlier turns has none, and never counts as repeated.
+    problem: Option<Problem>,
 }
+
+/// The hash and the signature of an input.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Problem(u64, Signature);
 
 impl std::fmt::Debug for Inputs {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -46,14 +50,14 @@ impl Inputs {
         &mut self,
         trace: u64,
         (start_ns, end_ns): (i64, i64),
-        text: impl FnOnce() -> Option<String>,
+        problem: impl FnOnce() -> Option<Problem>,
     ) {
         let position = (start_ns, end_ns.saturating_neg());
         if self.0.get(&trace).is_some_and(|known| known.position <= position) {
             return;
         }
-        if let Some(text) = text().filter(|text| text.contains(char::is_alphanumeric)) {
-            self.0.insert(trace, Input { position, problem: Some(problem(text.trim())) });
+        if let Some(problem) = problem() {
+            self.0.insert(trace, Input { position, problem: Some(problem) });
         }
     }
 
@@ -77,14 +81,15 @@ impl Inputs {
         let first = inputs.len().saturating_sub(COMPARED_COUNT_MAX);
         let (mut identical, mut similarities, mut repeated) = (0, Sample::default(), Vec::new());
         for (index, (input, avoidable)) in inputs.iter().enumerate().skip(first) {
-            let Some((hash, signature)) = input.problem else { continue };
+            let Some(Problem(hash, signature)) = input.problem else { continue };
             let recent = || {
                 inputs[index.saturating_sub(RECENT_COUNT)..index]
                     .iter()
                     .filter_map(|(input, _)| input.problem)
             };
-            let best = || recent().map(|(_, other)| other).min_by_key(|other| signature.distance(*other));
-            if recent().any(|(other, _)| other == hash) {
+            let best =
+                || recent().map(|Problem(_, other)| other).min_by_key(|other| signature.distance(*other));
+            if recent().any(|Problem(other, _)| other == hash) {
                 identical += 1;
             } else if let Some(best) =
                 best().filter(|best| signature.similarity(*best) >= Policy::default().similarity_min)
@@ -148,14 +153,31 @@ fn works(spans: &[Span]) -> BTreeMap<u64, Work> {
     works
 }
 
-fn problem(text: &str) -> (u64, Signature) {
-    let signature = match text.len() > 2 * END_BYTES {
-        true => {
-            let (head, tail) =
-                (text.floor_char_boundary(END_BYTES), text.floor_char_boundary(text.len() - END_BYTES));
-            Signature::of_context(&format!("{} {}", &text[..head], &text[tail..]))
-        }
-        false => Signature::of_context(text),
-    };
-    (id_of(text), signature)
+impl Problem {
+    /// Returns `None` for a text without letters or digits.
+    pub(crate) fn of_text(text: &str) -> Option<Problem> {
+        let text = Some(text.trim()).filter(|text| text.contains(char::is_alphanumeric))?;
+        let signature = match text.len() > 2 * END_BYTES {
+            true => {
+                let (head, tail) =
+                    (text.floor_char_boundary(END_BYTES), text.floor_char_boundary(text.len() - END_BYTES));
+                Signature::of_context(&format!("{} {}", &text[..head], &text[tail..]))
+            }
+            false => Signature::of_context(text),
+        };
+        Some(Problem(id_of(text), signature))
+    }
+
+    /// Parses what [`Display`](std::fmt::Display) writes.
+    pub(crate) fn parse(text: &str) -> Option<Problem> {
+        let (hash, signature) = text.split_once('-')?;
+        let bits = |hex: &str| u64::from_str_radix(hex, 16).ok();
+        Some(Problem(bits(hash)?, Signature::from_bits(bits(signature)?)))
+    }
+}
+
+impl std::fmt::Display for Problem {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(formatter, "{:016x}-{:016x}", self.0, self.1.bits())
+    }
 }

@@ -49,6 +49,10 @@ pub fn told(imported: &Imported) -> String {
         }
         None => format!("{}{text}\n{input}", warning.map(|warning| warning + "\n").unwrap_or_default()),
     };
+    text.insert_str(
+        0,
+        &record.warnings.iter().map(|clause| format!("Input: {clause}.\n")).collect::<String>(),
+    );
     if !scenario.parameters.is_empty() {
         text += &format!("\n{}", parameter_table(&scenario.parameters, rate_unit));
     }

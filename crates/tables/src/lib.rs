@@ -23,7 +23,7 @@ pub mod internal {
     pub use crate::excerpt::{excerpt, fields};
     pub use crate::lines::{LINE_BYTES_MAX, LineError, Lines};
     pub use crate::mutation::mutations;
-    pub use crate::pipe_cache::reopen;
+    pub use crate::pipe_cache::{Seekable, reopen, reopen_seekable};
     pub use crate::table::{
         DecimalMark, Decimals, Notation, SeenMarks, Table, TableDefect, is_same_name, readings,
     };

@@ -77,6 +77,24 @@ impl<'bytes> Lines<'bytes> {
         }
     }
 
+    /// Like [`Lines::advance`], but returns a line above the size limit in several parts, and does not skip blank ones.
+    /// [`Lines::is_terminated`] is `false` until the last part.
+    pub fn advance_in_parts(&mut self) -> Result<bool, LineError> {
+        if std::mem::take(&mut self.is_unread) {
+            return Ok(true);
+        }
+        self.read_count -= u64::from(!self.is_terminated && !self.buffer.is_empty());
+        let read = self.read_line();
+        self.line = self.read_count;
+        match read {
+            Err(LineError::TooLong) => {
+                self.is_terminated = self.buffer.ends_with(b"\n");
+                Ok(true)
+            }
+            read => read,
+        }
+    }
+
     /// Advances to the next line, even if it is blank, to continue a quoted field. The line number stays at the start
     /// of the row. Returns `false` at the end of the file.
     pub(crate) fn continue_row(&mut self) -> Result<bool, LineError> {
@@ -86,6 +104,11 @@ impl<'bytes> Lines<'bytes> {
     /// Pushes the current line back: the next `advance` returns it again.
     pub fn unread(&mut self) {
         self.is_unread = true;
+    }
+
+    /// The bytes of the current line, without its end.
+    pub fn bytes(&self) -> &[u8] {
+        &self.buffer
     }
 
     /// The current line, without its end, if it is UTF-8.
@@ -154,6 +177,16 @@ mod tests {
     fn an_endless_line_is_rejected_at_the_size_limit() {
         let mut lines = Lines::new(Box::new(BufReader::new(io::repeat(b'7'))));
         assert!(matches!(lines.advance(), Err(LineError::TooLong)));
+    }
+
+    #[test]
+    fn a_long_line_can_be_read_in_parts() {
+        let text = [vec![b'7'; LINE_BYTES_MAX + 10], b"\nnext".to_vec()].concat();
+        let (mut lines, mut parts) = (Lines::new(Box::new(&text[..])), Vec::new());
+        while lines.advance_in_parts().unwrap() {
+            parts.push((lines.line(), lines.bytes().len(), lines.is_terminated()));
+        }
+        assert_eq!(parts, [(1, LINE_BYTES_MAX + 1, false), (1, 9, true), (2, 4, false)]);
     }
 
     #[test]

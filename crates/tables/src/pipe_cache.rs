@@ -5,7 +5,7 @@
 //! bytes are cached until the program ends.
 
 use std::collections::BTreeMap;
-use std::io::{Cursor, Read};
+use std::io::{BufRead, Cursor, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -27,18 +27,33 @@ impl AsRef<[u8]> for Bytes {
     }
 }
 
-/// Opens `path` at its beginning, any number of times, even if it is a pipe.
+/// A buffered reader that can also seek, as archives require.
+pub trait Seekable: BufRead + Seek + Send {}
+
+impl<Reader: BufRead + Seek + Send> Seekable for Reader {}
+
+/// Opens `path` at its beginning, any number of times, even if it is a pipe. `-` is standard input.
 pub fn reopen(path: &Path) -> Result<Source<'static>, SourceError> {
+    Ok(reopen_seekable(path)?)
+}
+
+/// Like [`reopen`], for a reader that can seek.
+pub fn reopen_seekable(path: &Path) -> Result<Box<dyn Seekable>, SourceError> {
     let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(bytes) = cache.get(path) {
         return Ok(Box::new(Cursor::new(bytes.clone())));
     }
-    let file = open_file(path)?;
-    // Files under /dev are descriptors that the shell opened: opening them again may continue at the last position.
-    if file.get_ref().metadata()?.is_file() && !path.starts_with("/dev") {
-        return Ok(Box::new(file));
-    }
-    let bytes = Bytes(Arc::new(read_all(file, MIB_MAX)?));
+    let bytes = if path == Path::new("-") {
+        read_all(std::io::stdin(), MIB_MAX)?
+    } else {
+        let file = open_file(path)?;
+        // Files under /dev are descriptors that the shell opened: opening them again may continue at the last position.
+        if file.get_ref().metadata()?.is_file() && !path.starts_with("/dev") {
+            return Ok(Box::new(file));
+        }
+        read_all(file, MIB_MAX)?
+    };
+    let bytes = Bytes(Arc::new(bytes));
     cache.insert(path.to_owned(), bytes.clone());
     Ok(Box::new(Cursor::new(bytes)))
 }

@@ -7,6 +7,7 @@ use super::fields::{Attributes, field, number, text};
 use super::input_text;
 use crate::clock::{Clock, parse_in_unit};
 use crate::record::{Detail, LeftOut, Name, Record, Span, SpanKind, id_of};
+use crate::repetition::Problem;
 use crate::tokens::Tokens;
 
 const AGENT: [&str; 4] = ["gen_ai.agent.name", "agent.name", "graph.node.id", "langgraph_node"];
@@ -139,7 +140,10 @@ fn add(value: &Value, origin: Option<Origin>, clock: &Clock, record: &mut Record
     let (kind, origin) =
         (kind(value, &attributes, &name), origin.unwrap_or_else(|| Origin::of_span(value, record)));
     if kind != SpanKind::Tool {
-        record.inputs.offer(trace, (start_ns, end_ns), || input_text::of_span(value, &attributes));
+        record.inputs.offer(trace, (start_ns, end_ns), || match attributes.text(&[SIGNATURE_ATTRIBUTE]) {
+            Some(signature) => Problem::parse(&signature),
+            None => Problem::of_text(&input_text::of_span(value, &attributes)?),
+        });
     }
     let is_client = is_client(value);
     let agent = attributes.text(&AGENT).or_else(|| named_agent(&name, kind).map(Into::into));
@@ -265,12 +269,59 @@ fn is_rate_limited(value: &Value, attributes: &Attributes<'_>) -> bool {
         .filter_map(|name| attributes.text(&[name]))
         .chain(text(value, &of_span))
         .chain(of_events);
-    texts.map(|text| text.to_lowercase()).any(|text| {
-        text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")
-            || ["ratelimit", "rate limit", "rate_limit", "too many requests"]
-                .iter()
-                .any(|phrase| text.contains(phrase))
-    })
+    texts.into_iter().any(|text| is_rate_limit(&text))
+}
+
+/// Returns `true` if an error's code, type or message names a rate limit.
+pub fn is_rate_limit(text: &str) -> bool {
+    let text = text.to_lowercase();
+    text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")
+        || ["ratelimit", "rate limit", "rate_limit", "too many requests"]
+            .iter()
+            .any(|phrase| text.contains(phrase))
+}
+
+/// The attribute that stands for the input of a span whose text was dropped.
+pub const SIGNATURE_ATTRIBUTE: &str = "ceiling.input.signature";
+
+/// The value of [`SIGNATURE_ATTRIBUTE`] for a span of OTLP JSON, if the span has an input.
+pub fn input_signature(span: &Value) -> Option<String> {
+    let problem = Problem::of_text(&input_text::of_span(span, &Attributes::of(span))?)?;
+    Some(problem.to_string())
+}
+
+/// Returns `true` if the import reads the attribute `name`, for another purpose than to compare inputs.
+pub fn is_read_attribute(name: &str) -> bool {
+    let others = [
+        "service.name",
+        "gen_ai.operation.name",
+        "openinference.span.kind",
+        "mlflow.spanType",
+        "traceloop.span.kind",
+        "gen_ai.agent.id",
+        "ceiling.step",
+        "ceiling.wait_s",
+        "exception.type",
+        "mlflow.chat.tokenUsage",
+        SIGNATURE_ATTRIBUTE,
+    ];
+    let lists: [&[&str]; 14] = [
+        &AGENT,
+        &PEER,
+        &MODEL,
+        &TOOL,
+        &SESSION,
+        &INPUT_TOKENS,
+        &CACHE_READ_TOKENS,
+        &CACHE_WRITE_TOKENS,
+        &COST,
+        &USER,
+        &HOST,
+        &STATUS_CODE,
+        &OUTPUT_TOKENS,
+        &others,
+    ];
+    lists.iter().any(|list| list.contains(&name))
 }
 
 fn tokens(value: &Value, attributes: &Attributes<'_>) -> Tokens {

@@ -13,6 +13,7 @@ use super::fields::{field, number, text};
 use super::input_text;
 use crate::clock::Clock;
 use crate::record::{Detail, LeftOut, Name, Record, Span, SpanKind, id_of};
+use crate::repetition::Problem;
 use crate::tokens::Tokens;
 
 /// The transcripts in one file, which may be a concatenation of several sessions.
@@ -207,7 +208,9 @@ impl Transcript {
             match std::mem::replace(&mut self.has_answered, true) {
                 _ if self.is_subagent => (),
                 true => record.inputs.add_follow_up(root.trace, from_ns),
-                false => record.inputs.offer(root.trace, (from_ns, until_ns), || self.message.take()),
+                false => record
+                    .inputs
+                    .offer(root.trace, (from_ns, until_ns), || Problem::of_text(&self.message.take()?)),
             }
             for (span, detail) in self.spans.drain(..) {
                 let agent = if span.agent == Name::NONE { lead } else { span.agent };

@@ -96,6 +96,17 @@ impl Table {
         &self.names
     }
 
+    /// The names that the header may have: each of the first rows, split at each possible separator, with its line.
+    pub fn headers(lines: &mut Lines<'_>) -> Vec<(u64, Vec<String>)> {
+        let head = lines.take_head();
+        let split = |separator| {
+            let (mut rows, mut lines) = (Rows::new(separator), lines_of(&head));
+            let next = move || rows.advance(&mut lines).ok()?.then(|| (lines.line(), names(&rows)));
+            std::iter::from_fn(next).take(ROWS_ABOVE_MAX + 1)
+        };
+        SEPARATORS.into_iter().flat_map(split).collect()
+    }
+
     /// The number format of the table.
     pub fn decimals(&self) -> Decimals {
         self.decimals
