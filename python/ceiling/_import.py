@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from ceiling import _native
 from ceiling._folder import Folder
+from ceiling._frames import convert_parquet, is_parquet, write_frame
 from ceiling._study import Study
 
 if TYPE_CHECKING:
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 
 # The placeholder name of the durations table, which is replaced when the scenario is saved.
 _TABLE = "times.csv"
+_COLUMNS = 'columns={"started": "BEGAN", "ended": "DONE"}'
 
 
 class Frame(Protocol):
@@ -94,8 +96,9 @@ def import_traces(
     anonymous: bool = False,
     limits: Mapping[str, int] | None = None,
 ) -> Imported:
-    """Build a scenario from files, or from a data frame with one row per job, as `ceiling import` does.
+    """Build a scenario from files, or from a data frame with one row per job or span, as `ceiling import` does.
 
+    Unlike the command, it also reads Parquet files, if pyarrow is installed.
     `columns` maps standard column names to those of the job log, such as `{"started": "began_at"}`.
     `zone` is the time zone of timestamps that have none. `holdout` is the fraction at the end of the
     recording that is used for the backtest. `anonymous` replaces all recorded names with numbers.
@@ -105,48 +108,37 @@ def import_traces(
     if any(value < 1 for _, value in given):
         raise ValueError("each value of `limits` must be at least 1")
 
-    def imported(files: list[str], name: str | None) -> Imported:
-        return Imported(_native.import_files(files, name, renames, zone, holdout, anonymous, _TABLE, given))
-
-    if not hasattr(traces, "columns"):
-        files = [fspath(traces)] if isinstance(traces, str | PathLike) else [fspath(one) for one in traces]
-        for name in files:
-            if not Path(name).exists():
-                raise FileNotFoundError(f"{name}: no such file")
-        return imported(files, format)
     with TemporaryDirectory(prefix="ceiling-") as folder:
-        file = Path(folder) / "jobs.csv"
-        _write(traces, file)
+        # The text files that stand for frames and Parquet files, and their names in errors.
+        names: dict[str, str] = {}
+        if hasattr(traces, "columns"):
+            files = [fspath(Path(folder) / "frame")]
+            write_frame(traces, Path(files[0]))
+            names[files[0]] = "the data frame"
+        else:
+            files = _files([traces] if isinstance(traces, str | PathLike) else traces)
+            for index, name in enumerate(files):
+                if is_parquet(Path(name)):
+                    files[index] = fspath(Path(folder) / f"{index}.table")
+                    convert_parquet(Path(name), Path(files[index]))
+                    names[files[index]] = name
         try:
-            return imported([fspath(file)], format or "jobs")
+            return Imported(_native.import_files(files, format, renames, zone, holdout, anonymous, _TABLE, given))
         except ValueError as error:
-            message = str(error).replace(fspath(file), "the data frame")
-            message = message.replace("--column started=BEGAN", 'columns={"started": "BEGAN"}')
+            message = str(error).replace("--column started=BEGAN --column ended=DONE", _COLUMNS)
+            for file, name in names.items():
+                message = message.replace(file, name)
             raise ValueError(message) from None
 
 
-def _write(frame: Any, file: Path) -> None:  # noqa: ANN401
-    """Write a data frame as a job log, with durations in seconds."""
-    if hasattr(frame, "to_csv"):
-        frame = frame.copy()
-        if frame.index.names == [None] and hasattr(frame.index, "tz"):
-            # Treat an unnamed time index as start times, or as queue times if there is a `started` column.
-            frame.index.name = "queued" if "started" in frame.columns else "started"
-        for name, kind in frame.dtypes.items():
-            if kind.kind == "m":
-                frame[name] = frame[name].dt.total_seconds()
-        frame.to_csv(file, index=any(name is not None for name in frame.index.names))
-    elif hasattr(frame, "write_csv"):
-        import polars as pl  # noqa: PLC0415
-
-        frame.with_columns(pl.selectors.duration().dt.total_nanoseconds() / 1e9).write_csv(file)
-    else:
-        import pyarrow as pa  # noqa: PLC0415
-        from pyarrow import csv  # noqa: PLC0415
-
-        for index, column in enumerate(frame.schema):
-            if pa.types.is_duration(column.type):
-                ns = frame[column.name].cast(pa.duration("ns")).cast(pa.int64())
-                seconds = pa.compute.divide(ns.cast(pa.float64()), 1e9)
-                frame = frame.set_column(index, column.name, seconds)
-        csv.write_csv(frame, file)
+def _files(paths: Iterable[str | PathLike[str]]) -> list[str]:
+    """Check that the paths exist, and replace each directory of Parquet files by its files."""
+    files: list[str] = []
+    for path in map(Path, paths):
+        if not path.exists() and path != Path("-"):
+            raise FileNotFoundError(f"{path}: no such file")
+        if path.is_dir() and any(path.rglob("*.parquet")):
+            files += sorted(fspath(file) for file in path.rglob("[!._]*") if file.is_file())
+        else:
+            files.append(fspath(path))
+    return files

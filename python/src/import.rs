@@ -3,8 +3,7 @@
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
-use ceiling_import::{Format, HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
-use ceiling_tables::files_below;
+use ceiling_import::{HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
@@ -68,7 +67,7 @@ pub(crate) fn import_files(
     }
     let mut import = Import::default().with_holdout(holdout);
     if let Some(name) = format {
-        import = import.with_format(Format::named(name).map_err(PyValueError::new_err)?);
+        import = import.with_format_named(name).map_err(value_error)?;
     }
     for (column, name) in &columns {
         import = import.with_column(column, name).map_err(PyValueError::new_err)?;
@@ -80,7 +79,6 @@ pub(crate) fn import_files(
         import = import.with_limit(key, *value).map_err(value_error)?;
     }
     let import = if anonymous { import.anonymous() } else { import };
-    let files = files_below(&files).map_err(|(_, error)| PyErr::from(error))?;
     let done = run_in_background(py, None, move |_| import.run(&files, &[], &table_name))?;
     let imported = done.map_err(value_error)?;
     Ok(Imported(imported))

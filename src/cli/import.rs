@@ -19,8 +19,8 @@ use super::shell_quote;
 /// Options of `import`.
 #[derive(Args, Debug)]
 pub(super) struct ImportOptions {
-    /// Recordings of one system: traces, transcripts, job logs or load tests. Each may be a plain file, a gzipped file
-    /// or a directory.
+    /// Recordings of one system: traces, transcripts, job logs or load tests. Each may be a file (plain, gzip, zstd, zip
+    /// or xlsx), a directory, or `-` for standard input.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -100,7 +100,8 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     if !options.force {
         FileType::ImportSummary.check(&summary, "--out")?;
     }
-    let imported = import.run(&files, &holdout_files, &table_name).map_err(|error| failure(&error))?;
+    let imported =
+        import.run(&options.files, &options.holdout_file, &table_name).map_err(|error| failure(&error))?;
     write(options, &table, &imported)?;
     print(&(told(&imported) + &next_commands(options, &imported.system)))?;
     if !options.quiet {

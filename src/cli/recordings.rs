@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use ceiling_import::{Format, Import, ImportError};
+use ceiling_import::{Import, ImportError};
 use ceiling_report::report::reason;
 use ceiling_tables::files_below;
 use clap::Args;
@@ -12,10 +12,10 @@ use super::exit::Failure;
 /// How recordings are read.
 #[derive(Args, Debug, Default, PartialEq)]
 pub(super) struct ReadingOptions {
-    /// Read the files as FORMAT instead of detecting it: otel, mlflow, langfuse, langsmith, phoenix, claude, codex,
-    /// atif, github, jobs, k6, locust or vllm.
-    #[arg(long = "as", value_name = "FORMAT", value_parser = Format::named)]
-    format: Option<Format>,
+    /// Read the files as FORMAT instead of detecting it: otel, jaeger, zipkin, mlflow, langfuse, langsmith, phoenix,
+    /// litellm, claude, codex, atif, openhands, weka, github, jobs, k6, locust, vllm or jmeter.
+    #[arg(long = "as", value_name = "FORMAT", value_parser = format)]
+    format: Option<String>,
     /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,
     /// wait, duration, worker, kind, parent or outcome. Can be repeated.
     #[arg(long, value_name = "COLUMN=NAME", value_parser = column)]
@@ -26,6 +26,10 @@ pub(super) struct ReadingOptions {
     /// Replace all recorded names with numbers.
     #[arg(long)]
     anonymous: bool,
+}
+
+fn format(name: &str) -> Result<String, ImportError> {
+    Import::default().with_format_named(name).map(|_| name.to_owned())
 }
 
 fn column(text: &str) -> Result<(String, String), String> {
@@ -40,8 +44,8 @@ impl ReadingOptions {
 
     pub(super) fn import(&self) -> Result<Import, Failure> {
         let mut import = Import::default();
-        if let Some(format) = self.format {
-            import = import.with_format(format);
+        if let Some(format) = &self.format {
+            import = import.with_format_named(format).map_err(Failure::usage)?;
         }
         for (column, name) in &self.column {
             import = import.with_column(column, name).map_err(Failure::usage)?;

@@ -3,7 +3,7 @@
 //! ```text
 //!                     ┌─▶ spans and transcripts: requests and limits (replay) ──┐
 //! files ──▶ record ───┼─▶ job logs: workflows and steps (shape, fitting) ───────┼─▶ system ──▶ scenario ──▶ backtest
-//!           (formats) └─▶ load tests (load_test) ───────────────────────────────┘
+//!           (input)   └─▶ load tests (load_test) ───────────────────────────────┘
 //! ```
 //!
 //! The scenario and the report contain only times, token counts and the names of agents, models, tools, spans,
@@ -32,6 +32,7 @@ mod formats;
 mod formatting;
 mod holdout_load;
 mod holdout_metrics;
+mod input;
 mod load_test;
 mod occupancy;
 mod privacy;
@@ -49,15 +50,13 @@ mod shape;
 mod steps;
 mod stragglers;
 mod system;
-mod tokens;
 mod users;
+mod vocabulary;
 mod work_text;
 mod workflow;
 
 use std::num::NonZeroU32;
-use std::path::{Path, PathBuf};
-
-use ceiling_tables::internal::reopen;
+use std::path::PathBuf;
 
 pub use self::arrivals::Arrivals;
 pub use self::backtest::{Backtest, Comparison};
@@ -66,7 +65,7 @@ pub use self::chart::backtest_picture;
 use self::clock::Clock;
 pub use self::error::ImportError;
 pub use self::formats::Format;
-use self::formats::{DecimalMarks, NamedColumn, ReadOptions, join_subagents, read_file};
+use self::formats::{DecimalMarks, NamedColumn, ReadOptions, Reader};
 use self::profile::Profile;
 pub use self::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
 use self::recording::Recording;
@@ -80,7 +79,7 @@ pub use self::system::System;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::formats::{SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute};
+    pub use crate::vocabulary::{SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute};
 }
 
 /// The minimum number of workflows for which a holdout is split off.
@@ -117,7 +116,7 @@ impl Default for Import {
     fn default() -> Self {
         let clock = Clock::in_zone("").expect("UTC is always available");
         let options =
-            ReadOptions { format: None, columns: Vec::new(), clock, decimal_marks: DecimalMarks::new() };
+            ReadOptions { reader: None, columns: Vec::new(), clock, decimal_marks: DecimalMarks::new() };
         Import { options, holdout: 1.0 / 3.0, is_anonymous: false, given: GivenLimits::default() }
     }
 }
@@ -126,8 +125,17 @@ impl Import {
     /// Reads the files in this format instead of detecting it.
     #[must_use]
     pub fn with_format(mut self, format: Format) -> Self {
-        self.options.format = Some(format);
+        self.options.reader = Some(format.reader());
         self
+    }
+
+    /// Like [`Import::with_format`], for any name that `ceiling import --as` accepts, such as `jaeger`.
+    ///
+    /// # Errors
+    /// If there is no such format.
+    pub fn with_format_named(mut self, name: &str) -> Result<Self, ImportError> {
+        self.options.reader = Some(Reader::named(name).map_err(ImportError::UnknownFormat)?);
+        Ok(self)
     }
 
     /// Reads the job-log column `column`, such as `started`, from the header `name`.
@@ -193,7 +201,7 @@ impl Import {
         self
     }
 
-    /// Builds a scenario from `files`, and compares its forecast with the end of those files, or with the recording in
+    /// Builds a scenario from `files`, which may be directories or archives, and compares its forecast with the end of those files, or with the recording in
     /// `held_back`. `table_name` is the name of the CSV file, next to the scenario, that has its requests or durations.
     ///
     /// # Errors
@@ -266,22 +274,8 @@ impl Import {
     #[doc(hidden)]
     pub fn record(&self, files: &[PathBuf]) -> Result<Record, ImportError> {
         let mut record = Record { is_anonymous: self.is_anonymous, ..Record::default() };
-        for path in files {
-            let name = path.display().to_string();
-            let open = || reopen(path).map_err(|error| file_error(path, &error.to_string(), &error.help()));
-            read_file(&name, &open, &self.options, &mut record)?;
-            if let Some((message, help)) = record.refusal.take() {
-                return Err(file_error(path, &message, &help));
-            }
-            record.file_count = record.file_count.checked_add(1).ok_or_else(|| {
-                file_error(
-                    path,
-                    "there are too many input files (the limit is 65,535)",
-                    "concatenate them: `cat *.jsonl > all.jsonl`",
-                )
-            })?;
-        }
-        join_subagents(&mut record);
+        input::read(files, &self.options, &mut record)?;
+        vocabulary::complete(&mut record);
         if record.spans.is_empty() && record.loads.is_empty() {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
@@ -295,9 +289,4 @@ fn build_recordings(record: &mut Record) -> Vec<Recording> {
     let mut all = workflow::recordings_of_jobs(record);
     all.iter_mut().for_each(|one| one.has_runs = has_runs);
     all
-}
-
-fn file_error(path: &Path, message: &str, help: &str) -> ImportError {
-    let file = path.display().to_string();
-    ImportError::File { file, message: message.to_owned(), help: help.to_owned() }
 }

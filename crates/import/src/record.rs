@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 
 use super::repetition::Inputs;
 use super::runs::JobLink;
+use super::vocabulary::Subagents;
 
 /// The type of activity that a span represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,10 +97,22 @@ pub(crate) struct Detail {
     pub(crate) cost: f32,
     /// A hash of the ID of the process, or 0.
     pub(crate) host: u32,
+    /// For a model call: a hash of the name of the instrumentation that has reported it, or 0.
+    pub(crate) scope: u32,
+    /// Whether the span is a whole node of a graph, such as one of LangGraph.
+    pub(crate) is_graph_node: bool,
     /// Whether the span is the caller's side of a call to another service.
     pub(crate) is_client: bool,
     /// Whether it has failed with HTTP status 429 or a rate limit error.
     pub(crate) is_rate_limited: bool,
+}
+
+impl Detail {
+    /// The detail of `span` among `all`, which are sorted by trace and ID.
+    pub(crate) fn of(span: &Span, all: &[Detail]) -> Detail {
+        let found = all.binary_search_by_key(&(span.trace, span.id), |detail| (detail.trace, detail.id));
+        found.map_or_else(|_| Detail::default(), |index| all[index])
+    }
 }
 
 /// The table of interned names.
@@ -221,6 +234,12 @@ pub struct Record {
     pub(crate) inputs: Inputs,
     /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
+    /// The calls and the turns of subagents, until they are joined.
+    pub(crate) subagents: Subagents,
+    /// The number of skipped spans that belong to no request.
+    pub(crate) outside_count: u64,
+    /// The position of the first unreadable entry, such as "line 3".
+    pub(crate) first_unreadable: Option<String>,
     /// The losses and the guesses that change the answer. The report starts with them.
     pub(crate) warnings: Vec<String>,
     /// The reason why the current file cannot be used, and advice on how to fix it.
@@ -250,6 +269,16 @@ impl Record {
     /// Counts one entry as skipped.
     pub(crate) fn skip(&mut self, reason: LeftOut) {
         *self.left_out.entry(reason).or_default() += 1;
+    }
+
+    /// Counts one entry as read and skipped.
+    pub(crate) fn skip_entry(&mut self, reason: LeftOut) {
+        self.read_count += 1;
+        self.skip(reason);
+    }
+
+    pub(crate) fn count_of(&self, reason: LeftOut) -> u64 {
+        self.left_out.get(&reason).copied().unwrap_or(0)
     }
 
     /// Adds a clause, once, to the first lines of the report.
@@ -295,6 +324,26 @@ impl Record {
         self.add(span);
     }
 
+    /// Prepares [`Record::detail`].
+    pub(crate) fn sort_details(&mut self) {
+        self.details.sort_by_key(|detail| (detail.trace, detail.id));
+    }
+
+    pub(crate) fn detail(&self, span: &Span) -> Detail {
+        Detail::of(span, &self.details)
+    }
+
+    /// Moves the spans of some traces to others. `targets` has the new trace and its session, by the old trace.
+    pub(crate) fn move_traces(&mut self, targets: &BTreeMap<u64, (u64, u64)>) {
+        for span in &mut self.spans {
+            (span.trace, span.session) =
+                targets.get(&span.trace).copied().unwrap_or((span.trace, span.session));
+        }
+        for detail in &mut self.details {
+            detail.trace = targets.get(&detail.trace).map_or(detail.trace, |(trace, _)| *trace);
+        }
+    }
+
     /// Describes the input for the scenario's header comment.
     pub(crate) fn source(&self) -> String {
         format!("{} ({} entries)", self.formats.join(", "), self.used_count())
@@ -325,6 +374,24 @@ impl Record {
         let is_about_times = |note: &&String| UNREADABLE.iter().any(|prefix| note.starts_with(prefix));
         let times = self.notes.iter().filter(is_about_times);
         times.fold(self.counts(), |text, note| format!("{text}; {note}"))
+    }
+
+    /// Counts the skipped entries that may have been work, as in "skipped 3 of 305 entries: 3 unreadable".
+    pub(crate) fn losses(&self) -> Option<String> {
+        let lost = self.left_out.iter().filter(|(reason, _)| **reason != LeftOut::Aside);
+        let part = |(reason, count): (&LeftOut, &u64)| match &self.first_unreadable {
+            Some(first) if *reason == LeftOut::Unreadable => {
+                (*count, format!("{count} unreadable (first: {first})"))
+            }
+            _ => (*count, format!("{count} {}", reason.label())),
+        };
+        let outside = Some(self.outside_count).filter(|count| *count > 0);
+        let outside = outside.map(|count| (count, format!("{count} outside any request")));
+        let (counts, parts): (Vec<u64>, Vec<String>) = lost.map(part).chain(outside).unzip();
+        let count: u64 = counts.iter().sum();
+        (count > 0).then(|| {
+            format!("skipped {count} of {} entries: {}", self.read_count.max(count), parts.join(", "))
+        })
     }
 
     /// Describes how many entries were read, used and skipped, as in "305 read, 304 used, 1 duplicated".

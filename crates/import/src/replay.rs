@@ -5,8 +5,10 @@
 //!           (tree)       (limits/)                                     (deck)   (text, table)
 //! ```
 
+mod call_spans;
 mod caveats;
 mod deck;
+mod hidden_retries;
 mod labels;
 mod law;
 mod limits;

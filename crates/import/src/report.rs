@@ -49,10 +49,10 @@ pub fn told(imported: &Imported) -> String {
         }
         None => format!("{}{text}\n{input}", warning.map(|warning| warning + "\n").unwrap_or_default()),
     };
-    text.insert_str(
-        0,
-        &record.warnings.iter().map(|clause| format!("Input: {clause}.\n")).collect::<String>(),
-    );
+
+    let of_input: String =
+        input_warnings(imported).iter().map(|clause| format!("Input: {clause}.\n")).collect();
+    text.insert_str(text.find('\n').map_or(0, |end| end + 1), &of_input);
     if !scenario.parameters.is_empty() {
         text += &format!("\n{}", parameter_table(&scenario.parameters, rate_unit));
     }
@@ -63,6 +63,15 @@ pub fn told(imported: &Imported) -> String {
         }
     }
     text
+}
+
+/// The failures, losses and guesses in the input, as clauses.
+fn input_warnings(Imported { record, system, .. }: &Imported) -> Vec<String> {
+    let structure = system.replay.as_ref().map(|replayed| &replayed.structure);
+    let failed = structure.filter(|structure| structure.failed_count > 0).map(|structure| {
+        format!("{} of {} requests failed", structure.failed_count, structure.request_count)
+    });
+    failed.into_iter().chain(record.losses()).chain(record.warnings.iter().cloned()).collect()
 }
 
 /// Chooses one unit for all the rates of a report, from the arrival rate or else from the measured throughput.
@@ -215,7 +224,7 @@ pub fn told_to_programs(imported: &Imported) -> Value {
     });
     json!({
         "formats": record.formats, "read": record.read_count,
-        "used": record.used_count(), "left_out": left_out, "notes": record.notes,
+        "used": record.used_count(), "left_out": left_out, "notes": record.notes, "input_warnings": input_warnings(imported),
         "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
         "load_test_failure_ratio": record.load_test_failure_ratio, "agents": system.agent_counts().last(), "warning": system.warning(), "structure": system.replay.as_ref().map(|replayed| replayed.structure.json()),
     })

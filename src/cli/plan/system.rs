@@ -78,7 +78,7 @@ impl System {
             if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
         let (files, folder) = (all_files(&options.files)?, folder(options, &name));
         check_folder(&folder, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
-        let imported = import.run(&files, &[], TABLE).map_err(|error| failure(&error))?;
+        let imported = import.run(&options.files, &[], TABLE).map_err(|error| failure(&error))?;
         let (report, scenario) = (told_to_programs(&imported), imported.scenario);
         let sources = Sources::from_text("the imported scenario", &scenario.text);
         let sources =
@@ -99,7 +99,7 @@ impl System {
 /// The name of a recording, without its extensions.
 fn name_of(path: &Path) -> String {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    name.split('.').find(|part| !part.is_empty()).unwrap_or("recording").to_owned()
+    name.split('.').find(|part| !part.is_empty() && *part != "-").unwrap_or("recording").to_owned()
 }
 
 fn folder(options: &PlanOptions, name: &str) -> PathBuf {

@@ -1,12 +1,10 @@
-//! Detects the format of a file from its first lines.
+//! The released names of input formats. The enum is closed, so later formats are only in the table of readers.
 
 use ceiling_core::quantities::did_you_mean;
-use serde_json::Value;
 
-use super::fields::{field, has_field};
-use super::json_jobs::is_job;
+use super::Reader;
 
-/// An input format.
+/// An input format. [`Import::with_format_named`](crate::Import::with_format_named) accepts further ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
     /// OpenTelemetry spans, as OTLP JSON or as the console output of an SDK.
@@ -86,74 +84,10 @@ impl Format {
 
     /// Returns the display name of the format.
     pub fn words(self) -> &'static str {
-        match self {
-            Format::Otel => "OpenTelemetry spans",
-            Format::Mlflow => "MLflow traces",
-            Format::Langfuse => "Langfuse observations",
-            Format::Langsmith => "LangSmith runs",
-            Format::Phoenix => "Phoenix spans",
-            Format::Claude => "Claude Code transcripts",
-            Format::Codex => "Codex transcripts",
-            Format::Atif => "agent trajectories (ATIF)",
-            Format::Github => "GitHub Actions jobs",
-            Format::Jobs => "job log",
-            Format::K6 => "k6 results",
-            Format::Locust => "Locust statistics",
-            Format::Vllm => "vLLM benchmark",
-        }
+        self.reader().title
     }
 
-    /// Detects the format of a JSON document from its keys.
-    pub(super) fn of_document(document: &Value) -> Option<Format> {
-        let has = |names: &[&str]| has_field(document, names);
-        let is = |key: &str, value: &str| document.get(key).and_then(Value::as_str) == Some(value);
-        let first = field(document, &["data"]).and_then(|data| data.get(0)).unwrap_or(document);
-        let of_first = |names: &[&str]| has_field(first, names);
-        Some(match () {
-            () if has(&["data.spans"]) => Format::Mlflow,
-            () if has(&["resourceSpans", "resource_spans", "batches", "spans"]) => Format::Otel,
-            () if has(&["schema_version"]) && has(&["steps"]) => Format::Atif,
-            () if has(&["jobs"]) || has(&["run_id"]) && has(&["started_at"]) => Format::Github,
-            () if has(&["request_throughput"]) => Format::Vllm,
-            () if is("type", "session_meta") || has(&["payload"]) => Format::Codex,
-            () if has(&["sessionId"])
-                || has(&["agentType"])
-                || is("type", "file-history-snapshot")
-                || is("type", "summary") =>
-            {
-                Format::Claude
-            }
-            () if has(&["metric"]) && (is("type", "Metric") || is("type", "Point")) => Format::K6,
-            () if has(&["metrics.http_req_duration", "metrics.http_reqs"]) => Format::K6,
-            () if has(&["run_type"]) || has(&["runs"]) => Format::Langsmith,
-            () if of_first(&[
-                "parent_observation_id",
-                "parentObservationId",
-                "usage_details",
-                "usageDetails",
-            ]) =>
-            {
-                Format::Langfuse
-            }
-            () if of_first(&["span_kind"]) => Format::Phoenix,
-            () if of_first(&["context.span_id", "span_id", "spanId"]) => Format::Otel,
-            () if is_job(document) => Format::Jobs,
-            () => return None,
-        })
-    }
-
-    /// Detects the format of a table from its column names. The default is a job log.
-    pub(super) fn of_columns(names: &[String]) -> Format {
-        let has = |wanted: &str| names.iter().any(|name| name.trim().eq_ignore_ascii_case(wanted));
-        match () {
-            () if has("metric_name") && has("metric_value") => Format::K6,
-            () if has("User Count") || has("Request Count") && has("Average Response Time") => Format::Locust,
-            // Locust writes tables of exceptions and failures next to its statistics.
-            () if has("Traceback") && has("Nodes") || has("Occurrences") && has("Error") => Format::Locust,
-            () if has("trace_id") && has("start_time") && has("type") => Format::Langfuse,
-            () if has("run_type") && has("start_time") => Format::Langsmith,
-            () if has("context.span_id") => Format::Phoenix,
-            () => Format::Jobs,
-        }
+    pub(crate) fn reader(self) -> &'static Reader {
+        Reader::named(self.name()).expect("each released format has a reader")
     }
 }

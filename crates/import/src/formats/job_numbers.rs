@@ -30,7 +30,7 @@ struct MarkEvidence {
 }
 
 /// Scans a job log, and returns the decimal mark of each duration column and a note for each guess.
-pub(super) fn decimal_marks(
+pub(crate) fn decimal_marks(
     mut table: Table,
     lines: &mut Lines<'_>,
     named: &[NamedColumn],

@@ -14,13 +14,31 @@ use ceiling_tables::internal::TableDefect;
 use ceiling_tables::internal::excerpt;
 
 use super::event_log::EventLog;
+use super::fields::entries;
 use super::job_columns::{Columns, JobColumn, NamedColumn};
 use super::job_names::{JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
+use super::json_jobs::{JobKeys, is_job};
 use super::lifecycle::Lifecycle;
+use super::{Reader, Tables};
 use crate::clock::{Clock, Instant, slash_date_prefix};
+use crate::input::advance;
 use crate::record::{LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
 use crate::runs::JobLink;
+
+pub(super) const READER: &Reader = &Reader {
+    fits: |document, options| {
+        entries(document, &["jobs"]).first().is_some_and(|job| is_job(job, &options.columns))
+    },
+    is_generic: true,
+    tables: Tables::Own {
+        is_header: |names, options| is_job_log(names, &options.columns),
+        read: |table, lines, options, record| {
+            read_jobs(table, lines, &options.columns, &options.clock, &options.decimal_marks, record)
+        },
+    },
+    ..Reader::new("jobs", "job log", &[], |_| Box::<JobKeys>::default())
+};
 
 /// A job, independent of the input format.
 #[derive(Clone, Copy, Debug, Default)]
@@ -136,7 +154,7 @@ pub(super) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
 
 /// The order of day and month in a table's dates with slashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Dates {
+pub(crate) enum Dates {
     /// The dates were read in the correct order, or have no slashes.
     AsRead,
     /// The dates start with the day, but were read as starting with the month.
@@ -350,21 +368,4 @@ fn masked_text(text: &str) -> String {
         _ => character,
     };
     excerpt(text).chars().map(masked).collect()
-}
-
-/// Advances to the next row, skipping rows with too few or too many fields.
-pub(super) fn advance(
-    table: &mut Table,
-    lines: &mut Lines<'_>,
-    record: &mut Record,
-) -> Result<bool, TableDefect> {
-    loop {
-        match table.advance(lines) {
-            Err(TableDefect::WrongFieldCount { .. }) => {
-                record.read_count += 1;
-                record.skip(LeftOut::Unreadable);
-            }
-            advanced => return advanced,
-        }
-    }
 }

@@ -9,12 +9,29 @@ use super::fields::{field, plain_text, text};
 use super::job_columns::{JobColumn, NamedColumn, column_of, duration_ns};
 use super::job_names::{JOB_IDS, PIPELINE, USUAL_NAMES};
 use super::jobs::{Job, add_job, link};
+use super::{Parser, ReadOptions, Reader};
 use crate::clock::{Clock, Instant};
 use crate::record::{Record, id_of};
 
+pub(super) const GITHUB: &Reader = &Reader {
+    is_generic: true,
+    ..Reader::new(
+        "github",
+        "GitHub Actions jobs",
+        &[&["jobs.0.started_at", "jobs.0.completed_at"], &["total_count", "jobs"], &["run_id", "started_at"]],
+        |_| Box::<JobKeys>::default(),
+    )
+};
+
+impl Parser for JobKeys {
+    fn read(&mut self, document: &Value, options: &ReadOptions, record: &mut Record) {
+        add_jobs(document, &options.columns, &options.clock, self, record);
+    }
+}
+
 /// Returns `true` if the document has the timestamps of a job.
-pub(super) fn is_job(document: &Value) -> bool {
-    let fields = JobKeys::default().fields(document, &[]);
+pub(super) fn is_job(document: &Value, named: &[NamedColumn]) -> bool {
+    let fields = JobKeys::default().fields(document, named);
     let has = |column: JobColumn| best_field(&fields, column).is_some();
     (has(JobColumn::Started) || has(JobColumn::Queued)) && (has(JobColumn::Ended) || has(JobColumn::Duration))
 }

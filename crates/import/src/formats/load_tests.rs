@@ -9,8 +9,8 @@ use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
 use super::fields::{field, number, number_of, text};
-use super::jobs::advance;
 use crate::clock::{Clock, parse_unix_ns};
+use crate::input::advance;
 use crate::record::{LeftOut, MeasuredLoad, Record};
 
 /// The quantiles of the response time that are retained.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use ceiling_model::internal::RowKind;
 
 use super::deck::{Deck, SATURATED_RATIO};
+use super::hidden_retries::delayed_ratio;
 use super::labels::Label;
 use super::law::{Law, terms};
 use super::limits::{Evidence, Limit, Response, Subject, is_lagging};
@@ -68,7 +69,10 @@ pub(super) fn of(
     let warnings = [
         overload(deck),
         failures(limits, structure),
-        contention(requests, limits, structure).or_else(|| lag(requests, limits)).map(Caveat::overestimating),
+        retries(requests, limits, structure)
+            .or_else(|| contention(requests, limits, structure))
+            .or_else(|| lag(requests, limits))
+            .map(Caveat::overestimating),
         fall(deck, limits, names),
         shortness(recordings, structure),
         heavy_tail(requests, deck, limits),
@@ -115,6 +119,27 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
     })
 }
 
+fn is_limited(model: Label, limits: &[Limit]) -> bool {
+    limits
+        .iter()
+        .any(|limit| matches!(&limit.subject, Subject::Models { labels, .. } if labels.contains(&model)))
+}
+
+fn retries(requests: &Requests, limits: &[Limit], structure: &Structure) -> Option<Caveat> {
+    let mut unlimited = structure.models().filter(|model| !is_limited(model.label, limits));
+    let (model, ratio) = unlimited.find_map(|model| Some((model, delayed_ratio(requests, model.label)?)))?;
+    let what = format!(
+        "under load, {:.0} % of the calls of `{}` took much longer than their tokens explain. The likely cause is retries \
+         inside the client library after a limit has rejected them, so the scenario may overestimate the capacity",
+        100.0 * ratio,
+        model.name
+    );
+    Some(Caveat::warning(
+        what,
+        "record the HTTP requests as spans too, or import again with `--set provider.concurrency=N`",
+    ))
+}
+
 /// Warns if some spans, or the gaps, take longer under load although all known waits are removed.
 fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> Option<Caveat> {
     let mut leaves: BTreeMap<Label, Vec<u32>> = BTreeMap::new();
@@ -145,10 +170,8 @@ fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> O
         .map(|(label, nodes)| (*label, without_token_effects(requests, nodes)))
         .filter(|(_, times)| is_material(times, least_ns));
     let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| is_material(times, least_ns / 10.0));
-    let is_unlimited_model = |label: Label| {
-        let covers = |limit: &Limit| matches!(&limit.subject, Subject::Models { labels, .. } if labels.contains(&label));
-        structure.models().any(|model| model.label == label) && !limits.iter().any(covers)
-    };
+    let is_unlimited_model =
+        |label: Label| structure.models().any(|model| model.label == label) && !is_limited(label, limits);
     let slowdowns = of_leaves.chain(of_gaps).filter_map(|(label, times)| {
         let least = if is_unlimited_model(label) { BATCH_SLOWDOWN_MIN } else { contention::SLOWDOWN_MIN };
         Some((label, contention::slowdown(times, least)?))

@@ -8,7 +8,7 @@ use ceiling_model::internal::RowKind;
 use super::labels::{Label, Labels};
 use super::tree::TreeBuilder;
 use crate::ImportError;
-use crate::record::Record;
+use crate::record::{LeftOut, Record};
 use crate::recording::Recording;
 use crate::sample::Sample;
 use crate::workflow::{self, Workflow};
@@ -102,8 +102,8 @@ impl Requests {
     pub(super) fn of(record: &mut Record) -> Result<(Requests, Vec<Recording>), ImportError> {
         crate::users::join_conversations(record);
         let spans = workflow::prepared_spans(record);
-        let mut details = std::mem::take(&mut record.details);
-        details.sort_unstable_by_key(|detail| (detail.trace, detail.id));
+        record.sort_details();
+        let details = std::mem::take(&mut record.details);
         let is_multiple =
             |tick: &i64| spans.iter().all(|span| span.start_ns % tick == 0 && span.end_ns % tick == 0);
         let tick_ns =
@@ -117,6 +117,7 @@ impl Requests {
             requests.last_workflow(trace.len())
         });
         record.names = names;
+        (0..builder.duplicate_count()).for_each(|_| record.skip(LeftOut::Twice));
         drop((spans, details));
         let recordings = workflow::recordings_of(workflows, record);
         let recordings: Vec<Recording> = recordings.into_iter().flat_map(Recording::split_at_pause).collect();

@@ -3,12 +3,14 @@
 //! Instrumentations describe the same work with different spans. This module drops the spans that only repeat others,
 //! decides which are agents, and derives the order of siblings from their times.
 
+use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
 
+use super::call_spans::resolve_call;
 use super::labels::{Label, Noun};
 use super::requests::{Node, Outcome, Request, Requests};
 use crate::record::{Detail, Name, Names, Span, SpanKind};
@@ -27,15 +29,16 @@ pub(super) struct TreeBuilder<'a> {
     details: &'a [Detail],
     /// The names of the spans that are usually very short.
     minor: BTreeSet<Name>,
+    duplicate_count: Cell<u64>,
 }
 
 /// A span with its children.
-struct Branch {
-    span: Span,
-    detail: Detail,
-    children: Vec<Branch>,
+pub(super) struct Branch {
+    pub(super) span: Span,
+    pub(super) detail: Detail,
+    pub(super) children: Vec<Branch>,
     /// Whether it is or contains a model call.
-    has_calls: bool,
+    pub(super) has_calls: bool,
 }
 
 /// Where a branch stands in its tree.
@@ -63,7 +66,12 @@ impl<'a> TreeBuilder<'a> {
             (*all, *long) = (*all + 1, *long + usize::from(span.end_ns - span.start_ns >= MINOR_NS));
         }
         let minor = counts.into_iter().filter(|(_, (all, long))| 10 * long < *all).map(|(name, _)| name);
-        TreeBuilder { details, minor: minor.collect() }
+        TreeBuilder { details, minor: minor.collect(), duplicate_count: Cell::new(0) }
+    }
+
+    /// The number of spans that were a second report of a model call.
+    pub(super) fn duplicate_count(&self) -> u64 {
+        self.duplicate_count.get()
     }
 
     /// Adds the request of a trace, which is sorted by span ID and has a span without a known parent.
@@ -102,12 +110,14 @@ impl<'a> TreeBuilder<'a> {
         let from = by_parent.partition_point(|(id, _)| *id < parent);
         let own = by_parent[from..].iter().take_while(|(id, _)| *id == parent && depth < DEPTH_MAX);
         let branch = |(_, span): &(Option<u64>, &Span)| {
-            let found =
-                self.details.binary_search_by_key(&(span.trace, span.id), |detail| (detail.trace, detail.id));
-            let detail = found.map_or_else(|_| Detail::default(), |index| self.details[index]);
             let mut children = self.branches(by_parent, Some(span.id), depth + 1);
             children.retain(|child| !self.is_part_of_gap(child, span));
-            Branch::new(**span, detail, without_wrappers(children))
+            let (mut span, mut detail, mut children) =
+                (**span, Detail::of(span, self.details), without_wrappers(children));
+            if span.kind == SpanKind::Model && resolve_call(&mut span, &mut detail, &mut children) {
+                self.duplicate_count.set(self.duplicate_count.get() + 1);
+            }
+            Branch::new(span, detail, children)
         };
         own.map(branch).collect()
     }
@@ -123,23 +133,6 @@ impl<'a> TreeBuilder<'a> {
 
 impl Branch {
     fn new(mut span: Span, detail: Detail, mut children: Vec<Branch>) -> Branch {
-        if span.kind == SpanKind::Model {
-            // A call's own HTTP requests, and a second report of it, are not further work.
-            let is_work = |child: &&Branch| {
-                child.has_calls || matches!(child.span.kind, SpanKind::Tool | SpanKind::Agent)
-            };
-            match children.iter().filter(is_work).collect::<Vec<_>>()[..] {
-                [] => children.clear(),
-                [only] if only.span.kind == SpanKind::Model && span.tokens != (0, 0) => children.clear(),
-                _ => {
-                    // Some instrumentations put the tools that a call has requested inside its span.
-                    if !children.iter().any(|child| child.has_calls) {
-                        children.push(Branch::call_beside(span, detail, &children));
-                    }
-                    (span.kind, span.name) = (SpanKind::Other, Name::NONE);
-                }
-            }
-        }
         for child in &children {
             span.start_ns = span.start_ns.min(child.span.start_ns);
         }
@@ -150,19 +143,6 @@ impl Branch {
         children.sort_by_key(|child| (child.span.start_ns, child.span.end_ns));
         let has_calls = span.kind == SpanKind::Model || children.iter().any(|child| child.has_calls);
         Branch { span, detail, children, has_calls }
-    }
-
-    /// The part of a model call before or after `tools`, whichever is longer.
-    fn call_beside(span: Span, detail: Detail, tools: &[Branch]) -> Branch {
-        let first_ns =
-            tools.iter().map(|tool| tool.span.start_ns).fold(span.end_ns, i64::min).max(span.start_ns);
-        let last_ns =
-            tools.iter().map(|tool| tool.span.end_ns).fold(span.start_ns, i64::max).min(span.end_ns);
-        let span = match first_ns - span.start_ns >= span.end_ns - last_ns {
-            true => Span { end_ns: first_ns, ..span },
-            false => Span { start_ns: last_ns, ..span },
-        };
-        Branch { span, detail, children: Vec::new(), has_calls: true }
     }
 
     /// A root for the spans of a trace that has none.
@@ -285,12 +265,16 @@ fn classify(
     let is_remote = span.service != place.service;
     // LangGraph calls the model node of every agent `agent`.
     let is_model_node = place.agent != Label::NONE && !place.is_top && names.text(span.name) == "agent";
+    let is_graph_agent = detail.is_graph_node
+        && branch.has_calls
+        && place.agent == Label::NONE
+        && !["agent", "model", "tools"].contains(&names.text(span.name));
     let agent = match span.kind {
         SpanKind::Model => return (RowKind::Model, label(Noun::Model, or_own(detail.model)), place.agent),
         SpanKind::Tool => return (RowKind::Tool, label(Noun::Tool, or_own(span.tool)), place.agent),
         SpanKind::Agent if !is_model_node => Some(label(Noun::Agent, or_own(span.agent))),
         SpanKind::Workflow if span.agent != Name::NONE => Some(label(Noun::Agent, span.agent)),
-        SpanKind::Other if place.is_phase => Some(label(Noun::Agent, span.name)),
+        SpanKind::Other if place.is_phase || is_graph_agent => Some(label(Noun::Agent, span.name)),
         _ => None,
     };
     let is_new = agent.is_some_and(|agent| !(place.is_top || place.is_only && agent == place.agent));

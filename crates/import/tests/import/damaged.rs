@@ -3,8 +3,10 @@
 use ceiling_import::Import;
 use ceiling_report::session::Study;
 
+use crate::conformance::{protobuf, workbook, zstd};
 use crate::generator::Rng;
 use crate::helpers::Files;
+use crate::known_system::{documents, json_lines};
 use crate::samples;
 
 const REPLACEMENTS: [&str; 10] =
@@ -28,9 +30,13 @@ fn imports_successfully(bytes: &[u8]) -> bool {
 fn corrupted_input_gives_a_valid_scenario_or_an_error() {
     let mut rng = Rng(6);
     let mut below = |limit: usize| (rng.uniform() * limit as f64) as usize;
-    for sample in samples::records() {
+    let all = documents(1, 2);
+    let (otlp, rows) = (&all[0].1, &all[9].1);
+    let packed = [protobuf(otlp, false), protobuf(otlp, true), zstd(&json_lines(rows)), workbook(rows)];
+    let of_formats = all.iter().map(|(_, documents)| json_lines(documents).into_bytes());
+    for sample in samples::records().into_iter().chain(of_formats).chain(packed) {
         assert!(imports_successfully(&sample), "{}", String::from_utf8_lossy(&sample));
-        for _ in 0..150 {
+        for _ in 0..100 {
             let mut bytes = sample.clone();
             for _ in 0..=below(3) {
                 let start = below(bytes.len());

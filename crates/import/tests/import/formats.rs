@@ -6,20 +6,6 @@ use ceiling_import::{Import, Imported, System};
 
 use crate::helpers::{Files, found, imported};
 
-/// Generates ten workflows, one minute apart, in which a helper works for 2 s and 3 s alternately. `span` formats a
-/// span from its trace, ID, parent ID, and start and end in milliseconds.
-fn spans(span: impl Fn(u32, u32, Option<u32>, (i64, i64)) -> String) -> Vec<String> {
-    let of_workflow = |number: u32| {
-        let at_ms = i64::from(number) * 60_000;
-        let took_ms = 2_000 + i64::from(number % 2) * 1_000;
-        [
-            span(number, 1, None, (at_ms, at_ms + took_ms + 500)),
-            span(number, 2, Some(1), (at_ms + 100, at_ms + 100 + took_ms)),
-        ]
-    };
-    (0..10).flat_map(of_workflow).collect()
-}
-
 /// Formats the time `ms` milliseconds after noon.
 fn date(ms: i64) -> String {
     let (minute, second) = (ms / 60_000, ms % 60_000 / 1_000);
@@ -30,61 +16,6 @@ fn date(ms: i64) -> String {
 fn solve_s(imported: &Imported) -> f64 {
     let (_, seconds) = imported.system.times().next().expect("a step was timed");
     seconds.mean().expect("it has times").mean
-}
-
-#[test]
-fn all_tracing_formats_give_the_same_durations() {
-    let langfuse = spans(|trace, id, parent, (from_ms, until_ms)| {
-        let (kind, parent) =
-            parent.map_or(("SPAN", "null".to_owned()), |one| ("AGENT", format!("\"{trace}-{one}\"")));
-        format!(
-            r#"{{"id":"{trace}-{id}","trace_id":"{trace}","parent_observation_id":{parent},"type":"{kind}","name":"helper","start_time":"{}Z","end_time":"{}Z"}}"#,
-            date(from_ms),
-            date(until_ms)
-        )
-    });
-    let langsmith = spans(|trace, id, parent, (from_ms, until_ms)| {
-        let (kind, parent) =
-            parent.map_or(("chain", "null".to_owned()), |one| ("llm", format!("\"{trace}-{one}\"")));
-        format!(
-            r#"{{"id":"{trace}-{id}","trace_id":"{trace}","parent_run_id":{parent},"run_type":"{kind}","name":"helper","start_time":"{}","end_time":"{}"}}"#,
-            date(from_ms),
-            date(until_ms)
-        )
-    });
-    let phoenix = spans(|trace, id, parent, (from_ms, until_ms)| {
-        let (kind, parent) =
-            parent.map_or(("CHAIN", "null".to_owned()), |one| ("AGENT", format!("\"{one}\"")));
-        format!(
-            r#"{{"name":"helper","span_kind":"{kind}","parent_id":{parent},"start_time":"{}+00:00","end_time":"{}+00:00","status_code":"OK","context":{{"trace_id":"{trace}","span_id":"{id}"}}}}"#,
-            date(from_ms),
-            date(until_ms)
-        )
-    });
-    let mlflow = spans(|trace, id, parent, (from_ms, until_ms)| {
-        let (kind, parent) =
-            parent.map_or(("CHAIN", "null".to_owned()), |one| ("AGENT", format!("\"{one}\"")));
-        let at_ns = |ms: i64| (1_780_000_000_000 + ms) * 1_000_000;
-        format!(
-            r#"{{"trace_id":"{trace}","span_id":"{id}","parent_span_id":{parent},"name":"helper","start_time_unix_nano":{},"end_time_unix_nano":{},"attributes":{{"mlflow.spanType":"\"{kind}\""}}}}"#,
-            at_ns(from_ms),
-            at_ns(until_ms)
-        )
-    });
-    let mlflow: Vec<String> = mlflow
-        .chunks(2)
-        .map(|spans| format!(r#"{{"info":{{}},"data":{{"spans":[{}]}}}}"#, spans.join(",")))
-        .collect();
-    for (format_name, text) in [
-        ("Langfuse observations", langfuse.join("\n")),
-        ("LangSmith runs", format!("[{}]", langsmith.join(","))),
-        ("Phoenix spans", format!("[\n{}\n]", phoenix.join(",\n"))),
-        ("MLflow traces", mlflow.join("\n")),
-    ] {
-        let imported = imported(text);
-        assert_eq!(imported.record.formats, [format_name]);
-        assert!((solve_s(&imported) - 3.0).abs() < 1e-9, "{format_name}: {}", imported.scenario.text);
-    }
 }
 
 #[test]

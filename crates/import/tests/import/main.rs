@@ -1,18 +1,22 @@
 //! Tests that an import recovers the known parameters of a recorded system, in every format.
 
+mod conformance;
 mod correlation;
 mod daily_load;
 mod damaged;
 mod desk;
+mod detection;
 mod false_limits;
 mod formats;
 mod generator;
 mod helpers;
 mod job_logs;
+mod known_system;
 mod limits;
 mod office_log;
 mod runs;
 mod samples;
+mod span_cases;
 mod spans;
 mod stragglers;
 mod tools;

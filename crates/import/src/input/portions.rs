@@ -3,6 +3,7 @@
 //!
 //! This limits memory use: a parsed document takes about nine times the size of its text.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 use super::documents::Scanner;
@@ -19,7 +20,17 @@ pub(super) fn portions(text: &[u8], bytes_max: usize) -> Vec<Portion> {
 /// Returns the keys that lead to spans or jobs from an object under the key `outer`.
 fn keys_below(outer: &str) -> &'static [&'static str] {
     match outer {
-        "" => &["resourceSpans", "resource_spans", "batches", "spans", "data", "runs", "jobs"],
+        "" => &[
+            "resourceSpans",
+            "resource_spans",
+            "batches",
+            "spans",
+            "data",
+            "runs",
+            "jobs",
+            "observations",
+            "traces",
+        ],
         "resourceSpans" | "resource_spans" | "batches" => {
             &["scopeSpans", "scope_spans", "instrumentationLibrarySpans"]
         }
@@ -27,6 +38,9 @@ fn keys_below(outer: &str) -> &'static [&'static str] {
         _ => &[],
     }
 }
+
+/// The list of spans or jobs is sought among this many members of an object.
+const MEMBER_COUNT_MAX: usize = 1_000;
 
 struct Divider<'t> {
     text: &'t [u8],
@@ -53,7 +67,7 @@ impl Divider<'_> {
         if whole.len() <= self.bytes_max || self.text[whole.start] != b'{' {
             return None;
         }
-        let items = self.items(whole);
+        let items: Vec<Range<usize>> = self.items(whole).take(2 * MEMBER_COUNT_MAX).collect();
         let index = (1..items.len()).step_by(2).max_by_key(|index| items[*index].len())?;
         let written: String = serde_json::from_slice(&self.text[items[index - 1].clone()]).ok()?;
         let key = keys_below(outer).iter().find(|key| **key == written)?;
@@ -74,25 +88,26 @@ impl Divider<'_> {
 
     /// Returns the ranges of a list's elements, or of an object's alternating keys and values, without surrounding
     /// whitespace.
-    fn items(&self, whole: &Range<usize>) -> Vec<Range<usize>> {
-        let (mut scanner, mut from, mut items) = (Scanner::default(), whole.start + 1, Vec::new());
+    fn items(&self, whole: &Range<usize>) -> impl Iterator<Item = Range<usize>> {
+        let (mut scanner, mut from) = (Scanner::default(), whole.start + 1);
         scanner.step(b'{');
-        for at in whole.start + 1..whole.end {
-            if matches!(self.text[at], b',' | b':' | b']' | b'}') && scanner.is_outermost() {
-                let item = self.text[from..at].trim_ascii_start();
-                let start = at - item.len();
-                items.push(start..start + item.trim_ascii_end().len());
-                from = at + 1;
-            }
+        (whole.start + 1..whole.end).filter_map(move |at| {
+            let ends_item = matches!(self.text[at], b',' | b':' | b']' | b'}') && scanner.is_outermost();
             scanner.step(self.text[at]);
-        }
-        items
+            ends_item.then(|| {
+                let item = self.text[std::mem::replace(&mut from, at + 1)..at].trim_ascii_start();
+                at - item.len()..at - item.len() + item.trim_ascii_end().len()
+            })
+        })
     }
 }
 
 /// Concatenates the ranges of a portion.
-pub(super) fn joined(text: &[u8], portion: Portion) -> Vec<u8> {
-    portion.into_iter().map(|range| &text[range]).collect::<Vec<&[u8]>>().concat()
+pub(super) fn joined<'t>(text: &'t [u8], portion: &Portion) -> Cow<'t, [u8]> {
+    match &portion[..] {
+        [only] => Cow::Borrowed(&text[only.clone()]),
+        ranges => ranges.iter().map(|range| &text[range.clone()]).collect::<Vec<&[u8]>>().concat().into(),
+    }
 }
 
 #[cfg(test)]
@@ -103,7 +118,7 @@ mod tests {
 
     fn divided(document: &Value) -> Vec<Value> {
         let text = format!("{document:#}").into_bytes();
-        let parsed = |portion| serde_json::from_slice(&joined(&text, portion)).expect("it is JSON");
+        let parsed = |portion| serde_json::from_slice(&joined(&text, &portion)).expect("it is JSON");
         portions(&text, 1_000).into_iter().map(parsed).collect()
     }
 

@@ -24,6 +24,8 @@ struct Resource {
 
 #[derive(Deserialize)]
 struct Scope {
+    #[serde(default)]
+    scope: Value,
     spans: Vec<Span>,
 }
 
@@ -50,7 +52,10 @@ pub(super) fn parsed(line: &str) -> Option<Value> {
     let export: Export =
         line.starts_with("{\"resourceSpans\"").then(|| serde_json::from_str(line).ok())??;
     let scope = |scope: Scope| {
-        object([("spans", scope.spans.into_iter().map(|span| Value::Object(span.0)).collect())])
+        object([
+            ("scope", scope.scope),
+            ("spans", scope.spans.into_iter().map(|span| Value::Object(span.0)).collect()),
+        ])
     };
     let resource = |one: Resource| {
         object([("resource", one.resource), ("scopeSpans", one.scope_spans.into_iter().map(scope).collect())])

@@ -1,8 +1,7 @@
 //! Reads the JSON documents of a file one at a time. A document may be on one line, span several lines, or be an
 //! element of a top-level array.
 
-use ceiling_tables::internal::LineError;
-use ceiling_tables::internal::Lines;
+use ceiling_tables::internal::{LineError, Lines};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
@@ -10,16 +9,20 @@ use super::otlp_line;
 use super::portions::{Portion, joined, portions};
 
 /// The maximum size of a document, in bytes. The whole text of a document is held in memory.
-pub(crate) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
+pub(super) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
+/// The most values that are parsed at once. Each takes up to 200 bytes.
+pub(super) const VALUE_COUNT_MAX: usize = 4_000_000;
 /// Documents larger than this are parsed in portions.
 const PORTION_BYTES_MAX: usize = 1 << 20;
 
 /// A streaming reader of JSON documents.
-pub(super) struct Documents<'l, 'bytes> {
-    lines: &'l mut Lines<'bytes>,
+pub(super) struct Documents<'bytes> {
+    lines: Lines<'bytes>,
     /// The current line, and the number of its bytes that have been consumed.
     line: Vec<u8>,
     at: usize,
+    /// The number of the line on which the current document starts.
+    first_line: u64,
     /// The text of the current large document, and its remaining portions.
     large: Vec<u8>,
     portions: std::vec::IntoIter<Portion>,
@@ -28,17 +31,39 @@ pub(super) struct Documents<'l, 'bytes> {
 /// The result of reading the next document.
 #[derive(Debug)]
 pub(super) enum Next {
-    /// A parsed document.
     Document(Value),
-    /// Invalid or truncated JSON.
-    Broken,
+    Broken(Broken),
     /// The end of the file.
     End,
 }
 
-impl<'l, 'bytes> Documents<'l, 'bytes> {
-    pub(super) fn new(lines: &'l mut Lines<'bytes>) -> Self {
-        Documents { lines, line: Vec::new(), at: 0, large: Vec::new(), portions: Vec::new().into_iter() }
+/// Text that is no usable document.
+#[derive(Debug)]
+pub(super) struct Broken {
+    pub(super) line: u64,
+    pub(super) flaw: Flaw,
+}
+
+#[derive(Debug)]
+pub(super) enum Flaw {
+    /// The parser's description of the error. It quotes nothing.
+    Syntax(String),
+    Truncated,
+    NotJson,
+    /// A backslash and an `n` stand between two documents.
+    EscapedLineBreak,
+    TooLarge,
+}
+
+impl<'bytes> Documents<'bytes> {
+    pub(super) fn new(lines: Lines<'bytes>) -> Self {
+        let portions = Vec::new().into_iter();
+        Documents { lines, line: Vec::new(), at: 0, first_line: 0, large: Vec::new(), portions }
+    }
+
+    /// The number of the line on which the latest document starts.
+    pub(super) fn line(&self) -> u64 {
+        self.first_line
     }
 
     /// Reads the next document.
@@ -47,29 +72,30 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
             return Ok(portion);
         }
         self.large = Vec::new();
-        let mut text: Vec<u8> = Vec::new();
-        let mut scanner = Scanner::default();
+        let (mut text, mut scanner) = (Vec::new(), Scanner::default());
         loop {
             if self.at == self.line.len() {
-                if !self.lines.advance()? {
-                    return Ok(if text.is_empty() { Next::End } else { Next::Broken });
+                let starts_line = self.lines.is_terminated();
+                if !self.lines.advance_in_parts()? {
+                    return Ok(if text.is_empty() { Next::End } else { self.unfinished(&text) });
                 }
-                let line = self.lines.text();
-                if let Some(document) = whole(&line).filter(|_| scanner.open.is_empty()) {
+                if let Some(document) = text.is_empty().then(|| whole(self.lines.bytes())).flatten() {
+                    self.first_line = self.lines.line();
                     return Ok(Next::Document(document));
                 }
-                self.line = line.into_owned().into_bytes();
-                self.line.push(b'\n');
-                self.at = 0;
-                if scanner.is_truncated_before(&self.line) {
-                    return Ok(Next::Broken);
+                (self.line, self.at) = (self.lines.bytes().to_vec(), 0);
+                self.line.extend(self.lines.is_terminated().then_some(b'\n'));
+                if starts_line && scanner.is_truncated_before(&self.line) {
+                    return Ok(self.unfinished(&text));
                 }
+            }
+            if text.is_empty() {
+                self.first_line = self.lines.line();
             }
             let from = self.at;
             while self.at < self.line.len() {
-                let byte = self.line[self.at];
                 self.at += 1;
-                match scanner.step(byte) {
+                match scanner.step(self.line[self.at - 1]) {
                     Step::Within => (),
                     Step::Ends => {
                         text.extend_from_slice(&self.line[from..self.at]);
@@ -77,16 +103,21 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
                     }
                     // Skip the rest of the line, which is not JSON either.
                     Step::NotJson => {
+                        let is_escaped = from > 0 && self.line[from..].starts_with(b"\\n{");
                         self.at = self.line.len();
-                        return Ok(Next::Broken);
+                        return Ok(self.broken(if is_escaped {
+                            Flaw::EscapedLineBreak
+                        } else {
+                            Flaw::NotJson
+                        }));
                     }
                 }
             }
+            if text.len() + self.line.len() > DOCUMENT_BYTES_MAX {
+                return Ok(self.broken(Flaw::TooLarge));
+            }
             if !scanner.open.is_empty() {
                 text.extend_from_slice(&self.line[from..]);
-            }
-            if text.len() > DOCUMENT_BYTES_MAX {
-                return Err(LineError::TooLong);
             }
         }
     }
@@ -95,20 +126,50 @@ impl<'l, 'bytes> Documents<'l, 'bytes> {
     fn begin(&mut self, mut text: Vec<u8>) -> Next {
         text.drain(..text.iter().position(|byte| *byte == b'{').unwrap_or(0));
         if text.len() <= PORTION_BYTES_MAX {
-            return parsed(&text);
-        }
-        if serde_json::from_slice::<IgnoredAny>(&text).is_err() {
-            return Next::Broken;
+            return self.parsed(&text);
         }
         text.shrink_to_fit();
+        if let Err(error) = serde_json::from_slice::<IgnoredAny>(&text) {
+            return self.invalid(&error);
+        }
         self.portions = portions(&text, PORTION_BYTES_MAX).into_iter();
         self.large = text;
-        self.next_portion().unwrap_or(Next::Broken)
+        self.next_portion().unwrap_or(Next::End)
     }
 
     fn next_portion(&mut self) -> Option<Next> {
         let portion = self.portions.next()?;
-        Some(if portion.len() == 1 { parsed(&self.large) } else { parsed(&joined(&self.large, portion)) })
+        Some(self.parsed(&joined(&self.large, &portion)))
+    }
+
+    fn parsed(&self, text: &[u8]) -> Next {
+        let mut scanner = Scanner::default();
+        let mut separators = text.iter().filter(|byte| scanner.is_separator(**byte));
+        if text.len() > VALUE_COUNT_MAX && separators.nth(VALUE_COUNT_MAX).is_some() {
+            return self.broken(Flaw::TooLarge);
+        }
+        // Text in another encoding than UTF-8 keeps its structure and its numbers.
+        value_of(&String::from_utf8_lossy(text)).map_or_else(|error| self.invalid(&error), Next::Document)
+    }
+
+    /// The reason why a document has no end: a missing quote or bracket, or else a truncation.
+    fn unfinished(&self, text: &[u8]) -> Next {
+        let error = serde_json::from_slice::<IgnoredAny>(text.trim_ascii_end()).err();
+        error
+            .filter(serde_json::Error::is_syntax)
+            .map_or_else(|| self.broken(Flaw::Truncated), |error| self.invalid(&error))
+    }
+
+    fn invalid(&self, error: &serde_json::Error) -> Next {
+        let cause = error.to_string().replace(&format!(" at line {}", error.line()), " at");
+        Next::Broken(Broken {
+            line: self.first_line + (error.line() as u64).max(1) - 1,
+            flaw: Flaw::Syntax(cause),
+        })
+    }
+
+    fn broken(&self, flaw: Flaw) -> Next {
+        Next::Broken(Broken { line: self.first_line, flaw })
     }
 }
 
@@ -137,6 +198,12 @@ impl Scanner {
     /// Returns `true` if the scanner is directly inside the outermost bracket, and not inside a string.
     pub(super) fn is_outermost(&self) -> bool {
         self.open.len() == 1 && !self.is_quoted
+    }
+
+    /// Scans a byte, and returns whether a further value may follow it.
+    fn is_separator(&mut self, byte: u8) -> bool {
+        self.step(byte);
+        !self.is_quoted && matches!(byte, b',' | b'[' | b'{')
     }
 
     pub(super) fn step(&mut self, byte: u8) -> Step {
@@ -173,13 +240,29 @@ impl Scanner {
 }
 
 /// The document of a line that is exactly one. Most lines are, and they need no scan.
-fn whole(line: &str) -> Option<Value> {
-    let is_candidate = line.len() <= PORTION_BYTES_MAX && line.starts_with('{') && line.ends_with('}');
-    is_candidate.then(|| otlp_line::parsed(line).or_else(|| serde_json::from_str(line).ok()))?
+fn whole(line: &[u8]) -> Option<Value> {
+    let is_candidate = line.len() <= PORTION_BYTES_MAX && line.starts_with(b"{") && line.ends_with(b"}");
+    let line = is_candidate.then(|| std::str::from_utf8(line).ok())??;
+    otlp_line::parsed(line).or_else(|| value_of(line).ok())
 }
 
-fn parsed(text: &[u8]) -> Next {
-    serde_json::from_slice(text).map_or(Next::Broken, Next::Document)
+/// Parses JSON. An integer of more than 64 bits, such as a trace ID, becomes a string, so that it is not rounded.
+fn value_of(text: &str) -> serde_json::Result<Value> {
+    let is_long = |digits: &[u8]| digits.len() >= 20 && digits[0].is_ascii_digit();
+    let runs = || text.as_bytes().chunk_by(|one, other| one.is_ascii_digit() && other.is_ascii_digit());
+    if !runs().any(is_long) {
+        return serde_json::from_str(text);
+    }
+    let (mut scanner, mut quoted, mut runs) =
+        (Scanner::default(), Vec::with_capacity(text.len()), runs().peekable());
+    while let Some(run) = runs.next() {
+        let is_integer = is_long(run) && !scanner.is_quoted && scanner.last == b':';
+        let quote: &[u8] =
+            if is_integer && !matches!(runs.peek(), Some([b'.' | b'e' | b'E'])) { b"\"" } else { b"" };
+        [quote, run, quote].iter().for_each(|part| quoted.extend_from_slice(part));
+        scanner.step(run[0]);
+    }
+    serde_json::from_slice(&quoted)
 }
 
 #[cfg(test)]
@@ -187,13 +270,12 @@ mod tests {
     use super::*;
 
     fn documents(text: &str) -> Vec<String> {
-        let mut lines = Lines::new(Box::new(text.as_bytes()));
-        let mut documents = Documents::new(&mut lines);
+        let mut documents = Documents::new(Lines::new(Box::new(text.as_bytes())));
         let mut found = Vec::new();
         loop {
             match documents.advance().expect("memory can be read") {
                 Next::Document(value) => found.push(value.to_string()),
-                Next::Broken => found.push("broken".to_owned()),
+                Next::Broken(_) => found.push("broken".to_owned()),
                 Next::End => return found,
             }
         }
@@ -210,6 +292,13 @@ mod tests {
         ] {
             assert_eq!(documents(text), expected, "{text}");
         }
+    }
+
+    #[test]
+    fn a_long_integer_keeps_its_digits() {
+        let long = "1".repeat(37);
+        let text = format!(r#"{{"a": {long},"b":"x:{long}","c":0.{long}}}"#);
+        assert_eq!(documents(&text), [format!(r#"{{"a":"{long}","b":"x:{long}","c":0.1111111111111111}}"#)]);
     }
 
     #[test]

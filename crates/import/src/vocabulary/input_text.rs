@@ -4,9 +4,12 @@
 
 use serde_json::{Map, Value};
 
-use super::fields::{Attributes, field};
+use super::attributes::Attributes;
+use crate::formats::fields::field;
 
-const ATTRIBUTES: [&str; 7] = [
+const ATTRIBUTES: [&str; 9] = [
+    "ai.prompt",
+    "user_prompt",
     "input.value",
     "gen_ai.input.messages",
     "traceloop.entity.input",
@@ -46,10 +49,10 @@ const IGNORED_KEYS: [&str; 20] = [
 const STRUCTURED: [&str; 6] = ["{\"", "{'", "[{", "[[", "[\"", "['"];
 
 /// The text of a span's input, if it has one.
-pub(super) fn of_span(span: &Value, attributes: &Attributes<'_>) -> Option<String> {
+pub(super) fn of_span(own: Option<&Value>, attributes: &Attributes<'_>) -> Option<String> {
     match attributes.get(&ATTRIBUTES) {
         Some(input) => of_value(&input),
-        None => field(span, &["input", "inputs"]).and_then(of_value).or_else(|| numbered(attributes)),
+        None => own.and_then(of_value).or_else(|| numbered(attributes)),
     }
 }
 
@@ -123,8 +126,7 @@ mod tests {
     use super::*;
 
     fn text(attributes: &Value) -> Option<String> {
-        let span = json!({ "attributes": attributes });
-        of_span(&span, &Attributes::of(&span)).map(|text| text.trim().to_owned())
+        of_span(None, &Attributes::of(Some(attributes))).map(|text| text.trim().to_owned())
     }
 
     #[test]

@@ -1,0 +1,112 @@
+//! Reads the rows of a table with the reader of its format.
+
+use ceiling_tables::internal::{Lines, Table, TableDefect};
+use serde_json::Value;
+
+use super::containers::Content;
+use super::detection::is_header;
+use super::file_error::FileError;
+use crate::clock::slash_date_prefix;
+use crate::formats::fields::decoded;
+use crate::formats::{Dates, ReadOptions, Reader, Tables, decimal_marks};
+use crate::record::{LeftOut, Record, Span};
+
+/// Reads a table. If its dates have slashes, it may be read again with the day first.
+pub(super) fn read(
+    reader: &Reader,
+    content: &mut dyn Content,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), FileError> {
+    let mut options = options.clone();
+    if reader.name == "jobs" {
+        let mut lines = Lines::new(content.open()?);
+        let table = open(reader, &mut lines, &options)?;
+        let (marks, notes) = decimal_marks(table, &mut lines, &options.columns, &options.clock);
+        options.decimal_marks = marks;
+        record.notes.extend(notes.into_iter().filter(|_| !record.is_anonymous));
+    }
+    let before = (record.spans.len(), record.read_count, record.left_out.clone());
+    let mut read = |options: &ReadOptions| -> Result<(Dates, i64), FileError> {
+        record.spans.truncate(before.0);
+        (record.read_count, record.left_out) = (before.1, before.2.clone());
+        let mut lines = Lines::new(content.open()?);
+        let table = open(reader, &mut lines, options)?;
+        let dates = match reader.tables {
+            Tables::Own { read, .. } => read(table, &mut lines, options, record)?,
+            _ => read_objects(reader, table, &mut lines, options, record)?,
+        };
+        Ok((dates, length_ns(&record.spans[before.0..])))
+    };
+    let (dates, month_first_ns) = read(&options)?;
+    if dates == Dates::AsRead {
+        return Ok(());
+    }
+    let (_, day_first_ns) =
+        read(&ReadOptions { clock: options.clock.clone().with_day_first(), ..options.clone() })?;
+    // Reading days as months spreads the dates out, so choose the order that gives the shorter time range.
+    if dates == Dates::Unclear && month_first_ns < day_first_ns {
+        read(&options)?;
+    }
+    Ok(())
+}
+
+fn open(reader: &Reader, lines: &mut Lines<'_>, options: &ReadOptions) -> Result<Table, TableDefect> {
+    Table::open(lines, |names| is_header(reader, names, options).then(|| (0..names.len()).collect()))
+}
+
+/// The time from the first start to the last end.
+fn length_ns(spans: &[Span]) -> i64 {
+    let first_ns = spans.iter().map(|span| span.start_ns).min().unwrap_or(0);
+    spans.iter().map(|span| span.end_ns).max().unwrap_or(0) - first_ns
+}
+
+/// Converts each row to the JSON object that the format's parser reads.
+fn read_objects(
+    reader: &Reader,
+    mut table: Table,
+    lines: &mut Lines<'_>,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<Dates, TableDefect> {
+    let (names, mut parser, mut dates) = (table.names().to_vec(), (reader.parser)(""), None);
+    while advance(&mut table, lines, record)? {
+        let mut value = |name: &str, text: &str| {
+            match slash_date_prefix(text).filter(|_| name.to_lowercase().contains("time")) {
+                Some((13.., _)) => dates = Some(Dates::DayFirst),
+                Some((_, 13..)) => dates = Some(Dates::AsRead),
+                Some(_) => dates = dates.or(Some(Dates::Unclear)),
+                None => (),
+            }
+            let is_number = text.bytes().all(|byte| byte.is_ascii_digit() || b",.".contains(&byte));
+            match text {
+                "" | "null" | "NULL" | "None" | "nan" | "NaN" | "NaT" => Value::Null,
+                _ if is_number => table.decimals().number(text).unwrap_or(text.into()).into(),
+                _ => decoded(text).unwrap_or_else(|| text.into()),
+            }
+        };
+        let fields =
+            names.iter().enumerate().map(|(index, name)| (name.trim(), value(name, table.field(index))));
+        parser.read(&fields.collect(), options, record);
+    }
+    parser.finish(record);
+    Ok(dates.unwrap_or(Dates::AsRead))
+}
+
+/// Advances to the next row, skipping rows with too few or too many fields.
+pub(crate) fn advance(
+    table: &mut Table,
+    lines: &mut Lines<'_>,
+    record: &mut Record,
+) -> Result<bool, TableDefect> {
+    while record.refusal.is_none() {
+        match table.advance(lines) {
+            Err(TableDefect::WrongFieldCount { .. }) => {
+                record.first_unreadable.get_or_insert_with(|| format!("line {}", lines.line()));
+                record.skip_entry(LeftOut::Unreadable);
+            }
+            advanced => return advanced,
+        }
+    }
+    Ok(false)
+}

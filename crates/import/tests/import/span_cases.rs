@@ -1,0 +1,119 @@
+//! Tests files that tools really write in a way that is easy to misread. `tests/data/cases/README.md` describes them.
+
+use std::path::{Path, PathBuf};
+
+use ceiling_import::{Import, Imported, told};
+
+use crate::helpers::{assert_lacks, assert_near, assert_part, structure};
+
+fn path(root: &str, name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(root).join(name)
+}
+
+fn import(path: PathBuf) -> Result<Imported, String> {
+    Import::default().with_holdout(0.0).run(&[path], &[], "times.csv").map_err(|error| error.to_string())
+}
+
+fn case(name: &str) -> Imported {
+    import(path("tests/data/cases", name)).expect("the case is read")
+}
+
+#[test]
+fn each_case_has_its_requests_and_times() {
+    // The file, its requests, and one of its parts with the count per request and the mean duration.
+    for (name, request_count, part, per_request, mean_s) in [
+        ("spans/llm_beside_agent.json", 1, "Completion", 2.0, 4.48),
+        ("spans/llm_beside_agent.json", 1, "Executor", 1.0, 10.0),
+        ("spans/parent_as_object.json", 1, "solo", 1.0, 3.0),
+        ("spans/parent_as_object.json", 1, "m", 3.0, 0.927),
+        ("spans/handoff_under_workflow.json", 1, "triage", 1.0, 2.0),
+        ("spans/handoff_under_workflow.json", 1, "expert", 1.0, 3.0),
+        ("spans/oi_both.json.gz", 148, "m", 2.0, 0.556),
+        ("spans/oi_langchain.pb.gz", 10, "planner", 1.0, 0.56),
+        ("spans/langfuse_download.json", 1, "writer", 1.0, 3.0),
+        ("transcripts/claude_background.zip", 120, "lead", 1.0, 132.0),
+        ("transcripts/claude_background.zip", 120, "Explore", 1.0, 119.0),
+        ("transcripts/claude_tools.zip", 90, "m", 2.0, 10.0),
+        ("transcripts/codex_item_completed.zip", 120, "model", 3.0, 11.1),
+        ("transcripts/atif.zip", 90, "lead", 1.0, 60.0),
+        ("transcripts/openhands.json", 1, "model", 2.0, 4.0),
+        ("transcripts/openhands.json", 1, "run", 1.0, 1.0),
+    ] {
+        let imported = case(name);
+        assert_eq!(structure(&imported)["requests"], request_count, "{name}");
+        assert_part(&imported, part, "per_request", per_request, 0.0);
+        assert_part(&imported, part, "mean_s", mean_s, 0.01);
+    }
+    for (name, sentence, latency) in
+        [("create_agent.jsonl", "4 requests", "takes 5 s"), ("jaeger.json", "1 request,", "takes 3 s")]
+    {
+        let text = told(&case(&format!("spans/{name}")));
+        assert!(text.contains(sentence) && text.contains(latency), "{text}");
+    }
+    assert_eq!(case("spans/oi_both.json.gz").system.agent_counts(), [6]);
+}
+
+#[test]
+fn each_token_is_counted_once() {
+    for (name, tokens) in
+        [("claude_tools.zip", "42000 input"), ("codex_count_after_output.zip", "66000 input")]
+    {
+        let text = told(&case(&format!("transcripts/{name}")));
+        assert!(text.contains(tokens), "{text}");
+    }
+}
+
+#[test]
+fn retries_inside_spans_are_named_as_the_likely_cause() {
+    let text = told(&case("spans/sdk_retries.json.gz"));
+    assert!(text.contains("capacity unknown") && text.contains("The likely cause is retries"), "{text}");
+}
+
+#[test]
+fn broken_json_is_rejected_with_its_line_and_cause() {
+    for (name, cause) in [
+        ("literal_backslash_n.jsonl", "line 1: JSON documents are separated by the two characters `\\n`"),
+        ("otlp_trailing_comma.json.gz", "line 3565: invalid JSON: trailing comma"),
+    ] {
+        let error = import(path("tests/data/cases/spans", name)).expect_err("the file is broken");
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn private_names_and_formulas_do_not_reach_the_scenario() {
+    for name in ["hosts_in_names", "prompt_in_names", "formula_names"] {
+        let imported = case(&format!("spans/{name}.jsonl.gz"));
+        for text in ["sk-", "SECRET", "secret", ",-2+3", ",=", ",\"="] {
+            assert_lacks(&imported, text);
+            assert!(!imported.scenario.table.contains(text), "{name}: {text}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ../shared"]
+fn large_cases_equal_their_controls_with_public_data() {
+    let shared = |name: &str| import(path("../shared", name));
+    let span_case = |name: &str| shared(&format!("cases/spans/{name}.gz")).expect("the case is read");
+    let summary = |imported: &Imported| told(imported).lines().skip(2).take(2).collect::<String>();
+    let control = summary(&span_case("otel.jsonl"));
+    assert!(control.contains("12 users") && control.contains("2.00 model calls"), "{control}");
+    let names = "langfuse_ui.csv langfuse_ui.jsonl langfuse_api_v2.json langfuse_blob.jsonl mlflow.jsonl phoenix.csv \
+                 openllmetry_legacy.jsonl";
+    for name in names.split_whitespace() {
+        let imported = span_case(name);
+        assert_eq!(summary(&imported), control, "{name}");
+        assert!(told(&imported).contains(" 18000 "), "{name}");
+    }
+    let with_http = span_case("retries_with_http.jsonl");
+    assert_near(&with_http, "provider.concurrency", 8.0, 0.0);
+    assert_part(&with_http, "chat", "mean_s", 4.0, 0.02);
+    assert!(told(&span_case("retries_inside.jsonl")).contains("the client library retries"));
+    assert!(shared("cases/spans/doc.json.gz").is_err_and(|error| error.contains("too large")));
+    // 8,493 calls and 63 subagents.
+    assert_eq!(
+        shared("servers/weka_sessions").expect("the sessions are read").record.counts(),
+        "8556 read, 8556 used"
+    );
+}
