@@ -45,6 +45,12 @@ pub(super) enum CliCommand {
         #[arg(long)]
         force: bool,
     },
+    /// Record the traces of a running application.
+    ///
+    /// Receives OpenTelemetry spans over OTLP/HTTP, and writes them without prompts and answers. Sets the
+    /// OTEL_EXPORTER_OTLP_* variables for COMMAND, and exits with its exit code if it fails.
+    #[command(after_help = super::record::EXAMPLE)]
+    Record(super::record::RecordOptions),
     /// Say whether a system holds at a target load, and at what cost.
     ///
     /// Reads recordings or a scenario. Prints the verdict, the headroom of each limit, latency and cost today and at the

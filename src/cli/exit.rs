@@ -18,6 +18,7 @@ pub(super) const CODES: &str = concat!(
     "  97  no comparable baseline, or the new results lack some of its cells\n",
     "  98  regression against the baseline\n",
     "  99  an expectation failed or has no data, or the verdict of a plan is not yes\n",
+    " 126  `ceiling record` cannot start its command (127 if it is not found)\n",
     " 130  interrupted by Ctrl-C with no runs cached (143 for SIGTERM)",
 );
 
@@ -28,6 +29,7 @@ pub(super) const RESUMABLE: i32 = 75;
 #[derive(Debug)]
 pub(super) struct Failure {
     kind: FailureKind,
+    code: u8,
     message: String,
     help: Option<String>,
     /// Whether the message already includes locations, carets and hints.
@@ -98,6 +100,16 @@ impl Failure {
         Self::new(FailureKind::Expectation, message)
     }
 
+    /// The command that `ceiling record` ran has failed with `code`, and has reported that itself.
+    pub(super) fn of_command(code: u8) -> Self {
+        Self::invalid("").rendered().with_code(code)
+    }
+
+    /// Replaces the exit code with that of another program.
+    pub(super) fn with_code(self, code: u8) -> Self {
+        Failure { code, ..self }
+    }
+
     /// Marks the message as complete: it already includes locations, carets and hints.
     pub(super) fn rendered(self) -> Self {
         Failure { is_rendered: true, ..self }
@@ -114,7 +126,8 @@ impl Failure {
     }
 
     fn new(kind: FailureKind, message: impl Display) -> Self {
-        Failure { kind, message: message.to_string(), help: None, is_rendered: false, may_be_intended: false }
+        let (code, message) = (kind as u8, message.to_string());
+        Failure { kind, code, message, help: None, is_rendered: false, may_be_intended: false }
     }
 
     /// Prints the message on stderr and returns the exit code.
@@ -131,7 +144,7 @@ impl Failure {
         if matches!(self.kind, FailureKind::Internal | FailureKind::Property) && !self.may_be_intended {
             eprint(BUG);
         }
-        self.kind as u8
+        self.code
     }
 }
 

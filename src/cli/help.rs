@@ -11,7 +11,7 @@ use super::arguments::Arguments;
 
 /// The headings and their commands, in the order of the help.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Everyday commands", &["init", "plan", "run", "find", "explain", "import", "report"]),
+    ("Everyday commands", &["init", "record", "plan", "run", "find", "explain", "import", "report"]),
     ("Scenarios and inspection", &["check", "show", "list", "trace", "watch"]),
     ("CI and reproducibility", &["compare", "reproduce", "exit-codes"]),
     ("Batch systems", &["cell", "merge"]),

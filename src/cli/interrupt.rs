@@ -45,15 +45,20 @@ pub(super) fn handle_signals_as_pid_1() {
     }
 }
 
+/// Undoes [`handle_signals_as_pid_1`], for a command that handles the signals itself.
+pub(super) fn stop_exiting_silently() {
+    if let Some(exits_silently) = EXITS_SILENTLY.get() {
+        exits_silently.store(false, Ordering::Relaxed);
+    }
+}
+
 impl Interrupt {
     /// Starts handling signals.
     pub(super) fn listen() -> Result<Self, Failure> {
         let state = Arc::new(Mutex::new(State::default()));
         let mut signals = Signals::new([SIGINT, SIGTERM])
             .map_err(|error| Failure::input_output(format!("cannot listen for signals: {error}")))?;
-        if let Some(exits_silently) = EXITS_SILENTLY.get() {
-            exits_silently.store(false, Ordering::Relaxed);
-        }
+        stop_exiting_silently();
         let shared = Arc::clone(&state);
         std::thread::spawn(move || {
             if let Some(signal) = signals.forever().next() {

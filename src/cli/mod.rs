@@ -35,6 +35,7 @@ mod output;
 mod overwrite;
 mod plan;
 mod progress;
+mod record;
 mod recordings;
 mod replacement_warning;
 mod report;
@@ -95,6 +96,7 @@ fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> exit::Outcome
         CliCommand::Show(options) => show::show(&options),
         CliCommand::Init { file, example, force } => init::init(file.as_deref(), example.as_deref(), force),
         CliCommand::Import(options) => import::import(&options),
+        CliCommand::Record(options) => record::record(&options),
         CliCommand::Verify(options) => verify::verify(&options),
         CliCommand::Fuzz(options) => fuzz::fuzz(&options),
         CliCommand::Find(options) => find::find(&options),

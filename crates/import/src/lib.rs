@@ -80,7 +80,11 @@ pub use self::system::System;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::formats::{SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute};
+    pub use crate::formats::{
+        SIGNATURE_ATTRIBUTE, input_signature, is_model_call, is_rate_limit, is_read_attribute,
+    };
+    pub use crate::privacy::without_free_text;
+    pub use crate::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 }
 
 /// The minimum number of workflows for which a holdout is split off.

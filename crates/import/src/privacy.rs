@@ -1,12 +1,23 @@
 //! Removes private data from span names, which often contain addresses, files, queries or prompts.
 
-use super::record::Names;
+use super::record::{Names, id_of};
 
 /// A name with more words is treated as free text, and dropped entirely.
 const WORDS_MAX: usize = 6;
 const CHARACTERS_MAX: usize = 60;
 /// A word of a script without spaces is treated as free text if it has more characters.
 const UNSPACED_COUNT_MAX: usize = 8;
+/// A longer word is no name of a model or a function.
+const WORD_BYTES_MAX: usize = 200;
+/// The words that start a span name, and whether a name of several words may follow.
+const OPERATIONS: [(&str, bool); 6] = [
+    ("chat", false),
+    ("text_completion", false),
+    ("execute_tool", false),
+    ("execute_task", true),
+    ("invoke_agent", true),
+    ("invoke_workflow", true),
+];
 /// The words that instrumentations put before or after a dot.
 const KINDS: [&str; 6] = ["agent", "chain", "llm", "task", "tool", "workflow"];
 /// The suffixes that identify a host name with only one dot.
@@ -34,6 +45,38 @@ pub(super) fn public_span_name(name: &str) -> Option<String> {
     })
 }
 
+/// Replaces the part of a name or an ID that may be a prompt, a key or an email address with a hash, for a recording.
+///
+/// Different names stay different. Hosts and paths remain, because the import needs them to tell models and processes
+/// apart. It truncates a name no later than at the hash.
+pub fn without_free_text(name: &str) -> String {
+    let all: Vec<&str> = name.split_whitespace().collect();
+    let operation = OPERATIONS.into_iter().find(|(operation, _)| all.first() == Some(operation));
+    let (operation_words, words) = all.split_at(usize::from(operation.is_some()));
+    let count_max = match operation {
+        Some(("execute_tool", _)) => 1,
+        Some((_, false)) if words.len() > 1 => 0,
+        _ if words.len() > WORDS_MAX || name.trim_end().ends_with('?') => 0,
+        _ => WORDS_MAX,
+    };
+    let public: Vec<&str> =
+        words.iter().copied().take(count_max).take_while(|word| !is_free_text(word)).collect();
+    if public.len() == words.len() {
+        return name.to_owned();
+    }
+    let hash = format!("id={:016x}", id_of(&words.join(" ")));
+    [operation_words, &public, &[&hash]].concat().join(" ")
+}
+
+fn is_free_text(word: &str) -> bool {
+    let is_email = word.split_once('@').is_some_and(|(user, host)| !user.is_empty() && host.contains('.'));
+    is_email
+        || word.len() > WORD_BYTES_MAX
+        || word.contains(['=', '?', '"', '\''])
+        || word.split(['/', ':']).any(is_key)
+        || is_unspaced_text(word)
+}
+
 fn truncated(name: &str, is_private: impl Fn(&str) -> bool) -> Option<String> {
     let words = name.split(|character: char| character.is_whitespace() || character.is_control());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
@@ -47,14 +90,21 @@ fn is_private(word: &str) -> bool {
     let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
     let has_domain =
         bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || ends_host_or_file(last));
-    let is_text = word.chars().filter(|character| is_unspaced(*character)).count() > UNSPACED_COUNT_MAX;
-    let is_key = bare.starts_with("sk-")
-        || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric));
-    is_key
+    is_key(word)
         || word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\''])
         || has_port
         || has_domain
-        || is_text
+        || is_unspaced_text(word)
+}
+
+fn is_key(word: &str) -> bool {
+    let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
+    bare.starts_with("sk-")
+        || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric))
+}
+
+fn is_unspaced_text(word: &str) -> bool {
+    word.chars().filter(|character| is_unspaced(*character)).count() > UNSPACED_COUNT_MAX
 }
 
 /// Returns `true` for a known suffix, or for any two letters, which may be a country domain or a source file extension.
@@ -97,6 +147,26 @@ mod tests {
         for name in ["agent.plan", "chat model-4.1"] {
             assert_eq!(public_span_name(name).as_deref(), Some(name));
         }
+    }
+
+    #[test]
+    fn a_recording_keeps_names_but_not_free_text() {
+        for name in
+            ["chat openai/gpt-4o", "claude-3@2024", "invoke_agent Senior Analyst", "ai.generateText", ""]
+        {
+            assert_eq!(without_free_text(name), name);
+        }
+        for (name, start) in [
+            ("invoke_agent Write a summary of the file of Ann", "invoke_agent "),
+            ("chat tell me more", "chat "),
+            ("execute_tool search Ann", "execute_tool search "),
+            ("mail ann@example.com now", "mail "),
+            ("Is Ann ill?", ""),
+            ("sk-abc", ""),
+        ] {
+            assert_eq!(without_free_text(name).split_once("id=").map(|(start, _)| start), Some(start));
+        }
+        assert_ne!(without_free_text("ann@example.com"), without_free_text("bob@example.com"));
     }
 
     #[test]

@@ -20,6 +20,7 @@ mod tree;
 use ceiling_scenario::internal::RepetitionFile;
 
 pub(crate) use self::caveats::Caveat;
+pub use self::caveats::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 use self::deck::Deck;
 pub(crate) use self::limits::GivenLimits;
 use self::limits::{Limit, Subject};

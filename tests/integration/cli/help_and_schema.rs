@@ -11,7 +11,8 @@ use super::{GOOD, Sandbox, names_in, repo_path};
 
 const TRACE: &str = "tests/data/azure_llm_synthetic.csv";
 const MOONCAKE: &str = "tests/data/mooncake_synthetic.jsonl";
-const SUBCOMMANDS: [&str; 17] = [
+const SUBCOMMANDS: [&str; 18] = [
+    "record",
     "run",
     "find",
     "fuzz",
@@ -44,6 +45,7 @@ fn exit_codes_lists_the_documented_codes() {
      97  no comparable baseline, or the new results lack some of its cells
      98  regression against the baseline
      99  an expectation failed or has no data, or the verdict of a plan is not yes
+    126  `ceiling record` cannot start its command (127 if it is not found)
     130  interrupted by Ctrl-C with no runs cached (143 for SIGTERM)
     ");
 }

@@ -38,6 +38,8 @@ mod pipes;
 mod plan;
 mod precision;
 mod readme_command;
+#[cfg(unix)]
+mod record;
 mod reproduce;
 mod run;
 mod run_cache;

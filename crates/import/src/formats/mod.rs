@@ -37,7 +37,9 @@ use self::jobs::{Dates, advance, is_job_log, read_jobs};
 use self::json_jobs::{JobKeys, add_jobs};
 use self::load_tests::{Requests, add_k6, add_vllm, read_k6, read_locust};
 use self::spans::add_spans;
-pub use self::spans::{SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute};
+pub use self::spans::{
+    SIGNATURE_ATTRIBUTE, input_signature, is_model_call, is_rate_limit, is_read_attribute,
+};
 use self::transcripts::Transcripts;
 pub(crate) use self::transcripts::join_subagents;
 use self::user_ids::add_user_ids;

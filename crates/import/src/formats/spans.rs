@@ -290,6 +290,11 @@ pub fn input_signature(span: &Value) -> Option<String> {
     Some(problem.to_string())
 }
 
+/// Returns `true` if a span of OTLP JSON is a model call.
+pub fn is_model_call(span: &Value) -> bool {
+    kind(span, &Attributes::of(span), &text(span, &["name"]).unwrap_or_default()) == SpanKind::Model
+}
+
 /// Returns `true` if the import reads the attribute `name`, for another purpose than to compare inputs.
 pub fn is_read_attribute(name: &str) -> bool {
     let others = [

@@ -14,9 +14,10 @@ use crate::contention::{self, Timed};
 use crate::recording::Recording;
 use crate::sample::Sample;
 
-/// A recording is too short if it has fewer requests, or lasts fewer mean latencies.
-const REQUEST_COUNT_MIN: usize = 100;
-const LATENCY_COUNT_MIN: f64 = 10.0;
+/// A recording is too short if it has fewer requests.
+pub const REQUEST_COUNT_MIN: usize = 100;
+/// A recording is too short if it lasts fewer mean latencies.
+pub const LATENCY_COUNT_MIN: f64 = 10.0;
 /// The interval of a mean needs this many values per squared skewness (Cochran, Sampling Techniques, 1977, 2.15).
 const COUNT_PER_SQUARED_SKEWNESS: f64 = 25.0;
 /// A smaller skewness is no heavy tail: an exponential distribution has 2.

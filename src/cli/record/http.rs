@@ -1,0 +1,222 @@
+//! Reads HTTP/1.1 requests from a connection, and writes the responses.
+//!
+//! `tiny_http` does not fit here. It has no timeouts, and allocates the declared length of a body that it discards.
+
+use std::io::{self, BufRead, Read, Write};
+
+/// The largest request body, before and after decompression.
+pub(super) const BODY_BYTES_MAX: u64 = 64 << 20;
+const HEAD_BYTES_MAX: u64 = 64 << 10;
+const HEADER_COUNT_MAX: usize = 128;
+
+/// Why a request is not accepted. The message never quotes the request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Rejection {
+    pub(super) status: u16,
+    pub(super) message: String,
+}
+
+/// Why a request could not be read.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum ReadError {
+    /// The client closed the connection, or stalled.
+    Disconnected,
+    Rejected(Rejection),
+}
+
+/// The request line and the headers.
+#[derive(Debug)]
+pub(super) struct Head {
+    pub(super) method: String,
+    /// The path without the query.
+    pub(super) path: String,
+    is_version_1_1: bool,
+    /// Names and values in lowercase.
+    headers: Vec<(String, String)>,
+}
+
+impl Rejection {
+    pub(super) fn new(status: u16, message: impl Into<String>) -> Self {
+        Rejection { status, message: message.into() }
+    }
+
+    pub(super) fn too_large() -> Self {
+        let mib = BODY_BYTES_MAX >> 20;
+        Rejection::new(413, format!("the body exceeds {mib} MiB; lower OTEL_BSP_MAX_EXPORT_BATCH_SIZE"))
+    }
+}
+
+impl From<io::Error> for ReadError {
+    fn from(_: io::Error) -> Self {
+        ReadError::Disconnected
+    }
+}
+
+impl From<Rejection> for ReadError {
+    fn from(rejection: Rejection) -> Self {
+        ReadError::Rejected(rejection)
+    }
+}
+
+fn malformed(message: &str) -> ReadError {
+    Rejection::new(400, message).into()
+}
+
+impl Head {
+    pub(super) fn read(reader: &mut impl BufRead) -> Result<Head, ReadError> {
+        // The first byte of a TLS handshake.
+        if reader.fill_buf()?.first() == Some(&0x16) {
+            return Err(malformed("the client uses TLS; use an http:// endpoint"));
+        }
+        let (mut bytes, mut reader) = (Vec::new(), reader.take(HEAD_BYTES_MAX));
+        loop {
+            if reader.read_until(b'\n', &mut bytes)? == 0 {
+                let too_long = Rejection::new(431, "the headers are too long");
+                return Err(if reader.limit() == 0 { too_long.into() } else { ReadError::Disconnected });
+            }
+            if bytes.starts_with(b"PRI * HTTP/2") {
+                return Err(malformed("the client uses gRPC or HTTP/2; use the OTLP/HTTP exporter"));
+            }
+            let mut headers = [httparse::EMPTY_HEADER; HEADER_COUNT_MAX];
+            let mut request = httparse::Request::new(&mut headers);
+            if request
+                .parse(&bytes)
+                .map_err(|_| malformed("the request is not valid HTTP/1.1"))?
+                .is_complete()
+            {
+                return Ok(Head::of(&request));
+            }
+        }
+    }
+
+    fn of(request: &httparse::Request<'_, '_>) -> Head {
+        let lowercase = |header: &httparse::Header<'_>| {
+            (header.name.to_lowercase(), String::from_utf8_lossy(header.value).trim().to_lowercase())
+        };
+        Head {
+            method: request.method.unwrap_or_default().to_owned(),
+            path: request.path.and_then(|target| target.split('?').next()).unwrap_or_default().to_owned(),
+            is_version_1_1: request.version == Some(1),
+            headers: request.headers.iter().map(lowercase).collect(),
+        }
+    }
+
+    pub(super) fn header(&self, name: &str) -> Option<&str> {
+        self.headers.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
+    }
+
+    pub(super) fn keeps_alive(&self) -> bool {
+        self.is_version_1_1 && !self.header("connection").is_some_and(|value| value.contains("close"))
+    }
+
+    /// Reads the body that follows this head. Writes to `writer` only if the client waits for permission to send it.
+    pub(super) fn read_body(
+        &self,
+        reader: &mut impl BufRead,
+        writer: &mut impl Write,
+    ) -> Result<Vec<u8>, ReadError> {
+        let length = match (self.header("transfer-encoding"), self.header("content-length")) {
+            (Some("chunked"), _) => None,
+            (Some(_), _) => return Err(Rejection::new(501, "the only transfer encoding is chunked").into()),
+            (None, length) => {
+                Some(length.unwrap_or("0").parse().map_err(|_| malformed("Content-Length is not a number"))?)
+            }
+        };
+        if length.is_some_and(|length| length > BODY_BYTES_MAX) {
+            return Err(Rejection::too_large().into());
+        }
+        if self.header("expect") == Some("100-continue") {
+            writer.write_all(b"HTTP/1.1 100 Continue\r\n\r\n")?;
+        }
+        let mut body = Vec::new();
+        match length {
+            Some(length) => append(reader, length, &mut body)?,
+            None => append_chunks(reader, &mut body)?,
+        }
+        Ok(body)
+    }
+}
+
+fn append(reader: &mut impl BufRead, length: u64, body: &mut Vec<u8>) -> Result<(), ReadError> {
+    if length > BODY_BYTES_MAX - body.len() as u64 {
+        return Err(Rejection::too_large().into());
+    }
+    let read = reader.take(length).read_to_end(body)?;
+    if read as u64 == length { Ok(()) } else { Err(ReadError::Disconnected) }
+}
+
+fn append_chunks(reader: &mut impl BufRead, body: &mut Vec<u8>) -> Result<(), ReadError> {
+    let invalid = || malformed("the chunked encoding is invalid");
+    loop {
+        let Ok(httparse::Status::Complete((_, length))) = httparse::parse_chunk_size(&line(reader)?) else {
+            return Err(invalid());
+        };
+        if length == 0 {
+            // Trailers end with an empty line.
+            while line(reader)? != b"\r\n" {}
+            return Ok(());
+        }
+        append(reader, length, body)?;
+        if line(reader)? != b"\r\n" {
+            return Err(invalid());
+        }
+    }
+}
+
+fn line(reader: &mut impl BufRead) -> Result<Vec<u8>, ReadError> {
+    let mut line = Vec::new();
+    reader.take(HEAD_BYTES_MAX).read_until(b'\n', &mut line)?;
+    if line.is_empty() { Err(ReadError::Disconnected) } else { Ok(line) }
+}
+
+/// The bytes of a response.
+pub(super) fn response(status: u16, content_type: &str, body: &[u8], keeps_alive: bool) -> Vec<u8> {
+    let (phrase, extra) = match status {
+        200 => ("OK", ""),
+        404 => ("Not Found", ""),
+        405 => ("Method Not Allowed", "Allow: POST\r\n"),
+        413 => ("Content Too Large", ""),
+        415 => ("Unsupported Media Type", ""),
+        431 => ("Request Header Fields Too Large", ""),
+        501 => ("Not Implemented", ""),
+        503 => ("Service Unavailable", "Retry-After: 1\r\n"),
+        _ => ("Bad Request", ""),
+    };
+    let (length, connection) = (body.len(), if keeps_alive { "keep-alive" } else { "close" });
+    let head = format!(
+        "HTTP/1.1 {status} {phrase}\r\nContent-Type: {content_type}\r\nContent-Length: {length}\r\n\
+         Connection: {connection}\r\n{extra}\r\n"
+    );
+    [head.as_bytes(), body].concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use ceiling_tables::internal::mutations;
+
+    use super::*;
+
+    const CHUNKED: &[u8] =
+        b"POST /v1/traces?a HTTP/1.1\r\nTransfer-Encoding: Chunked\r\n\r\n2;x=y\r\nab\r\n1\r\nc\r\n0\r\nT: 1\r\n\r\n";
+
+    fn body(mut bytes: &[u8]) -> Result<Vec<u8>, ReadError> {
+        Head::read(&mut bytes)?.read_body(&mut bytes, &mut io::sink())
+    }
+
+    #[test]
+    fn chunks_may_have_extensions_and_trailers() {
+        assert_eq!(body(CHUNKED), Ok(b"abc".to_vec()));
+    }
+
+    #[test]
+    fn a_request_that_is_cut_anywhere_has_no_body() {
+        assert_eq!((0..CHUNKED.len()).find(|length| body(&CHUNKED[..*length]).is_ok()), None);
+    }
+
+    #[test]
+    fn a_damaged_request_never_yields_more_than_was_sent() {
+        for bytes in mutations(CHUNKED, 1, 2000) {
+            assert!(body(&bytes).unwrap_or_default().len() < bytes.len());
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! The OTLP/HTTP server. Each connection has a thread, and an export is acknowledged only after it is on disk.
+
+use std::io::{self, BufRead, BufReader, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::Duration;
+
+use ceiling_report::report::reason;
+
+use super::POLL_INTERVAL;
+use super::http::{self, Head, ReadError, Rejection};
+use super::otlp::{self, Encoding};
+use super::redaction::{Privacy, redact};
+use super::tally::Tally;
+use super::trace_file::{Batch, TraceFile};
+
+/// How long a client may stall in the middle of a request.
+const STALL_MAX: Duration = Duration::from_secs(30);
+/// How long the end of a recording waits for the requests that have begun.
+const GRACE: Duration = Duration::from_secs(2);
+
+/// The state that the connections share.
+pub(super) struct Receiver {
+    privacy: Privacy,
+    /// `None` once the recording has ended.
+    file: Mutex<Option<TraceFile>>,
+    tally: Mutex<Tally>,
+    /// The number of requests that have begun and have no response yet.
+    open_count: AtomicUsize,
+}
+
+impl Receiver {
+    pub(super) fn start(listener: TcpListener, file: TraceFile, privacy: Privacy) -> Arc<Receiver> {
+        let file = Mutex::new(Some(file));
+        let receiver = Arc::new(Receiver { privacy, file, tally: Mutex::default(), open_count: 0.into() });
+        let shared = Arc::clone(&receiver);
+        thread::spawn(move || {
+            for stream in listener.incoming() {
+                let receiver = Arc::clone(&shared);
+                let serving =
+                    stream.and_then(|stream| thread::Builder::new().spawn(move || receiver.serve(&stream)));
+                // Descriptors or threads have run out. The client retries.
+                if let Err(error) = serving {
+                    shared.tally().warn(format!("cannot accept a connection: {}", reason(&error)));
+                    thread::sleep(POLL_INTERVAL);
+                }
+            }
+        });
+        receiver
+    }
+
+    pub(super) fn tally(&self) -> MutexGuard<'_, Tally> {
+        self.tally.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Ends the recording, and returns the final counts. Later exports get the status 503.
+    pub(super) fn close(&self) -> Tally {
+        for _ in 0..GRACE.as_millis() / POLL_INTERVAL.as_millis() {
+            thread::sleep(POLL_INTERVAL);
+            if self.open_count.load(Ordering::SeqCst) == 0 {
+                break;
+            }
+        }
+        drop(self.file.lock().unwrap_or_else(PoisonError::into_inner).take());
+        let mut tally = self.tally();
+        if self.open_count.load(Ordering::SeqCst) > 0 {
+            tally.warn("the recording ended in the middle of an export".to_owned());
+        }
+        tally.clone()
+    }
+
+    fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
+        stream.set_write_timeout(Some(STALL_MAX))?;
+        let mut reader = BufReader::new(stream);
+        loop {
+            // An idle connection stays open: closing it could cross an export, which some clients would not repeat.
+            stream.set_read_timeout(None)?;
+            if reader.fill_buf()?.is_empty() {
+                return Ok(());
+            }
+            stream.set_read_timeout(Some(STALL_MAX))?;
+            self.open_count.fetch_add(1, Ordering::SeqCst);
+            let keeps_alive = self.answer(&mut reader, &mut stream);
+            self.open_count.fetch_sub(1, Ordering::SeqCst);
+            if !keeps_alive? {
+                // Closing with unread input resets the connection, and the client might not see the response.
+                stream.shutdown(Shutdown::Write)?;
+                return io::copy(&mut reader, &mut io::sink()).map(drop);
+            }
+        }
+    }
+
+    /// Answers one request, and returns whether the connection stays open.
+    fn answer(&self, reader: &mut impl BufRead, writer: &mut impl Write) -> io::Result<bool> {
+        let (head, result) = match Head::read(reader) {
+            Ok(head) => {
+                let result = self.export(&head, reader, writer);
+                (Some(head), result)
+            }
+            Err(error) => (None, Err(error)),
+        };
+        let encoding = head.as_ref().and_then(encoding_of).unwrap_or(Encoding::Protobuf);
+        // A browser or a health check sends no spans, so its failure is no loss.
+        let is_export =
+            head.as_ref().is_none_or(|head| head.method == "POST" && other_signal(head).is_none());
+        let (status, body) = match result {
+            Ok(invalid_count) => (200, encoding.success(invalid_count)),
+            Err(ReadError::Rejected(Rejection { status, message })) => {
+                if is_export && status != 503 {
+                    self.tally().reject(&message);
+                }
+                (status, encoding.failure(&message))
+            }
+            Err(ReadError::Disconnected) => {
+                if is_export && head.is_some() {
+                    self.tally().warn("a client stopped in the middle of an export".to_owned());
+                }
+                return Ok(false);
+            }
+        };
+        let keeps_alive = status == 200 && head.as_ref().is_some_and(Head::keeps_alive);
+        let body = if head.is_some_and(|head| head.method == "HEAD") { &[][..] } else { &body };
+        writer.write_all(&http::response(status, encoding.content_type(), body, keeps_alive))?;
+        Ok(keeps_alive)
+    }
+
+    /// Reads and stores an export. Returns the number of its spans that are invalid.
+    fn export(
+        &self,
+        head: &Head,
+        reader: &mut impl BufRead,
+        writer: &mut impl Write,
+    ) -> Result<usize, ReadError> {
+        let (encoding, is_gzip) = negotiate(head)?;
+        let mut body = head.read_body(reader, writer)?;
+        if let Some(signal) = other_signal(head) {
+            self.tally().other_signals.insert(signal);
+            return Ok(0);
+        }
+        if is_gzip {
+            body = otlp::decompressed(&body)?;
+        }
+        let mut resources = encoding.decode(&body)?;
+        drop(body);
+        let invalid_count = otlp::remove_invalid(&mut resources);
+        if !resources.is_empty() {
+            redact(&mut resources, self.privacy);
+            self.store(&Batch::of(&resources))?;
+        }
+        if invalid_count > 0 {
+            self.tally().reject(otlp::INVALID_IDS);
+        }
+        Ok(invalid_count)
+    }
+
+    fn store(&self, batch: &Batch<'_>) -> Result<(), Rejection> {
+        // The lock is held until the batch is counted, so that the final counts match the file.
+        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
+        let file = file.as_mut().ok_or_else(|| Rejection::new(503, "the recording has ended"))?;
+        match file.append(batch.lines.as_bytes()) {
+            Ok(()) => {
+                self.tally().add(batch);
+                Ok(())
+            }
+            Err(error) => {
+                self.tally().add_unwritten(batch, reason(&error));
+                Err(Rejection::new(503, format!("cannot write the spans: {}", reason(&error))))
+            }
+        }
+    }
+}
+
+/// Checks the path, the method and the content headers. Returns the encoding, and whether the body is compressed.
+fn negotiate(head: &Head) -> Result<(Encoding, bool), Rejection> {
+    if head.path != "/v1/traces" && other_signal(head).is_none() {
+        return Err(Rejection::new(404, "the path is unknown; send spans to /v1/traces"));
+    }
+    if head.method != "POST" {
+        return Err(Rejection::new(405, "the method must be POST"));
+    }
+    let encoding = encoding_of(head).ok_or_else(|| {
+        Rejection::new(415, "Content-Type must be application/x-protobuf or application/json")
+    })?;
+    match head.header("content-encoding") {
+        None | Some("" | "identity") => Ok((encoding, false)),
+        Some("gzip") => Ok((encoding, true)),
+        Some(_) => Err(Rejection::new(415, "the only compression is gzip")),
+    }
+}
+
+fn encoding_of(head: &Head) -> Option<Encoding> {
+    Encoding::of(head.header("content-type")?)
+}
+
+/// The name of the signal, if the request has metrics or logs. These are acknowledged and discarded.
+fn other_signal(head: &Head) -> Option<&'static str> {
+    ["metrics", "logs"].into_iter().find(|signal| head.path.strip_prefix("/v1/") == Some(signal))
+}

@@ -1,0 +1,144 @@
+//! Counts what has arrived, and decides whether it is enough for a forecast.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ceiling_import::internal::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
+use opentelemetry_proto::tonic::trace::v1::{Span, SpanFlags};
+
+use super::otlp::spans;
+use super::trace_file::Batch;
+
+/// Warnings beyond this many different ones are not printed.
+const WARNING_COUNT_MAX: usize = 10;
+
+/// The counts of a recording. They need memory for each request, but not for each span.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Tally {
+    pub(super) span_count: u64,
+    pub(super) call_count: u64,
+    /// The exports that were rejected for good, in whole or in part.
+    pub(super) rejected_count: u64,
+    /// The signals other than traces that have arrived.
+    pub(super) other_signals: BTreeSet<&'static str>,
+    /// Each warning once, in the order of their first occurrence.
+    pub(super) warnings: Vec<String>,
+    /// The latency of each trace whose outermost span has ended.
+    latencies_ns: BTreeMap<u128, u64>,
+    latency_sum_ns: u128,
+    /// The first start and the last end of a request.
+    period_ns: Option<(u64, u64)>,
+    /// The span count of each export that could not be written, by the ID of its first span. A retry removes it.
+    unwritten: BTreeMap<Vec<u8>, u64>,
+    write_error: String,
+}
+
+impl Tally {
+    pub(super) fn add(&mut self, batch: &Batch<'_>) {
+        self.unwritten.remove(&first_id(batch));
+        self.call_count += batch.call_count;
+        for span in spans(batch.resources) {
+            self.span_count += 1;
+            let has_remote_parent = span.flags & SpanFlags::ContextIsRemoteMask as u32 != 0;
+            if has_remote_parent || span.parent_span_id.iter().all(|byte| *byte == 0) {
+                self.add_request(span);
+            }
+        }
+    }
+
+    /// Adds the outermost span of a process. The longest one in a trace is the request.
+    fn add_request(&mut self, span: &Span) {
+        let (start_ns, end_ns) = (span.start_time_unix_nano, span.end_time_unix_nano);
+        let trace = span.trace_id.iter().fold(0, |id, byte| id << 8 | u128::from(*byte));
+        let latency_ns = self.latencies_ns.entry(trace).or_default();
+        let increase_ns = end_ns.saturating_sub(start_ns).saturating_sub(*latency_ns);
+        *latency_ns += increase_ns;
+        self.latency_sum_ns += u128::from(increase_ns);
+        let (first_ns, last_ns) = self.period_ns.unwrap_or((start_ns, end_ns));
+        self.period_ns = Some((first_ns.min(start_ns), last_ns.max(end_ns)));
+    }
+
+    pub(super) fn add_unwritten(&mut self, batch: &Batch<'_>, cause: String) {
+        self.unwritten.insert(first_id(batch), spans(batch.resources).count() as u64);
+        self.warn(format!("cannot write spans: {cause}; the application is asked to send them again"));
+        self.write_error = cause;
+    }
+
+    pub(super) fn reject(&mut self, cause: &str) {
+        self.rejected_count += 1;
+        self.warn(format!("rejected an export: {cause}"));
+    }
+
+    pub(super) fn warn(&mut self, warning: String) {
+        if self.warnings.len() < WARNING_COUNT_MAX && !self.warnings.contains(&warning) {
+            self.warnings.push(warning);
+        }
+    }
+
+    /// The number of spans that could not be written and were not sent again, with the last error.
+    pub(super) fn unwritten(&self) -> Option<(u64, &str)> {
+        (!self.unwritten.is_empty()).then(|| (self.unwritten.values().sum(), self.write_error.as_str()))
+    }
+
+    pub(super) fn counts(&self) -> String {
+        let spans = counted(self.span_count, "span", "spans");
+        let requests = counted(self.latencies_ns.len() as u64, "request", "requests");
+        format!("{spans}, {requests}, {}", counted(self.call_count, "model call", "model calls"))
+    }
+
+    /// What a forecast still needs, by the rule of the import's warning. `None` if there is enough.
+    pub(super) fn shortage(&self) -> Option<String> {
+        let request_count = self.latencies_ns.len();
+        if request_count < REQUEST_COUNT_MIN {
+            return Some(format!("it needs {REQUEST_COUNT_MIN} requests"));
+        }
+        let needed_ns = LATENCY_COUNT_MIN * self.latency_sum_ns as f64 / request_count as f64;
+        let recorded_ns = self.period_ns.map_or(0, |(first_ns, last_ns)| last_ns.saturating_sub(first_ns));
+        ((recorded_ns as f64) < needed_ns)
+            .then(|| format!("it needs {} s ({LATENCY_COUNT_MIN} mean latencies)", (needed_ns / 1e9).ceil()))
+    }
+}
+
+fn first_id(batch: &Batch<'_>) -> Vec<u8> {
+    spans(batch.resources).next().map(|span| span.span_id.clone()).unwrap_or_default()
+}
+
+/// A count with grouped thousands, and its noun.
+pub(super) fn counted(count: u64, singular: &str, plural: &str) -> String {
+    let mut digits = count.to_string();
+    for position in (1..digits.len()).rev().skip(2).step_by(3) {
+        digits.insert(position, ',');
+    }
+    format!("{digits} {}", if count == 1 { singular } else { plural })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Requests of 2 s, which start `gap_ms` apart. Each passes through two processes.
+    fn tally(count: u64, gap_ms: u64) -> Tally {
+        let mut tally = Tally::default();
+        for (index, latency_ms) in (0..count).flat_map(|index| [(index, 500), (index, 2000)]) {
+            tally.add_request(&Span {
+                trace_id: u128::from(index).to_be_bytes().to_vec(),
+                start_time_unix_nano: index * gap_ms * 1_000_000,
+                end_time_unix_nano: (index * gap_ms + latency_ms) * 1_000_000,
+                ..Span::default()
+            });
+        }
+        tally
+    }
+
+    #[test]
+    fn a_forecast_needs_100_requests_and_10_mean_latencies() {
+        assert_eq!(tally(99, 1000).shortage().as_deref(), Some("it needs 100 requests"));
+        assert_eq!(tally(100, 100).shortage().as_deref(), Some("it needs 20 s (10 mean latencies)"));
+        assert_eq!(tally(100, 200).shortage(), None);
+    }
+
+    #[test]
+    fn thousands_are_grouped() {
+        let texts = [1, 999, 1000, 1_234_567].map(|count| counted(count, "span", "spans"));
+        assert_eq!(texts, ["1 span", "999 spans", "1,000 spans", "1,234,567 spans"]);
+    }
+}
