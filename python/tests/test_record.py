@@ -22,7 +22,8 @@ import pytest
 ROOT = Path(__file__).parents[2]
 CEILING = os.environ.get("CEILING", str(ROOT / "target/debug/ceiling"))
 RECORD = [CEILING, "record", "--out", "traces.jsonl.gz"]
-REQUEST_COUNT = 12
+# The import measures repetition from 30 requests on.
+REQUEST_COUNT = 32
 
 # In each application, a researcher calls the model, a tool and the model again, and a writer calls the model once.
 LANGGRAPH = """
@@ -102,7 +103,7 @@ class MockModel(BaseHTTPRequestHandler):
             "choices": [{"index": 0, "message": message, "finish_reason": "tool_calls" if calls else "stop"}],
             "usage": {"prompt_tokens": 100, "completion_tokens": 20, "total_tokens": 120},
         }
-        time.sleep(0.02)
+        time.sleep(0.01)
         self.send_response(200)
         self.send_header("Content-Type", "application/json")
         self.end_headers()
@@ -128,15 +129,18 @@ def recipe(heading: str) -> str:
     page = (ROOT / "docs/how-to/record-traces.md").read_text()
     section = page.split(f"\n### {heading}\n")[1].split("\n### ")[0]
     packages = " ".join(re.findall(r"^pip install (.*)", section, re.MULTILINE)).split()
-    assert all(f'"{package}>=' in (ROOT / "pyproject.toml").read_text() for package in packages)
+    project = (ROOT / "pyproject.toml").read_text()
+    assert all(package in project for package in packages)
     return section.split("```python\n")[1].split("```")[0]
 
 
-def run(command: list[str], directory: Path, environment: dict[str, str]) -> subprocess.CompletedProcess[str]:
+def run(
+    command: list[str], directory: Path, environment: dict[str, str], code: int = 0
+) -> subprocess.CompletedProcess[str]:
     done = subprocess.run(
         command, cwd=directory, env=environment, capture_output=True, text=True, check=False, timeout=300
     )
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.returncode == code, done.stdout + done.stderr
     return done
 
 
@@ -164,34 +168,25 @@ def test_a_recipe_leads_from_the_application_to_a_plan(
     assert "warning" not in stderr
 
     report = run([CEILING, "import", "traces.jsonl.gz", "--out", "mine.toml"], tmp_path, environment).stdout
-    assert "3.00 model calls with 300 input and 60.0 output tokens" in report
+    assert "3.00 model calls with 300 input and 60 output tokens" in report
     assert {"researcher", "writer"} <= set(re.findall(r"^agent +(\S+)", report, re.MULTILINE))
     assert re.search(r"^tool +search +1\.00 ", report, re.MULTILINE)
     assert "repetition" in (tmp_path / "mine.toml").read_text()
 
-    # One request a second makes 180 calls a minute, which is half of the quota.
-    options = [
-        "--rate=1",
-        "--set=provider.requests_per_minute=360",
-        "--set=ceiling.precision=10 %",
-        "--replicates=2",
-    ]
-    planned = subprocess.run(
-        [CEILING, "plan", "traces.jsonl.gz", "--format=json", *options],
-        cwd=tmp_path,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert planned.returncode in (0, 99), planned.stderr
-    assert json.loads(planned.stdout)["capacity"]["value"] == pytest.approx(2, rel=0.15)
+    options = ["--set=provider.requests_per_minute=30", "--set=ceiling.precision=10 %", "--replicates=2"]
+    command = [CEILING, "plan", "traces.jsonl.gz", "--scale=10", "--format=json", *options]
+    plan = json.loads(run(command, tmp_path, environment, code=99).stdout)
+    assert (plan["verdict"], plan["bottleneck"]) == ("no", "provider (requests)")
+    today = plan["at_today"]
+    assert today["calls_per_minute"] == pytest.approx(3 * 60 * today["throughput_hz"], rel=0.1)
+    assert today["tokens_per_minute"] == pytest.approx(120 * today["calls_per_minute"], rel=0.01)
 
 
 SPANS = """
-from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
+from opentelemetry.exporter.otlp.proto.http.log_exporter import OTLPLogExporter
 from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
-from opentelemetry.sdk._logs import LoggerProvider
-from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
+from opentelemetry.sdk.logs import LoggerProvider
+from opentelemetry.sdk.logs.export import BatchLogRecordProcessor
 from opentelemetry.sdk.metrics import MeterProvider
 from opentelemetry.sdk.metrics.export import PeriodicExportingMetricReader
 

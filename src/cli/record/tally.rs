@@ -48,7 +48,7 @@ impl Tally {
     /// Adds the outermost span of a process. The longest one in a trace is the request.
     fn add_request(&mut self, span: &Span) {
         let (start_ns, end_ns) = (span.start_time_unix_nano, span.end_time_unix_nano);
-        let trace = span.trace_id.iter().fold(0, |id, byte| id << 8 | u128::from(*byte));
+        let trace = span.trace_id.iter().fold(0, |id, byte| (id << 8) | u128::from(*byte));
         let latency_ns = self.latencies_ns.entry(trace).or_default();
         let increase_ns = end_ns.saturating_sub(start_ns).saturating_sub(*latency_ns);
         *latency_ns += increase_ns;

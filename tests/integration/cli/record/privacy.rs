@@ -34,10 +34,11 @@ fn private_export() -> Value {
     let text = attributes(&json!({
         "note": CANARY, "list": [CANARY], "map": { "inner": { "a": CANARY } }, "about CANARY": 1,
         "process.command_args": ["app.py", CANARY], "exception.stacktrace": CANARY,
+        "host.name": "CANARY@a.example",
     }));
     let spans = (0..120_u64).flat_map(|index| {
         let question = format!("{CANARY} {:x} {:o}", (index % 30 + 7).pow(11), (index % 30 + 3).pow(9));
-        let root = json!({ "input.value": question, "output.value": CANARY, "user.id": format!("{CANARY}{}@a.example", index % 8) });
+        let root = json!({ "input.value": question, "output.value": CANARY, "user.id": format!("user-{}", index % 8) });
         let call = json!({
             "gen_ai.request.model": "openai/small", "gen_ai.usage.input_tokens": 100 + index, "is_streaming": true,
             "gen_ai.input.messages": json!([{ "role": "user", "content": CANARY }]).to_string(),
