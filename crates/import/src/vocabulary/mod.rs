@@ -18,7 +18,7 @@ pub(crate) use self::attributes::Attributes;
 pub(crate) use self::facts::Facts;
 pub(crate) use self::names::Field;
 pub use self::names::{SIGNATURE_ATTRIBUTE, is_rate_limit, is_read_attribute};
-pub use self::source_span::input_signature;
+pub use self::source_span::{input_signature, is_model_call};
 pub(crate) use self::source_span::{Origin, SourceSpan};
 pub(crate) use self::subagents::Subagents;
 pub(crate) use self::transcript::{Transcript, Transcripts};

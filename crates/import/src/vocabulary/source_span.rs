@@ -8,7 +8,7 @@ use super::attributes::Attributes;
 use super::facts::Facts;
 use super::input_text;
 use super::names::{Field, HOST, SERVICE, kind_of};
-use crate::formats::fields::field;
+use crate::formats::fields::text;
 use crate::record::{Detail, LeftOut, Name, Record, Span, SpanKind, id_of};
 use crate::repetition::Problem;
 
@@ -170,6 +170,15 @@ impl SourceSpan<'_> {
 
 /// The value of [`SIGNATURE_ATTRIBUTE`](super::SIGNATURE_ATTRIBUTE) for a span of OTLP JSON, if the span has an input.
 pub fn input_signature(span: &Value) -> Option<String> {
-    let facts = Facts::of(Attributes::of(field(span, &["attributes"])));
-    Some(SourceSpan { facts, ..SourceSpan::default() }.problem()?.to_string())
+    Some(of_otlp(span).problem()?.to_string())
+}
+
+/// Returns `true` if a span of OTLP JSON is a model call.
+pub fn is_model_call(span: &Value) -> bool {
+    of_otlp(span).kind() == SpanKind::Model
+}
+
+fn of_otlp(span: &Value) -> SourceSpan<'_> {
+    let (name, facts) = (text(span, &["name"]).unwrap_or_default(), Facts::of(Attributes::of(span.get("attributes"))));
+    SourceSpan { name, facts, ..SourceSpan::default() }
 }
