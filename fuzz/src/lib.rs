@@ -6,6 +6,8 @@ use std::sync::LazyLock;
 
 #[path = "../../crates/import/tests/import/samples.rs"]
 mod import_samples;
+#[path = "../../crates/import/tests/import/known_system.rs"]
+mod known_system;
 #[path = "../../tests/integration/readers/reading.rs"]
 mod reading;
 #[path = "../../tests/integration/readers/samples.rs"]
@@ -37,7 +39,11 @@ impl Reader {
             Reader::Table => ("table", samples::tables()),
             Reader::Results => ("results", samples::results()),
             Reader::RunCache => ("run_cache", samples::run_cache()),
-            Reader::Import => ("import", [samples::records(), import_samples::records()].concat()),
+            Reader::Import => {
+                let formats = known_system::documents(1, 2).into_iter();
+                let of_formats = formats.map(|(_, all)| known_system::json_lines(&all).into_bytes()).collect();
+                ("import", [samples::records(), import_samples::records(), of_formats].concat())
+            }
         };
         let corpus = here.join("corpus").join(target);
         fs::create_dir_all(&corpus).expect("the corpus can be written to");

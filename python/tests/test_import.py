@@ -6,6 +6,7 @@ import pandas as pd
 import polars as pl
 import pyarrow as pa
 import pytest
+from pyarrow import parquet
 
 import ceiling
 
@@ -60,3 +61,48 @@ def test_traces_are_replayed_against_a_given_limit() -> None:
     assert "users. Bottleneck: provider (calls)" in imported.study.find().answer
     with pytest.raises(ValueError, match="cannot set this key"):
         ceiling.import_traces(spans, limits={"agents": 4})
+
+
+def spans() -> pd.DataFrame:
+    """Return spans as Langfuse exports them, with the usage in a nested column."""
+    start = pd.Timestamp("2026-03-02 08:00", tz="UTC")
+    rows = [
+        {
+            "id": f"{request}-{kind}",
+            "trace_id": str(request),
+            "parent_observation_id": f"{request}-AGENT" if kind == "GENERATION" else None,
+            "type": kind,
+            "name": "lead" if kind == "AGENT" else "it's m",
+            "start_time": start + pd.Timedelta(seconds=10 * request),
+            "end_time": start + pd.Timedelta(seconds=10 * request + 3),
+            "usage_details": {"input": 100, "input_cached_tokens": 900, "output": 50},
+        }
+        for request in range(8)
+        for kind in ("AGENT", "GENERATION")
+    ]
+    return pd.DataFrame(rows)
+
+
+def test_spans_are_read_from_any_kind_of_frame_and_from_parquet(tmp_path: Path) -> None:
+    frame = spans()
+    table = pa.Table.from_pandas(frame)
+    usage = pa.array([list(row.items()) for row in frame["usage_details"]], pa.map_(pa.string(), pa.int64()))
+    with_map = table.set_column(table.schema.get_field_index("usage_details"), "usage_details", usage)
+    parquet.write_table(with_map, tmp_path / "spans.parquet")
+    for source in (frame, pl.from_pandas(frame), table, tmp_path / "spans.parquet", tmp_path):
+        text = str(ceiling.import_traces(source, holdout=0))
+        assert "Langfuse observations: 16 read, 16 used" in text
+        assert "1.00 model calls with 1000 input and 50 output tokens. Without waits it takes 3 s" in text
+
+
+def test_a_data_frame_of_phoenix_is_no_job_log() -> None:
+    names = {"id": "context.span_id", "trace_id": "context.trace_id", "parent_observation_id": "parent_id"}
+    frame = spans().rename(columns={**names, "type": "span_kind"}).replace("GENERATION", "LLM")
+    frame = frame.set_index("context.span_id", drop=False)
+    assert ceiling.import_traces(frame, holdout=0).report["formats"] == ["Phoenix spans"]
+
+
+def test_a_job_log_in_parquet_is_read_like_its_frame(tmp_path: Path) -> None:
+    jobs(5000).to_parquet(tmp_path / "jobs.parquet")
+    one, other = (ceiling.import_traces(source, holdout=0) for source in (jobs(5000), tmp_path / "jobs.parquet"))
+    assert one.scenario == other.scenario

@@ -81,7 +81,9 @@ pub use self::system::System;
 pub mod internal {
     pub use crate::privacy::without_free_text;
     pub use crate::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
-    pub use crate::vocabulary::{SIGNATURE_ATTRIBUTE, input_signature, is_model_call, is_rate_limit, is_read_attribute};
+    pub use crate::vocabulary::{
+        SIGNATURE_ATTRIBUTE, input_signature, is_model_call, is_rate_limit, is_read_attribute,
+    };
 }
 
 /// The minimum number of workflows for which a holdout is split off.

@@ -76,6 +76,7 @@ pub(super) fn resolve(
     }
 
     check_sweep(file, findings);
+    arrivals::check_time_advances(file, findings);
     let ceiling = question(file, findings);
     check_names(&file.topology, findings);
     let topologies: Vec<Topology> =

@@ -69,8 +69,13 @@ pub(crate) fn text<'v>(object: &'v Value, names: &[&str]) -> Option<Cow<'v, str>
     plain_text(field(object, names)?)
 }
 
-/// The hash of an ID field, or zero.
+/// The hash of an ID, or zero if it is missing or empty.
 pub(crate) fn id(object: &Value, names: &[&str]) -> u64 {
+    text(object, names).filter(|id| !id.is_empty()).map_or(0, |id| id_of(&id).max(1))
+}
+
+/// Like [`id`], for the ID of a parent. All zeros stand for no parent.
+pub(crate) fn parent_id(object: &Value, names: &[&str]) -> u64 {
     text(object, names).map_or(0, |id| id_of(&id))
 }
 

@@ -47,7 +47,7 @@ fn add(span: &Value, trace: &Value, record: &mut Record) {
     let parent = inside.min_by_key(|one| one["refType"] != "CHILD_OF");
     let start_ns = scaled(span, &["startTime"], 1_000);
     SourceSpan {
-        trace: hex_id(span, "traceID"),
+        trace: hex_id(span, "traceID").max(1),
         id: hex_id(span, "spanID"),
         parent: parent.map_or_else(|| hex_id(span, "parentSpanID"), |parent| hex_id(parent, "spanID")),
         start_ns,

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::fields::{entries, field, id, is_true, list, scaled, text};
+use super::fields::{entries, field, id, is_true, list, parent_id, scaled, text};
 use super::{ReadOptions, Reader, Tables};
 use crate::record::Record;
 use crate::vocabulary::{Facts, Field, SourceSpan};
@@ -73,7 +73,7 @@ fn add(observation: &Value, trace: &Value, options: &ReadOptions, record: &mut R
             .filter(|trace| *trace != 0)
             .unwrap_or_else(|| id(trace, &["id"])),
         id: id(observation, &["id"]),
-        parent: if is_root { 0 } else { id(observation, &["parent_observation_id"]) },
+        parent: if is_root { 0 } else { parent_id(observation, &["parent_observation_id"]) },
         start_ns,
         end_ns: options
             .time(observation, &["end_time"])

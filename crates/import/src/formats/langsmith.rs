@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::fields::{entries, field, id, list, text};
+use super::fields::{entries, field, id, list, parent_id, text};
 use super::{ReadOptions, Reader, Tables};
 use crate::record::{Record, id_of};
 use crate::vocabulary::{Facts, Field, SourceSpan};
@@ -45,7 +45,7 @@ fn add(run: &Value, outer_trace: u64, options: &ReadOptions, record: &mut Record
     let order = text(run, &["dotted_order"]).unwrap_or_default();
     let root =
         order.split('.').next().and_then(|first| first.split_once('Z')).map_or(0, |(_, root)| id_of(root));
-    let parent = id(run, &["parent_run_id"]);
+    let parent = parent_id(run, &["parent_run_id"]);
     let traces = [id(run, &["trace_id"]), root, outer_trace, if parent == 0 { id(run, &["id"]) } else { 0 }];
     let trace = traces.into_iter().find(|trace| *trace != 0).unwrap_or(0);
     SourceSpan {

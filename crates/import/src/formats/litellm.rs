@@ -25,7 +25,9 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
     record.warn("spend logs do not group calls, so each call counts as one request");
     for row in entries(document, LISTS) {
         // The proxy's own cache has answered, or the proxy has tested a deployment.
-        if is_true(row, &["cache_hit"]) || row["api_key"] == "litellm-internal-health-check" {
+        if is_true(row, &["cache_hit"])
+            || text(row, &["api_key"]).as_deref() == Some("litellm-internal-health-check")
+        {
             record.skip_entry(LeftOut::Aside);
         } else {
             add(row, options, record);
@@ -35,7 +37,7 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
 
 fn add(row: &Value, options: &ReadOptions, record: &mut Record) {
     let inside = text(row, &["metadata"]).and_then(|text| decoded(&text));
-    let metadata = inside.as_ref().unwrap_or(&row["metadata"]);
+    let metadata = inside.as_ref().or(field(row, &["metadata"])).unwrap_or(&Value::Null);
     let mut facts = Facts::default();
     facts.set(Field::Input, text(row, &["prompt_tokens"]));
     facts.set(Field::Output, text(row, &["completion_tokens"]));

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::fields::{entries, field, id, list, text};
+use super::fields::{entries, field, id, list, parent_id, text};
 use super::{ReadOptions, Reader, Tables};
 use crate::clock::parse_in_unit;
 use crate::record::{LeftOut, Record};
@@ -102,7 +102,10 @@ fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptio
     SourceSpan {
         trace: id(value, &["trace_id", "context.trace_id"]),
         id: id(value, &["span_id", "context.span_id", "id"]),
-        parent: id(value, &["parent_span_id", "parent_id", "parent.span_id", "parent_span_context.span_id"]),
+        parent: parent_id(
+            value,
+            &["parent_span_id", "parent_id", "parent.span_id", "parent_span_context.span_id"],
+        ),
         start_ns: time("start_time_unix_nano", &["start_time", "start_timestamp", "start_time_ns"]),
         end_ns: time("end_time_unix_nano", &["end_time", "end_timestamp", "end_time_ns"]),
         name: text(value, &["name", "span_name"]).unwrap_or_default(),

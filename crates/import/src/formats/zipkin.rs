@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ceiling_core::random::mixed;
 use serde_json::Value;
 
-use super::fields::{field, id, is_true, scaled, text};
+use super::fields::{field, id, is_true, parent_id, scaled, text};
 use super::{Parser, ReadOptions, Reader};
 use crate::record::{Record, id_of};
 use crate::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
@@ -45,14 +45,14 @@ impl Parser for Zipkin {
         facts.set(Field::Peer, text(span, &["remoteEndpoint.serviceName"]));
         // A trace ID of 128 bits is the same as its lower 64 bits.
         let trace = text(span, &["traceId"]).unwrap_or_default();
-        let trace = id_of(trace.get(trace.len().saturating_sub(16)..).unwrap_or(&trace));
+        let trace = id_of(trace.get(trace.len().saturating_sub(16)..).unwrap_or(&trace)).max(1);
         let (own, is_shared) = (id(span, &["id"]), is_true(span, &["shared"]));
         self.shared.extend(is_shared.then_some((trace, own)));
         let start_ns = scaled(span, &["timestamp"], 1_000);
         SourceSpan {
             trace,
             id: if is_shared { server_id(own) } else { own },
-            parent: id(span, &["parentId"]),
+            parent: parent_id(span, &["parentId"]),
             start_ns,
             end_ns: start_ns
                 .zip(scaled(span, &["duration"], 1_000))

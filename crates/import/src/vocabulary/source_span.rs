@@ -179,6 +179,7 @@ pub fn is_model_call(span: &Value) -> bool {
 }
 
 fn of_otlp(span: &Value) -> SourceSpan<'_> {
-    let (name, facts) = (text(span, &["name"]).unwrap_or_default(), Facts::of(Attributes::of(span.get("attributes"))));
+    let (name, facts) =
+        (text(span, &["name"]).unwrap_or_default(), Facts::of(Attributes::of(span.get("attributes"))));
     SourceSpan { name, facts, ..SourceSpan::default() }
 }

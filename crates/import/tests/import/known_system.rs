@@ -147,7 +147,7 @@ fn jaeger(request: &[Part]) -> Value {
         let link = json!({ "refType": "FOLLOWS_FROM", "traceID": "f", "spanID": "f" });
         json!({
             "traceID": part.trace(), "spanID": part.id(), "operationName": part.name(), "processID": "p1",
-            "references": [link].into_iter().chain(parent).collect::<Value>(),
+            "references": std::iter::once(link).chain(parent).collect::<Value>(),
             "startTime": unix_us(part.from), "duration": 1_000 * (part.until - part.from),
             "tags": list(&part.gen_ai(), |key, value| json!({ "key": key, "value": value })),
         })

@@ -12,11 +12,12 @@ use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, Tok
 use super::samplers::with_samplers;
 use super::workload::token_law;
 use crate::document::{Findings, Mistake};
-use crate::file::ScenarioFile;
 use crate::file::backlog::PhaseFile;
+use crate::file::workflow::StepFile;
 use crate::file::workload::{
     ArrivalsFile, BurstsFile, ClosedFile, GammaFile, PoissonFile, TraceFile, WorkloadFile,
 };
+use crate::file::{ScenarioFile, TopologyFile};
 use crate::files::{ScenarioFiles, TraceOpener};
 
 const ARRIVALS: &str = "workload.arrivals";
@@ -88,6 +89,37 @@ pub(crate) fn phases(file: &WorkloadFile, findings: &mut Findings) -> Phases {
         Phase { name, lasts: phase.lasts, load: phase.load.get() }
     };
     Phases::of(file.phase.iter().enumerate().map(phase))
+}
+
+/// Rejects a closed loop in which nothing takes time. Independent agents send no messages, so no latency advances it.
+pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) {
+    let (workload, zero) = (&file.workload, Distribution::Constant(SimDuration::ZERO));
+    let is_task_instant = workload.task.solve.as_ref() == Some(&zero) && workload.task.holds_for.is_empty();
+    let is_step_instant = |step: &StepFile| {
+        step.gate.is_none()
+            && step.holds_for.is_empty()
+            && step.solve.as_ref().map_or(is_task_instant, |solve| *solve == zero)
+    };
+    let is_instant = workload
+        .workflow
+        .as_ref()
+        .map_or(is_task_instant, |workflow| workflow.step.iter().all(is_step_instant));
+    let has_other_times = file.has_own_calls()
+        || file.provider.is_some()
+        || !file.record.is_empty()
+        || !workload.kind.is_empty()
+        || !file.agent.step_cpu.is_zero();
+    let is_silent = |topology: &TopologyFile| {
+        topology.coordination.name() == "independent" && topology.learning.name() == "none"
+    };
+    let has_no_pause = matches!(&workload.arrivals, ArrivalsFile::Closed(closed) if closed.think == zero);
+    if has_no_pause && is_instant && !has_other_times && file.topology.iter().any(is_silent) {
+        let error = Mistake::new(
+            "neither the work nor the clients take any time, so simulated time would never advance",
+        );
+        let help = "set a think time, such as `think = \"1 s\"`, or give the work a duration";
+        findings.report(error.at(format!("{ARRIVALS}.closed")).help(help));
+    }
 }
 
 fn burst_arrivals(file: BurstsFile, findings: &mut Findings) -> ArrivalPlan {
