@@ -1,22 +1,11 @@
-//! Lists what the scenario of a job log or a load test assumes.
+//! Lists what the scenario of a job log assumes.
 
 use super::scenario_text::Writer;
-use super::system::WorkKind;
 
 impl Writer<'_> {
     /// Adds the assumptions about behavior that the scenario does not model.
     pub(super) fn job_assumptions(&mut self) {
         let system = self.system;
-        if system.kind == WorkKind::Requests && system.server_slots.is_some() {
-            return;
-        }
-        if system.kind == WorkKind::Requests {
-            self.assume(
-                "the server's response time does not depend on load",
-                "repeat the test with half and with twice as many users",
-            );
-            return;
-        }
         if system.is_whole {
             self.assume(
                 "each workflow is a single step of one agent, because the workflows have no common \

@@ -11,10 +11,11 @@ use ceiling_study::experiment::CellResult;
 
 use super::ImportError;
 use super::arrivals::Arrivals;
-use super::formatting::duration;
+use super::formatting::{duration, rate};
 use super::holdout_load::HoldoutLoad;
 use super::holdout_metrics::{HoldoutMetrics, QUANTILES, measured};
-use super::record::{MeasuredLoad, Names};
+use super::load_test::{FAILURE_RATIO_MIN, LoadTest, Pacing};
+use super::record::Names;
 use super::recording::Recording;
 use super::scenario_text::ImportedScenario;
 use super::system::{System, WorkKind};
@@ -133,21 +134,28 @@ pub(super) fn backtest(
     };
     let load = HoldoutLoad::of(system, training, holdout);
     measured(system, holdout, names, load)
-        .map(|measured| forecast(system, scenario, &measured, table_name))
+        .map(|measured| forecast(system, scenario, &measured, None, table_name))
         .transpose()
 }
 
-/// Runs the backtest on the holdout load test with the highest concurrency.
+/// Runs the backtest on the highest load of the holdout that the scenario can state.
 pub(super) fn of_load_test(
     system: &System,
     scenario: &ImportedScenario,
-    holdout: &[MeasuredLoad],
+    holdout: &[LoadTest],
     table_name: &str,
 ) -> Result<Option<Backtest>, ImportError> {
-    let holdout = holdout.iter().filter(|load| load.count > 0 && load.rate_hz > 0.0);
-    let Some(load) = holdout.max_by(|one, other| one.concurrency.total_cmp(&other.concurrency)) else {
+    let is_comparable = |test: &&LoadTest| match test.pacing {
+        // An overloaded server has no steady state.
+        Pacing::Open(_) => system.is_open() && test.has_kept_rate(),
+        Pacing::Closed | Pacing::Unclear => !system.is_open(),
+    };
+    let loads = holdout.iter().filter(is_comparable).flat_map(LoadTest::loads);
+    let loads = loads.filter(|load| load.answers.count > 0);
+    let Some(tested) = loads.max_by(|one, other| one.pressure().total_cmp(&other.pressure())) else {
         return Ok(None);
     };
+    let load = &tested.answers;
     let quantile = |ratio: f64| {
         load.quantiles_s
             .iter()
@@ -155,20 +163,29 @@ pub(super) fn of_load_test(
             .map(|(_, seconds)| *seconds)
     };
     let measured = HoldoutMetrics {
-        agent_count: (load.concurrency.round() as u32).max(1),
+        agent_count: if system.is_open() { system.agent_counts()[0] } else { tested.user_count() },
         work_count: load.count as usize,
         length_s: load.count as f64 / load.rate_hz,
         latency_s: load.mean_s,
         quantiles_s: QUANTILES.map(|(_, ratio)| quantile(ratio)),
         ..HoldoutMetrics::default()
     };
-    forecast(system, scenario, &measured, table_name).map(Some)
+    let rate =
+        system.is_open().then(|| format!("workload.arrivals.poisson.rate={}", rate(tested.request_hz)));
+    let mut backtest = forecast(system, scenario, &measured, rate, table_name)?;
+    // The scenario queues the requests that the server has rejected, so that their latency differs.
+    if tested.failure_ratio() >= FAILURE_RATIO_MIN {
+        backtest.comparisons.retain(|comparison| comparison.what == "throughput");
+        backtest.likely_cause = likely_cause(&backtest.comparisons, system);
+    }
+    Ok(Some(backtest))
 }
 
 fn forecast(
     system: &System,
     scenario: &ImportedScenario,
     measured: &HoldoutMetrics,
+    change: Option<String>,
     table_name: &str,
 ) -> Result<Backtest, ImportError> {
     let warm_up_s = (measured.latency_s.max(system.round_s().unwrap_or(0.0)) * 10.0).max(1.0);
@@ -178,6 +195,7 @@ fn forecast(
         format!("duration=\"{}\"", duration(warm_up_s + measured.length_s)),
         format!("warm_up=\"{}\"", duration(warm_up_s)),
     ];
+    changes.extend(change);
     if let Some(load) = &measured.load {
         changes.extend(load.changes(system.process(), measured.from_ns, warm_up_s, measured.length_s));
     }
@@ -260,7 +278,9 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
     let usual_steps = system.kinds.first().map_or(&[][..], |(steps, _)| &system.steps[steps.clone()]);
     let works = usual_steps.iter().filter_map(|step| system.samples[step.sample].seconds.mean());
     let works = works.chain(system.replay.iter().map(|replayed| replayed.structure.latency));
+    let works = works.chain(system.server.iter().filter_map(|_| system.samples[0].seconds.mean()));
     let rate_error = match &system.arrivals {
+        _ if system.server.is_some() => 0.0,
         Arrivals::Open { rate_hz, .. } if !measured.is_load_given() => relative(*rate_hz).unwrap_or(1.0),
         _ => 0.0,
     };

@@ -218,11 +218,12 @@ impl Import {
             };
             return replay::import(record, holdout, self.given, table_name);
         }
-        if let Some(system) = load_test::system(&record.loads).filter(|_| record.spans.is_empty()) {
-            let scenario = ImportedScenario::of(&system, &record.source(), table_name);
-            let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.loads };
-            let backtest = backtest::of_load_test(&system, &scenario, &holdout, table_name)?;
-            return Ok(Imported { record, system, scenario, backtest });
+        if record.spans.is_empty() {
+            return self.of_load_tests(record, files, held_back, table_name);
+        }
+        if !record.loads.is_empty() {
+            record
+                .warn("the load tests are skipped, because the input also has jobs; import them separately");
         }
         let all = build_recordings(&mut record);
         if record.has_too_few_usable() {
@@ -256,6 +257,29 @@ impl Import {
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
         let backtest =
             backtest::backtest(&system, &scenario, &training, &holdout, &holdout_names, table_name)?;
+        Ok(Imported { record, system, scenario, backtest })
+    }
+
+    fn of_load_tests(
+        &self,
+        mut record: Record,
+        files: &[PathBuf],
+        held_back: &[PathBuf],
+        table_name: &str,
+    ) -> Result<Imported, ImportError> {
+        let Some(system) = load_test::system(&mut record) else {
+            let help = "look for the cause in the output of the test, and run it again at a lower load";
+            return Err(file_error(&files[0], "all requests of the test failed", help));
+        };
+        let scenario = ImportedScenario::of(&system, &record.source(), table_name);
+        let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.load_tests };
+        let backtest = backtest::of_load_test(&system, &scenario, &holdout, table_name)?;
+        if backtest.is_none() && !held_back.is_empty() {
+            record.warn(
+                "the holdout is skipped: it needs a load test with answers, which is open if the others are, and \
+                 which has kept its rate",
+            );
+        }
         Ok(Imported { record, system, scenario, backtest })
     }
 

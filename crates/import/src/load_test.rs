@@ -1,81 +1,203 @@
-//! Fits a system to load test results. A single test describes the server only at the tested load.
+//! The results of load tests, independent of the tool that made them.
+//!
+//! A test has one load, or several if its users or its rate changed over time. A light load gives the server's response
+//! time, and a heavy one its limit.
 
-use ceiling_study::analysis::Estimate;
+mod fit;
+mod limit;
+mod text;
 
-use super::arrivals::Arrivals;
-use super::record::MeasuredLoad;
-use super::sample::Sample;
-use super::steps::{FittedStep, NamedSample};
-use super::system::{System, WorkKind};
+pub(crate) use self::fit::{TestedServer, system};
+pub(crate) use self::limit::FAILURE_RATIO_MIN;
+use crate::record::{MeasuredLoad, Record};
 
-/// The number of values that are interpolated between the quantiles to represent the distribution.
-const VALUE_COUNT: usize = 400;
 /// The upper bound on response times and think times, in seconds.
-const DURATION_S_MAX: f64 = 1e7;
+pub(crate) const DURATION_S_MAX: f64 = 1e7;
+/// The lower bound on a response time, in seconds. Some tools round a fast response to zero.
+const DURATION_S_MIN: f64 = 1e-5;
+/// The upper bound on users, on requests in progress and on requests per second.
+const LOAD_MAX: f64 = 1e6;
+/// A generator has kept its rate if it has reached at least this fraction of it.
+const KEPT_RATIO: f64 = 0.8;
+/// The number of values that are interpolated between the quantiles to measure their spread.
+const VALUE_COUNT: usize = 400;
 
-/// Models the tested server with a closed workload. The test with the fewest clients gives the unloaded response time,
-/// and the test with the most clients gives the capacity.
-pub(super) fn system(loads: &[MeasuredLoad]) -> Option<System> {
-    let mut loads: Vec<&MeasuredLoad> = loads.iter().collect();
-    loads.sort_by(|one, other| one.concurrency.total_cmp(&other.concurrency));
-    let (lightest, heaviest) = (*loads.first()?, *loads.last()?);
-    let client_count = |load: &MeasuredLoad| (load.concurrency.round() as u32).max(1);
-    let mut client_counts: Vec<u32> = loads.iter().map(|load| client_count(load)).collect();
-    client_counts.dedup();
-    // By Little's law, a client's cycle time is N ÷ X. The think time is the cycle time minus the response time.
-    let cycle_s = f64::from(client_count(lightest)) / lightest.rate_hz.max(1e-9);
-    let think_s = (cycle_s - lightest.mean_s).clamp(0.0, DURATION_S_MAX);
-    // The throughput that the heaviest test would reach if the response time did not grow with load.
-    let unlimited_hz = heaviest.concurrency / (lightest.mean_s + think_s).max(1e-9);
-    let is_limited = loads.len() > 1 && heaviest.rate_hz < LIMITED_RATIO * unlimited_hz;
-    let concurrency = (heaviest.rate_hz * lightest.mean_s).round().max(1.0) as u32;
-    let how = match lightest.is_concurrency_told {
-        true => "users ÷ throughput − response time (Little's law)",
-        false => "*assumed*: the test does not report its user count",
-    };
-    let arrivals = Arrivals::Closed { client_counts, think: [think_s].into_iter().collect(), how };
-    let slots = Estimate { mean: concurrency.into(), half_width: None, count: heaviest.count as usize };
-    Some(System {
-        steps: vec![FittedStep {
-            name: "request".into(),
-            role: "server".into(),
-            after: Vec::new(),
-            sample: 0,
-        }],
-        roles: vec![("server".into(), 1)],
-        samples: vec![NamedSample { name: "request".into(), seconds: sample(lightest) }],
-        kinds: vec![(0..1, 1.0)],
-        server_slots: is_limited.then_some(slots),
-        busy_agent_count: client_count(heaviest),
-        work_count: loads.iter().map(|load| load.count as usize).fold(0, usize::saturating_add),
-        ..System::without_steps(WorkKind::Requests, arrivals)
-    })
+/// One run of a load generator.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct LoadTest {
+    pub(crate) resolution: Resolution,
+    pub(crate) pacing: Pacing,
+    /// The requests per second that the generator tried to send, or 0 if that is unknown.
+    pub(crate) offered_hz: f64,
+    /// The mean time from a response to the same user's next request, if the tool has timed it.
+    pub(crate) timed_think_s: Option<f64>,
+    /// The think time by Little's law, if the user count is known for each second.
+    pub(crate) derived_think_s: Option<f64>,
+    pub(crate) whole: Load,
+    /// The periods of steady load, if there are several.
+    pub(crate) stages: Vec<Load>,
+    /// The guesses that were needed to read the test.
+    pub(crate) guesses: Vec<&'static str>,
 }
 
-/// The server has a concurrency limit if it reaches less than this fraction of its unconstrained throughput.
-const LIMITED_RATIO: f64 = 0.8;
+/// How much a file shows of a test, in ascending order.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Resolution {
+    #[default]
+    Summary,
+    Histogram,
+    Seconds,
+    Requests,
+}
 
-/// Builds a sample that follows the reported quantiles, scaled to the reported mean.
-fn sample(load: &MeasuredLoad) -> Sample {
-    let mut quantiles = load.quantiles_s.clone();
-    quantiles.sort_by(|one, other| one.0.total_cmp(&other.0));
-    let Some(first) = quantiles.first().copied() else {
-        return [load.mean_s.min(DURATION_S_MAX)].into_iter().collect();
-    };
-    quantiles.insert(0, (0.0, first.1 * first.0.min(0.5)));
-    if quantiles.last().is_some_and(|(ratio, _)| *ratio < 1.0) {
-        let last = quantiles[quantiles.len() - 1];
-        quantiles.push((1.0, last.1 * 1.2));
+/// What makes a generator send the next request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Pacing {
+    /// Users wait for their responses.
+    Closed,
+    /// Requests arrive at a set rate. The text gives the evidence.
+    Open(&'static str),
+    /// The file does not show it.
+    #[default]
+    Unclear,
+}
+
+/// The requests of a test, or of one of its stages.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Load {
+    /// The successful requests.
+    pub(crate) answers: MeasuredLoad,
+    /// The rate of all requests.
+    pub(crate) request_hz: f64,
+    pub(crate) failed_count: u64,
+    /// The failures whose status says that the server has rejected them.
+    pub(crate) rejected_count: u64,
+    /// The mean duration of a failure.
+    pub(crate) failure_s: f64,
+    /// The median number of successful requests in progress at a rejection, if the timestamps are fine enough.
+    pub(crate) level_at_rejection: Option<f64>,
+}
+
+impl LoadTest {
+    /// The stages, or else the whole test.
+    pub(crate) fn loads(&self) -> &[Load] {
+        if self.stages.is_empty() { std::slice::from_ref(&self.whole) } else { &self.stages }
     }
+
+    /// Whether requests were answered at about the rate at which they were due.
+    pub(crate) fn has_kept_rate(&self) -> bool {
+        self.whole.answers.rate_hz >= KEPT_RATIO * self.offered_hz
+            && self.whole.failure_ratio() < FAILURE_RATIO_MIN
+    }
+
+    /// Adds the test to the record. The files of one test become one test, with the data of the most detailed.
+    pub(crate) fn add_to(mut self, record: &mut Record) {
+        if self.whole.request_count() == 0 {
+            return refuse_empty(record);
+        }
+        std::iter::once(&mut self.whole).chain(&mut self.stages).for_each(Load::bound);
+        let is_full = record.load_tests.len() == TEST_COUNT_MAX;
+        match record.load_tests.iter_mut().find(|other| other.is_same_test(&self)) {
+            Some(other) => {
+                if self.resolution > other.resolution {
+                    std::mem::swap(other, &mut self);
+                }
+                // The percentiles of a history may cover only its last seconds.
+                if other.resolution == Resolution::Seconds && !self.whole.answers.quantiles_s.is_empty() {
+                    other.whole.answers.quantiles_s = self.whole.answers.quantiles_s;
+                }
+            }
+            None if is_full => {
+                record.refuse("there are more than 1,000 load tests", "import the tests of one system");
+            }
+            None => record.load_tests.push(self),
+        }
+        record.loads = record.load_tests.iter().map(|test| test.whole.answers.clone()).collect();
+    }
+
+    /// The totals of two files of one test may differ slightly, because one can end a few seconds earlier.
+    fn is_same_test(&self, other: &LoadTest) -> bool {
+        let (own, others) = (&self.whole, &other.whole);
+        if self.resolution == other.resolution {
+            return own.request_count() == others.request_count()
+                && is_near(own.mean_s(), others.mean_s(), 1e-6)
+                && is_near(own.request_hz, others.request_hz, 0.1);
+        }
+        is_near(own.request_count() as f64, others.request_count() as f64, 0.05)
+            && is_near(own.mean_s(), others.mean_s(), 0.05)
+            && is_near(own.request_hz, others.request_hz, 0.25)
+    }
+}
+
+const TEST_COUNT_MAX: usize = 1_000;
+
+/// Refuses the results of a test without requests.
+pub(crate) fn refuse_empty(record: &mut Record) {
+    record.refuse("the test made no request", "look for errors in the output of the test, and run it again");
+}
+
+/// Whether two values differ by at most `ratio` of the larger.
+pub(crate) fn is_near(one: f64, other: f64, ratio: f64) -> bool {
+    (one - other).abs() <= ratio * one.max(other)
+}
+
+impl Load {
+    pub(crate) fn request_count(&self) -> u64 {
+        self.answers.count.saturating_add(self.failed_count)
+    }
+
+    pub(crate) fn failure_ratio(&self) -> f64 {
+        self.failed_count as f64 / self.request_count().max(1) as f64
+    }
+
+    /// The mean duration of all requests.
+    pub(crate) fn mean_s(&self) -> f64 {
+        self.answers.mean_s + self.failure_ratio() * (self.failure_s - self.answers.mean_s)
+    }
+
+    /// The mean number of requests that would be in progress if all succeeded. It orders loads of any pacing.
+    pub(crate) fn pressure(&self) -> f64 {
+        (self.request_hz * self.answers.mean_s).min(LOAD_MAX)
+    }
+
+    /// Sets the number of users, if it is known.
+    pub(crate) fn with_users(mut self, users: Option<f64>) -> Load {
+        let users = users.filter(|users| *users > 0.0);
+        self.answers.is_concurrency_told = users.is_some();
+        self.answers.concurrency = users.unwrap_or(self.pressure());
+        self
+    }
+
+    /// The reported users, or else the fewest that can send the requests.
+    pub(crate) fn user_count(&self) -> u32 {
+        let MeasuredLoad { concurrency, is_concurrency_told, .. } = self.answers;
+        (if is_concurrency_told { concurrency.round() } else { (concurrency - 0.05).ceil() } as u32).max(1)
+    }
+
+    /// Limits the values of a damaged file to what a scenario accepts.
+    fn bound(&mut self) {
+        let within = |value: f64, least: f64, most: f64| if value >= least { value.min(most) } else { least };
+        let answers = &mut self.answers;
+        answers.mean_s = within(answers.mean_s, DURATION_S_MIN, DURATION_S_MAX);
+        answers.rate_hz = within(answers.rate_hz, 1.0 / DURATION_S_MAX, LOAD_MAX);
+        answers.concurrency = within(answers.concurrency, 0.0, LOAD_MAX);
+        answers.quantiles_s.retain(|(ratio, seconds)| {
+            (0.0..=1.0).contains(ratio) && (0.0..=DURATION_S_MAX).contains(seconds)
+        });
+        answers.quantiles_s.sort_by(|one, other| one.0.total_cmp(&other.0));
+        self.request_hz = within(self.request_hz, answers.rate_hz, LOAD_MAX);
+        self.failure_s = within(self.failure_s, 0.0, DURATION_S_MAX);
+    }
+}
+
+/// Returns `count` ascending values that follow the ascending quantiles, or none without quantiles.
+pub(crate) fn interpolated(quantiles_s: &[(f64, f64)], count: usize) -> Vec<f64> {
+    let (Some(first), Some(last)) = (quantiles_s.first(), quantiles_s.last()) else { return Vec::new() };
+    let points = [&[(0.0, first.1 * first.0.min(0.5))], quantiles_s, &[(1.0, last.1 * 1.2)]].concat();
     let at = |ratio: f64| {
-        let above =
-            quantiles.iter().position(|(other, _)| *other >= ratio).unwrap_or(quantiles.len() - 1).max(1);
-        let ((from, from_s), (to, to_s)) = (quantiles[above - 1], quantiles[above]);
+        let above = points.iter().position(|(other, _)| *other >= ratio).unwrap_or(points.len() - 1).max(1);
+        let ((from, from_s), (to, to_s)) = (points[above - 1], points[above]);
         from_s + (to_s - from_s) * if to > from { (ratio - from) / (to - from) } else { 0.0 }
     };
-    let values: Vec<f64> =
-        (0..VALUE_COUNT).map(|index| at((index as f64 + 0.5) / VALUE_COUNT as f64)).collect();
-    let mean_s = values.iter().sum::<f64>() / VALUE_COUNT as f64;
-    let scale = if mean_s > 0.0 { load.mean_s / mean_s } else { 1.0 };
-    values.into_iter().map(|seconds| (seconds * scale).min(DURATION_S_MAX)).collect()
+    (0..count).map(|index| at((index as f64 + 0.5) / count as f64)).collect()
 }

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use super::load_test::LoadTest;
 use super::repetition::Inputs;
 use super::runs::JobLink;
 
@@ -215,6 +216,8 @@ pub struct Record {
     pub(crate) users: BTreeMap<u64, u64>,
     /// What is known about spans in addition to their [`Span`], in no particular order.
     pub(crate) details: Vec<Detail>,
+    /// The tests that `loads` summarizes.
+    pub(crate) load_tests: Vec<LoadTest>,
     /// The highest fraction of failed requests in any load test.
     pub(crate) load_test_failure_ratio: f64,
     /// The hashes of the requests' inputs.
@@ -225,6 +228,8 @@ pub struct Record {
     pub(crate) warnings: Vec<String>,
     /// The reason why the current file cannot be used, and advice on how to fix it.
     pub(crate) refusal: Option<(String, String)>,
+    /// The column from which the links were read, if only its name suggests that it identifies a run.
+    pub(crate) guessed_parent: Option<String>,
     /// Whether notes must omit names.
     pub is_anonymous: bool,
 }
@@ -236,13 +241,13 @@ pub struct MeasuredLoad {
     pub concurrency: f64,
     /// Whether the test reported the concurrency. Otherwise it is derived from Little's law.
     pub is_concurrency_told: bool,
-    /// Completed requests per second.
+    /// Successful requests per second.
     pub rate_hz: f64,
     /// Response time quantiles as pairs of a fraction and seconds, in ascending order.
     pub quantiles_s: Vec<(f64, f64)>,
     /// The mean response time, in seconds.
     pub mean_s: f64,
-    /// The number of requests.
+    /// The number of successful requests.
     pub count: u64,
 }
 
@@ -272,6 +277,12 @@ impl Record {
 
     /// Adds a span, or counts it as skipped if its times are invalid.
     pub(crate) fn add(&mut self, span: Span) {
+        if self.spans.len() >= ENTRIES_MAX {
+            return self.refuse(
+                "the input has more than 4,000,000 jobs or spans",
+                "import a shorter period, such as the busiest day; `head -n 1000000 FILE` takes the start of a file",
+            );
+        }
         if !TIMES_NS.contains(&span.start_ns) || !TIMES_NS.contains(&span.end_ns) {
             return self.skip(LeftOut::WithoutTime);
         }
@@ -337,6 +348,8 @@ impl Record {
     }
 }
 
+/// The most spans that a record stores. An import of this many fits into 2 GB.
+pub(crate) const ENTRIES_MAX: usize = 4_000_000;
 /// The prefixes of the notes about unreadable timestamps and durations.
 pub(crate) const UNREADABLE: [&str; 2] = ["times such as", "durations such as"];
 /// The input is rejected if the invalid entries number at least this many, and more than this many per used entry.

@@ -217,6 +217,8 @@ pub fn told_to_programs(imported: &Imported) -> Value {
         "formats": record.formats, "read": record.read_count,
         "used": record.used_count(), "left_out": left_out, "notes": record.notes,
         "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
-        "load_test_failure_ratio": record.load_test_failure_ratio, "agents": system.agent_counts().last(), "warning": system.warning(), "structure": system.replay.as_ref().map(|replayed| replayed.structure.json()),
+        "load_test_failure_ratio": record.load_test_failure_ratio,
+        "unexplained_failure_ratio": system.server.as_ref().map(|server| server.unexplained_failure_ratio),
+        "agents": system.agent_counts().last(), "warning": system.warning(), "structure": system.replay.as_ref().map(|replayed| replayed.structure.json()),
     })
 }

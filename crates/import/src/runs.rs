@@ -53,6 +53,15 @@ pub(super) fn join(record: &mut Record) -> bool {
     if counts.keys().all(|steps| steps.len() == 1) {
         return false;
     }
+    let guess = record.guessed_parent.take();
+    let guess = guess.map(|name| if record.is_anonymous { "parent".to_owned() } else { name });
+    if let Some(name) = guess.as_ref().filter(|_| are_categories(&record.spans, run)) {
+        record.warn(format!(
+            "jobs with the same `{name}` are far apart, and are read as independent; if they form a run, use \
+             `--column parent={name}`"
+        ));
+        return false;
+    }
     let kinds = frequent_kinds(counts.into_iter().map(|(steps, count)| (steps.len(), count, ())).collect());
     let covered: usize = kinds.iter().map(|(step_count, count, ())| step_count * count).sum();
     if (covered as f64) < COVERED_MIN * jobs.len() as f64 {
@@ -64,10 +73,33 @@ pub(super) fn join(record: &mut Record) -> bool {
         ));
         return false;
     }
+    if let Some(name) = guess {
+        record.warn(format!("jobs with the same `{name}` are read as one run"));
+    }
     for span in &mut record.spans {
         (span.trace, span.step) = (run(span), span.name);
     }
     true
+}
+
+/// Returns `true` if the supposed runs are categories, such as teams. The jobs of a run follow each other, and those of
+/// a category are spread over the log with long pauses.
+fn are_categories(spans: &[Span], run: impl Fn(&Span) -> u64) -> bool {
+    let period = |span: &Span| (run(span), span.queued_ns.unwrap_or(span.start_ns), span.end_ns);
+    let mut jobs: Vec<(u64, i64, i64)> = spans.iter().map(period).collect();
+    jobs.sort_unstable();
+    let first_ns = jobs.iter().map(|job| job.1).min().unwrap_or(0);
+    let log_ns = jobs.iter().map(|job| job.2).max().unwrap_or(0) - first_ns;
+    let is_spread = |jobs: &&[(u64, i64, i64)]| {
+        let (mut until_ns, mut idle_ns) = (jobs[0].1, 0);
+        for (_, from_ns, end_ns) in *jobs {
+            idle_ns += (from_ns - until_ns).max(0);
+            until_ns = until_ns.max(*end_ns);
+        }
+        idle_ns > log_ns / 8 && idle_ns > (until_ns - jobs[0].1) / 2
+    };
+    let runs = jobs.chunk_by(|one, other| one.0 == other.0).filter(|jobs| jobs.len() > 1);
+    2 * runs.clone().filter(is_spread).count() > runs.count()
 }
 
 /// Maps each job ID to its run. If the parent column refers to jobs, the run is identified by the root job.

@@ -6,7 +6,7 @@ use super::arrivals::Arrivals;
 use super::formatting::{duration, listed, quoted};
 use super::profile::Profile;
 use super::sample::Sample;
-use super::system::{SPARE_AGENT_FACTOR, System, WorkKind};
+use super::system::{SPARE_AGENT_FACTOR, System};
 
 /// A scenario parameter that was estimated from the input.
 #[derive(Clone, Debug, PartialEq)]
@@ -74,19 +74,21 @@ impl ImportedScenario {
             parameters: Vec::new(),
             assumptions: Vec::new(),
         };
-        if let Some(replayed) = &system.replay {
+        let table = if let Some(replayed) = &system.replay {
             writer.replay(replayed, source);
+            replayed.table.clone()
+        } else if let Some(server) = &system.server {
+            writer.tested_server(server, source)
         } else {
             writer.heading(source);
             writer.arrivals();
             writer.work();
             writer.correlation();
-            writer.load_test_limit();
             writer.topology();
             writer.job_assumptions();
-        }
-        let Writer { text, columns, parameters, assumptions, .. } = writer;
-        let table = system.replay.as_ref().map_or_else(|| csv(&columns), |replayed| replayed.table.clone());
+            csv(&writer.columns)
+        };
+        let Writer { text, parameters, assumptions, .. } = writer;
         ImportedScenario { text, table, parameters, assumptions }
     }
 }
@@ -104,14 +106,9 @@ impl Writer<'_> {
     /// Records the mean of `sample` as a parameter, and returns a TOML comment that describes it.
     pub(super) fn found(&mut self, key: &str, sample: &Sample, how: &str) -> String {
         let Some(Estimate { mean, half_width, count }) = sample.mean() else { return String::new() };
-        // A load test's sample is interpolated from quantiles, so it gives no confidence interval.
-        let (half_width, count) = if self.system.kind == WorkKind::Requests {
-            (None, self.system.work_count)
-        } else {
-            let epochs = self.system.epochs.filter(|_| key.ends_with(".solve"));
-            let of_epochs = epochs.map_or(0.0, |epochs| mean * epochs.uncertain_ratio());
-            (half_width.map(|half| half.hypot(of_epochs)), count)
-        };
+        let epochs = self.system.epochs.filter(|_| key.ends_with(".solve"));
+        let of_epochs = epochs.map_or(0.0, |epochs| mean * epochs.uncertain_ratio());
+        let half_width = half_width.map(|half| half.hypot(of_epochs));
         let parameter =
             Parameter { key: key.to_owned(), mean, half_width, unit: "s", count, how: how.to_owned() };
         self.parameters.push(parameter);
@@ -208,14 +205,6 @@ impl Writer<'_> {
         let idle = 1.0 - self.system.load()?.min(0.98).sqrt();
         let workers = f64::from(self.system.busy_agent_count);
         Some((latency_s / workers / (idle * idle), JOB_COUNT / rate_hz.mean.max(1e-6)))
-    }
-
-    /// Writes the limit that load tests show.
-    fn load_test_limit(&mut self) {
-        let Some(slots) = self.system.server_slots else { return };
-        self.line("[provider]");
-        self.comment("provider.concurrency", slots, "1", "inferred from the throughput at the highest load");
-        self.line(format!("concurrency = {}\n", slots.mean));
     }
 
     fn topology(&mut self) {

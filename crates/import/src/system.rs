@@ -7,6 +7,7 @@ use ceiling_study::analysis::Estimate;
 use super::arrivals::Arrivals;
 use super::correlation::Epochs;
 use super::formatting::{RateUnit, duration, listed};
+use super::load_test::TestedServer;
 use super::profile::Profile;
 use super::replay::{ASSUMED_AGENT_COUNT, Caveat, Replayed};
 use super::runs::Gaps;
@@ -59,8 +60,8 @@ pub struct System {
     pub(super) samples: Vec<NamedSample>,
     /// The recorded requests and their limits, if the input has spans or transcripts. The system then has no steps.
     pub(super) replay: Option<Box<Replayed>>,
-    /// The number of requests that the server of a load test serves at once, if the tests show a limit.
-    pub(super) server_slots: Option<Estimate>,
+    /// The server, if the input has load tests. The system then has no steps.
+    pub(super) server: Option<TestedServer>,
     /// The factor by which work slowed down under load, if the scenario does not explain it.
     pub(super) slowdown: Option<f64>,
     /// The delays between jobs, if the jobs were grouped into runs.
@@ -108,7 +109,7 @@ impl System {
             roles: Vec::new(),
             samples: Vec::new(),
             replay: None,
-            server_slots: None,
+            server: None,
             slowdown: None,
             run_gaps: None,
             instance_count: 0,
@@ -148,6 +149,9 @@ impl System {
             let warnings = replayed.caveats.iter().filter(|caveat| caveat.about.is_none());
             return warnings.map(Caveat::text).reduce(|all, one| format!("{all}\n{one}"));
         }
+        if let Some(server) = &self.server {
+            return server.doubts.iter().cloned().reduce(|all, one| format!("{all}\n{one}"));
+        }
         let longer_pct = 100.0 * (self.slowdown? - 1.0);
         Some(format!(
             "Warning: the scenario is probably missing a shared resource, so it may overestimate ceilings above \
@@ -184,7 +188,7 @@ impl System {
             (_, 1) => format!("{} of {}", counted(self.work_count, "run"), counted(self.steps.len(), "job")),
             (_, count) => format!("{} of {count} kinds", counted(self.work_count, "run")),
         };
-        let client = if self.replay.is_some() { "user" } else { "client" };
+        let client = if self.is_replay() { "user" } else { "client" };
         let arrivals = match &self.arrivals {
             Arrivals::Closed { client_counts, .. } if client_counts[..] == [1] => {
                 format!("1 {client} sends requests in a closed loop")
@@ -213,6 +217,9 @@ impl System {
                 replayed.structure.failed_count
             );
         }
+        if self.server.is_some() {
+            return format!("{workflows}; {arrivals}.");
+        }
         if self.is_queue() {
             let workers = counted(self.busy_agent_count as usize, "worker");
             return format!("{workflows}, served from a queue by {workers}; {arrivals}.");
@@ -225,14 +232,14 @@ impl System {
     /// Returns `true` if the system has a resource that can saturate: workers, or a limit that was found or given.
     pub fn can_be_full(&self) -> bool {
         self.is_queue()
-            || self.server_slots.is_some()
+            || self.server.as_ref().is_some_and(|server| server.limit.is_some())
             || self.replay.as_ref().is_some_and(|one| one.has_limits())
     }
 
-    /// Returns `true` if the scenario replays recorded requests, as it does for spans and transcripts.
+    /// Returns `true` if the scenario replays recorded requests, as it does for spans, transcripts and load tests.
     #[doc(hidden)]
     pub fn is_replay(&self) -> bool {
-        self.replay.is_some()
+        self.replay.is_some() || self.server.is_some()
     }
 
     /// Returns `true` if the system is a job queue with workers.
@@ -333,7 +340,7 @@ impl System {
 
     /// Returns the unit in which a rate of about `hz` is written. Requests are per second unless they are rare.
     pub(super) fn rate_unit(&self, hz: f64) -> RateUnit {
-        RateUnit::fitting(if self.replay.is_some() && hz >= PER_SECOND_HZ_MIN { 1.0 } else { hz })
+        RateUnit::fitting(if self.is_replay() && hz >= PER_SECOND_HZ_MIN { 1.0 } else { hz })
     }
 
     /// Returns the agent counts of the recordings.
@@ -350,6 +357,7 @@ impl System {
             Arrivals::Open { .. } if let Some(replayed) = &self.replay => {
                 vec![replayed.worker_count().unwrap_or(ASSUMED_AGENT_COUNT)]
             }
+            Arrivals::Open { .. } if self.server.is_some() => vec![ASSUMED_AGENT_COUNT],
             // Use the peak number of workers, because a worker that restarts may get a new name.
             Arrivals::Open { .. } if self.is_queue() => vec![self.busy_agent_count],
             _ if agent_count > 0 => vec![agent_count],

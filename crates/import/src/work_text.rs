@@ -9,7 +9,6 @@ use super::formatting::{duration, quoted, unique};
 use super::sample::Sample;
 use super::scenario_text::Writer;
 use super::steps::NamedSample;
-use super::system::WorkKind;
 
 /// A smaller correlation within workflows is ignored.
 const CORRELATION_MIN: f64 = 0.05;
@@ -179,9 +178,7 @@ impl Writer<'_> {
         let is_known =
             self.system.steps[..index].iter().any(|other| other.sample == self.system.steps[index].sample);
         if !is_known {
-            let how = if self.system.kind == WorkKind::Requests {
-                "response time at the tested load, including queueing in the server"
-            } else if self.system.is_whole {
+            let how = if self.system.is_whole {
                 "duration of the whole workflow, including waits"
             } else {
                 "duration measured at the agent or worker"

@@ -124,7 +124,11 @@ impl Format {
                 Format::Claude
             }
             () if has(&["metric"]) && (is("type", "Metric") || is("type", "Point")) => Format::K6,
-            () if has(&["metrics.http_req_duration", "metrics.http_reqs"]) => Format::K6,
+            () if has(&["metrics.http_req_duration", "metrics.http_reqs", "metrics.iterations"]) => {
+                Format::K6
+            }
+            () if has(&["results.metrics"]) && has(&["metadata.k6Version"]) => Format::K6,
+            () if has(&["num_requests"]) && has(&["response_times"]) => Format::Locust,
             () if has(&["run_type"]) || has(&["runs"]) => Format::Langsmith,
             () if of_first(&[
                 "parent_observation_id",
@@ -146,10 +150,8 @@ impl Format {
     pub(super) fn of_columns(names: &[String]) -> Format {
         let has = |wanted: &str| names.iter().any(|name| name.trim().eq_ignore_ascii_case(wanted));
         match () {
-            () if has("metric_name") && has("metric_value") => Format::K6,
-            () if has("User Count") || has("Request Count") && has("Average Response Time") => Format::Locust,
-            // Locust writes tables of exceptions and failures next to its statistics.
-            () if has("Traceback") && has("Nodes") || has("Occurrences") && has("Error") => Format::Locust,
+            () if super::k6::is_header(names) => Format::K6,
+            () if super::locust::is_header(names) => Format::Locust,
             () if has("trace_id") && has("start_time") && has("type") => Format::Langfuse,
             () if has("run_type") && has("start_time") => Format::Langsmith,
             () if has("context.span_id") => Format::Phoenix,

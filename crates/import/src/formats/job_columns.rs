@@ -3,14 +3,13 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::Quantity;
 use ceiling_tables::internal::Table;
 use ceiling_tables::internal::excerpt;
 
 pub(crate) use super::job_names::JobColumn;
 use super::job_names::{DATE_NAMES, USUAL_NAMES};
 use super::job_numbers::DecimalMarks;
+use super::job_units::{header_matches, is_iso_duration, is_stem_of, parse_duration_s, without_unit};
 use crate::clock::{Clock, Instant, parse_in_unit};
 
 /// A column mapping from the command line, such as `started=began_at`.
@@ -36,71 +35,14 @@ pub(super) struct Columns {
     decimal_marks: DecimalMarks,
 }
 
-/// Normalizes a header, and splits it into a base name and a unit in nanoseconds.
-fn without_unit(name: &str) -> (String, Option<i64>) {
-    const S: i64 = 1_000_000_000;
-    const UNITS: [(&str, i64); 20] = [
-        ("_ms", S / 1_000),
-        ("_us", S / 1_000_000),
-        ("_ns", 1),
-        ("_sec", S),
-        ("_seconds", S),
-        ("_s", S),
-        ("_min", 60 * S),
-        ("_minutes", 60 * S),
-        ("_h", 3_600 * S),
-        ("_hours", 3_600 * S),
-        ("_millis", S / 1_000),
-        ("_milliseconds", S / 1_000),
-        ("_secs", S),
-        ("_sekunden", S),
-        ("_mins", 60 * S),
-        ("_minuten", 60 * S),
-        ("_hr", 3_600 * S),
-        ("_hrs", 3_600 * S),
-        ("_std", 3_600 * S),
-        ("_stunden", 3_600 * S),
-    ];
-    let folded: String =
-        name.trim().to_lowercase().chars().filter(|character| !"()[]".contains(*character)).collect();
-    let folded = folded.replace([' ', '-', '.', '\u{a0}'], "_");
-    let without = |unit: &str| folded.strip_suffix(unit).map(|stem| stem.strip_suffix("_in").unwrap_or(stem));
-    let unit = UNITS.iter().find_map(|(unit, ns)| Some((without(unit)?.to_owned(), Some(*ns))));
-    unit.filter(|(stem, _)| !stem.is_empty()).unwrap_or((folded, None))
-}
-
-/// Returns `true` if `header` matches the name `usual` of `column`. A unit suffix is allowed, except on text columns.
-fn header_matches(header: &str, column: JobColumn, usual: &str) -> bool {
-    let (stem, unit) = without_unit(header);
-    let is_text =
-        matches!(column, JobColumn::Worker | JobColumn::Kind | JobColumn::Parent | JobColumn::Outcome);
-    let is_run = column == JobColumn::Duration && stem == "run" && unit.is_some();
-    header.trim().eq_ignore_ascii_case(usual) || is_run || (stem == usual && !(is_text && unit.is_some()))
-}
-
-/// Returns the rank of `name` among the common names of `column` (0 is the most common), or `None` if it is not one of
-/// them.
-pub(super) fn column_of(name: &str, column: JobColumn) -> Option<usize> {
-    let (_, usual) = USUAL_NAMES.iter().find(|(known, _)| *known == column)?;
-    usual.iter().position(|usual| header_matches(name, column, usual))
-}
-
-/// Parses a duration into nanoseconds. The unit comes from the text or from the column name, and defaults to seconds.
-pub(super) fn duration_ns(name: &str, text: &str) -> Option<i64> {
-    let ns = match text.parse::<f64>() {
-        Ok(number) => number * without_unit(name).1.unwrap_or(1_000_000_000) as f64,
-        Err(_) => parse_duration_s(text)? * 1e9,
-    };
-    (ns.is_finite() && ns >= 0.0).then_some(ns as i64)
-}
-
 impl Columns {
     /// Finds the columns in a header. Returns `None` if a mapped column is missing, or if start and end times cannot be
     /// derived.
     pub(super) fn of(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
         let mut columns = Columns::default();
+        let headers: Vec<(String, Option<i64>)> = names.iter().map(|name| without_unit(name)).collect();
         let mut add = |column: JobColumn, index: usize| {
-            columns.indices.insert(column, (index, without_unit(&names[index]).1));
+            columns.indices.insert(column, (index, headers[index].1));
         };
         let mut taken: Vec<usize> = Vec::new();
         for (column, name) in named {
@@ -112,8 +54,10 @@ impl Columns {
             if named.iter().any(|(other, _)| other == column) {
                 continue;
             }
-            let index = usual.iter().find_map(|usual| {
-                let is_match = |index: &usize| header_matches(&names[*index], *column, usual);
+            // In Slurm's accounting, `Group` is the user's Unix group.
+            let mut usual = usual.iter().filter(|usual| **usual != "group" || slurm_id(names).is_none());
+            let index = usual.find_map(|usual| {
+                let is_match = |index: &usize| header_matches(&headers[*index], *column, usual);
                 (0..names.len()).find(|index| !taken.contains(index) && is_match(index))
             });
             if let Some(index) = index {
@@ -122,9 +66,8 @@ impl Columns {
             }
         }
         for (column, usual) in DATE_NAMES {
-            let index = usual
-                .iter()
-                .find_map(|usual| names.iter().position(|header| without_unit(header).0 == *usual));
+            let index =
+                usual.iter().find_map(|usual| headers.iter().position(|(stem, _)| is_stem_of(stem, usual)));
             let index =
                 index.filter(|index| columns.indices.get(&column).is_some_and(|(header, _)| header != index));
             columns.dates.extend(index.map(|index| (column, index)));
@@ -166,7 +109,7 @@ impl Columns {
     pub(super) fn elapsed_ns(&self, table: &Table, column: JobColumn) -> Option<i64> {
         let (_, unit_ns) = self.indices.get(&column)?;
         let text = self.text(table, column);
-        let mark = self.decimal_marks.get(&column).filter(|_| !text.contains(':'));
+        let mark = self.decimal_marks.get(&column).filter(|_| !text.contains(':') && !is_iso_duration(text));
         let number = match mark {
             Some(mark) => Cow::Owned(mark.plain_numbers(text)),
             None => table.decimals().number(text).ok()?,
@@ -224,29 +167,28 @@ impl Columns {
         [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].into_iter().any(is_day)
     }
 
-    /// Returns a note that lists the numeric columns that are assumed to be in seconds, or `None` if there are none.
-    /// Unix timestamps are not listed, because their length determines their unit.
-    pub(super) fn unit_sentence(&self, table: &Table) -> Option<String> {
-        let is_short = |number: &str| number.split('.').next().is_some_and(|whole| whole.len() < 9);
+    /// Returns the headers of the columns whose numbers are assumed to be seconds. The length of a Unix timestamp
+    /// determines its unit, and a duration between two timestamps is not read.
+    pub(super) fn without_units(&self, table: &Table) -> Vec<String> {
         let is_guessed = |(column, (_, unit_ns)): &(&JobColumn, &(usize, Option<i64>))| {
-            let number = table.decimals().number(self.text(table, **column));
-            let is_time = !matches!(
-                column,
-                JobColumn::Worker | JobColumn::Kind | JobColumn::Parent | JobColumn::Outcome
-            );
-            let is_duration = matches!(column, JobColumn::Duration | JobColumn::Wait);
-            let is_guess =
-                |number: String| number.parse::<f64>().is_ok() && (is_duration || is_short(&number));
-            is_time && unit_ns.is_none() && number.is_ok_and(|number| is_guess(number.into_owned()))
+            let text = self.text(table, **column);
+            let number =
+                table.decimals().number(text).map_or_else(|_| text.replace(',', "."), Cow::into_owned);
+            let is_read = match column {
+                JobColumn::Duration => !(self.has(JobColumn::Started) && self.has(JobColumn::Ended)),
+                JobColumn::Wait => !(self.has(JobColumn::Queued) && self.has(JobColumn::Started)),
+                _ => !column.is_text() && number.split('.').next().is_some_and(|whole| whole.len() < 9),
+            };
+            is_read && unit_ns.is_none() && number.parse::<f64>().is_ok()
         };
-        let name = |(_, (index, _)): (&JobColumn, &(usize, Option<i64>))| excerpt(&table.names()[*index]);
-        let names: Vec<String> = self.indices.iter().filter(is_guessed).map(name).collect();
-        let first = names.first()?;
-        Some(format!(
-            "numbers without a unit are read as seconds: {}. For another unit, add it to the column \
-                 name, as in `{first}_ms`. Export spreadsheet day counts as dates",
-            names.join(", ")
-        ))
+        self.indices.iter().filter(is_guessed).map(|(column, _)| self.name(table, *column)).collect()
+    }
+
+    /// Returns `true` if the only timestamp of a job has a name that does not say whether it is the start or the end.
+    pub(super) fn guesses_end(&self, table: &Table) -> bool {
+        let is_plain =
+            ["time", "timestamp", "t"].contains(&&*without_unit(&self.name(table, JobColumn::Ended)).0);
+        is_plain && self.has(JobColumn::Duration) && !self.has(JobColumn::Started)
     }
 
     /// Returns `true` if the column holds only a time of day, and shares its date column with another column.
@@ -263,6 +205,11 @@ impl Columns {
     }
 }
 
+/// Returns the index of the column of job IDs, if the table is from Slurm's `sacct`.
+pub(super) fn slurm_id(names: &[String]) -> Option<usize> {
+    names.iter().position(|name| ["jobid", "jobidraw"].iter().any(|id| name.trim().eq_ignore_ascii_case(id)))
+}
+
 /// Returns `true` for a time without a date, such as `8:30`, `08:30:00` or `8:30 PM`.
 fn is_time_of_day(text: &str) -> bool {
     let clock = text.trim_end_matches(|character: char| {
@@ -274,53 +221,9 @@ fn is_time_of_day(text: &str) -> bool {
     (2..=3).contains(&parts.len()) && parts[0].len() <= 2 && parts.iter().all(is_number)
 }
 
-/// Parses a duration such as `00:01:20`, `1-02:03:04`, `1m 20s` or `80 s` into seconds.
-fn parse_duration_s(text: &str) -> Option<f64> {
-    if text.contains(':') {
-        let clock =
-            text.rsplit(|character: char| !character.is_ascii_digit() && !".:".contains(character)).next()?;
-        let days = &text[..text.len() - clock.len()];
-        let day_count = days.trim_end_matches(|character: char| !character.is_ascii_digit());
-        let day_count = if days.is_empty() { 0.0 } else { day_count.parse::<f64>().ok()? };
-        let parts = clock.split(':').map(|part| part.parse::<f64>().ok());
-        let seconds = parts.reduce(|seconds, part| Some(seconds? * 60.0 + part?))??;
-        return Some(day_count * 86_400.0 + seconds);
-    }
-    let (mut total_s, mut rest) = (0.0, text.trim());
-    while !rest.is_empty() {
-        let unit_at = rest.find(char::is_alphabetic)?;
-        let length = rest[unit_at..].find(|character: char| character.is_ascii_digit());
-        let (part, later) = rest.split_at(length.map_or(rest.len(), |length| unit_at + length));
-        let (number, unit) = (part[..unit_at].trim(), part[unit_at..].trim());
-        let unit = if unit == "m" { "min" } else { unit };
-        total_s += SimDuration::from_text(&format!("{number} {unit}")).ok()?.as_s();
-        rest = later;
-    }
-    Some(total_s).filter(|_| !text.trim().is_empty())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn human_readable_durations_are_parsed() {
-        for (text, seconds) in [
-            ("80 s", 80.0),
-            ("1m 20s", 80.0),
-            ("1 h 5 min", 3_900.0),
-            ("1.5s", 1.5),
-            ("00:01:20", 80.0),
-            ("1:20.5", 80.5),
-            ("1-02:03:04", 93_784.0),
-            ("1 day, 2:03:04", 93_784.0),
-        ] {
-            assert_eq!(parse_duration_s(text), Some(seconds), "{text}");
-        }
-        for text in ["", "soon", "12:30 Uhr", "-0:10"] {
-            assert_eq!(parse_duration_s(text), None, "{text}");
-        }
-    }
 
     #[test]
     fn an_explicitly_mapped_column_is_not_also_matched_by_name() {

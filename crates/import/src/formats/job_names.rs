@@ -14,6 +14,13 @@ pub(crate) enum JobColumn {
     Outcome,
 }
 
+impl JobColumn {
+    /// Whether the column holds a name, as opposed to a time.
+    pub(super) fn is_text(self) -> bool {
+        matches!(self, JobColumn::Worker | JobColumn::Kind | JobColumn::Parent | JobColumn::Outcome)
+    }
+}
+
 /// The recognized names of each column, most common first. The first is also its name on the command line.
 pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
     (
@@ -33,7 +40,6 @@ pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
             "arrived",
             "arrived_at",
             "arrival",
-            "arrival_s",
             "received",
             "scheduled_at",
             "eingereiht",
@@ -87,7 +93,16 @@ pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
     ),
     (
         JobColumn::Wait,
-        &["wait", "waited", "wait_time", "queue_time", "queue_duration", "queued_for", "latency_queue"],
+        &[
+            "wait",
+            "waited",
+            "wait_time",
+            "queue_time",
+            "queue_duration",
+            "queued_duration",
+            "queued_for",
+            "latency_queue",
+        ],
     ),
     (
         JobColumn::Duration,
@@ -97,6 +112,7 @@ pub(super) const USUAL_NAMES: [(JobColumn, &[&str]); 9] = [
             "run_time",
             "elapsed",
             "elapsed_time",
+            "elapsed_raw",
             "service_time",
             "took",
             "execution_time",
@@ -179,6 +195,9 @@ pub(super) const DATE_NAMES: [(JobColumn, &[&str]); 3] = [
 
 /// The recognized names of the job ID that other jobs refer to as their parent.
 pub(super) const JOB_IDS: [&str; 4] = ["id", "job_id", "uuid", "task_id"];
+
+/// GitHub's column for the attempt of a run. Each attempt is a run of its own.
+pub(super) const ATTEMPT: &str = "run_attempt";
 
 /// Airflow's column for the pipeline that a run belongs to.
 pub(super) const PIPELINE: &str = "dag_id";

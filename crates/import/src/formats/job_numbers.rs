@@ -2,14 +2,17 @@
 //!
 //! `114,710` may have a decimal comma or a thousands separator. The evidence, strongest first: unambiguous numbers in
 //! the column, the start and end times of the rows, numbers without any mark, and the other columns. Without evidence
-//! the mark is guessed from the unit, and a note reports the guess.
+//! the mark is guessed from the unit, and a warning reports the guess.
 
 use std::collections::BTreeMap;
 
 use ceiling_tables::internal::{DecimalMark, Lines, Notation, SeenMarks, Table, TableDefect};
 
-use super::job_columns::{Columns, JobColumn, NamedColumn};
+use super::ReadOptions;
+use super::job_columns::{Columns, JobColumn};
+use super::job_units::is_iso_duration;
 use crate::clock::Clock;
+use crate::record::{ENTRIES_MAX, Record};
 
 /// The decimal mark of each column for which it is known.
 pub(crate) type DecimalMarks = BTreeMap<JobColumn, DecimalMark>;
@@ -29,14 +32,15 @@ struct MarkEvidence {
     has_small_unit: bool,
 }
 
-/// Scans a job log, and returns the decimal mark of each duration column and a note for each guess.
+/// Scans a job log, and returns the decimal mark of each duration column.
 pub(super) fn decimal_marks(
     mut table: Table,
     lines: &mut Lines<'_>,
-    named: &[NamedColumn],
-    clock: &Clock,
-) -> (DecimalMarks, Vec<String>) {
-    let Some(columns) = Columns::of(table.names(), named) else { return Default::default() };
+    options: &ReadOptions,
+    record: &mut Record,
+) -> DecimalMarks {
+    let ReadOptions { columns: named, clock, .. } = options;
+    let Some(columns) = Columns::of(table.names(), named) else { return DecimalMarks::new() };
     let mut by_column: BTreeMap<JobColumn, MarkEvidence> = BTreeMap::new();
     let duration_columns =
         [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));
@@ -45,6 +49,7 @@ pub(super) fn decimal_marks(
     while !duration_columns
         .iter()
         .all(|column| by_column.get(column).is_some_and(|evidence| evidence.seen.is_mixed()))
+        && lines.line() <= ENTRIES_MAX as u64
     {
         match table.advance(lines) {
             Ok(true) => (),
@@ -59,7 +64,7 @@ pub(super) fn decimal_marks(
             }
         }
     }
-    let (mut marks, mut notes) = (DecimalMarks::new(), Vec::new());
+    let mut marks = DecimalMarks::new();
     for (column, evidence) in by_column {
         let Some((text, ambiguous)) = &evidence.ambiguous else {
             marks.extend(evidence.seen.only().map(|mark| (column, mark)));
@@ -69,14 +74,15 @@ pub(super) fn decimal_marks(
         let mark = known.unwrap_or_else(|| evidence.guessed(*ambiguous, columns.unit_ns(column)));
         marks.insert(column, mark);
         if known.is_none() {
-            let (name, taken) = (columns.name(&table, column), mark.plain_numbers(text));
-            notes.push(format!(
+            let name = if record.is_anonymous { "duration".to_owned() } else { columns.name(&table, column) };
+            let taken = mark.plain_numbers(text);
+            record.warn(format!(
                 "the separator in column `{name}` is ambiguous: `{text}` is read as {taken}; export \
                      numbers without thousands separators to avoid this"
             ));
         }
     }
-    (marks, notes)
+    marks
 }
 
 impl MarkEvidence {
@@ -127,11 +133,13 @@ impl MarkEvidence {
     }
 }
 
-/// Returns the first number in `text`, such as `109,798` in `109,798 ms`. Returns `None` for a time with colons.
+/// Returns the first number in `text`, such as `109,798` in `109,798 ms`. Returns `None` for a time with colons,
+/// and for ISO 8601, which has no thousands separators.
 fn number_in(text: &str) -> Option<&str> {
     let is_numeric = |character: char| character.is_ascii_digit() || character == '.' || character == ',';
-    let rest =
-        &text[text.find(|character: char| character.is_ascii_digit()).filter(|_| !text.contains(':'))?..];
+    let rest = &text[text
+        .find(|character: char| character.is_ascii_digit())
+        .filter(|_| !text.contains(':') && !is_iso_duration(text))?..];
     Some(
         rest[..rest.find(|character| !is_numeric(character)).unwrap_or(rest.len())]
             .trim_end_matches(['.', ',']),
@@ -144,16 +152,16 @@ mod tests {
 
     use super::*;
 
-    /// Returns the decimal mark chosen for these rows, and the number of notes.
+    /// Returns the decimal mark chosen for these rows, and the number of warnings.
     fn mark(header: &str, rows: &[&str]) -> (Option<DecimalMark>, usize) {
         let text = rows.iter().fold(format!("{header}\n"), |text, row| text + row + "\n");
         let mut lines = Lines::new(Box::new(text.as_bytes()));
         let is_header = |names: &[String]| names[0] == "started";
         let all = |names: &[String]| is_header(names).then(|| (0..names.len()).collect());
         let table = Table::open(&mut lines, all).expect("it is a table");
-        let clock = Clock::in_zone("").expect("UTC is a zone");
-        let (marks, notes) = decimal_marks(table, &mut lines, &[], &clock);
-        (marks.get(&JobColumn::Duration).copied(), notes.len())
+        let mut record = Record::default();
+        let marks = decimal_marks(table, &mut lines, &crate::Import::default().options, &mut record);
+        (marks.get(&JobColumn::Duration).copied(), record.warnings.len())
     }
 
     #[test]
@@ -174,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guessed_decimal_mark_adds_a_note() {
+    fn a_guessed_decimal_mark_adds_a_warning() {
         assert_eq!(mark("started;duration_ms", &["7;114,710", "8;14,123"]), (Some(Point), 1));
         assert_eq!(mark("started;duration_s", &["7;114,710", "8;14,123"]), (Some(Comma), 1));
     }

@@ -14,9 +14,10 @@ use ceiling_tables::internal::TableDefect;
 use ceiling_tables::internal::excerpt;
 
 use super::event_log::EventLog;
-use super::job_columns::{Columns, JobColumn, NamedColumn};
-use super::job_names::{JOB_IDS, PIPELINE};
+use super::job_columns::{Columns, JobColumn, NamedColumn, slurm_id};
+use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
+use super::job_units::{folded, unit_warning};
 use super::lifecycle::Lifecycle;
 use crate::clock::{Clock, Instant, slash_date_prefix};
 use crate::record::{LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
@@ -38,6 +39,8 @@ pub(super) struct Job<'t> {
     /// The job's ID, or a hash of its whole row.
     pub(super) id: u64,
     pub(super) link: JobLink,
+    /// Whether the job is listed under a later attempt of its run.
+    pub(super) is_of_rerun: bool,
 }
 
 impl Job<'_> {
@@ -61,14 +64,33 @@ const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
 const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
 /// The prefixes of the outcome of a canceled job. Slurm appends the user who canceled it.
 const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
+/// The outcomes of failed jobs.
+const FAILED: [&str; 11] = [
+    "failure",
+    "failed",
+    "up_for_retry",
+    "error",
+    "timed_out",
+    "timeout",
+    "node_fail",
+    "out_of_memory",
+    "false",
+    "fehler",
+    "fehlgeschlagen",
+];
 const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals \
     their queue time; if they did run, the scenario underestimates worker utilization";
 
 /// Builds a job's link to its run or parent. The IDs include the pipeline, because Airflow names runs by their time,
-/// which is not unique across pipelines.
-pub(super) fn link(key: &str, parent: &str, pipeline: &str) -> JobLink {
-    let id = |text: &str| if text.is_empty() { 0 } else { id_of(&format!("{pipeline}={text}")) };
+/// which is not unique across pipelines. They include the attempt, because a re-run keeps the ID of its run.
+pub(super) fn link(key: &str, parent: &str, pipeline: &str, attempt: &str) -> JobLink {
+    let id = |text: &str| if text.is_empty() { 0 } else { id_of(&format!("{pipeline}={text}={attempt}")) };
     JobLink { key: id(key), parent: id(parent) }
+}
+
+/// Returns `true` for the number of any attempt after the first.
+pub(super) fn is_rerun(attempt: &str) -> bool {
+    attempt.parse::<f64>().is_ok_and(|number| number > 1.0)
 }
 
 /// Adds a job to the record, or counts it as skipped.
@@ -86,6 +108,11 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     let Some(started) = job.started else { return record.skip(LeftOut::NeverBegan) };
     let Some(ended) = job.ended else { return record.skip(LeftOut::NeverEnded) };
     let queued_ns = job.queued.map(|queued| queued.ns);
+    // A re-run of the failed jobs lists the others again, with the times of the attempt in which they ran.
+    if job.is_of_rerun && queued_ns.is_some_and(|queued_ns| queued_ns >= ended.ns && queued_ns > started.ns) {
+        record.warn("jobs that a re-run has carried over from an earlier attempt do not count as work");
+        return record.skip(LeftOut::Aside);
+    }
     let start_ns = started.not_before(queued_ns.unwrap_or(i64::MIN));
     let end_ns = ended.not_before(start_ns);
     // A worker runs one job at a time, so identical rows are duplicates. That does not follow if the job has no worker,
@@ -107,18 +134,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         start_ns,
         end_ns,
         kind: SpanKind::Job,
-        has_failed: [
-            "failure",
-            "failed",
-            "up_for_retry",
-            "error",
-            "timed_out",
-            "timeout",
-            "false",
-            "fehler",
-            "fehlgeschlagen",
-        ]
-        .contains(&outcome.as_str()),
+        has_failed: FAILED.contains(&outcome.as_str()),
         agent: worker,
         service: Name::NONE,
         name: kind,
@@ -160,19 +176,16 @@ pub(super) fn read_jobs(
     let columns = columns.with_decimal_marks(marks);
     note(columns.sentence(table.names()), record);
     // Slurm lists the steps of a job as extra rows, with a dot in the ID.
-    let slurm_id = table.names().iter().position(|name| name.trim() == "JobID");
+    let slurm_id = slurm_id(table.names());
     let (before, mut last_ns) = (record.spans.len(), None);
     let mut rows: Option<(Rows, Clock)> = None;
-    let index = |name: &str| table.names().iter().position(|header| header.trim().eq_ignore_ascii_case(name));
-    let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE)];
+    let index = |name: &str| table.names().iter().position(|header| folded(header) == folded(name));
+    let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE), index(ATTEMPT)];
     while advance(&mut table, lines, record)? {
         let (rows, clock) = rows.get_or_insert_with(|| {
-            let counts_days = columns.counts_days(&table);
-            if let Some(parsed) = columns.unit_sentence(&table).filter(|_| !counts_days) {
-                note(parsed, record);
-            }
-            let clock = clock.clone();
-            (Rows::of(&table, &columns, named), if counts_days { clock.in_days() } else { clock })
+            report_guesses(&columns, &table, named, record);
+            let clock = if columns.counts_days(&table) { clock.clone().in_days() } else { clock.clone() };
+            (Rows::of(&table, &columns, named), clock)
         });
         let mut at = |column: JobColumn| {
             dates = match slash_date_prefix(&columns.stamp(&table, column)).filter(|_| !clock.is_day_first) {
@@ -204,19 +217,44 @@ pub(super) fn read_jobs(
         if started.is_some() && ended.is_none() && has_unreadable_end(&columns, &table, record) {
             continue;
         }
-        let [key, pipeline] = link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
+        let [key, pipeline, attempt] =
+            link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
         let is_linked = columns.has(JobColumn::Parent) && !matches!(rows, Rows::Events(_));
-        let link = if is_linked { link(key, text(JobColumn::Parent), pipeline) } else { JobLink::default() };
+        let link = if is_linked {
+            link(key, text(JobColumn::Parent), pipeline, attempt)
+        } else {
+            JobLink::default()
+        };
         let (worker, kind, outcome) =
             (text(JobColumn::Worker), text(JobColumn::Kind), text(JobColumn::Outcome));
         // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
         // resolved time.
         let resolved_ns = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
         let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
-        let was_taken = rows.was_taken(&columns);
-        add_job(&Job { queued, started, ended, worker, was_taken, kind, outcome, round, id, link }, record);
+        let (was_taken, is_of_rerun) = (rows.was_taken(&columns), is_rerun(attempt));
+        add_job(
+            &Job { queued, started, ended, worker, was_taken, kind, outcome, round, id, link, is_of_rerun },
+            record,
+        );
     }
     Ok(dates)
+}
+
+/// Reports what the header and the first row leave open.
+fn report_guesses(columns: &Columns, table: &Table, named: &[NamedColumn], record: &mut Record) {
+    let is_named = |column: JobColumn| named.iter().any(|(other, _)| *other == column);
+    let names = columns.without_units(table);
+    if !names.is_empty() && !columns.counts_days(table) {
+        record.warn(unit_warning(&names, record.is_anonymous));
+    }
+    if columns.guesses_end(table) && !is_named(JobColumn::Ended) {
+        record.warn(
+            "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
+        );
+    }
+    if columns.has(JobColumn::Parent) && !is_named(JobColumn::Parent) {
+        record.guessed_parent = Some(columns.name(table, JobColumn::Parent));
+    }
 }
 
 const DAY_NS: i64 = 86_400_000_000_000;
@@ -352,13 +390,13 @@ fn masked_text(text: &str) -> String {
     excerpt(text).chars().map(masked).collect()
 }
 
-/// Advances to the next row, skipping rows with too few or too many fields.
+/// Advances to the next row, skipping rows with too few or too many fields. A refusal ends the table.
 pub(super) fn advance(
     table: &mut Table,
     lines: &mut Lines<'_>,
     record: &mut Record,
 ) -> Result<bool, TableDefect> {
-    loop {
+    while record.refusal.is_none() {
         match table.advance(lines) {
             Err(TableDefect::WrongFieldCount { .. }) => {
                 record.read_count += 1;
@@ -367,4 +405,5 @@ pub(super) fn advance(
             advanced => return advanced,
         }
     }
+    Ok(false)
 }

@@ -3,13 +3,15 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use ceiling_tables::internal::excerpt;
 use serde_json::Value;
 
 use super::fields::{field, plain_text, text};
-use super::job_columns::{JobColumn, NamedColumn, column_of, duration_ns};
-use super::job_names::{JOB_IDS, PIPELINE, USUAL_NAMES};
-use super::jobs::{Job, add_job, link};
-use crate::clock::{Clock, Instant};
+use super::job_columns::{JobColumn, NamedColumn};
+use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE, USUAL_NAMES};
+use super::job_units::{column_of, duration_ns, lacks_unit, unit_warning};
+use super::jobs::{Job, add_job, is_rerun, link};
+use crate::clock::Clock;
 use crate::record::{Record, id_of};
 
 /// Returns `true` if the document has the timestamps of a job.
@@ -32,8 +34,11 @@ pub(super) fn add_jobs(
     for job in jobs.map_or(single, Vec::as_slice) {
         let fields = keys.fields(job, named);
         let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
-        let duration_of = |column: JobColumn| {
+        let mut duration_of = |column: JobColumn| {
             let (name, text) = best_field(&fields, column)?;
+            if lacks_unit(name, &text) && record.warnings.len() < WARNINGS_MAX {
+                record.warn(unit_warning(&[excerpt(name)], record.is_anonymous));
+            }
             duration_ns(name, &text)
         };
         let text_of =
@@ -42,9 +47,19 @@ pub(super) fn add_jobs(
         let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
         let is_in_progress = text(job, &["status"]).as_deref() == Some("in_progress");
         let (queued, started) = (at(JobColumn::Queued), at(JobColumn::Started));
-        let later = |from: Option<Instant>, column| Some(from?.later(duration_of(column)?));
-        let started = started.or_else(|| later(queued, JobColumn::Wait));
-        let ended = at(JobColumn::Ended).or_else(|| later(started, JobColumn::Duration));
+        let started = started.or_else(|| Some(queued?.later(duration_of(JobColumn::Wait)?)));
+        let ended = at(JobColumn::Ended);
+        let started = started.or_else(|| Some(ended?.later(-duration_of(JobColumn::Duration)?)));
+        let started = started.or_else(|| queued.filter(|_| duration_of(JobColumn::Duration).is_some()));
+        let ended = ended.or_else(|| Some(started?.later(duration_of(JobColumn::Duration)?)));
+        let attempt = text(job, &[ATTEMPT, "runAttempt"]).unwrap_or_default();
+        // GitHub's `run_id` is no guess.
+        if record.guessed_parent.is_none()
+            && job.get("conclusion").is_none()
+            && named.iter().all(|(column, _)| *column != JobColumn::Parent)
+        {
+            record.guessed_parent = best_field(&fields, JobColumn::Parent).map(|(key, _)| excerpt(key));
+        }
         // GitHub lists steps once a runner has taken the job. GitLab describes the runner in an object.
         let has_steps = field(job, &["steps"]).and_then(Value::as_array).map(|steps| !steps.is_empty());
         let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
@@ -63,13 +78,18 @@ pub(super) fn add_jobs(
                     &text(job, &JOB_IDS).unwrap_or_default(),
                     &text_of(JobColumn::Parent),
                     &text(job, &[PIPELINE]).unwrap_or_default(),
+                    &attempt,
                 ),
+                is_of_rerun: is_rerun(&attempt),
                 id: text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| id_of(&id)),
             },
             record,
         );
     }
 }
+
+/// A key can be spelled in any number of ways, each of which would add a warning.
+const WARNINGS_MAX: usize = 20;
 
 /// A field of a job that is a candidate for a column.
 struct Field<'j> {
@@ -106,8 +126,7 @@ impl JobKeys {
             self.0.clear();
         }
         self.0.entry(key.to_owned()).or_insert_with(|| {
-            let name = snake_case(key);
-            USUAL_NAMES.iter().filter_map(|(column, _)| Some((*column, column_of(&name, *column)?))).collect()
+            USUAL_NAMES.iter().filter_map(|(column, _)| Some((*column, column_of(key, *column)?))).collect()
         })
     }
 }
@@ -118,16 +137,4 @@ fn best_field<'j>(fields: &[Field<'j>], column: JobColumn) -> Option<(&'j str, C
     let texts = candidates
         .filter_map(|field| Some((field, plain_text(field.value).filter(|text| !text.is_empty())?)));
     texts.min_by_key(|(field, _)| field.rank).map(|(field, text)| (field.key, text))
-}
-
-/// Converts `startedAt` to `started_at`.
-fn snake_case(key: &str) -> String {
-    let mut text = String::new();
-    for character in key.chars() {
-        if character.is_uppercase() && !text.is_empty() {
-            text.push('_');
-        }
-        text.extend(character.to_lowercase());
-    }
-    text
 }

@@ -6,18 +6,24 @@ mod event_log;
 mod fields;
 mod format;
 mod input_text;
+mod jmeter;
 mod job_columns;
 mod job_names;
 mod job_numbers;
+mod job_units;
 mod jobs;
 mod json_jobs;
+mod k6;
 mod lifecycle;
-mod load_tests;
+mod load_timeline;
+mod load_totals;
+mod locust;
 mod otlp_line;
 mod portions;
 mod spans;
 mod transcripts;
 mod user_ids;
+mod vllm;
 
 use std::collections::BTreeMap;
 
@@ -35,7 +41,6 @@ pub(crate) use self::job_numbers::DecimalMarks;
 use self::job_numbers::decimal_marks;
 use self::jobs::{Dates, advance, is_job_log, read_jobs};
 use self::json_jobs::{JobKeys, add_jobs};
-use self::load_tests::{Requests, add_k6, add_vllm, read_k6, read_locust};
 use self::spans::add_spans;
 pub use self::spans::{SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute};
 use self::transcripts::Transcripts;
@@ -76,7 +81,17 @@ pub(crate) fn read_file<'s>(
         ));
     }
     let is_json = lines.text().trim_start().starts_with(['{', '[']);
+    let is_xml = lines.text().trim_start().starts_with('<');
     lines.unread();
+    if is_xml {
+        let mut head = String::new();
+        let _ = std::io::Read::read_to_string(&mut std::io::Read::take(open()?, 1_000), &mut head);
+        if jmeter::is_xml(&head) {
+            note_words(JMETER, record);
+            return jmeter::read_xml(&mut lines, options, record)
+                .map_err(|error| ImportError::of_line(name, error));
+        }
+    }
     if is_json {
         return read_documents(name, &mut lines, options, record);
     }
@@ -106,11 +121,17 @@ pub(crate) fn read_file<'s>(
     let clock = options.clock.clone().with_day_first();
     before.restore(record);
     read_table(name, Lines::new(source), &ReadOptions { clock, ..options.clone() }, record)?;
+    let day_first = Checkpoint::length_ns(&record.spans[before.span_count..]);
     // Reading days as months spreads the dates out, so choose the order that gives the shorter time range.
-    if dates == Dates::Unclear && month_first < Checkpoint::length_ns(&record.spans[before.span_count..]) {
+    if dates == Dates::Unclear && month_first < day_first {
         let source = decompressed(open()?).map_err(|error| file_error(error.to_string(), error.help()))?;
         before.restore(record);
         read_table(name, Lines::new(source), options, record)?;
+    }
+    if dates == Dates::Unclear && month_first != day_first {
+        let order = if month_first < day_first { "month/day/year" } else { "day/month/year" };
+        record
+            .warn(format!("the dates fit both orders, and are read as {order}, which gives the shorter log"));
     }
     Ok(())
 }
@@ -147,10 +168,11 @@ fn read_documents(
     record: &mut Record,
 ) -> Result<(), ImportError> {
     let mut documents = Documents::new(lines);
-    let (mut transcripts, mut requests) = (Transcripts::of_file(name), Requests::default());
+    let mut transcripts = Transcripts::of_file(name);
+    let (mut k6, mut locust, mut vllm) = (k6::K6::default(), locust::Locust::default(), vllm::Vllm);
     let (mut format, mut has_document) = (options.format, false);
     let (clock, mut keys) = (&options.clock, JobKeys::default());
-    loop {
+    while record.refusal.is_none() {
         let document = match documents.advance().map_err(|error| ImportError::of_line(name, error))? {
             Next::End => break,
             Next::Broken => {
@@ -180,16 +202,19 @@ fn read_documents(
             Some(Format::Github | Format::Jobs) => {
                 add_jobs(&document, &options.columns, clock, &mut keys, record);
             }
-            Some(Format::K6) => add_k6(&document, clock, &mut requests, record),
-            Some(Format::Vllm) => add_vllm(&document, record),
-            Some(Format::Locust) | None => {
+            Some(Format::K6) => k6.read(&document, options, record),
+            Some(Format::Vllm) => vllm.read(&document, options, record),
+            Some(Format::Locust) => locust.read(&document, options, record),
+            None => {
                 record.read_count += 1;
                 record.skip(LeftOut::Unreadable);
             }
         }
     }
     transcripts.finish(record);
-    requests.finish(record);
+    k6.finish(record);
+    locust.finish(record);
+    vllm.finish(record);
     let Some(format) = format else {
         let message = match has_document {
             true => "the file is JSON, but its format is not recognized".to_owned(),
@@ -212,10 +237,7 @@ fn with_decimal_marks(mut lines: Lines<'_>, options: &ReadOptions, record: &mut 
     let is_log =
         |table: &Table| options.format.unwrap_or_else(|| Format::of_columns(table.names())) == Format::Jobs;
     let Some(table) = table.filter(is_log) else { return options.clone() };
-    let (decimal_marks, notes) = decimal_marks(table, &mut lines, &options.columns, &options.clock);
-    if !record.is_anonymous {
-        record.notes.extend(notes);
-    }
+    let decimal_marks = decimal_marks(table, &mut lines, options, record);
     ReadOptions { decimal_marks, ..options.clone() }
 }
 
@@ -223,9 +245,15 @@ fn with_decimal_marks(mut lines: Lines<'_>, options: &ReadOptions, record: &mut 
 fn is_table(names: &[String], options: &ReadOptions) -> bool {
     let format = options.format.unwrap_or_else(|| Format::of_columns(names));
     match format {
-        Format::Jobs => is_job_log(names, &options.columns),
+        Format::Jobs => is_job_log(names, &options.columns) || is_jmeter(names, options),
         format => Format::of_columns(names) == format,
     }
+}
+
+const JMETER: &str = "JMeter results";
+
+fn is_jmeter(names: &[String], options: &ReadOptions) -> bool {
+    options.format.is_none() && options.columns.is_empty() && jmeter::is_header(names)
 }
 
 /// Reads a table, and returns whether its dates were read in the correct order.
@@ -240,9 +268,14 @@ fn read_table(
     let table = Table::open(&mut lines, is_header).map_err(defect)?;
     let format = options.format.unwrap_or_else(|| Format::of_columns(table.names()));
     let mut dates = Dates::AsRead;
+    if is_jmeter(table.names(), options) {
+        jmeter::read_table(table, &mut lines, options, record).map_err(defect)?;
+        note_words(JMETER, record);
+        return Ok(dates);
+    }
     match format {
-        Format::K6 => read_k6(table, &mut lines, record).map_err(defect)?,
-        Format::Locust => read_locust(table, &mut lines, record).map_err(defect)?,
+        Format::K6 => k6::read_table(table, &mut lines, options, record).map_err(defect)?,
+        Format::Locust => locust::read_table(table, &mut lines, options, record).map_err(defect)?,
         Format::Jobs => {
             let ReadOptions { columns, clock, decimal_marks, .. } = options;
             dates = read_jobs(table, &mut lines, columns, clock, decimal_marks, record).map_err(defect)?;
@@ -276,8 +309,12 @@ fn read_span_rows(
 }
 
 fn note_format(format: Format, record: &mut Record) {
-    if !record.formats.contains(&format.words()) {
-        record.formats.push(format.words());
+    note_words(format.words(), record);
+}
+
+fn note_words(words: &'static str, record: &mut Record) {
+    if !record.formats.contains(&words) {
+        record.formats.push(words);
     }
 }
 

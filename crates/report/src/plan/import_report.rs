@@ -14,6 +14,8 @@ pub struct ImportReport {
     /// The recorded number of agents or users.
     pub(super) agents: Option<u32>,
     pub(super) load_test_failure_ratio: Option<f64>,
+    /// The part of those failures that no limit of the scenario explains. Older reports do not have it.
+    pub(super) unexplained_failure_ratio: Option<f64>,
     pub(super) warning: Option<String>,
     pub(super) assumed: Vec<Assumed>,
     pub(super) backtest: Option<Backtest>,

@@ -145,11 +145,11 @@ pub(super) fn untested(survey: &Survey<'_>) -> Option<(String, &'static str)> {
     let scenario = survey.runner.scenario();
     if let Some(ratio) = survey
         .report
-        .and_then(|report| report.load_test_failure_ratio)
+        .and_then(|report| report.unexplained_failure_ratio.or(report.load_test_failure_ratio))
         .filter(|ratio| *ratio >= FAILURE_RATIO_MAX)
     {
         let what = format!(
-            "{} of the requests of a load test failed, and the scenario counts them as answered",
+            "{} of the requests of a load test failed, and the scenario has no limit that explains it",
             percent(ratio)
         );
         return Some((what, "repeat the load test at a load at which the requests succeed"));
