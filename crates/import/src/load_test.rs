@@ -78,7 +78,25 @@ pub(crate) struct Load {
     pub(crate) level_at_rejection: Option<f64>,
 }
 
+/// The failures of a test, from a file that lists their causes.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Failures {
+    pub(crate) count: f64,
+    pub(crate) rejected_count: f64,
+}
+
 impl LoadTest {
+    /// Takes the fraction of rejections from the list with as many failures as the test.
+    fn explain_failures(&mut self, lists: &[Failures]) {
+        let distance = |list: &&Failures| (list.count - self.whole.failed_count as f64).abs();
+        let nearest = lists.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)));
+        let Some(list) = nearest.filter(|list| distance(list) < 0.1 * list.count) else { return };
+        for load in std::iter::once(&mut self.whole).chain(&mut self.stages) {
+            let count = (load.failed_count as f64 * list.rejected_count / list.count).round() as u64;
+            load.rejected_count = load.rejected_count.max(count);
+        }
+    }
+
     /// The stages, or else the whole test.
     pub(crate) fn loads(&self) -> &[Load] {
         if self.stages.is_empty() { std::slice::from_ref(&self.whole) } else { &self.stages }

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use super::load_test::LoadTest;
+use super::load_test::{Failures, LoadTest};
 use super::repetition::Inputs;
 use super::runs::JobLink;
 
@@ -218,6 +218,8 @@ pub struct Record {
     pub(crate) details: Vec<Detail>,
     /// The tests that `loads` summarizes.
     pub(crate) load_tests: Vec<LoadTest>,
+    /// The failures of load tests that are listed in files of their own.
+    pub(crate) load_failures: Vec<Failures>,
     /// The highest fraction of failed requests in any load test.
     pub(crate) load_test_failure_ratio: f64,
     /// The hashes of the requests' inputs.

@@ -66,6 +66,7 @@ struct Users {
     /// The total duration of the iterations.
     iterations_s: f64,
     dropped_count: f64,
+    failed_check_count: f64,
 }
 
 impl K6 {
@@ -114,6 +115,7 @@ impl K6 {
         let users = &mut self.users;
         match &*metric {
             "vus_max" => users.allocated = Some(value.max(users.allocated.unwrap_or(0.0))),
+            "checks" => users.failed_check_count += f64::from(value == 0.0),
             "dropped_iterations" => users.dropped_count += value,
             "iteration_duration" => {
                 users.iteration_count += 1.0;
@@ -205,6 +207,10 @@ impl Users {
             test.stages = test.stages.into_iter().map(|stage| stage.with_users(None)).collect();
             test.guesses.push("the users of a test send several requests at once");
         }
+        if self.failed_check_count > 0.0 && test.whole.failed_count == 0 {
+            test.guesses
+                .push("checks of a test have failed, but its requests count as answers, by their status");
+        }
         test.timed_think_s = (self.iterations_s > 0.0).then_some(think_s);
         test
     }
@@ -271,6 +277,7 @@ fn summary(metrics: &Metrics<'_>, length_s: Option<f64>) -> Option<LoadTest> {
         allocated: metrics.number("vus_max", &["max", "value"]),
         iteration_count,
         iterations_s: iteration_count * metrics.number("iteration_duration", &["avg"]).unwrap_or(0.0) / 1e3,
+        failed_check_count: metrics.number("checks", &["fails"]).unwrap_or(0.0),
         dropped_count: metrics.number("dropped_iterations", &["count"]).unwrap_or(0.0),
     };
     let pacing = users.pacing(length_s);

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use super::spans::is_rate_limit;
 use crate::load_test::{DURATION_S_MAX, Load, LoadTest, Pacing, Resolution, is_near};
 use crate::record::{LeftOut, MeasuredLoad, Record};
 
 /// The quantiles of the response time that are retained.
-pub(super) const QUANTILES: [f64; 11] = [0.0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 1.0];
+const QUANTILES: [f64; 11] = [0.0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 1.0];
 /// The most requests of one test.
 const REQUEST_COUNT_MAX: usize = 20_000_000;
 /// The most seconds of one test in which something has happened.
@@ -31,6 +32,12 @@ impl Outcome {
             (Ok(500..600), _) | (_, Some(false)) | (Ok(0 | 400..500), None) => Outcome::Failed,
             _ => Outcome::Answered,
         }
+    }
+
+    /// The outcome of a request that has failed with this message.
+    pub(super) fn of_error(message: &str) -> Outcome {
+        let is_rejected = is_rate_limit(message) || message.to_lowercase().contains("service unavailable");
+        if is_rejected { Outcome::Rejected } else { Outcome::Failed }
     }
 }
 
@@ -76,6 +83,11 @@ pub(super) struct Timeline {
 }
 
 impl Timeline {
+    /// An empty timeline for timestamps with fractions of a second.
+    pub(super) fn fine() -> Timeline {
+        Timeline { is_fine: true, ..Timeline::default() }
+    }
+
     pub(super) fn request_count(&self) -> usize {
         self.requests.len()
     }
@@ -137,15 +149,16 @@ impl Timeline {
             }
             _ => self.length_s(),
         };
-        let stages = inner.stages(!matches!(pacing, Pacing::Open(_)));
-        let stages = stages.iter().filter(|_| stages.len() > 1);
+        let stages = Some(inner.stages(!matches!(pacing, Pacing::Open(_)))).filter(|stages| stages.len() > 1);
+        let stages = stages.unwrap_or_default();
         let mean_users = all.mean_users().filter(|_| total.count() > 0.0);
+        let users = if stages.is_empty() { all.median_users() } else { all.users().reduce(f64::max) };
         LoadTest {
             resolution: if self.requests.is_empty() { Resolution::Seconds } else { Resolution::Requests },
             pacing,
             derived_think_s: mean_users.map(|users| (users * length_s - total.total_s()) / total.count()),
-            whole: self.load(all, length_s),
-            stages: stages.map(|stage| self.load(*stage, stage.length_s())).collect(),
+            whole: self.load(all, length_s).with_users(users),
+            stages: stages.iter().map(|stage| self.load(*stage, stage.length_s())).collect(),
             ..LoadTest::default()
         }
     }
@@ -265,7 +278,7 @@ impl<'t> Period<'t> {
                 total = Second::default();
             }
         }
-        let is_same = |one: Period<'_>, other: Period<'_>| match (one.median_users(), other.median_users()) {
+        let is_same = |one: Period<'_>, other: Period<'_>| match (one.mean_users(), other.mean_users()) {
             (Some(one), Some(other)) if follows_users => is_near(one, other, 0.1),
             _ => {
                 let (count, others) = (one.total().count(), other.total().count());

@@ -10,9 +10,9 @@ use serde_json::Value;
 use super::ReadOptions;
 use super::fields::{number, number_of};
 use super::jobs::advance;
-use super::load_timeline::{Second, Timeline};
+use super::load_timeline::{Outcome, Second, Timeline};
 use super::load_totals::{Times, Totals, column, decimal, whole};
-use crate::load_test::{LoadTest, Pacing, Resolution, refuse_empty};
+use crate::load_test::{Failures, LoadTest, Pacing, Resolution, refuse_empty};
 use crate::record::{LeftOut, Record};
 
 /// The names of a column in the statistics, in the history, and in the statistics of versions before 1.0.
@@ -39,20 +39,18 @@ pub(super) fn read_table(
     let names = table.names().to_vec();
     let index = |wanted: &[&str]| column(&names, wanted).unwrap_or(usize::MAX);
     let [name, method, stamp, users] = ["name", "type", "timestamp", "usercount"].map(|name| index(&[name]));
-    let columns = Columns::of(&names);
+    let Some(columns) = Columns::of(&names) else { return read_failures(table, lines, record) };
     let (mut history, mut total, mut parts) = (History::default(), None, Totals::default());
     while advance(&mut table, lines, record)? {
         record.read_count += 1;
-        let Some(columns) = &columns else {
-            record.skip(LeftOut::Aside);
-            continue;
-        };
         let Some(totals) = columns.totals(&table) else {
             record.skip(LeftOut::Unreadable);
             continue;
         };
-        let is_total = table.field(name).eq_ignore_ascii_case("aggregated")
-            || table.field(name).eq_ignore_ascii_case("total") && matches!(table.field(method), "" | "None");
+        // The totals have no request type.
+        let is_total = name == usize::MAX
+            || table.field(name).eq_ignore_ascii_case("aggregated")
+            || method != usize::MAX && matches!(table.field(method), "" | "None");
         match (is_total, stamp == usize::MAX) {
             (true, true) => total = Some(totals),
             (false, true) => add_part(&mut parts, totals),
@@ -66,11 +64,31 @@ pub(super) fn read_table(
             }
         }
     }
-    match columns {
-        None => (),
-        Some(_) if stamp == usize::MAX => add_totals(&total.unwrap_or(parts), Resolution::Summary, record),
-        Some(_) => history.into_test().add_to(record),
+    if stamp == usize::MAX {
+        add_totals(&total.unwrap_or(parts), Resolution::Summary, record);
+    } else {
+        history.into_test().add_to(record);
     }
+    Ok(())
+}
+
+/// Reads the table of failures, which shows how many were rejections, or skips that of exceptions.
+fn read_failures(mut table: Table, lines: &mut Lines<'_>, record: &mut Record) -> Result<(), TableDefect> {
+    let [error, count] =
+        ["error", "occurrences"].map(|name| column(table.names(), &[name]).unwrap_or(usize::MAX));
+    let mut failures = Failures::default();
+    while advance(&mut table, lines, record)? {
+        record.read_count += 1;
+        let Some(count) = whole(&table, table.field(count)) else {
+            record.skip(LeftOut::Aside);
+            continue;
+        };
+        failures.count += count;
+        if Outcome::of_error(table.field(error)) == Outcome::Rejected {
+            failures.rejected_count += count;
+        }
+    }
+    record.load_failures.push(failures);
     Ok(())
 }
 

@@ -6,7 +6,6 @@ use super::ReadOptions;
 use super::fields::{field, number, number_of, text};
 use super::load_timeline::{Outcome, Request, Timeline, quantiles};
 use super::load_totals::{Times, Totals};
-use super::spans::is_rate_limit;
 use crate::load_test::{LoadTest, Pacing, Resolution};
 use crate::record::Record;
 
@@ -51,8 +50,7 @@ impl Vllm {
         let resolution = if requests.is_empty() { Resolution::Summary } else { Resolution::Requests };
         let mut test = LoadTest { resolution, whole, ..paced(document) };
         if !list(document, "start_times").is_empty() {
-            let mut timeline = Timeline::default();
-            timeline.is_fine = true;
+            let mut timeline = Timeline::fine();
             requests.iter().for_each(|request| timeline.add(*request, record));
             let timed = timeline.into_test(test.pacing);
             test.whole.level_at_rejection = timed.whole.level_at_rejection;
@@ -108,8 +106,7 @@ fn requests(document: &Value) -> Vec<Request> {
             value(latencies).unwrap_or_else(|| value(first_tokens).unwrap_or(0.0) + gaps.sum::<f64>());
         let outcome = match errors.get(index).and_then(Value::as_str).unwrap_or_default() {
             "" if seconds > 0.0 && (value(lengths) != Some(0.0) || !errors.is_empty()) => Outcome::Answered,
-            error if is_rate_limit(error) || error.contains("Service Unavailable") => Outcome::Rejected,
-            _ => Outcome::Failed,
+            error => Outcome::of_error(error),
         };
         let end_ns = ((value(starts).unwrap_or(0.0) + seconds) * 1e9) as i64;
         Request { end_ns, seconds: seconds.max(0.0) as f32, outcome }

@@ -45,7 +45,8 @@ const REPLAYED_COUNTS: (usize, usize) = (100, 2_000);
 
 /// Fits a system to the load tests of the record. Returns `None` if no request succeeded.
 pub(crate) fn system(record: &mut Record) -> Option<System> {
-    let tests = std::mem::take(&mut record.load_tests);
+    let mut tests = std::mem::take(&mut record.load_tests);
+    tests.iter_mut().for_each(|test| test.explain_failures(&record.load_failures));
     tests.iter().for_each(|test| report(test, record));
     let points = Points::of(&tests)?;
     let finding = limit::find(&points);
@@ -129,11 +130,12 @@ fn closed(points: &Points<'_>, record: &mut Record) -> Arrivals {
     }
     if !points.heavy.load.answers.is_concurrency_told {
         record.warn(
-            "a test does not report its users, so each request in progress counts as a user who does not pause",
+            "a test does not report its users, so the scenario has the fewest users that can send its requests",
         );
     }
     let closed = points.all.iter().filter(|point| !matches!(point.test.pacing, Pacing::Open(_)));
-    let peak = |point: &Point<'_>| point.test.loads().iter().map(Load::user_count).max();
+    let peak =
+        |point: &Point<'_>| point.test.stages.iter().chain([&point.test.whole]).map(Load::user_count).max();
     let mut client_counts: Vec<u32> = closed.filter_map(peak).collect();
     client_counts.sort_unstable();
     client_counts.dedup();

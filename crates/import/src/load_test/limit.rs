@@ -24,6 +24,10 @@ pub(crate) struct Limit {
     pub(super) slot_count_max: u32,
     /// Whether two loads have reached the same throughput.
     pub(super) is_confirmed: bool,
+    /// Whether the response times have grown so little that a server that merely slows down explains them too.
+    pub(super) is_weak: bool,
+    /// Whether the lowest load was so near the capacity that its response times may include waiting.
+    pub(super) lacks_light_load: bool,
 }
 
 /// What the loads show.
@@ -81,6 +85,8 @@ fn by_queueing(points: &Points<'_>) -> Option<Limit> {
         is_by_rejections: false,
         slot_count_max: slots as u32,
         is_confirmed: points.heavy.load.pressure() > SLOWER_FACTOR * least,
+        is_weak: heavy_s <= SATURATED_FACTOR * light_s,
+        lacks_light_load: points.light.load.answers.rate_hz > 0.6 * capacity_hz,
     })
 }
 
@@ -132,6 +138,8 @@ fn by_rejections(points: &Points<'_>, doubts: &mut Vec<String>) -> Option<Limit>
         is_by_rejections: true,
         slot_count_max: if observed.is_some() { slot_count } else { slot_count_max },
         is_confirmed: true,
+        is_weak: false,
+        lacks_light_load: false,
     })
 }
 

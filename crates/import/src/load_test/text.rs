@@ -122,6 +122,17 @@ impl Writer<'_> {
         } else {
             "inferred from the throughput at the highest load"
         };
+        if limit.lacks_light_load {
+            self.assume(
+                "no request waited at the lowest load; otherwise the server has fewer and faster slots",
+                "import a test with a single user too",
+            );
+        }
+        if !limit.is_confirmed && limit.is_weak {
+            let text = "The capacity is the highest measured throughput, but the server may not have been \
+                        saturated. A heavier test shows whether it reaches more.";
+            self.line(format!("\n[[recording.caveat]]\ntext = {}", quoted(text)));
+        }
         if !limit.is_confirmed {
             self.assume(
                 "the highest measured throughput is the capacity; a server that batches requests may reach more",

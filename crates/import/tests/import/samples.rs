@@ -17,6 +17,11 @@ pub(crate) fn records() -> Vec<Vec<u8>> {
     let locust_history = "Timestamp,User Count,Name,50%,95%,Total Request Count,Total Average Response Time\n\
                           1797530646,0,Aggregated,N/A,N/A,0,0\n1797530647,5,Aggregated,25,110,9,28.4\n";
     let vllm_lists = r#"{"completed":2,"request_throughput":1.5,"ttfts":[0.1,0.2],"itls":[[0.1,0.2],[0.3]]}"#;
+    let jmeter = "1767261600000,200,ask,200,OK,Users 1-1,text,true\n1767261600060,4,ask,429,No,Users 1-2,text,false\n\
+                  1767261600250,200,ask,200,OK,Users 1-1,text,true\n";
+    let jmeter_xml =
+        r#"<testResults><httpSample t="200" ts="1767261600000" s="true" rc="200" tn="U 1-1"/></testResults>"#;
+    let locust_entry = r#"[{"start_time":10.5,"last_request_timestamp":20.5,"num_requests":9,"num_failures":5,"total_response_time":820,"response_times":{"4":5,"200":4}}]"#;
     let job_object =
         r#"{"id":"a","createdAt":"2026-06-02T10:00:00Z","wait":3,"duration_ms":900,"runner":"w"}"#;
     let events = "run,type,t,agent\n1,round_start,1,\n1,reply,4,a\n1,reply,6,b\n";
@@ -37,6 +42,9 @@ pub(crate) fn records() -> Vec<Vec<u8>> {
         k6_summary,
         locust_history,
         vllm_lists,
+        jmeter,
+        jmeter_xml,
+        locust_entry,
         job_object,
         events,
         changes,
