@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
-use ceiling_report::plan::{CapacityPlan, PlanRequest, Target, Verdict};
+use ceiling_report::plan::{CapacityPlan, ImportReport, PlanRequest, Target, Verdict};
 use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity, reason};
 use ceiling_scenario::Limit;
 use clap::{Args, ValueEnum};
@@ -156,7 +156,10 @@ pub(super) fn plan(options: &PlanOptions) -> Outcome {
     let (files, html) = ([&system.files[..], &[json]].concat(), plan.html(&system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
     print(&match options.printed {
-        PlanFormat::Table => plan.text(),
+        PlanFormat::Table => {
+            let of_input = system.report.as_ref().map(ImportReport::input_lines).unwrap_or_default();
+            plan.text().replacen('\n', &format!("\n{of_input}"), 1)
+        }
         PlanFormat::Json => plan.json(),
         PlanFormat::Markdown => plan.markdown(),
         PlanFormat::Junit => plan.junit(),

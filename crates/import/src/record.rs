@@ -5,6 +5,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+pub use super::left_out::LeftOut;
+use super::load_test::{Failures, LoadTest};
 use super::repetition::Inputs;
 use super::runs::JobLink;
 use super::vocabulary::Subagents;
@@ -146,65 +148,6 @@ impl Names {
     }
 }
 
-/// The reason why an input entry was skipped.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum LeftOut {
-    /// The entry does not match the format of the file.
-    Unreadable,
-    /// The entry has no valid timestamp.
-    WithoutTime,
-    /// The entry is a duplicate.
-    Twice,
-    /// The job was skipped, or canceled before a worker took it.
-    Cancelled,
-    /// The job never started.
-    NeverBegan,
-    /// The work was still running when the recording ended.
-    NeverEnded,
-    /// The end time is before the start time.
-    Backwards,
-    /// The duration exceeds one year.
-    TooLong,
-    /// The span belongs to an incomplete workflow: a parent span is missing, or the recording ended first.
-    Unfinished,
-    /// The entry is not relevant to the workload, such as a heading, a summary, a metric or an outlier.
-    Aside,
-}
-
-impl LeftOut {
-    /// Returns the key of this reason in the `left_out` object of the JSON report.
-    pub fn words(self) -> &'static str {
-        match self {
-            LeftOut::Unreadable => "could not be read",
-            LeftOut::WithoutTime => "have no time",
-            LeftOut::Twice => "are there twice",
-            LeftOut::Cancelled => "were cancelled",
-            LeftOut::NeverBegan => "never began",
-            LeftOut::NeverEnded => "were not done at the end of the record",
-            LeftOut::Backwards => "end before they begin",
-            LeftOut::TooLong => "last for more than a year",
-            LeftOut::Unfinished => "belong to work of which the beginning or the end is missing",
-            LeftOut::Aside => "tell nothing of work",
-        }
-    }
-
-    /// Returns the phrase that follows a count in messages, as in "3 unreadable".
-    fn label(self) -> &'static str {
-        match self {
-            LeftOut::Unreadable => "unreadable",
-            LeftOut::WithoutTime => "without a valid time",
-            LeftOut::Twice => "duplicated",
-            LeftOut::Cancelled => "canceled",
-            LeftOut::NeverBegan => "never started",
-            LeftOut::NeverEnded => "unfinished at the end of the recording",
-            LeftOut::Backwards => "with the end before the start",
-            LeftOut::TooLong => "longer than a year",
-            LeftOut::Unfinished => "from incomplete workflows",
-            LeftOut::Aside => "not relevant to the workload",
-        }
-    }
-}
-
 /// The data read from one or more input files.
 #[derive(Clone, Debug, Default)]
 pub struct Record {
@@ -228,6 +171,10 @@ pub struct Record {
     pub(crate) users: BTreeMap<u64, u64>,
     /// What is known about spans in addition to their [`Span`], in no particular order.
     pub(crate) details: Vec<Detail>,
+    /// The tests that `loads` summarizes.
+    pub(crate) load_tests: Vec<LoadTest>,
+    /// The failures of load tests that are listed in files of their own.
+    pub(crate) load_failures: Vec<Failures>,
     /// The highest fraction of failed requests in any load test.
     pub(crate) load_test_failure_ratio: f64,
     /// The hashes of the requests' inputs.
@@ -244,6 +191,8 @@ pub struct Record {
     pub(crate) warnings: Vec<String>,
     /// The reason why the current file cannot be used, and advice on how to fix it.
     pub(crate) refusal: Option<(String, String)>,
+    /// The column from which the links were read, if only its name suggests that it identifies a run.
+    pub(crate) guessed_parent: Option<String>,
     /// Whether notes must omit names.
     pub is_anonymous: bool,
 }
@@ -255,32 +204,17 @@ pub struct MeasuredLoad {
     pub concurrency: f64,
     /// Whether the test reported the concurrency. Otherwise it is derived from Little's law.
     pub is_concurrency_told: bool,
-    /// Completed requests per second.
+    /// Successful requests per second.
     pub rate_hz: f64,
     /// Response time quantiles as pairs of a fraction and seconds, in ascending order.
     pub quantiles_s: Vec<(f64, f64)>,
     /// The mean response time, in seconds.
     pub mean_s: f64,
-    /// The number of requests.
+    /// The number of successful requests.
     pub count: u64,
 }
 
 impl Record {
-    /// Counts one entry as skipped.
-    pub(crate) fn skip(&mut self, reason: LeftOut) {
-        *self.left_out.entry(reason).or_default() += 1;
-    }
-
-    /// Counts one entry as read and skipped.
-    pub(crate) fn skip_entry(&mut self, reason: LeftOut) {
-        self.read_count += 1;
-        self.skip(reason);
-    }
-
-    pub(crate) fn count_of(&self, reason: LeftOut) -> u64 {
-        self.left_out.get(&reason).copied().unwrap_or(0)
-    }
-
     /// Adds a clause, once, to the first lines of the report.
     pub(crate) fn warn(&mut self, text: impl Into<String>) {
         let text = text.into();
@@ -301,6 +235,12 @@ impl Record {
 
     /// Adds a span, or counts it as skipped if its times are invalid.
     pub(crate) fn add(&mut self, span: Span) {
+        if self.spans.len() >= ENTRIES_MAX {
+            return self.refuse(
+                "the input has more than 4,000,000 jobs or spans",
+                "import a shorter period, such as the busiest day; `head -n 1000000 FILE` takes the start of a file",
+            );
+        }
         if !TIMES_NS.contains(&span.start_ns) || !TIMES_NS.contains(&span.end_ns) {
             return self.skip(LeftOut::WithoutTime);
         }
@@ -348,67 +288,10 @@ impl Record {
     pub(crate) fn source(&self) -> String {
         format!("{} ({} entries)", self.formats.join(", "), self.used_count())
     }
-
-    /// Returns the number of entries that were not skipped.
-    pub fn used_count(&self) -> u64 {
-        self.read_count.saturating_sub(self.left_out.values().sum())
-    }
-
-    /// Returns `true` if too few entries are usable to represent the input. Unreadable lines, irrelevant entries,
-    /// duplicates and canceled jobs do not count against it.
-    pub(crate) fn has_too_few_usable(&self) -> bool {
-        let invalid_reasons = [
-            LeftOut::WithoutTime,
-            LeftOut::NeverBegan,
-            LeftOut::NeverEnded,
-            LeftOut::Backwards,
-            LeftOut::TooLong,
-            LeftOut::Unfinished,
-        ];
-        let lost: u64 = invalid_reasons.iter().filter_map(|reason| self.left_out.get(reason)).sum();
-        lost >= LOST_MIN && self.used_count() * LOST_MIN < lost
-    }
-
-    /// Returns [`Record::counts`], followed by the notes about unreadable times.
-    pub(crate) fn counts_with_times(&self) -> String {
-        let is_about_times = |note: &&String| UNREADABLE.iter().any(|prefix| note.starts_with(prefix));
-        let times = self.notes.iter().filter(is_about_times);
-        times.fold(self.counts(), |text, note| format!("{text}; {note}"))
-    }
-
-    /// Counts the skipped entries that may have been work, as in "skipped 3 of 305 entries: 3 unreadable".
-    pub(crate) fn losses(&self) -> Option<String> {
-        let lost = self.left_out.iter().filter(|(reason, _)| **reason != LeftOut::Aside);
-        let part = |(reason, count): (&LeftOut, &u64)| match &self.first_unreadable {
-            Some(first) if *reason == LeftOut::Unreadable => {
-                (*count, format!("{count} unreadable (first: {first})"))
-            }
-            _ => (*count, format!("{count} {}", reason.label())),
-        };
-        let outside = Some(self.outside_count).filter(|count| *count > 0);
-        let outside = outside.map(|count| (count, format!("{count} outside any request")));
-        let (counts, parts): (Vec<u64>, Vec<String>) = lost.map(part).chain(outside).unzip();
-        let count: u64 = counts.iter().sum();
-        (count > 0).then(|| {
-            format!("skipped {count} of {} entries: {}", self.read_count.max(count), parts.join(", "))
-        })
-    }
-
-    /// Describes how many entries were read, used and skipped, as in "305 read, 304 used, 1 duplicated".
-    pub fn counts(&self) -> String {
-        let mut text = format!("{} read, {} used", self.read_count, self.used_count());
-        for (reason, count) in &self.left_out {
-            text += &format!(", {count} {}", reason.label());
-        }
-        text
-    }
 }
 
-/// The prefixes of the notes about unreadable timestamps and durations.
-pub(crate) const UNREADABLE: [&str; 2] = ["times such as", "durations such as"];
-/// The input is rejected if the invalid entries number at least this many, and more than this many per used entry.
-const LOST_MIN: u64 = 20;
-
+/// The most spans that a record stores. An import of this many fits into 2 GB.
+pub(crate) const ENTRIES_MAX: usize = 4_000_000;
 const YEAR_NS: i64 = 366 * 86_400_000_000_000;
 /// The valid timestamps: from one year before the origin (1969 for Unix time) to 2116. Values outside this range are
 /// placeholders, and differences within it cannot overflow.

@@ -24,7 +24,10 @@ pub(super) struct Tally {
     pub(super) warnings: Vec<String>,
     /// The latency of each trace whose outermost span has ended.
     latencies_ns: BTreeMap<u128, u64>,
-    latency_sum_ns: u128,
+    traces_with_calls: BTreeSet<u128>,
+    /// The totals of all these traces, and of those with a model call.
+    all: Requests,
+    with_calls: Requests,
     /// The first start and the last end of a request.
     period_ns: Option<(u64, u64)>,
     /// The span count of each export that could not be written, by the ID of its first span. A retry removes it.
@@ -32,10 +35,30 @@ pub(super) struct Tally {
     write_error: String,
 }
 
+#[derive(Clone, Copy, Debug, Default)]
+struct Requests {
+    count: usize,
+    latency_sum_ns: u128,
+}
+
+impl Requests {
+    fn add(&mut self, is_new: bool, increase_ns: u64) {
+        self.count += usize::from(is_new);
+        self.latency_sum_ns += u128::from(increase_ns);
+    }
+}
+
 impl Tally {
     pub(super) fn add(&mut self, batch: &Batch<'_>) {
         self.unwritten.remove(&first_id(batch));
-        self.call_count += batch.call_count;
+        self.call_count += batch.calls.len() as u64;
+        for trace in &batch.calls {
+            if self.traces_with_calls.insert(*trace)
+                && let Some(latency_ns) = self.latencies_ns.get(trace)
+            {
+                self.with_calls.add(true, *latency_ns);
+            }
+        }
         for span in spans(batch.resources) {
             self.span_count += 1;
             let has_remote_parent = span.flags & SpanFlags::ContextIsRemoteMask as u32 != 0;
@@ -49,10 +72,14 @@ impl Tally {
     fn add_request(&mut self, span: &Span) {
         let (start_ns, end_ns) = (span.start_time_unix_nano, span.end_time_unix_nano);
         let trace = span.trace_id.iter().fold(0, |id, byte| (id << 8) | u128::from(*byte));
+        let is_new = !self.latencies_ns.contains_key(&trace);
         let latency_ns = self.latencies_ns.entry(trace).or_default();
         let increase_ns = end_ns.saturating_sub(start_ns).saturating_sub(*latency_ns);
         *latency_ns += increase_ns;
-        self.latency_sum_ns += u128::from(increase_ns);
+        self.all.add(is_new, increase_ns);
+        if self.traces_with_calls.contains(&trace) {
+            self.with_calls.add(is_new, increase_ns);
+        }
         let (first_ns, last_ns) = self.period_ns.unwrap_or((start_ns, end_ns));
         self.period_ns = Some((first_ns.min(start_ns), last_ns.max(end_ns)));
     }
@@ -79,19 +106,24 @@ impl Tally {
         (!self.unwritten.is_empty()).then(|| (self.unwritten.values().sum(), self.write_error.as_str()))
     }
 
+    /// If any trace has a model call, the others are no requests, but health checks or the creation of agents.
+    fn requests(&self) -> Requests {
+        if self.call_count > 0 { self.with_calls } else { self.all }
+    }
+
     pub(super) fn counts(&self) -> String {
         let spans = counted(self.span_count, "span", "spans");
-        let requests = counted(self.latencies_ns.len() as u64, "request", "requests");
+        let requests = counted(self.requests().count as u64, "request", "requests");
         format!("{spans}, {requests}, {}", counted(self.call_count, "model call", "model calls"))
     }
 
     /// What a forecast still needs, by the rule of the import's warning. `None` if there is enough.
     pub(super) fn shortage(&self) -> Option<String> {
-        let request_count = self.latencies_ns.len();
+        let Requests { count: request_count, latency_sum_ns } = self.requests();
         if request_count < REQUEST_COUNT_MIN {
             return Some(format!("it needs {REQUEST_COUNT_MIN} requests"));
         }
-        let needed_ns = LATENCY_COUNT_MIN * self.latency_sum_ns as f64 / request_count as f64;
+        let needed_ns = LATENCY_COUNT_MIN * latency_sum_ns as f64 / request_count as f64;
         let recorded_ns = self.period_ns.map_or(0, |(first_ns, last_ns)| last_ns.saturating_sub(first_ns));
         ((recorded_ns as f64) < needed_ns)
             .then(|| format!("it needs {} s ({LATENCY_COUNT_MIN} mean latencies)", (needed_ns / 1e9).ceil()))

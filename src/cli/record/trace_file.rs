@@ -18,7 +18,8 @@ use crate::cli::exit::Failure;
 pub(super) struct Batch<'a> {
     pub(super) resources: &'a [ResourceSpans],
     pub(super) lines: String,
-    pub(super) call_count: u64,
+    /// The trace of each model call.
+    pub(super) calls: Vec<u128>,
 }
 
 /// The open output file. If it is new and no span is written, it is removed again.
@@ -57,9 +58,16 @@ impl<'a> Batch<'a> {
         Batch {
             resources,
             lines,
-            call_count: spans().filter(|(_, _, span)| is_model_call(span)).count() as u64,
+            calls: spans()
+                .filter(|(_, _, span)| is_model_call(span))
+                .map(|(_, _, span)| trace_of(span))
+                .collect(),
         }
     }
+}
+
+fn trace_of(span: &Value) -> u128 {
+    span["traceId"].as_str().and_then(|hex| u128::from_str_radix(hex, 16).ok()).unwrap_or(0)
 }
 
 fn items<'v>(object: &'v Value, name: &str) -> &'v [Value] {

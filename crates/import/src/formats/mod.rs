@@ -7,21 +7,28 @@ mod event_log;
 pub(crate) mod fields;
 mod format;
 mod jaeger;
+mod jmeter;
 mod job_columns;
+mod job_logs;
 mod job_names;
 mod job_numbers;
+mod job_units;
 mod jobs;
 mod json_jobs;
+mod k6;
 mod langfuse;
 mod langsmith;
 mod lifecycle;
 mod litellm;
-mod load_tests;
+mod load_timeline;
+mod load_totals;
+mod locust;
 mod mlflow;
 mod openhands;
 mod otel;
 mod phoenix;
 mod reader;
+mod vllm;
 mod weka;
 mod zipkin;
 
@@ -30,7 +37,7 @@ pub(crate) use self::job_columns::{NamedColumn, job_column, job_column_names};
 pub(crate) use self::job_numbers::{DecimalMarks, decimal_marks};
 pub(crate) use self::jobs::Dates;
 pub(crate) use self::otel::{READER as OTLP, add_otlp_span, otlp_origin};
-pub(crate) use self::reader::{Layout, Parser, ReadOptions, Reader, Tables};
+pub(crate) use self::reader::{Layout, Parser, ReadLines, ReadOptions, Reader, Tables};
 
 /// All formats. Among the generic ones that fit a file, the first applies.
 pub(crate) const READERS: &[&Reader] = &[
@@ -47,6 +54,10 @@ pub(crate) const READERS: &[&Reader] = &[
     atif::READER,
     openhands::READER,
     weka::READER,
-    json_jobs::GITHUB,
-    jobs::READER,
+    k6::READER,
+    locust::READER,
+    vllm::READER,
+    jmeter::READER,
+    job_logs::GITHUB,
+    job_logs::READER,
 ];

@@ -1,7 +1,7 @@
 //! What a format consists of: the fields by which it is recognized, and the code that reads it.
 
 use ceiling_core::quantities::did_you_mean;
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::internal::{LineError, Lines, Table, TableDefect};
 use serde_json::Value;
 
 use super::fields::text;
@@ -41,7 +41,11 @@ pub(crate) struct Reader {
     /// Creates the parser for the file with this name.
     pub(crate) parser: fn(&str) -> Box<dyn Parser>,
     pub(crate) tables: Tables,
+    /// The start of the root element, if the format may be XML, and the code that reads it.
+    pub(crate) xml: Option<(&'static str, ReadLines)>,
 }
+
+pub(crate) type ReadLines = fn(&mut Lines<'_>, &ReadOptions, &mut Record) -> Result<(), LineError>;
 
 /// How a format is read from a table.
 #[derive(Debug)]
@@ -92,6 +96,7 @@ impl Reader {
             is_generic: false,
             parser,
             tables: Tables::Never,
+            xml: None,
         }
     }
 

@@ -10,7 +10,7 @@ use super::documents::{Broken, Documents, Flaw, Next};
 use super::file_error::FileError;
 use super::protobuf;
 use crate::formats::fields::{at, entries};
-use crate::formats::{Layout, OTLP, READERS, ReadOptions, Reader, Tables, job_column_names};
+use crate::formats::{Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, job_column_names};
 
 /// The search gives up after this many documents or lines that fit no format.
 const ATTEMPT_COUNT_MAX: usize = 10_000;
@@ -21,6 +21,7 @@ pub(super) enum Syntax {
     Json,
     Table,
     Protobuf,
+    Xml(ReadLines),
 }
 
 /// Detects the format of a content. JSON and tables may follow other lines, such as a title or a program's messages.
@@ -34,6 +35,13 @@ pub(super) fn of_content(
     }
     containers::check_is_text(&head)?;
     let first_byte = first_byte(Lines::new(content.open()?))?;
+    let text = String::from_utf8_lossy(&head).replace('\0', "");
+    let of_xml = |reader: &&'static Reader| {
+        Some((Syntax::Xml(reader.xml.filter(|(root, _)| text.contains(root))?.1), *reader))
+    };
+    if let Some(found) = READERS.iter().find_map(of_xml).filter(|_| first_byte == b'<') {
+        return Ok(found);
+    }
     let of_table =
         if first_byte == b'{' { None } else { Some(of_table(Lines::new(content.open()?), options)) };
     let of_json = match of_table {

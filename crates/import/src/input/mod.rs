@@ -91,6 +91,9 @@ impl Reading<'_> {
         let read = match syntax {
             Syntax::Json => read_documents(name, parser.as_mut(), content, options, record),
             Syntax::Table => rows::read(reader, content, options, record),
+            Syntax::Xml(read) => {
+                content.open().and_then(|source| Ok(read(&mut Lines::new(source), options, record)?))
+            }
             Syntax::Protobuf => content.open().and_then(|source| protobuf::read(source, options, record)),
         };
         read.map_err(|error| error.at(name))

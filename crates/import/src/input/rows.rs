@@ -22,9 +22,7 @@ pub(super) fn read(
     if reader.name == "jobs" {
         let mut lines = Lines::new(content.open()?);
         let table = open(reader, &mut lines, &options)?;
-        let (marks, notes) = decimal_marks(table, &mut lines, &options.columns, &options.clock);
-        options.decimal_marks = marks;
-        record.notes.extend(notes.into_iter().filter(|_| !record.is_anonymous));
+        options.decimal_marks = decimal_marks(table, &mut lines, &options, record);
     }
     let before = (record.spans.len(), record.read_count, record.left_out.clone());
     let mut read = |options: &ReadOptions| -> Result<(Dates, i64), FileError> {
@@ -47,6 +45,12 @@ pub(super) fn read(
     // Reading days as months spreads the dates out, so choose the order that gives the shorter time range.
     if dates == Dates::Unclear && month_first_ns < day_first_ns {
         read(&options)?;
+    }
+    if dates == Dates::Unclear && month_first_ns != day_first_ns {
+        let order = if month_first_ns < day_first_ns { "month/day/year" } else { "day/month/year" };
+        record.warn(format!(
+            "the dates fit both orders, and are read as {order}, which gives the shorter recording"
+        ));
     }
     Ok(())
 }

@@ -1,0 +1,30 @@
+//! The two formats of job logs. Any file with times may fit them, so every other format takes precedence.
+
+use super::fields::entries;
+use super::jobs::{is_job_log, read_jobs};
+use super::json_jobs::{JobKeys, is_job};
+use super::{Reader, Tables};
+
+pub(super) const GITHUB: &Reader = &Reader {
+    is_generic: true,
+    ..Reader::new(
+        "github",
+        "GitHub Actions jobs",
+        &[&["jobs.0.started_at", "jobs.0.completed_at"], &["total_count", "jobs"], &["run_id", "started_at"]],
+        |_| Box::<JobKeys>::default(),
+    )
+};
+
+pub(super) const READER: &Reader = &Reader {
+    fits: |document, options| {
+        entries(document, &["jobs"]).first().is_some_and(|job| is_job(job, &options.columns))
+    },
+    is_generic: true,
+    tables: Tables::Own {
+        is_header: |names, options| is_job_log(names, &options.columns),
+        read: |table, lines, options, record| {
+            read_jobs(table, lines, &options.columns, &options.clock, &options.decimal_marks, record)
+        },
+    },
+    ..Reader::new("jobs", "job log", &[], |_| Box::<JobKeys>::default())
+};
