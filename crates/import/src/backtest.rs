@@ -280,7 +280,8 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
     let works = works.chain(system.replay.iter().map(|replayed| replayed.structure.latency));
     let works = works.chain(system.server.iter().filter_map(|_| system.samples[0].seconds.mean()));
     let rate_error = match &system.arrivals {
-        _ if system.server.is_some() => 0.0,
+        // The totals of a load test include its start and its end, in which the load is lower.
+        _ if system.server.is_some() => (measured.latency_s / measured.length_s).clamp(0.05, 1.0),
         Arrivals::Open { rate_hz, .. } if !measured.is_load_given() => relative(*rate_hz).unwrap_or(1.0),
         _ => 0.0,
     };

@@ -127,7 +127,7 @@ fn replay_verdict(backtest: &Backtest) -> String {
 fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) -> String {
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
     let (is_replay, plural) = (system.replay.is_some(), if *agent_count == 1 { "" } else { "s" });
-    let load = match (is_replay, system.is_open()) {
+    let load = match (system.is_replay(), system.is_open()) {
         (true, true) => "at its own arrival rate".to_owned(),
         (true, false) => format!("with {agent_count} user{plural}"),
         (false, _) => format!("with {agent_count} agent{plural}"),

@@ -9,8 +9,11 @@ use ceiling_tables::internal::excerpt;
 pub(crate) use super::job_names::JobColumn;
 use super::job_names::{DATE_NAMES, USUAL_NAMES};
 use super::job_numbers::DecimalMarks;
-use super::job_units::{header_matches, is_iso_duration, is_stem_of, parse_duration_s, without_unit};
+use super::job_units::{
+    header_matches, is_iso_duration, is_stem_of, parse_duration_s, unit_warning, without_unit,
+};
 use crate::clock::{Clock, Instant, parse_in_unit};
+use crate::record::Record;
 
 /// A column mapping from the command line, such as `started=began_at`.
 pub(crate) type NamedColumn = (JobColumn, String);
@@ -169,7 +172,7 @@ impl Columns {
 
     /// Returns the headers of the columns whose numbers are assumed to be seconds. The length of a Unix timestamp
     /// determines its unit, and a duration between two timestamps is not read.
-    pub(super) fn without_units(&self, table: &Table) -> Vec<String> {
+    fn without_units(&self, table: &Table) -> Vec<String> {
         let is_guessed = |(column, (_, unit_ns)): &(&JobColumn, &(usize, Option<i64>))| {
             let text = self.text(table, **column);
             let number =
@@ -185,7 +188,7 @@ impl Columns {
     }
 
     /// Returns `true` if the only timestamp of a job has a name that does not say whether it is the start or the end.
-    pub(super) fn guesses_end(&self, table: &Table) -> bool {
+    fn guesses_end(&self, table: &Table) -> bool {
         let is_plain =
             ["time", "timestamp", "t"].contains(&&*without_unit(&self.name(table, JobColumn::Ended)).0);
         is_plain && self.has(JobColumn::Duration) && !self.has(JobColumn::Started)
@@ -202,6 +205,23 @@ impl Columns {
     pub(super) fn are_events(&self) -> bool {
         let lacks = |column: JobColumn| !self.indices.contains_key(&column);
         lacks(JobColumn::Started) && lacks(JobColumn::Queued) && lacks(JobColumn::Duration)
+    }
+}
+
+/// Reports what the header and the first row leave open.
+pub(super) fn report_guesses(columns: &Columns, table: &Table, named: &[NamedColumn], record: &mut Record) {
+    let is_named = |column: JobColumn| named.iter().any(|(other, _)| *other == column);
+    let names = columns.without_units(table);
+    if !names.is_empty() && !columns.counts_days(table) {
+        record.warn(unit_warning(&names, record.is_anonymous));
+    }
+    if columns.guesses_end(table) && !is_named(JobColumn::Ended) {
+        record.warn(
+            "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
+        );
+    }
+    if columns.has(JobColumn::Parent) && !is_named(JobColumn::Parent) {
+        record.guessed_parent = Some(columns.name(table, JobColumn::Parent));
     }
 }
 

@@ -14,10 +14,10 @@ use ceiling_tables::internal::TableDefect;
 use ceiling_tables::internal::excerpt;
 
 use super::event_log::EventLog;
-use super::job_columns::{Columns, JobColumn, NamedColumn, slurm_id};
+use super::job_columns::{Columns, JobColumn, NamedColumn, report_guesses, slurm_id};
 use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
-use super::job_units::{folded, unit_warning};
+use super::job_units::folded;
 use super::lifecycle::Lifecycle;
 use crate::clock::{Clock, Instant, slash_date_prefix};
 use crate::input::advance;
@@ -240,23 +240,6 @@ pub(super) fn read_jobs(
         );
     }
     Ok(dates)
-}
-
-/// Reports what the header and the first row leave open.
-fn report_guesses(columns: &Columns, table: &Table, named: &[NamedColumn], record: &mut Record) {
-    let is_named = |column: JobColumn| named.iter().any(|(other, _)| *other == column);
-    let names = columns.without_units(table);
-    if !names.is_empty() && !columns.counts_days(table) {
-        record.warn(unit_warning(&names, record.is_anonymous));
-    }
-    if columns.guesses_end(table) && !is_named(JobColumn::Ended) {
-        record.warn(
-            "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
-        );
-    }
-    if columns.has(JobColumn::Parent) && !is_named(JobColumn::Parent) {
-        record.guessed_parent = Some(columns.name(table, JobColumn::Parent));
-    }
 }
 
 const DAY_NS: i64 = 86_400_000_000_000;
