@@ -62,7 +62,7 @@ def _write_pandas(frame: Any, file: BinaryIO) -> None:  # noqa: ANN401
 
 def _cell(value: object) -> object:
     is_nested = isinstance(value, dict | list) or getattr(value, "ndim", 0) > 0
-    return json.dumps(value, default=_plain) if is_nested else value
+    return json.dumps(_plain(value)) if is_nested else value
 
 
 def _write_arrow(table: Any, file: BinaryIO) -> None:  # noqa: ANN401
@@ -82,14 +82,19 @@ def _write_arrow(table: Any, file: BinaryIO) -> None:  # noqa: ANN401
 
 
 def _write_rows(rows: Iterable[dict[str, Any]], file: BinaryIO) -> None:
-    for row in rows:
-        # JSON has no NaN.
-        known = {name: value for name, value in row.items() if not isinstance(value, float) or math.isfinite(value)}
-        file.write(json.dumps(known, default=_plain).encode() + b"\n")
+    file.writelines(json.dumps(_plain(row)).encode() + b"\n" for row in rows)
 
 
 def _plain(value: object) -> object:
-    """Return a value that JSON can represent."""
+    """Return a value that JSON can represent. JSON has no NaN."""
+    if isinstance(value, dict):
+        return {str(key): _plain(inner) for key, inner in value.items()}
+    if isinstance(value, list | tuple):
+        return [_plain(inner) for inner in value]
     if isinstance(value, timedelta):
         return value.total_seconds()
-    return value.tolist() if hasattr(value, "tolist") else str(value)
+    if isinstance(value, float):
+        return value if math.isfinite(value) else None
+    if value is None or isinstance(value, str | int):
+        return value
+    return _plain(value.tolist()) if hasattr(value, "tolist") else str(value)

@@ -132,13 +132,13 @@ def import_traces(
 
 
 def _files(paths: Iterable[str | PathLike[str]]) -> list[str]:
-    """Check that the paths exist, and replace each directory of Parquet files by its files."""
+    """Check that the paths exist, and add the Parquet files in the directories among them."""
     files: list[str] = []
     for path in map(Path, paths):
         if not path.exists() and path != Path("-"):
             raise FileNotFoundError(f"{path}: no such file")
-        if path.is_dir() and any(path.rglob("*.parquet")):
-            files += sorted(fspath(file) for file in path.rglob("[!._]*") if file.is_file())
-        else:
-            files.append(fspath(path))
+        below = sorted(path.rglob("[!._]*")) if path.is_dir() else []
+        tables = [fspath(file) for file in below if file.suffix == ".parquet" and file.is_file()]
+        has_others = any(file.suffix in {".csv", ".gz", ".json", ".jsonl", ".zst"} for file in below)
+        files += [*tables, fspath(path)] if has_others or not tables else tables
     return files

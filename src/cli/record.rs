@@ -60,7 +60,7 @@ pub(super) struct RecordOptions {
     #[arg(long, short)]
     quiet: bool,
     /// The application and its arguments. [default: listen until Ctrl-C]
-    #[arg(last = true, value_name = "COMMAND")]
+    #[arg(trailing_var_arg = true, value_name = "COMMAND")]
     command: Vec<OsString>,
 }
 
@@ -88,6 +88,9 @@ pub(super) fn record(options: &RecordOptions) -> Outcome {
     let tally = receiver.close();
     status.finish(&receiver);
     let (code, outcome) = (code?, summarize(options, &tally, address));
+    if code != 0 && tally.span_count == 0 {
+        eprint(format_args!("note: the command has failed with exit code {code}"));
+    }
     match outcome {
         _ if code == 0 => outcome,
         Ok(()) => Err(Failure::of_command(code)),

@@ -102,11 +102,13 @@ impl Record {
         lost >= LOST_MIN && self.used_count() * LOST_MIN < lost
     }
 
-    /// Returns [`Record::counts`], followed by the notes about unreadable times.
+    /// Returns the formats and [`Record::counts`], followed by the notes about unreadable times.
     pub(crate) fn counts_with_times(&self) -> String {
         let is_about_times = |note: &&String| UNREADABLE.iter().any(|prefix| note.starts_with(prefix));
         let times = self.notes.iter().filter(is_about_times);
-        times.fold(self.counts(), |text, note| format!("{text}; {note}"))
+        times.fold(format!("{}: {}", self.formats.join(", "), self.counts()), |text, note| {
+            format!("{text}; {note}")
+        })
     }
 
     /// Counts the skipped entries that may have been work, as in "skipped 3 of 305 entries: 3 unreadable".

@@ -80,10 +80,12 @@ pub use self::system::System;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::input::{BoundedError, decode_bounded, has_more_values};
     pub use crate::privacy::without_free_text;
     pub use crate::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
     pub use crate::vocabulary::{
-        SIGNATURE_ATTRIBUTE, input_signature, is_model_call, is_rate_limit, is_read_attribute,
+        SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call, is_rate_limit,
+        is_read_attribute,
     };
 }
 

@@ -101,6 +101,8 @@ pub(crate) struct Detail {
     pub(crate) host: u32,
     /// For a model call: a hash of the name of the instrumentation that has reported it, or 0.
     pub(crate) scope: u32,
+    /// Whether a model call stays open while the tools beside it run, as a stream of the Vercel AI SDK does.
+    pub(crate) awaits_tools: bool,
     /// Whether the span is a whole node of a graph, such as one of LangGraph.
     pub(crate) is_graph_node: bool,
     /// Whether the span is the caller's side of a call to another service.
@@ -183,6 +185,8 @@ pub struct Record {
     pub(crate) job_links: BTreeMap<u64, JobLink>,
     /// The calls and the turns of subagents, until they are joined.
     pub(crate) subagents: Subagents,
+    /// Whether the input has whole sessions, so that no request is missing at its ends.
+    pub(crate) has_whole_sessions: bool,
     /// The number of skipped spans that belong to no request.
     pub(crate) outside_count: u64,
     /// The position of the first unreadable entry, such as "line 3".

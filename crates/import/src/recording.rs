@@ -13,6 +13,8 @@ pub(super) struct Recording {
     pub(super) until_ns: i64,
     /// Whether this is the second part of a split recording, and so starts with work in progress.
     pub(super) is_later_part: bool,
+    /// Whether no workflow is missing at its ends.
+    pub(super) is_whole: bool,
     /// Whether its jobs were grouped into runs.
     pub(super) has_runs: bool,
 }
@@ -47,7 +49,7 @@ impl Recording {
 
     /// Returns the time at each end of the recording in which a slow workflow may be missing.
     pub(super) fn margin_ns(&self) -> i64 {
-        self.long_ns().min((self.until_ns - self.from_ns) / 4)
+        if self.is_whole { 0 } else { self.long_ns().min((self.until_ns - self.from_ns) / 4) }
     }
 
     /// Returns the duration of a slow workflow.
@@ -95,6 +97,7 @@ impl Recording {
             from_ns: cut_ns,
             until_ns,
             is_later_part: true,
+            is_whole: self.is_whole,
             has_runs: self.has_runs,
         };
         (earlier, later)

@@ -2,6 +2,7 @@
 
 use std::io::Read;
 
+use ceiling_import::internal::{BoundedError, decode_bounded, has_more_values};
 use flate2::read::MultiGzDecoder;
 use opentelemetry_proto::tonic::collector::trace::v1::{
     ExportTracePartialSuccess, ExportTraceServiceRequest, ExportTraceServiceResponse,
@@ -22,6 +23,9 @@ pub(super) enum Encoding {
     Protobuf,
     Json,
 }
+
+/// Bounds the memory of a decoded export. It allows about 300,000 attributes.
+const PART_COUNT_MAX: usize = 3_000_000;
 
 /// `google.rpc.Status`, the body of every failure. OTLP uses only its message.
 #[derive(Message)]
@@ -46,9 +50,20 @@ impl Encoding {
     }
 
     pub(super) fn decode(self, body: &[u8]) -> Result<Vec<ResourceSpans>, Rejection> {
+        let too_large = || {
+            Rejection::new(
+                413,
+                "the export has too many spans or attributes; send smaller batches".to_owned(),
+            )
+        };
         let request = match self {
-            Encoding::Protobuf => ExportTraceServiceRequest::decode(body)
-                .map_err(|_| "the body is not an ExportTraceServiceRequest in protobuf".to_owned()),
+            Encoding::Protobuf => match decode_bounded::<ExportTraceServiceRequest>(body, PART_COUNT_MAX) {
+                Err(BoundedError::TooLarge) => return Err(too_large()),
+                decoded => {
+                    decoded.map_err(|_| "the body is not an ExportTraceServiceRequest in protobuf".to_owned())
+                }
+            },
+            Encoding::Json if has_more_values(body, 2 * PART_COUNT_MAX) => return Err(too_large()),
             Encoding::Json => decode_json(body),
         };
         request.map(|request| request.resource_spans).map_err(|message| Rejection::new(400, message))

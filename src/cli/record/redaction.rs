@@ -6,7 +6,8 @@
 use std::mem::take;
 
 use ceiling_import::internal::{
-    SIGNATURE_ATTRIBUTE, input_signature, is_rate_limit, is_read_attribute, without_free_text,
+    SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_rate_limit, is_read_attribute,
+    without_free_text,
 };
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::common::v1::{
@@ -19,9 +20,9 @@ use serde_json::{Map, Value, json};
 
 /// What replaces an error message that names a rate limit.
 const RATE_LIMIT: &str = "rate limit";
-/// An object whose name contains one of these is the application's data, even if it has keys that the import knows.
-const CONTENT: [&str; 9] =
-    ["input", "output", "prompt", "completion", "message", "content", "argument", "result", "response"];
+/// The numbers and booleans under these names measure a call. Any others may be the application's data.
+const MEASUREMENTS: [&str; 5] =
+    ["gen_ai.usage.", "gen_ai.request.", "gen_ai.response.", "gen_ai.server.", "llm.token_count."];
 
 /// What happens to the text in a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,7 +120,9 @@ fn is_name(key: &str) -> bool {
 /// What remains of the value of the attribute `name`. `is_read` says whether the import reads it.
 fn typed(name: &str, is_read: bool, value: Typed) -> Option<Typed> {
     match value {
-        Typed::BoolValue(_) | Typed::IntValue(_) | Typed::DoubleValue(_) => Some(value),
+        Typed::BoolValue(_) | Typed::IntValue(_) | Typed::DoubleValue(_) => {
+            (is_read || MEASUREMENTS.iter().any(|prefix| name.starts_with(prefix))).then_some(value)
+        }
         Typed::StringValue(own) => text(name, is_read, &own).map(Typed::StringValue),
         // An array of numbers may be an embedding, or the tokens of a prompt.
         Typed::ArrayValue(array) if is_read => {
@@ -182,15 +185,14 @@ fn json_value(name: &str, is_read: bool, value: Value) -> Option<Value> {
 }
 
 fn may_have_members(name: &str, is_read: bool) -> bool {
-    let name = name.to_lowercase();
-    is_read || !CONTENT.iter().any(|word| name.contains(word))
+    is_read || has_read_members(name)
 }
 
 /// The path of the member `key` of the object `name`, and whether the import reads it. `is_inherited` holds for the
 /// numbers in an object that the import reads, such as token counts.
 fn member(name: &str, is_inherited: bool, key: &str) -> (String, bool) {
     let path = format!("{name}.{key}");
-    let is_read = is_inherited || is_read_attribute(key) || is_read_attribute(&path);
+    let is_read = is_inherited || is_read_attribute(&path);
     (path, is_read)
 }
 

@@ -3,13 +3,16 @@
 use serde_json::Value;
 
 use super::fields::{field, is_true, list, scaled, text};
+use super::json_jobs::is_job;
 use super::{Parser, ReadOptions, Reader};
 use crate::record::{LeftOut, Record, id_of};
 use crate::vocabulary::{Field, Transcript, Transcripts};
 
 pub(super) const READER: &Reader = &Reader {
     // A subagent has a second file, which only describes it.
-    fits: |document, _| document.get("agentType").is_some() && document.get("timestamp").is_none(),
+    fits: |document, _| {
+        document.get("agentType").is_some() && document.get("timestamp").is_none() && !is_job(document, &[])
+    },
     ..Reader::new(
         "claude",
         "Claude Code transcripts",
@@ -56,6 +59,9 @@ impl Parser for Claude {
                 }
                 transcript.input(ns.saturating_add(scaled(line, &["retryInMs"], 1_000_000).unwrap_or(0)));
             }
+            "system" if text_of("subtype") == "compact_boundary" => {
+                on_compaction(line, ns, transcript, record)
+            }
             "attachment" if end_task(&text_of("attachment.prompt"), ns, transcript) => (),
             _ => record.skip(LeftOut::Aside),
         }
@@ -72,8 +78,7 @@ fn on_response(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut 
     if model.as_deref() == Some("<synthetic>") && !is_error {
         return record.skip(LeftOut::Aside);
     }
-    let ids = [text(line, &["requestId"]), text(line, &["message.id"])].map(Option::unwrap_or_default);
-    let response = Some(id_of(&ids.concat())).filter(|id| *id != 0).unwrap_or(ns as u64);
+    let response = text(line, &["message.id", "requestId"]).map_or(ns as u64, |id| id_of(&format!("={id}")));
     let Some(call) = transcript.answer(ns, response, record) else { return };
     if is_error {
         call.set(Field::Error, text(line, &["apiErrorStatus", "error"]).or(Some("error".into())));
@@ -96,6 +101,10 @@ fn on_response(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut 
 fn on_message(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut Record) {
     let results: Vec<_> = parts(line).iter().filter_map(|part| text(part, &["tool_use_id"])).collect();
     let task = text(line, &["toolUseResult.agentId", "toolUseResult.backgroundTaskId"]);
+    // A forked subagent starts with the result of the call that has started it.
+    if !results.is_empty() && !transcript.has_turn() && is_true(line, &["isSidechain"]) {
+        transcript.prompt(ns, None, record);
+    }
     for id in &results {
         transcript.tool_result(ns, id, task.as_deref());
     }
@@ -106,9 +115,26 @@ fn on_message(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut R
     // Claude Code inserts its own messages in the middle of a turn. They start a turn only if the model is idle.
     let is_notification = message.starts_with(NOTIFICATION) || line["origin"]["kind"] == "task-notification";
     match is_notification || is_true(line, &["isMeta", "isCompactSummary"]) {
-        true if !transcript.is_idle() => transcript.input(ns),
+        true if !transcript.is_idle() || is_true(line, &["isCompactSummary"]) => transcript.input(ns),
         true if is_notification && !message.contains("-id>") && transcript.has_turn() => transcript.input(ns),
         is_added => transcript.prompt(ns, field(line, &["message.content"]).filter(|_| !is_added), record),
+    }
+}
+
+/// A compaction is a model call without a response of its own. If the user has asked for it, it is a request.
+fn on_compaction(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut Record) {
+    let Some(length_ns) = scaled(line, &["compactMetadata.durationMs"], 1_000_000) else {
+        return record.skip(LeftOut::Aside);
+    };
+    match transcript.is_idle() {
+        true => transcript.prompt(ns.saturating_sub(length_ns), None, record),
+        false => transcript.input(ns.saturating_sub(length_ns)),
+    }
+    let model = transcript.latest_call().and_then(|call| Some(call.text(Field::Model)?.to_owned()));
+    if let Some(call) = transcript.answer(ns, ns as u64, record) {
+        call.set(Field::Model, model);
+        call.set(Field::Input, text(line, &["compactMetadata.preTokens"]));
+        call.set(Field::Output, text(line, &["compactMetadata.postTokens"]));
     }
 }
 

@@ -27,6 +27,7 @@ struct Codex {
     counted: Value,
     /// Whether the file has `token_usage_record` lines, which replace `token_count`.
     has_usage_records: bool,
+    is_in_task: bool,
     /// For a fork: the ordinal of its first own line, or else the time of the latest copied line.
     own_from: Option<f64>,
     copied_ns: Option<i64>,
@@ -47,19 +48,36 @@ impl Parser for Codex {
         match (line["type"].as_str().unwrap_or_default(), &*text_of("type")) {
             ("session_meta", _) if !is_copy => self.begin(payload, ns, record),
             ("turn_context", _) => self.model = text_of("model").into_owned(),
-            ("event_msg", "task_started") => self.prompt(ns, None, record),
+            ("event_msg", "task_started" | "entered_review_mode") => {
+                self.is_in_task = false;
+                self.prompt(ns, None, record);
+                self.is_in_task = payload["type"] == "task_started";
+            }
             ("event_msg", "user_message") => self.prompt(ns, field(payload, &["message"]), record),
             ("event_msg", "item_completed") if text_of("item.type") == "UserMessage" => {
                 self.prompt(ns, field(payload, &["item.content"]), record);
             }
-            _ if is_copy => record.skip(LeftOut::Twice),
+            (_, kind) if is_copy => {
+                if kind == "token_count" {
+                    self.counted = payload["info"].clone();
+                }
+                record.skip(LeftOut::Twice);
+            }
+            ("compacted", _) => {
+                self.answer(ns, record);
+                self.response += 1;
+            }
             ("event_msg", "item_completed") if text_of("item.kind") == "started" => {
                 self.transcript.tool_result(ns, &text_of("item.id"), Some(&text_of("item.agent_thread_id")));
             }
-            ("event_msg", "task_complete") if field(payload, &["error"]).is_some() => {
-                self.response += 1;
-                if let Some(call) = self.answer(ns, record) {
-                    call.set(Field::Error, Some(payload["error"].to_string()));
+            ("event_msg", "task_complete" | "turn_aborted") => {
+                (self.is_in_task, self.response) = (false, self.response + 1);
+                match field(payload, &["error"]) {
+                    Some(error) => self
+                        .answer(ns, record)
+                        .into_iter()
+                        .for_each(|call| call.set(Field::Error, Some(error.to_string()))),
+                    None => record.skip(LeftOut::Aside),
                 }
             }
             ("token_usage_record", _) => {
@@ -97,7 +115,11 @@ impl Codex {
 
     fn prompt(&mut self, ns: i64, message: Option<&Value>, record: &mut Record) {
         self.response += 1;
-        self.transcript.prompt(ns, message, record);
+        // The user may steer a task while it runs.
+        match self.is_in_task && self.transcript.latest_call().is_some() {
+            true => self.transcript.input(ns),
+            false => self.transcript.prompt(ns, message, record),
+        }
     }
 
     fn answer(&mut self, ns: i64, record: &mut Record) -> Option<&mut Facts<'static>> {
@@ -127,6 +149,9 @@ impl Codex {
                 self.response += 1;
             }
             "reasoning" | "web_search_call" => _ = self.answer(ns, record),
+            "message" if text_of("role") == "user" && !self.is_in_task && self.transcript.is_idle() => {
+                self.prompt(ns, None, record)
+            }
             "message" if text_of("role") == "assistant" => _ = self.answer(ns, record),
             _ => record.skip(LeftOut::Aside),
         }

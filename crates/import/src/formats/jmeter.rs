@@ -49,7 +49,10 @@ const THREAD_COUNT_MAX: usize = 200_000;
 fn is_header(names: &[String]) -> bool {
     let has = |name: &str| column(names, &[name]).is_some();
     let own = ["responsecode", "threadname", "allthreads", "grpthreads", "responsemessage"];
-    has("timestamp") && has("elapsed") && (own.into_iter().any(has) || has("label") && has("success"))
+    has("timestamp")
+        && has("elapsed")
+        && (own.into_iter().any(has)
+            || names.iter().any(|name| name == "timeStamp") && has("label") && has("success"))
         || is_sample(names)
 }
 
@@ -167,7 +170,7 @@ impl Results {
         let [stamp, elapsed, label, status, message, thread, success, users, batch_size] = sample;
         record.read_count += 1;
         self.sample_count += 1;
-        let Some(ms) = number(elapsed).filter(|ms| (0.0..DURATION_S_MAX).contains(ms)) else {
+        let Some(ms) = number(elapsed).filter(|ms| (0.0..DURATION_S_MAX).contains(&(ms / 1e3))) else {
             return record.skip(LeftOut::Unreadable);
         };
         let Some(start_ns) = start_ns(stamp, number, clock) else { return record.skip(LeftOut::WithoutTime) };

@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-use super::fields::{entries, field, id, is_true, list, parent_id, scaled, text};
+use super::fields::{decoded, entries, field, id, is_true, list, number, number_of, parent_id, scaled, text};
 use super::{ReadOptions, Reader, Tables};
 use crate::record::Record;
-use crate::vocabulary::{Facts, Field, SourceSpan};
+use crate::vocabulary::{Facts, Field, SourceSpan, is_read_attribute};
 
 const LISTS: &[&str] = &["observations", "trace.observations", "data", "traces"];
 
@@ -16,7 +16,13 @@ pub(super) const READER: &Reader = &Reader {
         "langfuse",
         "Langfuse observations",
         &[
-            &["id", "trace_id", "type", "start_time"],
+            &[
+                "id",
+                "trace_id",
+                "type",
+                "start_time",
+                "parent_observation_id|usage_details|usage|level|project_id|type=SPAN|type=GENERATION|type=AGENT",
+            ],
             &["id", "observations.0.type", "observations.0.start_time"],
             // The table of traces is recognized only so that it is not taken for a job log.
             &["id", "timestamp", "bookmarked|html_path", "session_id"],
@@ -41,6 +47,28 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
     }
 }
 
+/// Adds the counts of audio, images and so on to `input` and `output`, if Langfuse has subtracted them from these.
+fn with_all_buckets(usage: &Value) -> Value {
+    let mut usage = usage.as_str().and_then(decoded).unwrap_or_else(|| usage.clone());
+    let counts = usage.as_object().into_iter().flatten().filter(|(key, _)| *key != "total");
+    let counts: Vec<(String, f64)> =
+        counts.filter_map(|(key, count)| Some((key.clone(), number_of(count)?))).collect();
+    if number(&usage, &["total"])
+        .is_none_or(|total| total == counts.iter().map(|(_, count)| count).sum::<f64>())
+    {
+        for (key, count) in counts.iter().filter(|(key, _)| !is_read_attribute(&format!("usage.{key}"))) {
+            let whole = key
+                .split_once('_')
+                .map(|(whole, _)| whole)
+                .filter(|whole| ["input", "output"].contains(whole));
+            if let Some((whole, own)) = whole.and_then(|whole| Some((whole, number(&usage, &[whole])?))) {
+                usage[whole] = (own + count).into();
+            }
+        }
+    }
+    usage
+}
+
 fn add(observation: &Value, trace: &Value, options: &ReadOptions, record: &mut Record) {
     let own = |names: &[&str]| text(observation, names).filter(|text| !text.is_empty());
     let mut facts = Facts::default();
@@ -50,7 +78,7 @@ fn add(observation: &Value, trace: &Value, options: &ReadOptions, record: &mut R
         .iter()
         .filter_map(|name| field(observation, &[name]));
     if let Some(usage) = usages.find(|usage| usage.as_object().is_none_or(|counts| !counts.is_empty())) {
-        facts.replace_usage(usage);
+        facts.replace_usage(&with_all_buckets(usage));
     }
     facts.set(Field::Input, own(&["prompt_tokens", "input_usage"]));
     facts.set(Field::Output, own(&["completion_tokens", "output_usage"]));

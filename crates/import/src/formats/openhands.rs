@@ -156,7 +156,7 @@ fn event_of(value: &Value) -> Option<Event> {
                 &text_of(&["llm_response_id", "tool_call_metadata.model_response.id", "id"])
                     .unwrap_or_default(),
             ),
-            tool: text_of(&["tool_name", "action"]).filter(|_| !is_message),
+            tool: text_of(&["tool_name", "action"]).filter(|tool| !is_message && tool != "finish"),
             usage: response.map(|response| json!({ "model": response["model"], "usage": response["usage"] })),
             accumulated: field(value, &["llm_metrics.accumulated_token_usage"])
                 .map(|usage| COUNTS.map(|name| number(usage, &[name]).unwrap_or(0.0))),

@@ -19,7 +19,15 @@ pub(crate) const READER: &Reader = &Reader {
     ..Reader::new(
         "otel",
         "OpenTelemetry spans",
-        &[&["trace_id|context.trace_id", "span_id|context.span_id"], &["trace_id", "spans.0.span_id"]],
+        &[
+            &[
+                "trace_id|context.trace_id",
+                "span_id|context.span_id",
+                "start_time|start_time_unix_nano|start_timestamp|start_time_ns",
+            ],
+            &["trace_id", "span_id", "parent_span_id|parent_id"],
+            &["trace_id", "spans.0.span_id"],
+        ],
         |_| Box::new(read),
     )
 };

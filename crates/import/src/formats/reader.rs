@@ -102,6 +102,7 @@ impl Reader {
 
     /// The format with this command-line name. The error suggests a valid name.
     pub(crate) fn named(name: &str) -> Result<&'static Reader, String> {
+        let name = if name == "otlp" { "otel" } else { name };
         let named = READERS.iter().copied().find(|reader| reader.name.eq_ignore_ascii_case(name));
         named.ok_or_else(|| format!("there is no format `{name}`; {}", did_you_mean(name, &Reader::names())))
     }

@@ -20,6 +20,8 @@ pub(super) const READER: &Reader = &Reader::new(
 );
 
 const SECOND_NS: i64 = 1_000_000_000;
+/// Claude Code's limit on a command. After a longer pause, the agent has waited for its user.
+const TOOL_NS_MAX: i64 = 600 * SECOND_NS;
 /// The name of the one user who has all sessions.
 const USER: &str = "user";
 
@@ -59,7 +61,9 @@ impl Parser for Weka {
     }
 
     fn finish(&mut self, record: &mut Record) {
-        record.warn("Weka sessions have no common clock, so one user has them one after the other");
+        record.has_whole_sessions = true;
+        record.warn("Weka sessions have no common clock, so they are replayed in sequence, as one user");
+        record.warn("a pause of more than 10 minutes counts as think time, even before a tool's result");
         record.warn("the start of a prompt counts as cached if its session has sent it before");
         if self.estimated_count > 0 {
             record.warn(format!(
@@ -106,7 +110,8 @@ impl Weka {
             let start_ns = at_ns.max(end_ns);
             let continues = list(request, &["input_types"])
                 .map_or(has_called_tool, |kinds| kinds.iter().any(|kind| kind == "tool_result"));
-            if !transcript.has_turn() || subagent.is_none() && !continues {
+            let is_new = !continues || start_ns.saturating_sub(end_ns) > TOOL_NS_MAX;
+            if !transcript.has_turn() || subagent.is_none() && is_new {
                 if transcript.has_turn() {
                     self.pauses.push(start_ns.saturating_sub(end_ns) as f64 / 1e9);
                 }

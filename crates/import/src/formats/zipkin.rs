@@ -10,12 +10,15 @@ use super::{Parser, ReadOptions, Reader};
 use crate::record::{Record, id_of};
 use crate::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
 
-pub(super) const READER: &Reader = &Reader::new(
-    "zipkin",
-    "Zipkin spans",
-    &[&["traceId", "id", "timestamp", "localEndpoint|duration"]],
-    |_| Box::<Zipkin>::default(),
-);
+pub(super) const READER: &Reader = &Reader {
+    // Without an endpoint, only the microseconds distinguish a span from a job.
+    fits: |span, _| {
+        span.get("traceId").and(span.get("id")).is_some() && span["timestamp"].as_f64() > Some(1e14)
+    },
+    ..Reader::new("zipkin", "Zipkin spans", &[&["traceId", "id", "timestamp", "localEndpoint"]], |_| {
+        Box::<Zipkin>::default()
+    })
+};
 
 /// The two halves of a remote call may share an ID. The server's half gets its own, and becomes the client's child.
 #[derive(Default)]

@@ -3,7 +3,7 @@
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::Path;
 
-use ceiling_tables::internal::{Seekable, excerpt, reopen, reopen_seekable, utf_16};
+use ceiling_tables::internal::{Seekable, reopen, reopen_seekable, utf_16};
 use ceiling_tables::source::{Source, SourceError, decompressed};
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
@@ -28,7 +28,7 @@ pub(super) trait Content {
             [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Ok(Box::new(
                 BufReader::new(Named(Frames { source, decoder: FrameDecoder::new() }, "the zstd stream")),
             )),
-            [b'P', b'A', b'R', b'1', 0x15, ..] => Err(FileError::foreign(
+            [b'P', b'A', b'R', b'1', 0x15, ..] => Err(FileError::unreadable(
                 "this is a Parquet file, which only the Python package reads",
                 "call `ceiling.import_traces(FILE)` in Python, with pyarrow installed, or export JSON lines or CSV",
             )),
@@ -82,7 +82,7 @@ pub(super) fn each_content(mut path: &Path, visit: &mut Visitor<'_>) -> Result<(
     members.retain(|(member, _)| !member.ends_with('/') && !member.split('/').any(is_hidden));
     members.sort();
     members.into_iter().try_for_each(|(member, index)| {
-        visit(&format!("{name}/{}", excerpt(&member)), &mut (&mut archive, index), true)
+        visit(&format!("{name}/{}", member.replace(char::is_control, " ")), &mut (&mut archive, index), true)
     })
 }
 
@@ -96,7 +96,7 @@ pub(super) fn head(source: impl Read) -> Result<Vec<u8>, FileError> {
 /// Rejects binary data.
 pub(super) fn check_is_text(head: &[u8]) -> Result<(), FileError> {
     if head.get(257..262) == Some(b"ustar") {
-        return Err(FileError::foreign(
+        return Err(FileError::unreadable(
             "this is a tar archive",
             "unpack it with `tar -xf FILE`, and pass its directory",
         ));
@@ -113,7 +113,12 @@ struct Named<Inner>(Inner, &'static str);
 
 impl<Inner: Read> Read for Named<Inner> {
     fn read(&mut self, target: &mut [u8]) -> io::Result<usize> {
-        self.0.read(target).map_err(|_| io::Error::other(format!("{} is truncated or damaged", self.1)))
+        self.0.read(target).map_err(|_| {
+            io::Error::other(format!(
+                "{} is truncated or damaged, or uses an unusual compression setting",
+                self.1
+            ))
+        })
     }
 }
 

@@ -9,6 +9,7 @@ use super::containers::{self, Content};
 use super::documents::{Broken, Documents, Flaw, Next};
 use super::file_error::FileError;
 use super::protobuf;
+use super::rows::nested;
 use crate::formats::fields::{at, entries};
 use crate::formats::{Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, job_column_names};
 
@@ -46,9 +47,10 @@ pub(super) fn of_content(
         if first_byte == b'{' { None } else { Some(of_table(Lines::new(content.open()?), options)) };
     let of_json = match of_table {
         Some(Ok(reader)) => return Ok((Syntax::Table, reader)),
-        Some(Err(error)) if first_byte != b'[' => {
-            of_documents(Lines::new(content.open()?), options).ok().filter(|_| error.is_foreign).ok_or(error)
-        }
+        Some(Err(error)) if first_byte != b'[' => of_documents(Lines::new(content.open()?), options)
+            .ok()
+            .filter(|_| error.is_skippable)
+            .ok_or(error),
         _ => of_documents(Lines::new(content.open()?), options),
     };
     Ok((Syntax::Json, of_json?))
@@ -77,13 +79,21 @@ fn of_documents(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Read
             Next::Broken(one) => broken = broken.or(Some(one)),
             Next::Document(document) => {
                 let fits = |reader: &Reader| {
-                    options.reader.is_some()
-                        || (reader.fits)(&document, options)
+                    (reader.fits)(&document, options)
                         || probes(reader, &document)
                             .any(|probe| reader.layouts.iter().any(|one| fits(one, probe)))
                 };
                 if let Some(reader) = only(fits, documents.line(), options)? {
                     return Ok(reader);
+                }
+                // The given format applies, unless the document plainly has another. Job logs fit too easily to say that.
+                if let Some(given) = options.reader {
+                    let other =
+                        only(fits, documents.line(), &ReadOptions { reader: None, ..options.clone() });
+                    let is_plain = |other: &&Reader| {
+                        [given, *other].iter().all(|one| !["jobs", "github"].contains(&one.name))
+                    };
+                    return Ok(other.ok().flatten().filter(is_plain).unwrap_or(given));
                 }
                 unknown = unknown.or_else(|| Some(unknown_document(&document, documents.line())));
             }
@@ -91,7 +101,7 @@ fn of_documents(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Read
     }
     // The parts of a document that follow its syntax error are documents too, but of no format.
     let broken = broken.filter(|one| unknown.is_none() || !matches!(one.flaw, Flaw::NotJson));
-    let broken = broken.map(|one| FileError::from(one).into_foreign());
+    let broken = broken.map(|one| FileError::from(one).skippable());
     let empty =
         || FileError::foreign("the list in the file is empty", "use a file with at least one job or span");
     Err(broken.or(unknown).unwrap_or_else(empty))
@@ -122,7 +132,7 @@ pub(super) fn is_header(reader: &Reader, names: &[String], options: &ReadOptions
 }
 
 fn object_of(names: &[String]) -> Value {
-    names.iter().map(|name| (name.trim(), Value::Null)).collect()
+    nested(names.iter().map(|name| (name.trim(), Value::Null)))
 }
 
 /// The one format that fits. A generic format yields to a specific one, and to the generic ones before it.
@@ -216,16 +226,15 @@ fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileErro
         return FileError::foreign(message, "spell the name as in the header of the file");
     }
     let object = object_of(names);
-    let is_candidate = |reader: &&Reader| {
-        matches!(reader.tables, Tables::AsObjects)
-            && options.reader.is_none_or(|given| given.name == reader.name)
-    };
+    let is_candidate =
+        |reader: &&Reader| matches!(reader.tables, Tables::AsObjects) && options.reader.is_none();
     let of_spans = closest(READERS.iter().copied().filter(is_candidate).map(|reader| (reader, &object)));
-    let expected = match options.reader.filter(|given| given.name != "jobs") {
-        Some(given) => format!("is no header of {}", given.title),
-        None => "fits no known format; a job log needs a start or queue time, and an end time or a duration"
-            .to_owned(),
-    };
+    if let Some(given) = options.reader.filter(|given| given.name != "jobs") {
+        let message = format!("line {line}: a row with {columns} is no header of {}", described(given));
+        return FileError::foreign(message, "remove `--as`, so that the format is detected");
+    }
+    let expected =
+        "fits no known format; a job log needs a start or queue time, and an end time or a duration";
     FileError::foreign(
         format!(
             "line {line}: a row with {columns} {expected}{}",

@@ -10,8 +10,8 @@ use super::portions::{Portion, joined, portions};
 
 /// The maximum size of a document, in bytes. The whole text of a document is held in memory.
 pub(super) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
-/// The most values that are parsed at once. Each takes up to 200 bytes.
-pub(super) const VALUE_COUNT_MAX: usize = 4_000_000;
+/// The most values that are parsed at once. Each takes up to 100 bytes.
+pub(super) const VALUE_COUNT_MAX: usize = 10_000_000;
 /// Documents larger than this are parsed in portions.
 const PORTION_BYTES_MAX: usize = 1 << 20;
 
@@ -113,7 +113,7 @@ impl<'bytes> Documents<'bytes> {
                     }
                 }
             }
-            if text.len() + self.line.len() > DOCUMENT_BYTES_MAX {
+            if text.len() + self.line.len() > DOCUMENT_BYTES_MAX || scanner.comma_count > VALUE_COUNT_MAX {
                 return Ok(self.broken(Flaw::TooLarge));
             }
             if !scanner.open.is_empty() {
@@ -143,9 +143,7 @@ impl<'bytes> Documents<'bytes> {
     }
 
     fn parsed(&self, text: &[u8]) -> Next {
-        let mut scanner = Scanner::default();
-        let mut separators = text.iter().filter(|byte| scanner.is_separator(**byte));
-        if text.len() > VALUE_COUNT_MAX && separators.nth(VALUE_COUNT_MAX).is_some() {
+        if has_more_values(text, VALUE_COUNT_MAX) {
             return self.broken(Flaw::TooLarge);
         }
         // Text in another encoding than UTF-8 keeps its structure and its numbers.
@@ -182,6 +180,8 @@ pub(super) struct Scanner {
     is_escaped: bool,
     /// The last byte outside a string that is not whitespace.
     last: u8,
+    /// The commas since the latest object has started. No portion can split them.
+    comma_count: usize,
 }
 
 /// The effect of one byte on the scan.
@@ -200,12 +200,6 @@ impl Scanner {
         self.open.len() == 1 && !self.is_quoted
     }
 
-    /// Scans a byte, and returns whether a further value may follow it.
-    fn is_separator(&mut self, byte: u8) -> bool {
-        self.step(byte);
-        !self.is_quoted && matches!(byte, b',' | b'[' | b'{')
-    }
-
     pub(super) fn step(&mut self, byte: u8) -> Step {
         if self.is_quoted {
             (self.is_quoted, self.is_escaped) =
@@ -219,7 +213,12 @@ impl Scanner {
             b'"' if !self.open.is_empty() => self.is_quoted = true,
             // Ignore the brackets and commas of a top-level array.
             b'[' | b']' | b',' if self.open.is_empty() => (),
-            b'{' | b'[' => self.open.push(byte),
+            b',' => self.comma_count += 1,
+            b'[' => self.open.push(byte),
+            b'{' => {
+                self.comma_count = 0;
+                self.open.push(byte);
+            }
             b'}' | b']' => {
                 self.open.pop();
                 return if self.open.is_empty() { Step::Ends } else { Step::Within };
@@ -237,6 +236,23 @@ impl Scanner {
         let can_be_value = matches!(self.last, b'[' | b':') || self.last == b',' && *innermost == b'[';
         self.is_quoted || begins_object && !can_be_value
     }
+}
+
+/// Whether a JSON text has more than `count_max` values. A key, a list and an object count as several, by their memory.
+pub fn has_more_values(text: &[u8], count_max: usize) -> bool {
+    let (mut scanner, mut count) = (Scanner::default(), 0);
+    let exceeds = |byte: &u8| {
+        scanner.step(*byte);
+        count += match byte {
+            _ if scanner.is_quoted => 0,
+            b',' => 1,
+            b':' => 2,
+            b'[' | b'{' => 3,
+            _ => 0,
+        };
+        count > count_max
+    };
+    3 * text.len() > count_max && text.iter().any(exceeds)
 }
 
 /// The document of a line that is exactly one. Most lines are, and they need no scan.

@@ -12,23 +12,29 @@ use crate::ImportError;
 /// An error without the name of its file.
 #[derive(Debug)]
 pub(super) struct FileError {
-    message: String,
+    pub(super) message: String,
     help: String,
-    /// Whether the file is no recording at all, so that it may be skipped in a directory.
+    /// Whether the file may be skipped in a directory, and whether it seems to be no recording at all.
+    pub(super) is_skippable: bool,
     pub(super) is_foreign: bool,
 }
 
 impl FileError {
     pub(super) fn new(message: impl Into<String>, help: impl Into<String>) -> FileError {
-        FileError { message: message.into(), help: help.into(), is_foreign: false }
+        FileError { message: message.into(), help: help.into(), is_skippable: false, is_foreign: false }
     }
 
     pub(super) fn foreign(message: impl Into<String>, help: impl Into<String>) -> FileError {
-        FileError::new(message, help).into_foreign()
+        FileError { is_foreign: true, ..FileError::unreadable(message, help) }
     }
 
-    pub(super) fn into_foreign(self) -> FileError {
-        FileError { is_foreign: true, ..self }
+    /// The error of a file that may have data, in a form that cannot be read.
+    pub(super) fn unreadable(message: impl Into<String>, help: impl Into<String>) -> FileError {
+        FileError::new(message, help).skippable()
+    }
+
+    pub(super) fn skippable(self) -> FileError {
+        FileError { is_skippable: true, ..self }
     }
 
     /// The error of a container, such as "the zip archive".
@@ -41,7 +47,7 @@ impl FileError {
     }
 }
 
-const DAMAGED_HELP: &str = "download or export the file again";
+const DAMAGED_HELP: &str = "unpack the file with its own tool, or download it again";
 
 impl From<SourceError> for FileError {
     fn from(error: SourceError) -> FileError {
@@ -49,10 +55,9 @@ impl From<SourceError> for FileError {
             SourceError::Unreadable(cause) if cause.kind() == ErrorKind::Other => {
                 FileError::new(cause.to_string(), DAMAGED_HELP)
             }
-            SourceError::Unreadable(cause) if cause.kind() == ErrorKind::Unsupported => FileError::foreign(
-                error.to_string(),
-                "save the data as JSON, CSV or xlsx, and compress it only with gzip, zstd or zip",
-            ),
+            SourceError::Unreadable(cause) if cause.kind() == ErrorKind::Unsupported => {
+                FileError::unreadable(error.to_string(), "unpack the file, or save its data as JSON or CSV")
+            }
             _ => FileError::new(error.to_string(), error.help()),
         }
     }
@@ -93,9 +98,10 @@ impl From<Broken> for FileError {
     fn from(Broken { line, flaw }: Broken) -> FileError {
         let (cause, help) = match flaw {
             Flaw::Syntax(cause) => (format!("invalid JSON: {cause}"), "correct that line"),
-            Flaw::Truncated => {
-                ("the JSON document that starts here has no end; it is truncated".to_owned(), DAMAGED_HELP)
-            }
+            Flaw::Truncated => (
+                "the JSON document that starts here has no end; it is truncated".to_owned(),
+                "export the file again",
+            ),
             Flaw::NotJson => ("expected a JSON object".to_owned(), "write one JSON object per line"),
             Flaw::EscapedLineBreak => (
                 "JSON documents are separated by the two characters `\\n` instead of a line break".to_owned(),
@@ -103,12 +109,12 @@ impl From<Broken> for FileError {
             ),
             Flaw::TooLarge => (
                 format!(
-                    "the JSON document is too large: the limit is {} MiB, and {} million values outside its list of spans \
+                    "the JSON document is too large: the limit is {} MiB, and about {} million values outside its list of spans \
                      or jobs",
                     DOCUMENT_BYTES_MAX >> 20,
                     VALUE_COUNT_MAX / 1_000_000
                 ),
-                "export the data as JSON lines, or as several files",
+                "export the data as JSON lines, as several files, or with fewer details",
             ),
         };
         FileError::new(format!("line {line}: {cause}"), help)

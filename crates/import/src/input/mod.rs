@@ -23,8 +23,10 @@ use ceiling_tables::source::SourceError;
 
 use self::containers::Content;
 use self::detection::Syntax;
+pub use self::documents::has_more_values;
 use self::documents::{Documents, Flaw, Next};
 use self::file_error::FileError;
+pub use self::protobuf::{BoundedError, decode_bounded};
 pub(crate) use self::rows::advance;
 use crate::ImportError;
 use crate::formats::{Parser, ReadOptions, Reader};
@@ -40,8 +42,8 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
         for file in &files {
             containers::each_content(file, &mut |name, content, is_member| {
                 match detection::of_content(content, options) {
-                    Err(error) if error.is_foreign && (is_member || file != path) => {
-                        skipped.push(error.at(name))
+                    Err(error) if error.is_skippable && (is_member || file != path) => {
+                        skipped.push((name.to_owned(), error))
                     }
                     detected => reading.read(name, detected.map_err(|error| error.at(name))?, content)?,
                 }
@@ -50,19 +52,40 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
         }
     }
     reading.finish()?;
-    if record.file_count == 0 {
-        let name = paths.first().map(|path| path.display().to_string()).unwrap_or_default();
-        let empty = FileError::new("there is no file in it", "pass the files of a recording").at(name);
-        return Err(skipped.into_iter().next().unwrap_or(empty));
+    // Files that may have data come first.
+    skipped.sort_by_key(|(_, error)| error.is_foreign);
+    if record.file_count > 0 {
+        report_skipped(&skipped, record);
+        return Ok(());
     }
-    if let Some(ImportError::File { file, message, .. }) = skipped.first() {
-        let files = if skipped.len() == 1 { "1 file".to_owned() } else { format!("{} files", skipped.len()) };
-        record.warn(format!("skipped {files} without a known format"));
+    let name = paths.first().map(|path| path.display().to_string()).unwrap_or_default();
+    let count = skipped.len();
+    Err(match skipped.into_iter().next() {
+        None => FileError::new("there is no file in it", "pass the files of a recording").at(name),
+        Some((file, error)) if count == 1 || !error.is_foreign => error.at(file),
+        Some((file, mut error)) => {
+            error.message =
+                format!("none of {count} files has a known format; {}: {}", base_name(&file), error.message);
+            error.at(name)
+        }
+    })
+}
+
+/// The most skipped files that are named.
+const NAMED_COUNT_MAX: usize = 3;
+
+fn report_skipped(skipped: &[(String, FileError)], record: &mut Record) {
+    let files = |count: usize| if count == 1 { "1 file".to_owned() } else { format!("{count} files") };
+    let (unreadable, foreign) = skipped.split_at(skipped.partition_point(|(_, error)| !error.is_foreign));
+    for (all, clause) in [(unreadable, "that cannot be read"), (foreign, "without a known format")] {
+        if !all.is_empty() {
+            record.warn(format!("skipped {} {clause}", files(all.len())));
+        }
+        let named = all.iter().take(if record.is_anonymous { 0 } else { NAMED_COUNT_MAX });
         record
             .notes
-            .extend((!record.is_anonymous).then(|| format!("skipped {}: {message}", base_name(file))));
+            .extend(named.map(|(file, error)| format!("skipped {}: {}", base_name(file), error.message)));
     }
-    Ok(())
 }
 
 struct Reading<'a> {
@@ -87,6 +110,12 @@ impl Reading<'_> {
             self.finish()?;
         }
         let Reading { options, record, current } = self;
+        if let Some(given) = options.reader.filter(|given| given.name != reader.name) {
+            record.warn(format!(
+                "a file is read as {}, because it lacks the fields of {}",
+                reader.title, given.title
+            ));
+        }
         let (.., parser) = current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
         let read = match syntax {
             Syntax::Json => read_documents(name, parser.as_mut(), content, options, record),
@@ -134,7 +163,12 @@ fn read_documents(
             Ok(Next::Broken(broken)) if matches!(broken.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) => {
                 return Err(broken.into());
             }
-            Ok(Next::Broken(_)) => record.skip_entry(LeftOut::Unreadable),
+            Ok(Next::Broken(broken)) => {
+                if matches!(broken.flaw, Flaw::Truncated) {
+                    record.warn("a JSON document is truncated, so the requests around it may be incomplete");
+                }
+                record.skip_entry(LeftOut::Unreadable);
+            }
             // A program that is killed while it writes leaves such a file.
             Err(LineError::Source(SourceError::GzipCut)) => {
                 record.warn("a compressed file is truncated, and was read up to its end");

@@ -8,6 +8,7 @@ use opentelemetry_proto::tonic::common::v1::InstrumentationScope;
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::Span;
 use prost::Message;
+use prost::bytes::Buf;
 use serde_json::{Value, json};
 
 use super::file_error::FileError;
@@ -16,9 +17,10 @@ use crate::record::{LeftOut, Record};
 
 /// The key of field 1 with a length, which `resource_spans` is.
 const FIRST_FIELD: u8 = 0x0a;
-/// The size limits of the spans of one resource in one request, and of one span.
+/// The size limit of the spans of one resource in one request.
 const RESOURCE_BYTES_MAX: usize = 64 << 20;
-const SPAN_BYTES_MAX: usize = 8 << 20;
+/// The most reads with which one message is decoded. An attribute takes about ten.
+const READ_COUNT_MAX: usize = 1_000_000;
 
 /// `ResourceSpans` or `ScopeSpans`, whose parts are not decoded yet. That limits the memory in use.
 #[derive(Clone, PartialEq, Message)]
@@ -91,10 +93,10 @@ fn take(source: &mut Source<'_>, count: usize) -> Result<Vec<u8>, SourceError> {
 }
 
 fn add_resource(bytes: &[u8], options: &ReadOptions, record: &mut Record) -> Option<()> {
-    let resource = Group::decode(bytes).ok()?;
+    let resource = decode_bounded::<Group>(bytes, READ_COUNT_MAX).ok()?;
     let of_resource = json_of::<Resource>(&resource.owner)?;
     for scope in resource.members {
-        let scope = Group::decode(&scope[..]).ok()?;
+        let scope = decode_bounded::<Group>(&scope, READ_COUNT_MAX).ok()?;
         let origin = otlp_origin(&of_resource, &json_of::<InstrumentationScope>(&scope.owner)?, record);
         for span in scope.members {
             match json_of::<Span>(&span) {
@@ -107,6 +109,51 @@ fn add_resource(bytes: &[u8], options: &ReadOptions, record: &mut Record) -> Opt
 }
 
 fn json_of<Part: Message + Default + serde::Serialize>(bytes: &[u8]) -> Option<Value> {
-    let part = (bytes.len() <= SPAN_BYTES_MAX).then(|| Part::decode(bytes).ok())??;
-    Some(json!(part))
+    Some(json!(decode_bounded::<Part>(bytes, READ_COUNT_MAX).ok()?))
+}
+
+/// The reason why a message was not decoded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BoundedError {
+    /// The bytes are no such message.
+    Invalid,
+    /// The message has too many fields.
+    TooLarge,
+}
+
+/// Decodes a message with at most `read_count_max` reads. That bounds its memory, which its length does not: an empty
+/// span has two bytes on the wire, and hundreds in memory.
+///
+/// # Errors
+/// If the message is invalid, or needs more reads.
+pub fn decode_bounded<Part: Message + Default>(
+    bytes: &[u8],
+    read_count_max: usize,
+) -> Result<Part, BoundedError> {
+    let mut buffer = Bounded { bytes, reads_left: read_count_max };
+    match Part::decode(&mut buffer) {
+        _ if buffer.reads_left == 0 => Err(BoundedError::TooLarge),
+        decoded => decoded.map_err(|_| BoundedError::Invalid),
+    }
+}
+
+/// A buffer that ends after a number of reads.
+struct Bounded<'b> {
+    bytes: &'b [u8],
+    reads_left: usize,
+}
+
+impl Buf for Bounded<'_> {
+    fn remaining(&self) -> usize {
+        self.bytes.len()
+    }
+
+    fn chunk(&self) -> &[u8] {
+        self.bytes
+    }
+
+    fn advance(&mut self, count: usize) {
+        self.reads_left = self.reads_left.saturating_sub(1);
+        self.bytes = if self.reads_left == 0 { &[] } else { &self.bytes[count..] };
+    }
 }

@@ -1,7 +1,7 @@
 //! Reads the rows of a table with the reader of its format.
 
 use ceiling_tables::internal::{Lines, Table, TableDefect};
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::containers::Content;
 use super::detection::is_header;
@@ -82,20 +82,54 @@ fn read_objects(
                 Some(_) => dates = dates.or(Some(Dates::Unclear)),
                 None => (),
             }
-            let is_number = text.bytes().all(|byte| byte.is_ascii_digit() || b",.".contains(&byte));
+            let is_number =
+                text.chars().all(|one| one.is_ascii_digit() || ",.' \u{a0}\u{202f}".contains(one));
+            // In a count, a mark before three digits separates thousands.
+            let groups = || text.split(|one: char| !one.is_ascii_digit());
+            let is_count = ["token", "usage"].iter().any(|word| name.to_lowercase().contains(word));
             match text {
                 "" | "null" | "NULL" | "None" | "nan" | "NaN" | "NaT" => Value::Null,
+                _ if is_number && is_count && groups().skip(1).all(|group| group.len() == 3) => {
+                    groups().collect::<String>().into()
+                }
+                _ if is_number && is_count => groups().take(groups().count() - 1).collect::<String>().into(),
                 _ if is_number => table.decimals().number(text).unwrap_or(text.into()).into(),
                 _ => decoded(text).unwrap_or_else(|| text.into()),
             }
         };
         let fields =
             names.iter().enumerate().map(|(index, name)| (name.trim(), value(name, table.field(index))));
-        parser.read(&fields.collect(), options, record);
+        parser.read(&nested(fields), options, record);
     }
     parser.finish(record);
     Ok(dates.unwrap_or(Dates::AsRead))
 }
+
+/// Makes an object of a row. A column such as `usage.input` is a field of the object `usage`, which was flattened.
+pub(super) fn nested<'n>(fields: impl Iterator<Item = (&'n str, Value)>) -> Value {
+    let mut row = Map::new();
+    for (name, value) in fields {
+        let (mut object, mut rest) = (&mut row, name);
+        for _ in 0..DEPTH_MAX {
+            let is_free = |(first, _): &(&str, &str)| {
+                object.get(*first).is_none_or(|old| old.is_object() || old.is_null())
+            };
+            let Some((first, tail)) = rest.split_once('.').filter(is_free) else { break };
+            let inner = object.entry(first).or_insert(Value::Null);
+            if inner.is_null() {
+                *inner = Map::new().into();
+            }
+            (object, rest) = (inner.as_object_mut().expect("the field is an object"), tail);
+        }
+        if !value.is_null() || !object.contains_key(rest) {
+            object.insert(rest.to_owned(), value);
+        }
+    }
+    row.into()
+}
+
+/// The deepest nesting of columns.
+const DEPTH_MAX: usize = 8;
 
 /// Advances to the next row, skipping rows with too few or too many fields.
 pub(crate) fn advance(

@@ -10,6 +10,9 @@ use crate::ImportError;
 /// The size limit of an unpacked workbook, and of a sheet as CSV. Both are held in memory.
 const BYTES_MAX: usize = 512 << 20;
 
+/// The declared width of a sheet is trusted up to this many columns.
+const WIDTH_MAX: u32 = 256;
+
 /// Visits each sheet of the workbook `name`, whose members have `unpacked_bytes` together.
 pub(super) fn each_sheet(
     name: &str,
@@ -41,7 +44,8 @@ pub(super) fn each_sheet(
 /// A sheet as CSV, or `None` if that is too large.
 fn csv(workbook: &mut Xlsx<Box<dyn Seekable>>, sheet: &str) -> Result<Option<Vec<u8>>, XlsxError> {
     let mut cells = workbook.worksheet_cells_reader(sheet)?;
-    let (mut text, mut row, mut column, mut width) = (String::new(), None, 0, 0);
+    let (mut text, mut row, mut column, mut width) =
+        (String::new(), None, 0, cells.dimensions().end.1.min(WIDTH_MAX));
     loop {
         let cell = cells.next_cell()?;
         let position = cell.as_ref().map(calamine::Cell::get_position);

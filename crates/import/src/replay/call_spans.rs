@@ -19,8 +19,14 @@ pub(super) fn resolve_call(call: &mut Span, detail: &mut Detail, children: &mut 
             children.clear();
             return true;
         }
-        _ if children.iter().any(|child| child.has_calls) => (),
-        // Some instrumentations put the tools that a call has requested inside its span.
+        _ if children
+            .iter()
+            .any(|child| child.has_calls && !matches!(child.span.kind, SpanKind::Tool | SpanKind::Agent)) =>
+        {
+            ()
+        }
+        _ if call.tokens == (0, 0) && children.iter().any(|child| child.has_calls) => (),
+        // Some instrumentations put the tools and agents that a call has requested inside its span.
         _ => children.push(beside(*call, *detail, children)),
     }
     if !children.is_empty() {
@@ -28,6 +34,20 @@ pub(super) fn resolve_call(call: &mut Span, detail: &mut Detail, children: &mut 
         (call.has_failed, detail.is_rate_limited) = (false, false);
     }
     false
+}
+
+/// Ends each call that stays open for its tools when the first of them starts. `siblings` are sorted by their starts.
+pub(super) fn end_streams(siblings: &mut [Branch]) {
+    let mut next_tool_ns = i64::MAX;
+    for Branch { span, detail, .. } in siblings.iter_mut().rev() {
+        match span.kind {
+            SpanKind::Tool => next_tool_ns = span.start_ns,
+            SpanKind::Model if detail.awaits_tools => {
+                span.end_ns = span.end_ns.min(next_tool_ns).max(span.start_ns)
+            }
+            _ => (),
+        }
+    }
 }
 
 /// A call for each HTTP request inside `call`, if its client library has retried. Otherwise the requests are no further
@@ -44,7 +64,10 @@ fn attempts(call: Span, detail: Detail, children: &[Branch]) -> Vec<Branch> {
     requests.sort_by_key(|request| (request.span.start_ns, request.span.end_ns));
     // Other requests, such as one for a token, may precede the attempts.
     let Some(last) = requests.pop() else { return Vec::new() };
-    requests.retain(|request| request.span.has_failed && request.span.end_ns <= last.span.start_ns);
+    let is_attempt = |request: &Branch| request.detail.is_rate_limited || request.span.name == last.span.name;
+    requests.retain(|request| {
+        request.span.has_failed && request.span.end_ns <= last.span.start_ns && is_attempt(request)
+    });
     if requests.is_empty() {
         return Vec::new();
     }

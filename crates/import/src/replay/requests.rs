@@ -120,7 +120,8 @@ impl Requests {
         (0..builder.duplicate_count()).for_each(|_| record.skip(LeftOut::Twice));
         drop((spans, details));
         let recordings = workflow::recordings_of(workflows, record);
-        let recordings: Vec<Recording> = recordings.into_iter().flat_map(Recording::split_at_pause).collect();
+        let mut recordings: Vec<Recording> =
+            recordings.into_iter().flat_map(Recording::split_at_pause).collect();
         if record.has_too_few_usable() {
             return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
         }
@@ -131,8 +132,29 @@ impl Requests {
         {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
+        recordings.iter_mut().for_each(|recording| recording.is_whole = record.has_whole_sessions);
         requests.assign(&recordings);
+        requests.warn_of_gaps(record);
         Ok((requests, recordings))
+    }
+
+    /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
+    fn warn_of_gaps(&self, record: &mut Record) {
+        let calls =
+            || self.nodes.iter().filter(|node| node.kind == RowKind::Model && node.outcome == Outcome::Done);
+        let (count, untimed_count) =
+            (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
+        let uncounted_count = calls().filter(|call| call.tokens.values() == [0; 4]).count();
+        if (1..count).contains(&uncounted_count) {
+            record.warn(format!(
+                "{uncounted_count} of {count} model calls have no token counts, and count as none"
+            ));
+        }
+        if 10 * untimed_count > count {
+            record.warn(format!(
+                "{untimed_count} of {count} model calls take no time; the timestamps may be too coarse"
+            ));
+        }
     }
 
     fn last_workflow(&self, span_count: usize) -> Workflow {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
 
-use super::call_spans::resolve_call;
+use super::call_spans::{end_streams, resolve_call};
 use super::labels::{Label, Noun};
 use super::requests::{Node, Outcome, Request, Requests};
 use crate::record::{Detail, Name, Names, Span, SpanKind};
@@ -112,6 +112,7 @@ impl<'a> TreeBuilder<'a> {
         let branch = |(_, span): &(Option<u64>, &Span)| {
             let mut children = self.branches(by_parent, Some(span.id), depth + 1);
             children.retain(|child| !self.is_part_of_gap(child, span));
+            end_streams(&mut children);
             let (mut span, mut detail, mut children) =
                 (**span, Detail::of(span, self.details), without_wrappers(children));
             if span.kind == SpanKind::Model && resolve_call(&mut span, &mut detail, &mut children) {

@@ -44,9 +44,10 @@ impl<'v> Attributes<'v> {
         names.iter().find_map(|name| self.pairs().find_map(|pair| inside(name, pair))).map(unquoted)
     }
 
-    /// Whether the name of any attribute starts with one of `prefixes`.
+    /// Whether any attribute, or one inside it, may have a name that starts with one of `prefixes`.
     pub(super) fn has_prefix(&self, prefixes: &[&str]) -> bool {
-        self.pairs().any(|(key, _)| prefixes.iter().any(|prefix| key.starts_with(prefix)))
+        self.pairs()
+            .any(|(key, _)| prefixes.iter().any(|prefix| key.starts_with(prefix) || prefix.starts_with(key)))
     }
 
     pub(crate) fn text(&self, names: &[&str]) -> Option<Cow<'v, str>> {

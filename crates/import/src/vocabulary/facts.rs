@@ -14,7 +14,8 @@ pub(crate) struct Facts<'v> {
     attributes: Attributes<'v>,
     /// The text of each known field, with the rank of its name.
     values: Vec<(Field, u16, String)>,
-    pub(super) has_failed: bool,
+    has_failed: bool,
+    is_control_flow: bool,
     pub(super) names_rate_limit: bool,
 }
 
@@ -38,7 +39,10 @@ impl<'v> Facts<'v> {
     /// Takes an attribute, or the known attributes inside it.
     pub(crate) fn add(&mut self, name: &str, value: &Value) {
         match names::meaning(name) {
-            Meaning::Field(field, rank) => self.offer(field, rank, plain_text(&unquoted(value)).as_deref()),
+            Meaning::Field(field, rank) => match &*unquoted(value) {
+                Value::Bool(false) if field == Field::Status => self.has_failed = true,
+                value => self.offer(field, rank, plain_text(value).as_deref()),
+            },
             Meaning::Container => self.add_all(&format!("{name}."), Some(value)),
             Meaning::Unknown => (),
         }
@@ -68,9 +72,16 @@ impl<'v> Facts<'v> {
         self.offer(field, u16::MAX, text.as_ref().map(AsRef::as_ref));
     }
 
-    /// Takes the message of an error. It is read only to recognize a rate limit.
+    /// Takes the message of an error. It is read only to recognize its cause.
     pub(crate) fn add_message(&mut self, message: Option<impl AsRef<str>>) {
-        self.names_rate_limit |= message.is_some_and(|message| is_rate_limit(message.as_ref()));
+        let Some(message) = message.as_ref().map(AsRef::as_ref) else { return };
+        self.names_rate_limit |= is_rate_limit(message);
+        // LangGraph raises exceptions to wait for a human, and to hand over to another graph.
+        self.is_control_flow |= ["GraphInterrupt", "ParentCommand"].iter().any(|name| message.contains(name));
+    }
+
+    pub(super) fn has_failed(&self) -> bool {
+        self.has_failed && !self.is_control_flow
     }
 
     /// Takes the attributes of an event, which may describe an exception.
@@ -82,7 +93,9 @@ impl<'v> Facts<'v> {
         let Some(text) = text.filter(|text| !text.is_empty()) else { return };
         if matches!(field, Field::Error | Field::Status) {
             let is_failure = |word: &&str| text.eq_ignore_ascii_case(word);
-            self.has_failed |= field == Field::Error || FAILURES.iter().any(is_failure);
+            self.has_failed |= field == Field::Error
+                || FAILURES.iter().any(is_failure)
+                || text.parse().is_ok_and(|code: u16| (500..600).contains(&code));
             return self.add_message(self.has_failed.then_some(text));
         }
         // A word that means nothing here, such as `chain`, yields to any known kind. LangSmith labels a `prompt` as
@@ -98,12 +111,12 @@ impl<'v> Facts<'v> {
         }
     }
 
-    pub(super) fn text(&self, field: Field) -> Option<&str> {
+    pub(crate) fn text(&self, field: Field) -> Option<&str> {
         self.values.iter().find(|(own, ..)| *own == field).map(|(.., text)| text.as_str())
     }
 
     pub(super) fn number(&self, field: Field) -> Option<f64> {
-        self.text(field)?.parse().ok().filter(|number: &f64| number.is_finite())
+        self.text(field)?.trim_start_matches('$').parse().ok().filter(|number: &f64| number.is_finite())
     }
 
     pub(crate) fn has_tokens(&self) -> bool {
@@ -117,6 +130,8 @@ impl<'v> Facts<'v> {
                 .map(|field| count(field).unwrap_or(0));
         let (input, is_split) =
             (count(Field::NewInput).or(count(Field::Input)), count(Field::NewInput).is_some());
+        // The spans of Claude Code count as Anthropic's API does.
+        let is_split = is_split || self.text(Field::Kind).is_some_and(|kind| kind.ends_with("llm_request"));
         Stated { input: input.unwrap_or(0), cache_read, cache_write, output, reasoning, total, is_split }
             .tokens()
     }

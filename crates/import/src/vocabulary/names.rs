@@ -87,7 +87,10 @@ const NAMES: [(Field, &str); 16] = [
     (Field::WaitSeconds, "ceiling.wait_s"),
     (Field::Signature, SIGNATURE_ATTRIBUTE),
     (Field::Error, "error.type"),
-    (Field::Status, "http.response.status_code http.status_code otel.status_code langfuse.observation.level"),
+    (
+        Field::Status,
+        "http.response.status_code http.status_code status_code success otel.status_code langfuse.observation.level",
+    ),
 ];
 /// The prefixes under which tools store the attributes of other tools, and the user's own.
 const PREFIXES: &str = "metadata. attributes. metadata.attributes. traceloop.association.properties. \
@@ -142,7 +145,10 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
     usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.split_whitespace().any(|prefix| name.starts_with(prefix)));
     let others = prefixed(PREFIXES, NAMES.into_iter().flat_map(words).collect());
-    (0..).zip(usage.into_iter().chain(others)).map(|(rank, (field, name))| (name, (field, rank))).collect()
+    (0..)
+        .zip(usage.into_iter().chain(others))
+        .map(|(rank, (field, name))| (name.to_lowercase(), (field, rank)))
+        .collect()
 });
 
 /// What the vocabulary knows about a name.
@@ -154,6 +160,10 @@ pub(super) enum Meaning {
 }
 
 pub(super) fn meaning(name: &str) -> Meaning {
+    let folded = name
+        .contains(|one: char| one.is_ascii_uppercase() || one == ' ')
+        .then(|| name.to_lowercase().replace(' ', "_"));
+    let name = folded.as_deref().unwrap_or(name);
     let from = (std::ops::Bound::Included(name), std::ops::Bound::Unbounded);
     match FIELDS
         .range::<str, _>(from)
@@ -169,7 +179,14 @@ pub(super) fn meaning(name: &str) -> Meaning {
 /// Returns `true` if the import reads the attribute `name`, for another purpose than to compare inputs. The keys inside
 /// an attribute that holds an object count as `attribute.key`.
 pub fn is_read_attribute(name: &str) -> bool {
-    FIELDS.contains_key(name) || HOST.contains(&name) || [SERVICE, EXCEPTION_TYPE].contains(&name)
+    matches!(meaning(name), Meaning::Field(..))
+        || HOST.contains(&name)
+        || [SERVICE, EXCEPTION_TYPE].contains(&name)
+}
+
+/// Returns `true` if the import reads keys inside the attribute `name`, as it does in `metadata`.
+pub fn has_read_members(name: &str) -> bool {
+    matches!(meaning(name), Meaning::Container)
 }
 
 /// The kind that a word stands for. [`SpanKind::Other`] is the kind of every unknown word.

@@ -100,7 +100,7 @@ impl SourceSpan<'_> {
             start_ns,
             end_ns,
             kind,
-            has_failed: facts.has_failed,
+            has_failed: facts.has_failed(),
             agent: name_of(self.agent(kind)),
             service: self.origin.service,
             // A span named after an operation, such as `chat gpt-4`, takes the name of its model. A custom name, such as
@@ -119,7 +119,8 @@ impl SourceSpan<'_> {
             host: self.origin.host,
             scope: if is_call { self.origin.scope } else { 0 },
             is_client: self.is_client,
-            is_rate_limited: facts.has_failed && facts.names_rate_limit,
+            is_rate_limited: facts.has_failed() && facts.names_rate_limit,
+            awaits_tools: is_call && self.name.ends_with(".doStream"),
             is_graph_node: facts.text(Field::Node) == Some(&self.name),
             ..Detail::default()
         };

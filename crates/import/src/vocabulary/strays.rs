@@ -3,7 +3,7 @@
 //! Such a trace has no model call, tool or agent. Its root also has a name that no trace with such work has, so that a
 //! request that fails early or is answered from a cache stays.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::record::{LeftOut, Name, Record, Span, SpanKind};
 
@@ -16,7 +16,17 @@ pub(super) fn remove(record: &mut Record) {
     let roots = || record.spans.iter().filter(|span| span.parent == 0);
     let entries: BTreeSet<Name> =
         roots().filter(|root| kept.contains(&root.trace)).map(|root| root.name).collect();
-    kept.extend(roots().filter(|root| entries.contains(&root.name)).map(|root| root.trace));
+    // If the names of requests contain IDs, only a name that repeats is evidence.
+    let have_ids = entries.len() > 2.max(kept.len() / 2);
+    let mut counts: BTreeMap<Name, usize> = BTreeMap::new();
+    roots().for_each(|root| *counts.entry(root.name).or_default() += 1);
+    let is_request = |root: &&Span| entries.contains(&root.name) || have_ids && counts[&root.name] == 1;
+    kept.extend(roots().filter(is_request).map(|root| root.trace));
+    if record.spans.iter().any(|span| span.kind == SpanKind::Job) {
+        record.warnings.push(
+            "the jobs are skipped, because the input also has spans; import them separately".to_owned(),
+        );
+    }
     // A trace without a root may be a request that the recording has cut.
     let strays: BTreeSet<u64> =
         roots().map(|root| root.trace).filter(|trace| !kept.contains(trace)).collect();

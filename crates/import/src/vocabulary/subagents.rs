@@ -31,10 +31,14 @@ pub(crate) struct Subagents {
     pub(super) callers: Vec<Link>,
     /// The turns of subagents.
     pub(super) turns: Vec<Link>,
+    /// The responses of leads, and those of subagents with their traces and spans, if responses have unique IDs.
+    pub(super) lead_responses: BTreeSet<u64>,
+    pub(super) responses: Vec<(u64, u64, u64)>,
 }
 
 impl Subagents {
     pub(super) fn join(mut self, record: &mut Record) {
+        self.remove_copies(record);
         // Without the transcript of any lead, each subagent is a request.
         let own: BTreeSet<u64> = self.turns.iter().map(|turn| turn.trace).collect();
         if own.is_empty()
@@ -76,18 +80,34 @@ impl Subagents {
         record.move_traces(&traces);
     }
 
+    /// Removes the calls that a subagent has inherited from the lead, and the turns that have no others.
+    fn remove_copies(&mut self, record: &mut Record) {
+        let (copies, own): (Vec<_>, Vec<_>) =
+            self.responses.iter().copied().partition(|(response, ..)| self.lead_responses.contains(response));
+        let own: BTreeSet<u64> = own.into_iter().map(|(_, trace, _)| trace).collect();
+        let copied: BTreeSet<u64> =
+            copies.iter().map(|(_, trace, id)| if own.contains(trace) { *id } else { *trace }).collect();
+        let count = record.spans.len();
+        record.spans.retain(|span| !copied.contains(&span.id) && !copied.contains(&span.trace));
+        (record.spans.len()..count).for_each(|_| record.skip(LeftOut::Twice));
+        for links in [&mut self.turns, &mut self.calls] {
+            links.retain(|link| !copied.contains(&link.trace));
+        }
+    }
+
     /// The call that names the subagent, or else the one closest in time, or else the turn in progress.
     fn parent_of(&self, turn: &Link) -> Option<Link> {
         let in_progress = |all: &[Link]| {
-            let count = all
-                .partition_point(|one| (one.family, one.start_ns) <= (turn.family, turn.start_ns + SLACK_NS));
+            let count = all.partition_point(|one| {
+                (one.family, one.start_ns) <= (turn.family, turn.start_ns.saturating_add(SLACK_NS))
+            });
             let of_family = all[..count]
                 .iter()
                 .rev()
                 .take(CANDIDATE_COUNT_MAX)
                 .take_while(|one| one.family == turn.family);
             of_family
-                .filter(|one| one.end_ns + SLACK_NS >= turn.start_ns && one.trace != turn.trace)
+                .filter(|one| one.end_ns.saturating_add(SLACK_NS) >= turn.start_ns && one.trace != turn.trace)
                 .copied()
                 .collect()
         };

@@ -63,6 +63,8 @@ struct Turn {
     spans: Vec<SourceSpan<'static>>,
     /// The ID of the latest response, and the index of its span.
     response: Option<(u64, usize)>,
+    /// By the index of a span: the ID of its response.
+    responses: BTreeMap<usize, u64>,
     /// The index of each tool's span by the ID of the call, and by that of a task that it has left running.
     tools: BTreeMap<String, usize>,
     /// By the index of a span: the ID of the subagent that it has started, or zero if that is unknown.
@@ -150,6 +152,7 @@ impl Transcript {
                 turn.push(self.input_ns.max(last_ns).min(ns), None, Facts::of_kind("chat"))
             }
         };
+        turn.responses.insert(index, response);
         if turn.response.is_none() {
             turn.first_response = mixed(response, ns as u64);
         }
@@ -195,7 +198,8 @@ impl Transcript {
 
     /// Ends the current turn, and adds its spans to the record.
     pub(crate) fn end_turn(&mut self, record: &mut Record) {
-        let Some(Turn { first_response, start_ns, end_ns, problem, spans, agents, .. }) = self.turn.take()
+        let Some(Turn { first_response, start_ns, end_ns, problem, spans, agents, responses, .. }) =
+            self.turn.take()
         else {
             return;
         };
@@ -203,15 +207,18 @@ impl Transcript {
             // The prompt was a local command, or it was interrupted.
             return record.skip(LeftOut::Aside);
         }
-        let owner = if self.has_unique_responses { 0 } else { id_of(&self.session) };
+        let owner = if self.has_unique_responses && self.caller.is_none() { 0 } else { id_of(&self.session) };
         let trace = mixed(mixed(owner, start_ns as u64), first_response).max(1);
         let link = Link { family: self.family, start_ns, end_ns, agent: 0, trace, id: trace };
         let mut facts = Facts::of_kind(if self.caller.is_some() { "turn" } else { "workflow" });
         facts.set(Field::Agent, Some(if self.caller.is_some() { "subagent" } else { "lead" }));
         facts.set(Field::Session, Some(&self.session));
-        let (start, end) = (Some(start_ns), Some(end_ns));
+        let (start, end, count) = (Some(start_ns), Some(end_ns), record.spans.len());
         SourceSpan { trace, id: trace, start_ns: start, end_ns: end, facts, ..SourceSpan::default() }
             .add_to(record);
+        if record.spans.len() == count {
+            return;
+        }
         match (self.caller, std::mem::replace(&mut self.has_answered, true)) {
             (Some((family, agent)), _) => record.subagents.turns.push(Link { family, agent, ..link }),
             (None, true) => record.inputs.add_follow_up(trace, start_ns),
@@ -221,11 +228,22 @@ impl Transcript {
             record.subagents.callers.push(link);
         }
         for (index, span) in spans.into_iter().enumerate() {
-            // A tool without a result ended the turn, or was interrupted.
-            let Some((start_ns, end_ns)) = span.start_ns.zip(span.end_ns) else { continue };
+            let (start_ns, end_ns) = span.start_ns.zip(span.end_ns).unwrap_or_default();
             let id = mixed(trace, index as u64 + 1).max(1);
             SourceSpan { trace, id, parent: trace, ..span }.add_to(record);
-            let call = agents.get(&index).map(|agent| Link { start_ns, end_ns, agent: *agent, id, ..link });
+            match responses.get(&index).filter(|_| self.has_unique_responses) {
+                Some(response) if self.caller.is_some() => {
+                    record.subagents.responses.push((*response, trace, id))
+                }
+                response => record.subagents.lead_responses.extend(response),
+            }
+            let call = agents.get(&index).filter(|_| end_ns > 0).map(|agent| Link {
+                start_ns,
+                end_ns,
+                agent: *agent,
+                id,
+                ..link
+            });
             record.subagents.calls.extend(call);
         }
     }

@@ -52,6 +52,27 @@ fn spans_are_never_taken_for_a_job_log() {
 }
 
 #[test]
+fn a_job_log_with_the_ids_of_traces_stays_a_job_log() {
+    for ids in ["job,trace_id,span_id", "id,trace_id,type"] {
+        let rows = format!("{ids},queued,started,ended\n1,t,a,1780000000,1780000001,1780000009\n");
+        assert_eq!(imported(rows).record.formats, ["job log"]);
+    }
+}
+
+#[test]
+fn a_span_with_too_many_fields_is_skipped_before_it_fills_the_memory() {
+    let field = |key: u8, bytes: &[u8]| {
+        let mut all = vec![key];
+        prost::encode_length_delimiter(bytes.len(), &mut all).expect("the buffer grows");
+        [all, bytes.to_vec()].concat()
+    };
+    let empty_events = [0x5a, 0].repeat(600_000);
+    let large = field(0x0a, &field(0x12, &field(0x12, &empty_events)));
+    let record = imported([protobuf(&documents(2, 4)[0].1, false), large].concat()).record;
+    assert_eq!(record.counts(), "33 read, 32 used, 1 unreadable");
+}
+
+#[test]
 fn failures_and_losses_follow_the_first_line() {
     let health = r#"{"name":"GET /health","trace_id":"h","span_id":"h","start_time":1780056001,"end_time":1780056002}"#;
     let failed = spans().replacen(r#""name":"lead""#, r#""name":"lead","status":{"status_code":"ERROR"}"#, 1);
@@ -61,9 +82,10 @@ fn failures_and_losses_follow_the_first_line() {
     let expected = [
         "Input: 1 of 8 requests failed.",
         "Input: skipped 2 of 34 entries: 1 unreadable (first: line 2 of a.jsonl), 1 outside any request.",
+        "Input: a JSON document is truncated, so the requests around it may be incomplete.",
         "Input: skipped 1 file without a known format.",
     ];
-    assert_eq!(text.lines().skip(1).take(3).collect::<Vec<&str>>(), expected);
+    assert_eq!(text.lines().skip(1).take(4).collect::<Vec<&str>>(), expected);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::generator::Rng;
 use crate::helpers::{Files, assert_lacks, assert_near, found, imported};
 
-const TIME: &str = "recording.duration_s";
+const TIME: &str = "workload.task.solve";
 const THINK: &str = "workload.arrivals.closed.think";
 const RATE: &str = "workload.arrivals.rate";
 const SLOTS: &str = "provider.concurrency";

@@ -31,6 +31,18 @@ fn each_case_has_its_requests_and_times() {
         ("spans/oi_both.json.gz", 148, "m", 2.0, 0.556),
         ("spans/oi_langchain.pb.gz", 10, "planner", 1.0, 0.56),
         ("spans/langfuse_download.json", 1, "writer", 1.0, 3.0),
+        ("spans/nested_with_wrapper.jsonl.gz", 200, "m", 1.0, 1.0),
+        ("spans/retried_reported_twice.jsonl.gz", 40, "m", 1.0, 7.0),
+        ("spans/reported_thrice.jsonl.gz", 40, "m", 1.0, 4.0),
+        ("spans/two_models_at_once.jsonl.gz", 40, "other", 1.0, 1.01),
+        ("spans/agent_inside_call.jsonl.gz", 40, "m", 2.0, 4.5),
+        ("spans/vercel_stream.jsonl.gz", 12, "m", 1.0, 0.085),
+        ("spans/ids_in_root_names.jsonl.gz", 40, "m", 0.25, 4.0),
+        ("transcripts/claude_fork.zip", 20, "claude-sonnet-4-5", 3.0, 4.0),
+        ("transcripts/claude_compaction.zip", 20, "claude-sonnet-4-5", 3.0, 22.7),
+        ("transcripts/codex_fork.zip", 40, "gpt-5", 2.0, 4.0),
+        ("transcripts/codex_steering.zip", 20, "gpt-5", 2.0, 4.0),
+        ("transcripts/codex_compaction.zip", 20, "gpt-5", 3.0, 22.7),
         ("transcripts/claude_background.zip", 120, "lead", 1.0, 132.0),
         ("transcripts/claude_background.zip", 120, "Explore", 1.0, 119.0),
         ("transcripts/claude_tools.zip", 90, "m", 2.0, 10.0),
@@ -56,9 +68,16 @@ fn each_case_has_its_requests_and_times() {
 #[test]
 fn each_token_is_counted_once() {
     for (name, tokens) in
-        [("claude_tools.zip", "42000 input"), ("codex_count_after_output.zip", "66000 input")]
+        [
+        ("transcripts/claude_tools.zip", "42000 input"),
+        ("transcripts/codex_count_after_output.zip", "66000 input"),
+        ("spans/langfuse_audio.json.gz", "3000 input and 100 output"),
+        ("spans/claude_code_spans.jsonl.gz", "3000 input"),
+        ("spans/phoenix_thousands.csv.gz", "19878 input"),
+        ("spans/langfuse_flattened.csv.gz", "19878 input"),
+    ]
     {
-        let text = told(&case(&format!("transcripts/{name}")));
+        let text = told(&case(name));
         assert!(text.contains(tokens), "{text}");
     }
 }

@@ -58,6 +58,8 @@ pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
         report.and_then(|report| report.warning.as_deref()).filter(|_| scenario.recording.is_none());
     let cache = scenario.recording.as_ref().map(|recording| unpriced_cache(scenario, &recording.replay));
     let of_input = report.into_iter().flat_map(|report| &report.input_warnings);
+    // Failed requests have their own warning.
+    let of_input = of_input.filter(|clause| !clause.contains(" failed"));
     let no_prices =
         (at_target.cost_per_request.is_none() && at_target.tokens_per_minute.is_some()).then(|| {
             let prices =
@@ -80,11 +82,7 @@ pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
         .chain(assumed_values(survey))
         .chain(unreached_limits(survey))
         .chain(no_prices)
-        .chain(
-            of_input.map(|clause| {
-                Unknown::new(&format!("input: {clause}"), "check whether this affects the target")
-            }),
-        )
+        .chain(of_input.map(|clause| Unknown::new(clause, "check whether this affects the target")))
         .chain(cache.filter(|text| !text.is_empty()).map(|text| Unknown::of_warning(&text)))
         .collect()
 }

@@ -40,7 +40,8 @@ fn private_export() -> Value {
         let question = format!("{CANARY} {:x} {:o}", (index % 30 + 7).pow(11), (index % 30 + 3).pow(9));
         let root = json!({ "input.value": question, "output.value": CANARY, "user.id": format!("user-{}", index % 8) });
         let call = json!({
-            "gen_ai.request.model": "openai/small", "gen_ai.usage.input_tokens": 100 + index, "is_streaming": true,
+            "gen_ai.request.model": "openai/small", "gen_ai.usage.input_tokens": 100 + index, "gen_ai.request.is_streaming": true,
+"tool.parameters": json!({ "user_id": CANARY }).to_string(), "tool.arguments.CANARY": 41,
             "gen_ai.input.messages": json!([{ "role": "user", "content": CANARY }]).to_string(),
             "metadata": json!({ "langgraph_node": "writer", "patient": CANARY }).to_string(),
         });
