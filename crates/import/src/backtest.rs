@@ -192,7 +192,7 @@ fn forecast(
     let mut changes = vec![
         format!("agents=[{}]", measured.agent_count),
         format!("replicates={RUN_COUNT}"),
-        format!("duration=\"{}\"", duration(warm_up_s + measured.length_s)),
+        format!("duration=\"{}\"", duration(warm_up_s + measured.length_s.max(warm_up_s / 100.0))),
         format!("warm_up=\"{}\"", duration(warm_up_s)),
     ];
     changes.extend(change);

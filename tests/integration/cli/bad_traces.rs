@@ -103,7 +103,7 @@ fn a_truncated_gzip_stream_is_rejected() {
     );
     assert_snapshot!(trace_error(&compressed[..compressed.len() / 2]), @r#"
     exit code: 65
-    error: trace.csv, line 148: the file ends in the middle of its gzip stream
+    error: trace.csv, line 149: the file ends in the middle of its gzip stream
      --> scenario.toml:4:8
       |
     4 | file = "trace.csv"

@@ -226,7 +226,7 @@ fn bad_input_gets_a_clear_error_and_writes_nothing() {
     sandbox.write("plan.html", "my own page");
     for (arguments, code, text) in [
         (&["missing.jsonl"][..], 74, "missing.jsonl"),
-        (&["broken.jsonl"], 65, "no complete object"),
+        (&["broken.jsonl"], 65, "line 1: the JSON document that starts here has no end"),
         (&["scenario.toml", "--scale", "2", "--users", "3"], 2, "cannot be used with"),
         (&["scenario.toml", "--scale", "0"], 2, "above zero"),
         (&["scenario.toml", "--users", "3"], 2, "use `--rate` or `--scale`"),

@@ -160,7 +160,7 @@ fn a_kill_loses_no_acknowledged_span() {
             for first in [0, 10, 20, 30] {
                 let recorder = &recorder;
                 scope.spawn(move || {
-                    (first..first + 10).for_each(|index| recorder.send(&export(index..index + 1)))
+                    (first..first + 10).for_each(|index| recorder.send(&export(index..index + 1)));
                 });
             }
         });

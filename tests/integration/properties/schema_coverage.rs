@@ -77,6 +77,13 @@ impl Labels<'_> {
     }
 }
 
+/// Whether `text` contains the key or the value with which `label` ends, in any spelling.
+fn may_use(text: &str, label: &str) -> bool {
+    let last = label.rsplit(['.', ' ']).next().unwrap_or(label).trim_matches('"');
+    let spellings = Spelling::named(last).flat_map(|spelling| [spelling.standard, spelling.old]);
+    spellings.chain([last]).any(|word| text.contains(word))
+}
+
 #[test]
 fn the_fuzzer_generates_every_key_of_the_schema() {
     let output =
@@ -93,6 +100,10 @@ fn the_fuzzer_generates_every_key_of_the_schema() {
         assert!(missing.remove(key), "the schema has no key {key}");
     }
     for text in scenario_texts(1).take(20_000) {
+        // Most scenarios cannot add anything, and parsing them takes long.
+        if !missing.iter().any(|label| may_use(&text, label)) {
+            continue;
+        }
         let mut used = Labels { schema: &schema, found: BTreeSet::new() };
         used.add_used(&schema, "Scenario", &toml::from_str(&text).expect("a generated scenario is TOML"));
         let is_valid =

@@ -60,7 +60,7 @@ impl Parser for Claude {
                 transcript.input(ns.saturating_add(scaled(line, &["retryInMs"], 1_000_000).unwrap_or(0)));
             }
             "system" if text_of("subtype") == "compact_boundary" => {
-                on_compaction(line, ns, transcript, record)
+                on_compaction(line, ns, transcript, record);
             }
             "attachment" if end_task(&text_of("attachment.prompt"), ns, transcript) => (),
             _ => record.skip(LeftOut::Aside),

@@ -150,7 +150,7 @@ impl Codex {
             }
             "reasoning" | "web_search_call" => _ = self.answer(ns, record),
             "message" if text_of("role") == "user" && !self.is_in_task && self.transcript.is_idle() => {
-                self.prompt(ns, None, record)
+                self.prompt(ns, None, record);
             }
             "message" if text_of("role") == "assistant" => _ = self.answer(ns, record),
             _ => record.skip(LeftOut::Aside),

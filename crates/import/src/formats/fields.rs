@@ -26,7 +26,7 @@ pub(crate) fn at<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
         match after_key(name, key) {
             Some("") => return Some(value),
             Some(rest) if nested.is_none() => {
-                nested = rest.strip_prefix('.').and_then(|rest| at(value, rest))
+                nested = rest.strip_prefix('.').and_then(|rest| at(value, rest));
             }
             _ => (),
         }

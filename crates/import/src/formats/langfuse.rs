@@ -40,7 +40,7 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
                 record.refuse(
                     "this is Langfuse's table of traces, which has no model calls",
                     "export the table of observations instead",
-                )
+                );
             }
             None => add(entry, trace, options, record),
         }

@@ -293,7 +293,7 @@ impl<'t> Period<'t> {
         for pair in cuts.windows(2) {
             match stages.last_mut() {
                 Some(last) if is_same(self.part(last.0, last.1), self.part(pair[0], pair[1])) => {
-                    last.1 = pair[1]
+                    last.1 = pair[1];
                 }
                 _ => stages.push((pair[0], pair[1])),
             }

@@ -82,7 +82,7 @@ impl Parser for OpenHands {
                 (None, _) => record.skip(LeftOut::WithoutTime),
                 (_, None) => record.skip(LeftOut::Aside),
                 (Some(key), Some(event)) => {
-                    self.events.insert(key, event).into_iter().for_each(|_| record.skip(LeftOut::Twice))
+                    self.events.insert(key, event).into_iter().for_each(|_| record.skip(LeftOut::Twice));
                 }
             }
         }

@@ -80,7 +80,7 @@ impl Parser for Zipkin {
             match clients.get(&(span.trace, span.id)) {
                 Some(client) => span.parent = *client,
                 None if self.shared.contains(&(span.trace, span.parent)) => {
-                    span.parent = server_id(span.parent)
+                    span.parent = server_id(span.parent);
                 }
                 None => (),
             }

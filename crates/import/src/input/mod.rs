@@ -43,7 +43,7 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
             containers::each_content(file, &mut |name, content, is_member| {
                 match detection::of_content(content, options) {
                     Err(error) if error.is_skippable && (is_member || file != path) => {
-                        skipped.push((name.to_owned(), error))
+                        skipped.push((name.to_owned(), error));
                     }
                     detected => reading.read(name, detected.map_err(|error| error.at(name))?, content)?,
                 }

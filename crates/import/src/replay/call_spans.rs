@@ -7,6 +7,12 @@ use crate::record::{Detail, Name, Span, SpanKind};
 pub(super) fn resolve_call(call: &mut Span, detail: &mut Detail, children: &mut Vec<Branch>) -> bool {
     let is_work =
         |child: &&Branch| child.has_calls || matches!(child.span.kind, SpanKind::Tool | SpanKind::Agent);
+    // A span around calls only sums them, unless they belong to a tool or an agent and it has its own tokens.
+    let is_part = |child: &Branch| {
+        child.has_calls
+            && (call.tokens == (0, 0) || !matches!(child.span.kind, SpanKind::Tool | SpanKind::Agent))
+    };
+    let has_parts = children.iter().any(is_part);
     match children.iter().filter(is_work).collect::<Vec<_>>()[..] {
         [] => *children = attempts(*call, *detail, children),
         [only] if only.span.kind == SpanKind::Model && call.tokens != (0, 0) => {
@@ -19,13 +25,7 @@ pub(super) fn resolve_call(call: &mut Span, detail: &mut Detail, children: &mut 
             children.clear();
             return true;
         }
-        _ if children
-            .iter()
-            .any(|child| child.has_calls && !matches!(child.span.kind, SpanKind::Tool | SpanKind::Agent)) =>
-        {
-            ()
-        }
-        _ if call.tokens == (0, 0) && children.iter().any(|child| child.has_calls) => (),
+        _ if has_parts => (),
         // Some instrumentations put the tools and agents that a call has requested inside its span.
         _ => children.push(beside(*call, *detail, children)),
     }
@@ -43,7 +43,7 @@ pub(super) fn end_streams(siblings: &mut [Branch]) {
         match span.kind {
             SpanKind::Tool => next_tool_ns = span.start_ns,
             SpanKind::Model if detail.awaits_tools => {
-                span.end_ns = span.end_ns.min(next_tool_ns).max(span.start_ns)
+                span.end_ns = span.end_ns.min(next_tool_ns).max(span.start_ns);
             }
             _ => (),
         }

@@ -69,12 +69,15 @@ impl<'v> Facts<'v> {
 
     /// Sets a field, unless an attribute or an earlier call has stated it.
     pub(crate) fn set(&mut self, field: Field, text: Option<impl AsRef<str>>) {
-        self.offer(field, u16::MAX, text.as_ref().map(AsRef::as_ref));
+        if let Some(text) = text {
+            self.offer(field, u16::MAX, Some(text.as_ref()));
+        }
     }
 
     /// Takes the message of an error. It is read only to recognize its cause.
     pub(crate) fn add_message(&mut self, message: Option<impl AsRef<str>>) {
-        let Some(message) = message.as_ref().map(AsRef::as_ref) else { return };
+        let Some(message) = message else { return };
+        let message = message.as_ref();
         self.names_rate_limit |= is_rate_limit(message);
         // LangGraph raises exceptions to wait for a human, and to hand over to another graph.
         self.is_control_flow |= ["GraphInterrupt", "ParentCommand"].iter().any(|name| message.contains(name));
@@ -104,7 +107,7 @@ impl<'v> Facts<'v> {
             |text: &str| field == Field::Kind && kind_of(text) == SpanKind::Other && text != "prompt";
         match self.values.iter_mut().find(|(own, ..)| *own == field) {
             Some(old) if (is_vague(text), rank) < (is_vague(&old.2), old.1) => {
-                *old = (field, rank, text.to_owned())
+                *old = (field, rank, text.to_owned());
             }
             Some(_) => (),
             None => self.values.push((field, rank, text.to_owned())),

@@ -233,7 +233,7 @@ impl Transcript {
             SourceSpan { trace, id, parent: trace, ..span }.add_to(record);
             match responses.get(&index).filter(|_| self.has_unique_responses) {
                 Some(response) if self.caller.is_some() => {
-                    record.subagents.responses.push((*response, trace, id))
+                    record.subagents.responses.push((*response, trace, id));
                 }
                 response => record.subagents.lead_responses.extend(response),
             }

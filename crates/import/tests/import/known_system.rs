@@ -178,7 +178,7 @@ fn mlflow(request: &[Part]) -> Value {
     json!({ "info": info, "data": { "spans": request.iter().map(span).collect::<Value>() } })
 }
 
-fn langfuse(part: &Part, session: Option<String>) -> Value {
+fn langfuse(part: &Part, session: Option<&str>) -> Value {
     let usage = json!({
         "input": INPUT - CACHED, "input_cached_tokens": CACHED, "output": OUTPUT - REASONING, "output_reasoning_tokens": REASONING,
     });
@@ -310,7 +310,7 @@ pub(crate) fn documents(user_count: i64, turn_count: i64) -> Vec<(&'static str, 
         ("jaeger", of_groups(4, jaeger)),
         ("zipkin", of_parts(zipkin)),
         ("mlflow", of_groups(4, mlflow)),
-        ("langfuse", of_parts(|part| langfuse(part, Some(part.session())))),
+        ("langfuse", of_parts(|part| langfuse(part, Some(&part.session())))),
         ("langfuse", of_groups(4, langfuse_download)),
         ("langsmith", of_parts(langsmith)),
         ("phoenix", of_parts(phoenix)),

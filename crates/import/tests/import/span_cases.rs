@@ -67,16 +67,14 @@ fn each_case_has_its_requests_and_times() {
 
 #[test]
 fn each_token_is_counted_once() {
-    for (name, tokens) in
-        [
+    for (name, tokens) in [
         ("transcripts/claude_tools.zip", "42000 input"),
         ("transcripts/codex_count_after_output.zip", "66000 input"),
         ("spans/langfuse_audio.json.gz", "3000 input and 100 output"),
         ("spans/claude_code_spans.jsonl.gz", "3000 input"),
         ("spans/phoenix_thousands.csv.gz", "19878 input"),
         ("spans/langfuse_flattened.csv.gz", "19878 input"),
-    ]
-    {
+    ] {
         let text = told(&case(name));
         assert!(text.contains(tokens), "{text}");
     }
