@@ -72,7 +72,9 @@ def _write_arrow(table: Any, file: BinaryIO) -> None:  # noqa: ANN401
     for index, column in enumerate(table.schema):
         if pa.types.is_duration(column.type):
             ns = table[index].cast(pa.duration("ns")).cast(pa.int64())
-            table = table.set_column(index, column.name, compute.divide(ns.cast(pa.float64(), safe=False), 1e9))
+            table = table.set_column(
+                index, column.name, compute.divide(ns.cast(pa.float64(), safe=False), 1e9)
+            )
     if any(pa.types.is_nested(column.type) for column in table.schema):
         # Arrow returns a map as a list of pairs.
         maps = [column.name for column in table.schema if pa.types.is_map(column.type)]

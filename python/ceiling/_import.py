@@ -123,7 +123,9 @@ def import_traces(
                     convert_parquet(Path(name), Path(files[index]))
                     names[files[index]] = name
         try:
-            return Imported(_native.import_files(files, format, renames, zone, holdout, anonymous, _TABLE, given))
+            return Imported(
+                _native.import_files(files, format, renames, zone, holdout, anonymous, _TABLE, given)
+            )
         except ValueError as error:
             message = str(error).replace("--column started=BEGAN --column ended=DONE", _COLUMNS)
             for file, name in names.items():

@@ -104,5 +104,7 @@ def test_a_data_frame_of_phoenix_is_no_job_log() -> None:
 
 def test_a_job_log_in_parquet_is_read_like_its_frame(tmp_path: Path) -> None:
     jobs(5000).to_parquet(tmp_path / "jobs.parquet")
-    one, other = (ceiling.import_traces(source, holdout=0) for source in (jobs(5000), tmp_path / "jobs.parquet"))
+    one, other = (
+        ceiling.import_traces(source, holdout=0) for source in (jobs(5000), tmp_path / "jobs.parquet")
+    )
     assert one.scenario == other.scenario

@@ -1,4 +1,6 @@
 //! Tests that corrupted input produces either a valid scenario or an error, and never a panic.
+//!
+//! `READERS_FILE_COUNT` sets the number of mutations of each sample.
 
 use ceiling_import::Import;
 use ceiling_report::session::Study;
@@ -28,6 +30,8 @@ fn imports_successfully(bytes: &[u8]) -> bool {
 
 #[test]
 fn corrupted_input_gives_a_valid_scenario_or_an_error() {
+    let count: usize =
+        std::env::var("READERS_FILE_COUNT").map_or(100, |count| count.parse().expect("it is a number"));
     let mut rng = Rng(6);
     let mut below = |limit: usize| (rng.uniform() * limit as f64) as usize;
     let all = documents(1, 2);
@@ -36,7 +40,7 @@ fn corrupted_input_gives_a_valid_scenario_or_an_error() {
     let of_formats = all.iter().map(|(_, documents)| json_lines(documents).into_bytes());
     for sample in samples::records().into_iter().chain(of_formats).chain(packed) {
         assert!(imports_successfully(&sample), "{}", String::from_utf8_lossy(&sample));
-        for _ in 0..100 {
+        for _ in 0..count {
             let mut bytes = sample.clone();
             for _ in 0..=below(3) {
                 let start = below(bytes.len());

@@ -113,7 +113,7 @@ fn private_names_and_formulas_do_not_reach_the_scenario() {
 fn large_cases_equal_their_controls_with_public_data() {
     let shared = |name: &str| import(path("../shared", name));
     let span_case = |name: &str| shared(&format!("cases/spans/{name}.gz")).expect("the case is read");
-    let summary = |imported: &Imported| told(imported).lines().skip(2).take(2).collect::<String>();
+    let summary = |imported: &Imported| told(imported).lines().skip(3).take(2).collect::<String>();
     let control = summary(&span_case("otel.jsonl"));
     assert!(control.contains("12 users") && control.contains("2.00 model calls"), "{control}");
     let names = "langfuse_ui.csv langfuse_ui.jsonl langfuse_api_v2.json langfuse_blob.jsonl mlflow.jsonl phoenix.csv \
