@@ -1,9 +1,12 @@
 //! Tests what the commands answer for a replay of a real LangGraph application, whose model serves 4 calls at once.
 
+use std::fs::File;
+use std::process::Command;
+
 use tempfile::TempDir;
 
 use super::round_trip::ceiling;
-use crate::sweep::of_package;
+use crate::sweep::{load, of_package};
 
 /// Imports the recording with this many users as `mine.toml`.
 fn imported(user_count: u32, options: &[&str]) -> TempDir {
@@ -82,4 +85,22 @@ fn the_quota_of_the_provider_also_counts_a_model_with_its_own_limit() {
     let limits = ["--set", "model.gpt-4o-mini.concurrency=1000", "--set", "provider.requests_per_minute=500"];
     let answer = ceiling(directory.path(), &[&["find", "mine.toml", "--quiet"][..], &limits].concat());
     assert!(answer.contains("supports 18.") && answer.contains("provider (requests)"), "{answer}");
+}
+
+#[test]
+fn a_recording_can_come_from_standard_input() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let file = File::open(of_package("tests/data/cases/transcripts/atif.zip")).expect("the case exists");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
+    command.args(["import", "-", "--holdout", "0"]).current_dir(&directory).stdin(file);
+    let output = command.output().expect("the program starts");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("90 requests, of which 0 failed"), "{output:?}");
+}
+
+#[test]
+fn a_closed_loop_of_zero_times_is_rejected() {
+    let text = "agents = [1]\nduration = '60 s'\nworkload.arrivals.closed.think = '0 s'\nworkload.task.solve = '0 s'\n\
+                topology = [{ name = 'a', coordination.independent = {} }]";
+    assert!(load(text, &[]).is_err_and(|error| error.contains("simulated time would never advance")));
+    assert!(load(text, &["workload.task.solve=1 ms"]).is_ok());
 }

@@ -1,5 +1,7 @@
 //! Reads the rows of a table with the reader of its format.
 
+use std::io::BufRead;
+
 use ceiling_tables::internal::{Lines, Table, TableDefect};
 use serde_json::{Map, Value};
 
@@ -20,6 +22,7 @@ pub(super) fn read(
 ) -> Result<(), FileError> {
     let mut options = options.clone();
     if reader.name == "jobs" {
+        check_length(content)?;
         let mut lines = Lines::new(content.open()?);
         let table = open(reader, &mut lines, &options)?;
         options.decimal_marks = decimal_marks(table, &mut lines, &options, record);
@@ -53,6 +56,24 @@ pub(super) fn read(
         ));
     }
     Ok(())
+}
+
+/// The most lines of a job log. A log of events has several for each job.
+const LINE_COUNT_MAX: u64 = 16_000_000;
+
+/// Rejects a log that is far too long, which is much faster than to parse it up to the limit on jobs.
+fn check_length(content: &mut dyn Content) -> Result<(), FileError> {
+    let (mut source, mut count) = (content.open()?, 0);
+    // The reader of the rows reports any error.
+    while count <= LINE_COUNT_MAX && source.skip_until(b'\n').is_ok_and(|size| size > 0) {
+        count += 1;
+    }
+    let help = "import a shorter period, such as the busiest day";
+    if count > LINE_COUNT_MAX {
+        Err(FileError::new("the job log has more than 16,000,000 lines", help))
+    } else {
+        Ok(())
+    }
 }
 
 fn open(reader: &Reader, lines: &mut Lines<'_>, options: &ReadOptions) -> Result<Table, TableDefect> {

@@ -128,6 +128,7 @@ fn large_cases_equal_their_controls_with_public_data() {
     assert_part(&with_http, "chat", "mean_s", 4.0, 0.02);
     assert!(told(&span_case("retries_inside.jsonl")).contains("the client library retries"));
     assert!(shared("cases/spans/doc.json.gz").is_err_and(|error| error.contains("too large")));
+    assert!(shared("cases/logs/rows.csv.gz").is_err_and(|error| error.contains("16,000,000 lines")));
     // 8,493 calls and 63 subagents.
     assert_eq!(
         shared("servers/weka_sessions").expect("the sessions are read").record.counts(),

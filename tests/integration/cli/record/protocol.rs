@@ -137,6 +137,16 @@ fn a_body_above_64_mib_is_rejected_however_it_is_sent() {
 }
 
 #[test]
+fn a_small_body_that_would_fill_the_memory_is_rejected() {
+    let sandbox = Sandbox::with("");
+    let recorder = Recorder::start(&sandbox, &[]);
+    let empty_resources = gzip(&[0x0a, 0].repeat(2_000_000));
+    let bytes = request(TRACES, &format!("{PROTOBUF}{GZIP}"), &empty_resources);
+    assert_eq!(recorder.connect().exchange(&bytes).status, 413);
+    recorder.send(&export(0..1));
+}
+
+#[test]
 fn an_export_above_the_line_limit_of_the_import_is_split() {
     let sandbox = Sandbox::with("");
     let recorder = Recorder::start(&sandbox, &["--keep-text", "--out", "traces.jsonl"]);
