@@ -8,7 +8,7 @@ use ceiling_tables::internal::{LineError, Lines, Table, TableDefect};
 
 use super::load_timeline::{Outcome, Request, Timeline};
 use super::load_totals::{column, whole};
-use super::{Dates, ReadOptions, Reader, Tables};
+use super::{ReadOptions, Reader, Tables};
 use crate::clock::Clock;
 use crate::input::advance;
 use crate::load_test::{DURATION_S_MAX, Pacing, refuse_empty};
@@ -16,12 +16,7 @@ use crate::record::{LeftOut, Record, id_of};
 use serde_json::Value;
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own {
-        is_header: |names, _| is_header(names),
-        read: |table, lines, options, record| {
-            read_table(table, lines, options, record).map(|()| Dates::AsRead)
-        },
-    },
+    tables: Tables::Own { is_header, read: read_table },
     xml: Some(("<testResults", read_xml)),
     ..Reader::new("jmeter", "JMeter results", &[], |_| {
         Box::new(|_: &Value, _: &ReadOptions, record: &mut Record| record.skip_entry(LeftOut::Unreadable))

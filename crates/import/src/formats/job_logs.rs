@@ -1,7 +1,6 @@
 //! The two formats of job logs. Any file with times may fit them, so every other format takes precedence.
 
 use super::fields::entries;
-use super::jobs::{is_job_log, read_jobs};
 use super::json_jobs::{JobKeys, is_job};
 use super::{Reader, Tables};
 
@@ -20,11 +19,6 @@ pub(super) const READER: &Reader = &Reader {
         entries(document, &["jobs"]).first().is_some_and(|job| is_job(job, &options.columns))
     },
     is_generic: true,
-    tables: Tables::Own {
-        is_header: |names, options| is_job_log(names, &options.columns),
-        read: |table, lines, options, record| {
-            read_jobs(table, lines, &options.columns, &options.clock, &options.decimal_marks, record)
-        },
-    },
+    tables: Tables::Jobs,
     ..Reader::new("jobs", "job log", &[], |_| Box::<JobKeys>::default())
 };

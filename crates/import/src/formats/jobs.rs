@@ -148,7 +148,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
 }
 
 /// Returns `true` if a table with these column names is a job log.
-pub(super) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
+pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
     Columns::of(names, named).is_some()
 }
 
@@ -165,7 +165,7 @@ pub(crate) enum Dates {
 
 /// Reads the rows of a job log. If the result is not [`Dates::AsRead`], the caller must read the log again with the day
 /// first.
-pub(super) fn read_jobs(
+pub(crate) fn read_jobs(
     mut table: Table,
     lines: &mut Lines<'_>,
     named: &[NamedColumn],

@@ -6,18 +6,13 @@ use serde_json::Value;
 use super::fields::{field, number, number_of, text};
 use super::load_timeline::{Outcome, Request, Timeline};
 use super::load_totals::{Times, Totals, column, decimal};
-use super::{Dates, Parser, ReadOptions, Reader, Tables};
+use super::{Parser, ReadOptions, Reader, Tables};
 use crate::input::advance;
 use crate::load_test::{LoadTest, Pacing, refuse_empty};
 use crate::record::{LeftOut, Record};
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own {
-        is_header: |names, _| is_header(names),
-        read: |table, lines, options, record| {
-            read_table(table, lines, options, record).map(|()| Dates::AsRead)
-        },
-    },
+    tables: Tables::Own { is_header, read: read_table },
     ..Reader::new(
         "k6",
         "k6 results",

@@ -10,18 +10,13 @@ use serde_json::Value;
 use super::fields::{number, number_of};
 use super::load_timeline::{Outcome, Second, Timeline};
 use super::load_totals::{Times, Totals, column, decimal, whole};
-use super::{Dates, Parser, ReadOptions, Reader, Tables};
+use super::{Parser, ReadOptions, Reader, Tables};
 use crate::input::advance;
 use crate::load_test::{Failures, LoadTest, Pacing, Resolution, refuse_empty};
 use crate::record::{LeftOut, Record};
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own {
-        is_header: |names, _| is_header(names),
-        read: |table, lines, options, record| {
-            read_table(table, lines, options, record).map(|()| Dates::AsRead)
-        },
-    },
+    tables: Tables::Own { is_header, read: read_table },
     ..Reader::new("locust", "Locust statistics", &[&["num_requests", "response_times"]], |_| {
         Box::<Locust>::default()
     })

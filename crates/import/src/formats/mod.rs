@@ -35,7 +35,7 @@ mod zipkin;
 pub use self::format::Format;
 pub(crate) use self::job_columns::{NamedColumn, job_column, job_column_names};
 pub(crate) use self::job_numbers::{DecimalMarks, decimal_marks};
-pub(crate) use self::jobs::Dates;
+pub(crate) use self::jobs::{Dates, is_job_log, read_jobs};
 pub(crate) use self::otel::{READER as OTLP, add_otlp_span, otlp_origin};
 pub(crate) use self::reader::{Layout, Parser, ReadLines, ReadOptions, Reader, Tables};
 

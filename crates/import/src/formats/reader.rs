@@ -5,7 +5,7 @@ use ceiling_tables::internal::{LineError, Lines, Table, TableDefect};
 use serde_json::Value;
 
 use super::fields::text;
-use super::{Dates, DecimalMarks, NamedColumn, READERS};
+use super::{DecimalMarks, NamedColumn, READERS};
 use crate::clock::Clock;
 use crate::record::Record;
 
@@ -53,13 +53,15 @@ pub(crate) enum Tables {
     Never,
     /// The columns are the fields of a layout, and each row is parsed like a JSON object.
     AsObjects,
+    /// The columns have any common names of a job log, or are mapped by the user.
+    Jobs,
     Own {
-        is_header: fn(&[String], &ReadOptions) -> bool,
+        is_header: fn(&[String]) -> bool,
         read: ReadTable,
     },
 }
 
-type ReadTable = fn(Table, &mut Lines<'_>, &ReadOptions, &mut Record) -> Result<Dates, TableDefect>;
+type ReadTable = fn(Table, &mut Lines<'_>, &ReadOptions, &mut Record) -> Result<(), TableDefect>;
 
 /// Reads the JSON documents of a file.
 pub(crate) trait Parser {

@@ -11,7 +11,9 @@ use super::file_error::FileError;
 use super::protobuf;
 use super::rows::nested;
 use crate::formats::fields::{at, entries};
-use crate::formats::{Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, job_column_names};
+use crate::formats::{
+    Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_log, job_column_names,
+};
 
 /// The search gives up after this many documents or lines that fit no format.
 const ATTEMPT_COUNT_MAX: usize = 10_000;
@@ -127,7 +129,8 @@ pub(super) fn is_header(reader: &Reader, names: &[String], options: &ReadOptions
     match reader.tables {
         Tables::Never => false,
         Tables::AsObjects => reader.layouts.iter().any(|layout| fits(layout, &object_of(names))),
-        Tables::Own { is_header, .. } => is_header(names, options),
+        Tables::Jobs => is_job_log(names, &options.columns),
+        Tables::Own { is_header, .. } => is_header(names),
     }
 }
 

@@ -10,7 +10,7 @@ use super::detection::is_header;
 use super::file_error::FileError;
 use crate::clock::slash_date_prefix;
 use crate::formats::fields::decoded;
-use crate::formats::{Dates, ReadOptions, Reader, Tables, decimal_marks};
+use crate::formats::{Dates, ReadOptions, Reader, Tables, decimal_marks, read_jobs};
 use crate::record::{LeftOut, Record, Span};
 
 /// Reads a table. If its dates have slashes, it may be read again with the day first.
@@ -21,7 +21,7 @@ pub(super) fn read(
     record: &mut Record,
 ) -> Result<(), FileError> {
     let mut options = options.clone();
-    if reader.name == "jobs" {
+    if matches!(reader.tables, Tables::Jobs) {
         check_length(content)?;
         let mut lines = Lines::new(content.open()?);
         let table = open(reader, &mut lines, &options)?;
@@ -34,7 +34,15 @@ pub(super) fn read(
         let mut lines = Lines::new(content.open()?);
         let table = open(reader, &mut lines, options)?;
         let dates = match reader.tables {
-            Tables::Own { read, .. } => read(table, &mut lines, options, record)?,
+            Tables::Jobs => read_jobs(
+                table,
+                &mut lines,
+                &options.columns,
+                &options.clock,
+                &options.decimal_marks,
+                record,
+            )?,
+            Tables::Own { read, .. } => read(table, &mut lines, options, record).map(|()| Dates::AsRead)?,
             _ => read_objects(reader, table, &mut lines, options, record)?,
         };
         Ok((dates, length_ns(&record.spans[before.0..])))
