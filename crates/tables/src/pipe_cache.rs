@@ -47,8 +47,9 @@ pub fn reopen_seekable(path: &Path) -> Result<Box<dyn Seekable>, SourceError> {
         read_all(std::io::stdin(), MIB_MAX)?
     } else {
         let file = open_file(path)?;
-        // Files under /dev are descriptors that the shell opened: opening them again may continue at the last position.
-        if file.get_ref().metadata()?.is_file() && !path.starts_with("/dev") {
+        // Opening a descriptor again may continue at its last position. /dev/shm has ordinary files.
+        let is_descriptor = path.starts_with("/dev") && !path.starts_with("/dev/shm");
+        if file.get_ref().metadata()?.is_file() && !is_descriptor {
             return Ok(Box::new(file));
         }
         read_all(file, MIB_MAX)?
