@@ -263,6 +263,9 @@ impl Import {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
         let mut system = System::of(&training, &record.names, self.is_anonymous);
+        if system.times().all(|(_, seconds)| seconds.mean_s() == 0.0) {
+            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
+        }
         batches.into_iter().for_each(|batches| system.set_batches(batches));
         if let Some(profile) = profile.filter(|_| system.is_open() && system.schedule.is_none()) {
             system.arrivals = Arrivals::in_phases(&training, &profile);

@@ -113,3 +113,8 @@ fn a_document_on_one_line_may_exceed_the_limit_of_a_line() {
     assert!(line.len() > 16 << 20);
     assert_eq!(imported(line).record.counts(), "32 read, 32 used");
 }
+
+#[test]
+fn jobs_that_take_no_time_give_no_scenario() {
+    assert!(error_of(b"started,ended\n5,5\n5,5\n").contains("no finished work with a duration"));
+}
