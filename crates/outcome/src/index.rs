@@ -3,14 +3,14 @@
 //! It returns the same results as an [`super::OutcomeRouter`] of the same capacity, and also supports LRU eviction
 //! ([`OutcomeIndex::touch`]). Outcomes with the same signature form a group, sorted by merit. A query scans the
 //! distinct signatures, which are contiguous in memory, and reads each sufficiently similar group only until no further
-//! member can enter the ranking. With thousands of signatures, it compares only those that share a band of bits with
-//! the query. As the ranking improves, the search radius shrinks and fewer bands are searched.
+//! member can enter the ranking. With a thousand signatures or more, it compares only those that nearly share a band of bits
+//! with the query. As the ranking improves, the search radius shrinks and fewer bands are searched.
 
 use std::cmp::Ordering;
 
 use multiversion::multiversion;
 
-use super::bands::Bands;
+use super::bands::{Bands, Entry};
 use super::lru_cache::LruCache;
 use super::packet::OutcomePacket;
 use super::policy::{Outcome, Policy};
@@ -25,7 +25,7 @@ use super::slots::Slots;
 pub struct OutcomeIndex<P = OutcomePacket> {
     /// The packets, ordered by when they were inserted or last touched.
     packets: LruCache<P>,
-    /// The distinct signatures, unordered.
+    /// The signature of each group. Those of the groups that are not empty are distinct.
     signatures: Vec<Signature>,
     /// The packets of each signature, highest merit first.
     groups: Vec<Vec<Member>>,
@@ -35,8 +35,8 @@ pub struct OutcomeIndex<P = OutcomePacket> {
     bands: Option<Bands>,
     /// The highest merit that any packet has had.
     merit_max: f64,
-    /// Emptied groups, retained to reuse their allocations.
-    spare_groups: Vec<Vec<Member>>,
+    /// The indices of the empty groups, which are reused.
+    spare_groups: Vec<u32>,
 }
 
 /// A packet's entry in the group of its signature.
@@ -49,8 +49,8 @@ struct Member {
 /// Number of signatures that are compared in one branch-free batch.
 const BLOCK: usize = 64;
 
-/// The band index is built at this many signatures, and dropped below half as many. With fewer, a full scan is as fast.
-const BANDED_MIN: usize = 8192;
+/// The band index is built at this many signatures. With fewer, a full scan is fast enough and takes less memory.
+const BANDED_MIN: usize = 1024;
 
 impl<P> Default for OutcomeIndex<P> {
     fn default() -> Self {
@@ -92,61 +92,51 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     /// Offers `ranking` every outcome that applies to `signature` and could enter the top `policy.top_k`. Outcomes
     /// already in the ranking compete with the new ones.
     pub fn rank(&self, signature: Signature, now_ns: u64, policy: &Policy, ranking: &mut Ranking<P>) {
-        let Some(mut distance_max) = policy.distance_max() else { return };
-        let could_enter = |merit: f64, distance: u32, ranking: &Ranking<P>| {
-            ranking.admits(
-                merit * policy.similarity_factor(Signature::similarity_at(distance)),
-                0,
-                policy.top_k,
-            )
+        let Some(mut distance_max) = policy.distance_max().filter(|_| policy.top_k > 0) else { return };
+        let mut factors = [-1.0; _];
+        for distance in 0..=distance_max {
+            factors[distance as usize] = policy.similarity_factor(Signature::similarity_at(distance));
+        }
+        // The lowest score that can still enter the ranking.
+        let floor =
+            |ranking: &Ranking<P>| ranking.iter().nth(policy.top_k - 1).map_or(0.0, |(score, _)| score);
+        let rank = |group: usize, near: Signature, ranking: &mut Ranking<P>| {
+            self.rank_group(
+                &self.groups[group],
+                factors[near.distance(signature) as usize],
+                now_ns,
+                policy,
+                ranking,
+            );
+            floor(ranking)
         };
-        // Ranks a group, and returns the largest distance at which an outcome could still enter the ranking.
-        let rank = |index: usize, near: Signature, distance_max: u32, ranking: &mut Ranking<P>| {
-            self.rank_group(&self.groups[index], near.similarity(signature), now_ns, policy, ranking);
+        if let Some(group) = self.group_by_signature.get(signature.bits()) {
+            rank(group as usize, signature, ranking);
+        }
+        if let Some(bands) = self.bands.as_ref().filter(|_| distance_max <= Bands::DISTANCE_MAX) {
+            let floor = floor(ranking);
+            let found = |entry: &Entry| rank(entry.group as usize, entry.signature, ranking);
+            return bands.search(signature, &factors, self.merit_max, floor, found);
+        }
+        let narrowed = |distance_max: u32, floor: f64| {
             (0..=distance_max)
-                .rev()
-                .find(|distance| could_enter(self.merit_max, *distance, ranking))
+                .rfind(|distance| self.merit_max * factors[*distance as usize] >= floor)
                 .unwrap_or(0)
         };
-        let group_of = |near: Signature| self.group_by_signature.get(near.bits()).map(|index| index as usize);
-        if let Some(index) = group_of(signature) {
-            distance_max = rank(index, signature, distance_max, ranking);
-        }
-        let Some(bands) = self.bands.as_ref().filter(|_| distance_max <= Bands::DISTANCE_MAX) else {
-            let rank = |index, near, distance_max| rank(index, near, distance_max, ranking);
-            return for_each_near(&mut distance_max, signature, &self.signatures, rank);
-        };
-        for (band, bucket) in bands.agreeing(signature) {
-            // A signature that agrees in none of the earlier bands differs in at least `band` bits.
-            if band > distance_max {
-                break;
-            }
-            for_each_near(
-                &mut distance_max,
-                signature,
-                &bucket.signatures,
-                |position, near, distance_max| {
-                    // Skip a signature that cannot enter the ranking, or that was already visited in an earlier band.
-                    if !could_enter(bucket.merits[position], near.distance(signature), ranking)
-                        || Bands::first_shared(near, signature) != Some(band)
-                    {
-                        return distance_max;
-                    }
-                    rank(group_of(near).expect("every signature has a group"), near, distance_max, ranking)
-                },
-            );
-        }
+        distance_max = narrowed(distance_max, floor(ranking));
+        for_each_near(&mut distance_max, signature, &self.signatures, |group, near, distance_max| {
+            narrowed(distance_max, rank(group, near, ranking))
+        });
     }
 
     fn rank_group(
         &self,
         group: &[Member],
-        similarity: f64,
+        factor: f64,
         now_ns: u64,
         policy: &Policy,
         ranking: &mut Ranking<P>,
     ) {
-        let factor = policy.similarity_factor(similarity);
         let mut rest = group;
         while let Some(member) = rest.first() {
             let score = member.merit * factor;
@@ -225,7 +215,7 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
 
     /// The number of distinct signatures among the stored outcomes.
     pub fn signature_count(&self) -> usize {
-        self.signatures.len()
+        self.signatures.len() - self.spare_groups.len()
     }
 
     /// Adds a packet that is not yet stored.
@@ -243,26 +233,30 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         self.groups[index].insert(position, member);
         self.merit_max = self.merit_max.max(member.merit);
         if let Some(bands) = self.bands.as_mut().filter(|_| position == 0) {
-            bands.set_merit(self.signatures[index], member.merit);
+            bands.set_merit(index, self.signatures[index], member.merit);
         }
     }
 
     /// Adds the group of a new signature, with its first member.
     fn open_group(&mut self, signature: Signature, member: Member) {
-        let index = u32::try_from(self.groups.len()).expect("fewer than 2³² groups");
-        let mut group = self.spare_groups.pop().unwrap_or_default();
-        group.push(member);
+        let index = self.spare_groups.pop().unwrap_or_else(|| {
+            self.signatures.push(signature);
+            self.groups.push(Vec::new());
+            u32::try_from(self.groups.len() - 1).expect("fewer than 2³² groups")
+        });
         self.group_by_signature.set(signature.bits(), index);
-        self.signatures.push(signature);
-        self.groups.push(group);
+        let index = index as usize;
+        self.signatures[index] = signature;
+        self.groups[index].push(member);
         self.merit_max = self.merit_max.max(member.merit);
-        match &mut self.bands {
-            Some(bands) => bands.insert(signature, member.merit),
-            None if self.signatures.len() >= BANDED_MIN => {
-                let merits = self.groups.iter().map(|group| group[0].merit);
-                self.bands = Some(Bands::of(self.signatures.iter().copied().zip(merits)));
+        if let Some(bands) = &mut self.bands {
+            bands.insert(index, signature, member.merit);
+        } else if self.signature_count() >= BANDED_MIN {
+            // The number of groups has just reached a new maximum, so none is empty.
+            let bands = self.bands.insert(Bands::new());
+            for (index, (signature, group)) in self.signatures.iter().zip(&self.groups).enumerate() {
+                bands.insert(index, *signature, group[0].merit);
             }
-            None => {}
         }
     }
 
@@ -280,19 +274,12 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         Some(packet)
     }
 
-    /// Removes an empty group, and moves the last group to its index.
+    /// Makes an empty group available for another signature.
     fn close_group(&mut self, index: usize) {
-        let group = self.groups.swap_remove(index);
-        self.spare_groups.push(group);
-        let signature = self.signatures.swap_remove(index);
-        self.group_by_signature.remove(signature.bits());
-        if let Some(moved) = self.signatures.get(index) {
-            self.group_by_signature.set(moved.bits(), index as u32);
-        }
-        match &mut self.bands {
-            Some(_) if self.signatures.len() < BANDED_MIN / 2 => self.bands = None,
-            Some(bands) => bands.remove(signature),
-            None => {}
+        self.spare_groups.push(index as u32);
+        self.group_by_signature.remove(self.signatures[index].bits());
+        if let Some(bands) = &mut self.bands {
+            bands.remove(index, self.signatures[index]);
         }
     }
 }

@@ -102,6 +102,6 @@ impl Policy {
     /// The largest Hamming distance that satisfies `similarity_min`, or `None` if even identical signatures do not.
     pub fn distance_max(&self) -> Option<u32> {
         let is_similar = |distance: &u32| Signature::similarity_at(*distance) >= self.similarity_min;
-        (0..=Signature::BITS).rev().find(is_similar)
+        (0..=Signature::BITS).take_while(is_similar).last()
     }
 }

@@ -96,7 +96,9 @@ proptest! {
 /// Covers more signatures than fit into one block, and enough to build the band index.
 #[test]
 fn a_large_index_gives_the_same_results_as_a_router() {
-    for (member_count, capacity, signature_count_min) in [(2_000, 3_000, 1_000), (40_000, 10_000, 8_200)] {
+    for (member_count, capacity, signature_count_min) in
+        [(600, 3_000, 300), (2_000, 3_000, 1_000), (40_000, 10_000, 8_200)]
+    {
         let mut policy = Policy { capacity, ..Policy::default() };
         let mut router = OutcomeRouter::new();
         let mut index = OutcomeIndex::new();
