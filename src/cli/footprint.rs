@@ -29,11 +29,11 @@ const BYTES_PER_BODY: f64 = 750.0;
 const BYTES_PER_SESSION: f64 = 150.0;
 /// A message in flight or in an inbox.
 const BYTES_PER_MESSAGE: f64 = 200.0;
-/// An outcome in an agent's memory.
-const BYTES_PER_OUTCOME: f64 = 45.0;
-/// The index of the agents' memories, which is built up to `INDEX_SLOTS_MAX` outcomes in total.
-const BYTES_PER_INDEX_SLOT: f64 = 6.0;
-const INDEX_SLOTS_MAX: f64 = (1 << 25) as f64;
+/// An outcome that any agent remembers.
+const BYTES_PER_OUTCOME: f64 = 50.0;
+/// The place for an outcome in an agent's memory. A memory starts with `MEMORY_SLOTS_MIN` places, and doubles them.
+const BYTES_PER_MEMORY_SLOT: f64 = 12.0;
+const MEMORY_SLOTS_MIN: f64 = 32.0;
 
 /// Address space ÷ resident memory, for tables that are in use.
 const ADDRESS_RATIO: f64 = 1.3;
@@ -225,10 +225,10 @@ impl Run<'_> {
             LearningChoice::Broadcast(_) | LearningChoice::Gossip(_) => (agents, 2.0 * agents),
             _ => (3.0, self.active_tasks()),
         };
-        let outcomes = (self.solved_steps() * copies).min(agents * capacity);
-        let index_slots = Some(agents * capacity).filter(|slots| *slots <= INDEX_SLOTS_MAX).unwrap_or(0.0);
+        let outcomes = self.solved_steps().min(agents * capacity);
+        let slots = (self.solved_steps() * copies * 1.5).min(agents * capacity);
         outcomes * BYTES_PER_OUTCOME
-            + index_slots * BYTES_PER_INDEX_SLOT
+            + slots.max(outcomes.min(agents) * MEMORY_SLOTS_MIN) * BYTES_PER_MEMORY_SLOT
             + messages.min(self.in_flight_max()) * BYTES_PER_MESSAGE
     }
 

@@ -9,19 +9,26 @@ use std::collections::VecDeque;
 use super::buckets::FORESIGHT;
 use super::entry::{Entry, Scheduled};
 use super::key::{Key, SCHEDULED_COUNT_MAX, TieOrder};
+use super::lanes::Lanes;
 use super::queue::{Queue, QueueKind};
-use super::time::SimTime;
+use super::time::{SimDuration, SimTime};
 
 /// The caller gets the first prefetch hint for an event this many pops in advance.
 const HINT_DISTANCE: usize = 20;
 /// The caller gets the second hint this many pops in advance, when the data prefetched at the first hint has arrived.
 const LAST_HINT_DISTANCE: usize = 12;
+/// The number of events with one delay from which on they get hints.
+const HINTED_LANE_LEN_MIN: usize = 128;
+
 const _: () = assert!(LAST_HINT_DISTANCE < HINT_DISTANCE && HINT_DISTANCE < FORESIGHT);
 
 /// Pending events, each with a payload `E`, and the current simulated time.
 #[derive(Debug)]
 pub struct Calendar<E: Copy> {
     queue: Queue<Scheduled<E>>,
+    /// No event of `queue` is due before this time.
+    queue_bound: SimTime,
+    lanes: Lanes<E>,
     /// Events scheduled for the current instant. They arrive in order, so they need no sorting.
     immediate: VecDeque<E>,
     now: SimTime,
@@ -40,6 +47,8 @@ impl<E: Copy> Calendar<E> {
     pub fn with_queue(queue_kind: QueueKind, tie_order: TieOrder) -> Self {
         Calendar {
             queue: Queue::with_kind(queue_kind),
+            queue_bound: SimTime::MAX,
+            lanes: Lanes::default(),
             immediate: VecDeque::new(),
             now: SimTime::ZERO,
             scheduled_count: 0,
@@ -50,6 +59,7 @@ impl<E: Copy> Calendar<E> {
     /// Reserves memory for `pending_count` events.
     pub fn reserve(&mut self, pending_count: usize) {
         self.queue.reserve(pending_count);
+        self.lanes.reserve();
     }
 
     /// The time of the last popped event.
@@ -61,7 +71,7 @@ impl<E: Copy> Calendar<E> {
     /// Number of pending events.
     #[inline]
     pub fn len(&self) -> usize {
-        self.queue.len() + self.immediate.len()
+        self.queue.len() + self.lanes.len() + self.immediate.len()
     }
 
     /// Whether no event is pending.
@@ -83,7 +93,8 @@ impl<E: Copy> Calendar<E> {
             return Some(self.now);
         }
         let first = self.queue.first();
-        (first != Key::LAST).then(|| first.at())
+        let queued = (first != Key::LAST).then(|| first.at());
+        self.lanes.first_at().map_or(queued, |at| Some(at.min(first.at())))
     }
 
     /// Schedules `event` for `at`.
@@ -96,12 +107,46 @@ impl<E: Copy> Calendar<E> {
     #[inline(always)]
     pub fn schedule(&mut self, at: SimTime, event: E) {
         assert!(at >= self.now, "cannot schedule an event in the past");
-        let key = self.next_key(at);
+        let key = Key::new(at, self.tie_order.place(self.next_sequence()), 0);
         if at == self.now && self.tie_order == TieOrder::Schedule {
             self.immediate.push_back(event);
         } else {
+            self.queue_bound = self.queue_bound.min(at);
             self.queue.push(Scheduled::new(key, event));
         }
+    }
+
+    /// Schedules `event()` for `delay` after the current time. The order of events is the same as with
+    /// [`Calendar::schedule`], but this is faster if a few delays recur, and slower if none does.
+    ///
+    /// # Panics
+    /// Panics at the same limits as [`Calendar::schedule`].
+    // Each branch builds the event itself, so that only the slow one passes it through memory.
+    #[inline(always)]
+    pub fn schedule_after(&mut self, delay: SimDuration, event: impl FnOnce() -> E) {
+        let at = self.now + delay;
+        if let Some(lane) = self.lanes.ready_lane(delay, at) {
+            let key = Key::new(at, self.next_sequence(), 0);
+            self.lanes.push(lane, Scheduled::new(key, event()));
+        } else if delay.is_zero() && self.tie_order == TieOrder::Schedule {
+            self.next_sequence();
+            self.immediate.push_back(event());
+        } else {
+            self.schedule_slowly(delay, event());
+        }
+    }
+
+    #[inline(never)]
+    fn schedule_slowly(&mut self, delay: SimDuration, event: E) {
+        let entry = Scheduled::new(Key::new(self.now + delay, self.scheduled_count, 0), event);
+        // Shuffled ties do not arrive in order, so no delay gets a lane.
+        if self.tie_order == TieOrder::Schedule
+            && let Some(lane) = self.lanes.prepare_lane(delay, entry)
+        {
+            self.next_sequence();
+            return self.lanes.push(lane, entry);
+        }
+        self.schedule(self.now + delay, event);
     }
 
     /// Removes and returns the next event, and advances the clock to its time.
@@ -130,6 +175,11 @@ impl<E: Copy> Calendar<E> {
         if let Some(event) = self.pop_immediate() {
             return Some((self.now, event));
         }
+        if self.is_lane_first() {
+            let next = self.lanes.pop();
+            self.now = next.key().at();
+            return Some((self.now, *next.payload()));
+        }
         let next = self.queue.pop()?;
         if let Some(coming) = self.queue.foreseen(HINT_DISTANCE) {
             hint(coming.payload());
@@ -142,34 +192,73 @@ impl<E: Copy> Calendar<E> {
         Some((self.now, *next.payload()))
     }
 
+    /// The next event, if it was scheduled with a recurring delay. Such events get no hints from
+    /// [`Calendar::pop_hinted`].
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn peek_recurring(&mut self) -> Option<(SimTime, &E)> {
+        let next = (self.immediate.is_empty() && self.is_lane_first()).then(|| self.lanes.first())?;
+        Some((next.key().at(), next.payload()))
+    }
+
+    /// The two events with the same delay for which [`Calendar::pop_hinted_twice`] would give its hints. Call it after
+    /// [`Calendar::peek_recurring`] has returned an event. Returns `None` if so few events have that delay that their
+    /// memory is still in the cache.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn recurring_hints(&self) -> Option<[&E; 2]> {
+        let lane = self.lanes.first_lane();
+        (lane.len() >= HINTED_LANE_LEN_MIN)
+            .then(|| [HINT_DISTANCE, LAST_HINT_DISTANCE].map(|distance| lane.at(distance).payload()))
+    }
+
+    /// Removes the event that [`Calendar::peek_recurring`] has just returned, and advances the clock to its time.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn skip_recurring(&mut self) {
+        self.now = self.lanes.pop().key().at();
+    }
+
     /// The pending events, in no particular order. This visits all buckets and is slow, so use it only at the end of a
     /// run.
     pub fn pending(&self) -> impl Iterator<Item = &E> {
-        self.queue.payloads().chain(&self.immediate)
+        self.queue.payloads().chain(self.lanes.entries().map(Entry::payload)).chain(&self.immediate)
     }
 
     /// The time of the last pending event before `limit`, or the current time if there is none. Visits all pending
     /// events.
     pub fn last_time_before(&self, limit: SimTime) -> SimTime {
-        self.queue.last_before(limit).map_or(self.now, Key::at)
+        let in_lanes = self.lanes.entries().map(Entry::key).filter(|key| key.at() < limit);
+        in_lanes.chain(self.queue.last_before(limit)).max().map_or(self.now, Key::at)
     }
 
-    /// Pops from `immediate`, unless the queue has an event for the current instant. Such an event was scheduled
+    /// Whether a lane has an event that precedes all events of the queue.
+    #[inline(always)]
+    fn is_lane_first(&mut self) -> bool {
+        let Some(at) = self.lanes.first_at() else { return false };
+        at < self.queue_bound || {
+            let first = self.queue.first();
+            self.queue_bound = first.at();
+            self.lanes.first().key() < first
+        }
+    }
+
+    /// Pops from `immediate`, unless the queue or a lane has an event for the current instant. Such an event was scheduled
     /// earlier and goes first.
     #[inline(always)]
     fn pop_immediate(&mut self) -> Option<E> {
-        if self.immediate.is_empty() || self.queue.is_due(self.now) {
+        if self.immediate.is_empty() || self.queue.is_due(self.now) || self.lanes.first_at() == Some(self.now)
+        {
             return None;
         }
         self.immediate.pop_front()
     }
 
-    #[inline]
-    fn next_key(&mut self, at: SimTime) -> Key {
+    #[inline(always)]
+    fn next_sequence(&mut self) -> u64 {
         assert!(self.scheduled_count < SCHEDULED_COUNT_MAX, "a run schedules more than 2^40 events");
-        let key = Key::new(at, self.tie_order.place(self.scheduled_count), 0);
         self.scheduled_count += 1;
-        key
+        self.scheduled_count - 1
     }
 }
 

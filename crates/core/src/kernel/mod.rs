@@ -9,6 +9,7 @@ pub mod entry;
 pub mod entry_heap;
 pub mod heap;
 pub mod key;
+mod lanes;
 pub mod number_table;
 pub(crate) mod pool;
 pub mod prefetch;

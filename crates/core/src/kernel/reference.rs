@@ -12,6 +12,7 @@ enum Delays {
     Uniform,
     AllEqual,
     ManyTies,
+    MoreDelaysThanLanes,
     MostlyZero,
     Bimodal,
     HeavyTailed,
@@ -49,6 +50,7 @@ impl Delays {
             Delays::Uniform => low,
             Delays::AllEqual => 1_000,
             Delays::ManyTies => (bits % 4) * 1_000,
+            Delays::MoreDelaysThanLanes => (bits % 12) * 50,
             Delays::MostlyZero => (bits % 8).saturating_sub(6) * low,
             Delays::Bimodal => {
                 if bits.is_multiple_of(2) {
@@ -70,6 +72,7 @@ fn any_delays() -> impl Strategy<Value = Delays> {
         Delays::Uniform,
         Delays::AllEqual,
         Delays::ManyTies,
+        Delays::MoreDelaysThanLanes,
         Delays::MostlyZero,
         Delays::Bimodal,
         Delays::HeavyTailed,
@@ -116,11 +119,8 @@ impl Lockstep {
     }
 
     fn schedule(&mut self, delays: Delays) {
-        let at = self.now + delays.draw(self.now, &mut self.draws);
-        let event = self.scheduled_count;
-        self.scheduled_count += 1;
-        self.reference.insert((at, self.tie_order.place(event), event));
-        self.calendars.iter_mut().for_each(|calendar| calendar.schedule(at, event));
+        let delay = delays.draw(self.now, &mut self.draws);
+        self.schedule_after(delay);
     }
 
     /// Pops from every queue and compares the results with the reference.
@@ -128,7 +128,13 @@ impl Lockstep {
         let expected = self.reference.pop_first().map(|(at, _, event)| (at, event));
         for calendar in &mut self.calendars {
             assert_eq!(calendar.peek_time(), expected.map(|(at, _)| at));
-            assert_eq!(calendar.pop(), expected);
+            match calendar.peek_recurring().map(|(at, event)| (at, *event)) {
+                Some(next) if next.1.is_multiple_of(2) => {
+                    calendar.skip_recurring();
+                    assert_eq!((Some(next), calendar.now()), (expected, next.0));
+                }
+                _ => assert_eq!(calendar.pop(), expected),
+            }
             assert_eq!(calendar.len(), self.reference.len());
         }
         self.now = expected.map_or(self.now, |(at, _)| at);
@@ -161,7 +167,13 @@ impl Lockstep {
         let event = self.scheduled_count;
         self.scheduled_count += 1;
         self.reference.insert((self.now + delay, self.tie_order.place(event), event));
-        self.calendars.iter_mut().for_each(|calendar| calendar.schedule(self.now + delay, event));
+        let may_use_lane = !self.draws.next().is_multiple_of(4);
+        for calendar in &mut self.calendars {
+            match may_use_lane {
+                true => calendar.schedule_after(delay, || event),
+                false => calendar.schedule(self.now + delay, event),
+            }
+        }
     }
 
     /// Compares the pending events of each calendar with those of the reference.
@@ -169,6 +181,9 @@ impl Lockstep {
         let expected: BTreeSet<u64> = self.reference.iter().map(|&(_, _, event)| event).collect();
         for calendar in &self.calendars {
             assert_eq!(calendar.pending().copied().collect::<BTreeSet<u64>>(), expected);
+            let mut times = self.reference.iter().map(|(at, ..)| *at);
+            let last = times.rfind(|at| *at < SimTime::MAX).unwrap_or(self.now);
+            assert_eq!(calendar.last_time_before(SimTime::MAX), last);
         }
     }
 }

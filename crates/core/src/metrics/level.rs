@@ -14,7 +14,7 @@ pub struct TimeWeightedLevel {
 
 impl TimeWeightedLevel {
     /// Raises the level at `now`.
-    #[inline]
+    #[inline(always)]
     pub fn raise(&mut self, now: SimTime, amount: u64, window: Window) {
         self.set(now, self.level + amount, window);
     }
@@ -23,14 +23,14 @@ impl TimeWeightedLevel {
     ///
     /// # Panics
     /// If it would fall below zero.
-    #[inline]
+    #[inline(always)]
     pub fn lower(&mut self, now: SimTime, amount: u64, window: Window) {
         assert!(amount <= self.level, "a level falls below zero");
         self.set(now, self.level - amount, window);
     }
 
     /// Changes the level at `now`.
-    #[inline]
+    #[inline(always)]
     pub fn set(&mut self, now: SimTime, level: u64, window: Window) {
         if now != self.changed_at {
             let measured_ns = window.overlap_ns(self.changed_at, now);

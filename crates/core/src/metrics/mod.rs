@@ -14,6 +14,7 @@ pub(crate) mod model_use;
 mod observations;
 mod observed;
 mod pair_matrix;
+mod pair_set;
 mod pairs;
 mod percentiles;
 mod propagation;

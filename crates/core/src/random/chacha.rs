@@ -3,6 +3,8 @@
 //! `rand_chacha` buffers four blocks and refills all of them on a seek, but an addressed draw needs only one. Eight
 //! rounds resist every known attack and pass statistical tests with a wide margin.
 
+use wide::u32x4;
+
 const ROUNDS: usize = 8;
 
 /// "expand 32-byte k", the constant of the cipher, as little-endian words.
@@ -37,28 +39,37 @@ pub(super) fn block(key: [u32; 8], counter: u64, stream: u64) -> [u32; 16] {
 /// Alternates column and diagonal rounds, then adds the initial state (Bernstein 2008, "ChaCha, a variant of Salsa20").
 #[inline(always)]
 fn rounds<const COUNT: usize>(start: [u32; 16]) -> [u32; 16] {
-    let mut words = start;
+    let first =
+        [0, 4, 8, 12].map(|row| u32x4::new([start[row], start[row + 1], start[row + 2], start[row + 3]]));
+    let mut rows = first;
     for _ in 0..COUNT / 2 {
-        for column in 0..4 {
-            quarter_round(&mut words, [column, 4 + column, 8 + column, 12 + column]);
-        }
-        for column in 0..4 {
-            let turned = |row: usize| 4 * row + (column + row) % 4;
-            quarter_round(&mut words, [turned(0), turned(1), turned(2), turned(3)]);
-        }
+        let [a, b, c, d] = quarter_rounds(rows);
+        // Turning the rows makes columns of the diagonals.
+        let [a, b, c, d] = quarter_rounds([turned::<3>(a), b, turned::<1>(c), turned::<2>(d)]);
+        rows = [turned::<1>(a), b, turned::<3>(c), turned::<2>(d)];
     }
-    for (word, first) in words.iter_mut().zip(start) {
-        *word = word.wrapping_add(first);
-    }
-    words
+    let sums = [0, 1, 2, 3].map(|row| (rows[row] + first[row]).to_array());
+    std::array::from_fn(|word| sums[word / 4][word % 4])
 }
 
+/// Applies the quarter round to all four columns.
 #[inline(always)]
-fn quarter_round(words: &mut [u32; 16], [a, b, c, d]: [usize; 4]) {
-    for (sum, addend, turned, bits) in [(a, b, d, 16), (c, d, b, 12), (a, b, d, 8), (c, d, b, 7)] {
-        words[sum] = words[sum].wrapping_add(words[addend]);
-        words[turned] = (words[turned] ^ words[sum]).rotate_left(bits);
+fn quarter_rounds([mut a, mut b, mut c, mut d]: [u32x4; 4]) -> [u32x4; 4] {
+    let rotated = |row: u32x4, bits: u32| row << bits | row >> (u32::BITS - bits);
+    for (first_bits, second_bits) in [(16, 12), (8, 7)] {
+        a += b;
+        d = rotated(d ^ a, first_bits);
+        c += d;
+        b = rotated(b ^ c, second_bits);
     }
+    [a, b, c, d]
+}
+
+/// Moves the words of a row `BY` columns to the left.
+#[inline(always)]
+fn turned<const BY: usize>(row: u32x4) -> u32x4 {
+    let words = row.to_array();
+    u32x4::new([words[BY % 4], words[(BY + 1) % 4], words[(BY + 2) % 4], words[(BY + 3) % 4]])
 }
 
 #[cfg(test)]

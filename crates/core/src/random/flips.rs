@@ -6,14 +6,18 @@ use super::mix::mixed;
 const DIGITS: u32 = 32;
 
 /// Returns 64 independent bits, each set with `probability`, which must be at most one half and is truncated to 32
-/// binary digits. From the last digit to the first, a fair random bit is combined by *or* if the digit is 1 and by
-/// *and* if it is 0.
+/// binary digits. From the first digit on, a fair random bit is drawn until it equals the digit, and is then the
+/// result. About eight digits decide all 64 bits.
 pub fn flips(key: u64, probability: f64) -> u64 {
     let digits = (probability * f64::from(1_u32 << (DIGITS - 1)) * 2.0) as u64;
-    let mut mask = 0;
-    for digit in digits.trailing_zeros()..DIGITS {
-        let draw = mixed(key, u64::from(digit));
-        mask = if digits >> digit & 1 == 1 { mask | draw } else { mask & draw };
+    let (mut mask, mut undecided) = (0, u64::MAX);
+    for digit in (digits.trailing_zeros()..DIGITS).rev() {
+        let (draw, is_one) = (mixed(key, u64::from(digit)), digits >> digit & 1 == 1);
+        mask |= if is_one { undecided & draw } else { 0 };
+        undecided &= if is_one { !draw } else { draw };
+        if undecided == 0 {
+            break;
+        }
     }
     mask
 }

@@ -45,15 +45,9 @@ impl Window {
     }
 
     /// The number of nanoseconds of `[from, until)` that fall within the window.
-    #[inline]
+    #[inline(always)]
     pub fn overlap_ns(self, from: SimTime, until: SimTime) -> u64 {
-        // Nearly every interval lies inside the window, and a well-predicted branch is cheaper than clamping.
-        if self.opens_at <= from && until <= self.closes_at {
-            return until.since(from).as_ns();
-        }
-        let from = from.clamp_to(self.opens_at, self.closes_at);
-        let until = until.clamp_to(self.opens_at, self.closes_at);
-        until.since(from).as_ns()
+        until.min(self.closes_at).since(from.max(self.opens_at)).as_ns()
     }
 }
 

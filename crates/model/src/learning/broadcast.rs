@@ -93,7 +93,7 @@ impl Learning for Broadcast {
     }
 
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
-        fabric.prefetch_memory(agent_at(message));
+        fabric.memories().inspect(|memories| memories.prefetch_end(agent_at(message).index()));
         fabric.inbox_handling(message.bytes)
     }
 

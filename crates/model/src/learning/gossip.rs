@@ -304,7 +304,10 @@ impl Learning for Gossip {
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         let agent = agent_at(message);
         prefetch_whole(self.outboxes[agent.index()].news.as_slice());
-        fabric.prefetch_copies(agent, &self.batches.get(message.tag.0).packets);
+        if let Some(memories) = fabric.memories() {
+            memories.prefetch_end(agent.index());
+            memories.prefetch_hashes(agent.index());
+        }
         fabric.inbox_handling(message.bytes)
     }
 

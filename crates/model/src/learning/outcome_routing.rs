@@ -49,20 +49,22 @@ mod parameters;
 mod payload;
 mod publishing;
 mod pulling;
+mod receivers;
 mod replication;
 mod subscriptions;
 mod upkeep;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
-use ceiling_outcome::Signature;
+use ceiling_outcome::{Policy, Signature};
 
 use self::directory::Directory;
+use self::holders::Holders;
 use self::node_ids::NodeIds;
 use self::overlay::Overlay;
 pub use self::parameters::{Bands, Dht, Mode, OutcomeRoutingParameters, Route};
 use self::payload::{Payload, payload_and_band};
-use self::subscriptions::Receivers;
+use self::receivers::Receivers;
 use self::upkeep::Upkeep;
 use super::agent_at;
 use super::registry::{Contradiction, LearningParameters};
@@ -144,11 +146,13 @@ impl OutcomeRouting {
     }
 
     /// Builds an agent-to-agent message that belongs to no task.
+    #[inline]
     fn message(&self, from: AgentId, to: AgentId, bytes: u32, kind: Kind) -> Message {
         Message::new(Party::Station(from.inbox()), to.inbox(), TaskId::NONE, bytes, kind)
     }
 
     /// Sends a one-way message, subject to `delivery`. The job that just ended included the CPU time for sending.
+    #[inline(always)]
     fn reply_expendable<P: Ports>(&self, message: Message, fabric: &mut Fabric<P>) {
         fabric.reply(Message { is_expendable: self.is_at_most_once(), ..message });
     }
@@ -158,56 +162,50 @@ impl OutcomeRouting {
         self.parameters.delivery.is_at_most_once()
     }
 
-    /// Returns a routed message's bucket and next hop. The hop is `None` if the message has reached the bucket's owner
-    /// or, for a pull, any holder.
-    fn route_of<P: Ports>(&mut self, message: &Message, fabric: &Fabric<P>) -> (usize, Option<AgentId>) {
-        let (at, (signature, band)) = (agent_at(message), self.destination(message, fabric));
-        let index = self.directory.bucket(signature, band);
-        let bucket = &self.directory.buckets[index];
-        let (owner, key) = (bucket.holders.owner, bucket.key);
-        if message.kind != PULL {
-            return (index, (owner != at).then(|| self.hop(at, owner, key)));
-        }
-        if bucket.holders.has(at) {
-            return (index, None);
-        }
-        let task = fabric.asker(message.task);
-        (index, Some(self.pull_hop(at, index, band, fabric.task(task).work.key)))
+    /// The bucket that a publish or a subscription is for.
+    #[inline(always)]
+    fn bucket_of(&mut self, message: &Message) -> usize {
+        let (payload, band) = payload_and_band(message.tag);
+        self.directory.bucket(self.payloads.get(payload).signature, band)
     }
 
-    /// The next hop from `at` to `owner`.
-    fn hop(&mut self, at: AgentId, owner: AgentId, key: u64) -> AgentId {
+    #[inline(always)]
+    fn is_at_owner(&self, message: &Message, bucket: usize) -> bool {
+        self.directory.buckets[bucket].holders.owner == agent_at(message)
+    }
+
+    /// The next hop from `at` to the owner of `bucket`, which must be another agent.
+    #[inline(always)]
+    fn hop(&mut self, at: AgentId, bucket: usize) -> AgentId {
+        let bucket = &self.directory.buckets[bucket];
         match self.parameters.route {
-            Route::Dht => self.directory.overlay.next_hop(at, key),
-            Route::Index => owner,
+            Route::Dht => self.directory.overlay.hop_to_bucket(at, bucket),
+            Route::Index => bucket.holders.owner,
         }
     }
 
     /// The first hop from `from` to the owner of a signature's bucket; `None` if `from` is the owner.
     fn first_hop(&mut self, from: AgentId, signature: Signature, band: u32) -> Option<AgentId> {
         let bucket = self.directory.bucket(signature, band);
-        let (key, owner) = (self.directory.buckets[bucket].key, self.directory.buckets[bucket].holders.owner);
+        let owner = self.directory.buckets[bucket].holders.owner;
         if owner == from {
             return None;
         }
-        match self.parameters.route {
-            Route::Dht => Some(self.directory.overlay.next_hop(from, key)),
-            Route::Index => {
-                let known = self.directory.owner_known_to(from, signature, band);
-                // A stale index may name the sender itself, which knows that it is no longer the owner.
-                Some(if known == from { owner } else { known })
-            }
+        if !self.directory.can_be_stale() {
+            return Some(self.hop(from, bucket));
         }
+        let known = self.directory.owner_known_to(from, signature, band);
+        // A stale index may name the sender itself, which knows that it is no longer the owner.
+        Some(if known == from { owner } else { known })
     }
 
-    /// The signature and the band that a routed message is for.
-    fn destination<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> (Signature, u32) {
-        if message.kind == PULL {
-            let task = fabric.asker(message.task);
-            return (fabric.task(task).work.problem.signature, message.tag.0);
-        }
-        let (payload, band) = payload_and_band(message.tag);
-        (self.payloads.get(payload).signature, band)
+    /// The number of a signature's buckets that take a message to reach, because `is_local` rejects their holders.
+    fn remote_band_count(&mut self, signature: Signature, is_local: impl Fn(&Holders) -> bool) -> usize {
+        let is_remote = |band: &u32| {
+            let bucket = self.directory.bucket(signature, *band);
+            !is_local(&self.directory.buckets[bucket].holders)
+        };
+        (0..self.parameters.bands.count()).filter(is_remote).count()
     }
 
     /// CPU time for an agent to send `count` messages of size `bytes`.
@@ -216,6 +214,7 @@ impl OutcomeRouting {
     }
 
     /// Forwards a routed message to its next hop.
+    #[inline(always)]
     fn forward<P: Ports>(&self, message: Message, next: AgentId, fabric: &mut Fabric<P>) {
         let from = Party::Station(message.to);
         let hop_count = message.hop_count.saturating_add(1);
@@ -230,8 +229,13 @@ impl Learning for OutcomeRouting {
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         let OutcomeRoutingParameters { dht, prefix_contacts, holders, bands, .. } = &self.parameters;
         let node_ids = NodeIds::new(fabric.seed(), fabric.agent_count());
-        let overlay = Overlay::new(node_ids, *dht, prefix_contacts.get() as usize);
-        self.directory = Directory::new(overlay, bands.count(), holders.get() as usize);
+        let mut overlay = Overlay::new(node_ids, *dht, prefix_contacts.get() as usize);
+        if self.parameters.route == Route::Dht && self.parameters.churn.is_none() {
+            overlay.store_fingers();
+        }
+        let policy = fabric.knowledge_law().map_or_else(Policy::default, |knowledge| knowledge.policy);
+        let policy = Policy { capacity: self.parameters.bucket_packets as usize, ..policy };
+        self.directory = Directory::new(overlay, bands.count(), holders.get() as usize, &policy);
         self.start_upkeep(fabric);
         if self.pushes() {
             self.start_leases(fabric);
@@ -262,7 +266,11 @@ impl Learning for OutcomeRouting {
         }
     }
 
+    #[inline(always)]
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        if !fabric.costs().handle.is_zero() {
+            return false;
+        }
         let sends = !matches!(message.kind, ANSWER | PUSH | FINGER);
         fabric.inbox_handling(message.bytes).is_zero()
             && (!sends || Self::sending(message.bytes, 1, fabric).is_zero())
@@ -270,17 +278,14 @@ impl Learning for OutcomeRouting {
     }
 
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
-        if message.kind == PUSH {
-            fabric.prefetch_memory(agent_at(message));
-        }
         let handling = fabric.inbox_handling(message.bytes);
         let sending = match message.kind {
             PUBLISH => self.publish_demand(message, fabric),
             PULL => self.pull_demand(message, fabric),
-            SUBSCRIBE => match self.route_of(message, fabric) {
-                (_, None) => SimDuration::ZERO,
-                (_, Some(_)) => Self::sending(message.bytes, 1, fabric),
-            },
+            SUBSCRIBE => {
+                let bucket = self.bucket_of(message);
+                Self::sending(message.bytes, usize::from(!self.is_at_owner(message, bucket)), fabric)
+            }
             JOIN => self.join_demand(message, fabric),
             INDEX_UPDATE if message.tag.get().is_some() => {
                 let count = self.children(agent_at(message), fabric.agent_count()).count();

@@ -178,6 +178,7 @@ macro_rules! learning_planes {
                 )* }
             }
 
+            #[inline(always)]
             fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
                 match self { $(LearningPlane::$variant(plane) => plane.is_free(message, fabric),)* }
             }

@@ -43,15 +43,18 @@ impl<T> SharedPayloads<T> {
         (index, &mut payload.content)
     }
 
+    #[inline]
     pub(super) fn get(&self, payload: u32) -> &T {
         &self.table[payload as usize].content
     }
 
+    #[inline]
     pub(super) fn add_references(&mut self, payload: u32, count: u32) {
         self.table[payload as usize].reference_count += count;
     }
 
     /// Drops the reference of a message that was handled or lost, and frees the slot if it was the last.
+    #[inline]
     pub(super) fn release(&mut self, payload: u32) {
         let reference_count = &mut self.table[payload as usize].reference_count;
         assert!(*reference_count > 0, "a payload is released once by each message that refers to it");

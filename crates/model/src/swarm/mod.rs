@@ -22,6 +22,7 @@ mod message;
 mod networks;
 mod outcome_storage;
 mod packet;
+pub(crate) mod packet_queues;
 mod ports;
 mod problem;
 mod provider_config;

@@ -86,6 +86,12 @@ impl Wire {
         self.outage_pass_ratio *= if begins { pass_ratio } else { 1.0 / pass_ratio };
     }
 
+    /// The delay of every message, if it depends on neither a draw nor the message's size.
+    #[inline]
+    pub(super) fn constant_delay(&self) -> Option<SimDuration> {
+        self.constant
+    }
+
     /// Determines the delay or the loss of the next message of `sender`.
     #[inline]
     pub(super) fn delivery(&mut self, sender: usize, bytes: u32) -> Delivery {

@@ -6,12 +6,14 @@
 
 use ceiling_core::kernel::NumberTable;
 use ceiling_core::random::mixed;
-use ceiling_outcome::Signature;
+use ceiling_outcome::{Policy, Signature};
 
 use super::bucket::Bucket;
 use super::holders::Holders;
 use super::overlay::Overlay;
+use super::subscriptions::Subscriptions;
 use crate::swarm::AgentId;
+use crate::swarm::packet_queues::PacketQueues;
 
 /// All buckets, found by signature and band.
 #[derive(Clone, Debug, Default)]
@@ -20,7 +22,13 @@ pub(super) struct Directory {
     /// The number of agents that hold each bucket.
     holder_count: usize,
     pub(super) buckets: Vec<Bucket>,
+    /// The outcomes at each holder of each bucket: see [`Directory::queue`].
+    pub(super) packets: PacketQueues,
+    /// The index of each bucket, by its key.
     table: NumberTable,
+    /// A shortcut for `table`. By band and value: one more than the index of the unsplit bucket, or 0 before its first
+    /// use. Empty if the bands are too wide.
+    roots: Vec<u32>,
     pub(super) band_count: u32,
     band_bits: u32,
     /// Each agent's index version: the last batch that it handled. Empty if the index never changes or is not used.
@@ -33,6 +41,9 @@ pub(super) struct Directory {
     agents: Vec<AgentId>,
 }
 
+/// The widest band whose values are listed in `roots`.
+const ROOT_BITS_MAX: u32 = 16;
+
 /// A transfer of a bucket's contents from an existing holder to a new one.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HandOver {
@@ -42,18 +53,40 @@ pub(super) struct HandOver {
 }
 
 impl Directory {
-    pub(super) fn new(overlay: Overlay, band_count: u32, holder_count: usize) -> Self {
+    /// A directory without buckets. `policy` gives the capacity of a bucket.
+    pub(super) fn new(overlay: Overlay, band_count: u32, holder_count: usize, policy: &Policy) -> Self {
         let band_bits = Signature::BITS / band_count;
-        Directory { overlay, holder_count, band_count, band_bits, ..Directory::default() }
+        Directory {
+            holder_count: holder_count.min(overlay.ids.count()),
+            overlay,
+            packets: PacketQueues::new(0, policy),
+            roots: vec![0; if band_bits <= ROOT_BITS_MAX { (band_count as usize) << band_bits } else { 0 }],
+            band_count,
+            band_bits,
+            ..Directory::default()
+        }
     }
 
     /// The bucket of a signature in a band.
+    #[inline(always)]
     pub(super) fn bucket(&mut self, signature: Signature, band: u32) -> usize {
-        let mut bucket = self.bucket_at(signature, band, 0);
+        let mut bucket = self.root(signature, band);
         while self.buckets[bucket].split_in_batch.is_some() {
             bucket = self.bucket_at(signature, band, self.buckets[bucket].depth + 1);
         }
         bucket
+    }
+
+    /// The queue in `packets` in which `holder` stores the outcomes of a bucket; `None` if it does not hold the bucket.
+    #[inline]
+    pub(super) fn queue(&self, bucket: usize, holder: AgentId) -> Option<usize> {
+        Some(bucket * self.holder_count + self.buckets[bucket].holders.position(holder)?)
+    }
+
+    /// Whether an agent's index can be out of date.
+    #[inline]
+    pub(super) fn can_be_stale(&self) -> bool {
+        !self.versions.is_empty()
     }
 
     /// The owner of a signature's bucket in `band`, according to the index of `sender`.
@@ -82,7 +115,7 @@ impl Directory {
 
     /// A signature's bucket in `band`, according to the given version of the index.
     fn bucket_known_in(&mut self, version: u32, signature: Signature, band: u32) -> &Bucket {
-        let mut bucket = self.bucket_at(signature, band, 0);
+        let mut bucket = self.root(signature, band);
         while self.buckets[bucket].split_in_batch.is_some_and(|batch| batch <= version) {
             bucket = self.bucket_at(signature, band, self.buckets[bucket].depth + 1);
         }
@@ -109,7 +142,7 @@ impl Directory {
     /// remaining holder. If no holder remains, the contents are lost. Returns the number of bytes that former holders
     /// drop.
     pub(super) fn move_buckets(&mut self, hand_overs: &mut Vec<HandOver>) -> u32 {
-        let Directory { overlay, agents, holder_count, batch, change_count, .. } = self;
+        let Directory { overlay, packets, agents, holder_count, batch, change_count, .. } = self;
         let mut lost_bytes = 0;
         for (index, bucket) in self.buckets.iter_mut().enumerate() {
             overlay.holders(bucket.key, *holder_count, agents);
@@ -129,7 +162,8 @@ impl Directory {
             if let Some(from) = source {
                 hand_overs.extend(newcomers.map(|to| HandOver { bucket: index, from: *from, to: *to }));
             }
-            lost_bytes += bucket.move_to(agents);
+            lost_bytes += move_packets(packets, index * *holder_count, &bucket.holders, agents);
+            bucket.move_to(agents);
         }
         lost_bytes
     }
@@ -138,26 +172,46 @@ impl Directory {
     /// split bucket loses its contents. Returns the number of bytes dropped.
     pub(super) fn split_buckets(&mut self, load_max: u32) -> u32 {
         let mut lost_bytes = 0;
-        for bucket in &mut self.buckets {
+        for (index, bucket) in self.buckets.iter_mut().enumerate() {
             let can_split = self.band_bits + bucket.depth < Signature::BITS;
             if bucket.load > load_max && can_split && bucket.split_in_batch.is_none() {
                 bucket.split_in_batch = Some(self.batch + 1);
                 self.change_count += 2;
-                lost_bytes += bucket.forget();
+                bucket.subscriptions = Subscriptions::new(bucket.holders.owner);
+                let queues = index * self.holder_count..(index + 1) * self.holder_count;
+                lost_bytes += queues.map(|queue| self.packets.clear(queue)).sum::<u32>();
             }
             bucket.load = 0;
         }
         lost_bytes
     }
 
+    /// The bucket of a signature in a band before any split.
+    #[inline(always)]
+    fn root(&mut self, signature: Signature, band: u32) -> usize {
+        if self.roots.is_empty() {
+            return self.bucket_at(signature, band, 0);
+        }
+        let value = signature.bits() >> (band * self.band_bits) & ((1 << self.band_bits) - 1);
+        let index = (band as usize) << self.band_bits | value as usize;
+        if let Some(bucket) = self.roots[index].checked_sub(1) {
+            return bucket as usize;
+        }
+        let bucket = self.bucket_at(signature, band, 0);
+        self.roots[index] = bucket as u32 + 1;
+        bucket
+    }
+
     /// Returns the bucket that the band's bits and `depth` further bits select, creating it on first use.
+    #[inline(never)]
     fn bucket_at(&mut self, signature: Signature, band: u32, depth: u32) -> usize {
         let key = self.key(signature, band, depth);
-        let Directory { overlay, buckets, table, holder_count, agents, .. } = self;
+        let Directory { overlay, buckets, packets, table, holder_count, agents, .. } = self;
         let index = table.get_or_insert_with(key, || {
             overlay.holders(key, *holder_count, agents);
             let holders = Holders { owner: agents[0], others: agents[1..].to_vec() };
-            buckets.push(Bucket::new(key, band, depth, holders));
+            buckets.push(Bucket::new(key, band, depth, holders, overlay.predecessor_id(agents[0])));
+            packets.add_queues(*holder_count);
             buckets.len() as u32 - 1
         });
         index as usize
@@ -169,4 +223,18 @@ impl Directory {
         let bits = rotated & (u64::MAX >> (Signature::BITS - self.band_bits - depth));
         mixed(bits, u64::from(band * Signature::BITS + depth)).min(u64::MAX - 1)
     }
+}
+
+/// Rearranges the queues of a bucket, which begin at `first`, from the order of `before` into that of `after`. Former
+/// holders drop their outcomes, and new holders start empty. Returns the number of bytes dropped.
+fn move_packets(packets: &mut PacketQueues, first: usize, before: &Holders, after: &[AgentId]) -> u32 {
+    let mut holders = [&[before.owner], &before.others[..]].concat();
+    for (position, agent) in after.iter().enumerate() {
+        if let Some(from) = holders.iter().position(|holder| holder == agent) {
+            holders.swap(position, from);
+            packets.swap(first + position, first + from);
+        }
+    }
+    let replaced = (0..after.len()).filter(|position| holders[*position] != after[*position]);
+    replaced.map(|position| packets.clear(first + position)).sum()
 }

@@ -14,8 +14,19 @@ pub(super) struct Holders {
 }
 
 impl Holders {
+    #[inline]
     pub(super) fn has(&self, agent: AgentId) -> bool {
         agent == self.owner || self.others.contains(&agent)
+    }
+
+    /// 0 for the owner, and 1 or more for a replica.
+    #[inline(always)]
+    pub(super) fn position(&self, agent: AgentId) -> Option<usize> {
+        if agent == self.owner {
+            Some(0)
+        } else {
+            Some(1 + self.others.iter().position(|other| *other == agent)?)
+        }
     }
 
     /// Whether the holders are exactly `agents`, in the same order.

@@ -1,8 +1,8 @@
 //! The sorted 64-bit IDs of the agents in the overlay.
 //!
 //! An agent's ID is drawn from the run's seed and the agent's number, and redrawn whenever it rejoins. Chord and
-//! Kademlia use the same IDs. Contacts are looked up in this list on demand, which avoids storing a routing table for
-//! each of up to a million agents.
+//! Kademlia use the same IDs. Contacts are looked up in this list on demand, which avoids storing a whole routing table
+//! for each of up to a million agents.
 
 use ceiling_core::random::{Address, Purpose, below};
 
@@ -47,11 +47,13 @@ impl NodeIds {
         self.starts.resize(count, count as u32);
     }
 
+    #[inline]
     pub(super) fn count(&self) -> usize {
         self.ids.len()
     }
 
     /// The ID at a rank.
+    #[inline]
     pub(super) fn at(&self, rank: usize) -> u64 {
         self.ids[rank]
     }
@@ -62,11 +64,13 @@ impl NodeIds {
     }
 
     /// The agent at a rank.
+    #[inline]
     pub(super) fn agent(&self, rank: usize) -> AgentId {
         self.agents[rank]
     }
 
     /// The rank of an agent, which is the number of IDs below its own.
+    #[inline]
     pub(super) fn rank(&self, agent: AgentId) -> usize {
         self.ranks[agent.index()] as usize
     }
@@ -96,9 +100,17 @@ impl NodeIds {
     }
 
     /// The rank of the first ID at or above `key`, or the number of IDs if there is none.
+    #[inline]
     pub(super) fn first_at(&self, key: u64) -> usize {
         let start = self.starts[below(key, self.ids.len() as u64) as usize] as usize;
-        start + self.ids[start..].iter().take_while(|id| **id < key).count()
+        let rest = &self.ids[start..];
+        match rest.first_chunk::<3>() {
+            // Few ranges have more IDs, and counting them needs no branch that could be mispredicted.
+            Some(first) if first[2] >= key => {
+                start + usize::from(first[0] < key) + usize::from(first[1] < key)
+            }
+            _ => start + rest.iter().take_while(|id| **id < key).count(),
+        }
     }
 }
 

@@ -1,12 +1,18 @@
 //! Finds the holders of a key and the next hop toward it, using Chord or Kademlia.
 
+use ceiling_core::kernel::prefetch_read;
 use ceiling_core::random::below;
 
+use super::bucket::Bucket;
+use super::chord::Fingers;
 use super::holders::Holders;
 use super::node_ids::NodeIds;
 use super::parameters::Dht;
 use super::{chord, kademlia};
 use crate::swarm::AgentId;
+
+/// In a larger swarm, stored fingers are no more likely to be in the CPU cache than the IDs, and take too much memory.
+const FINGER_AGENT_COUNT_MAX: usize = 250_000;
 
 /// The distributed hash table (DHT) that the agents form.
 #[derive(Clone, Debug, Default)]
@@ -15,13 +21,41 @@ pub(super) struct Overlay {
     dht: Dht,
     /// The number of contacts per prefix. Used only by Kademlia.
     contact_count_max: usize,
+    /// By agent. Empty unless the DHT is Chord, and [`Overlay::store_fingers`] was called.
+    fingers: Vec<Fingers>,
     /// Reusable buffer for the ranks of candidate agents.
     ranks: Vec<u32>,
 }
 
 impl Overlay {
     pub(super) fn new(ids: NodeIds, dht: Dht, contact_count_max: usize) -> Self {
-        Overlay { ids, dht, contact_count_max, ranks: Vec::new() }
+        Overlay { ids, dht, contact_count_max, fingers: Vec::new(), ranks: Vec::new() }
+    }
+
+    /// Makes [`Overlay::hop_to_bucket`] faster. No ID may change afterward.
+    pub(super) fn store_fingers(&mut self) {
+        if self.dht == Dht::Chord && self.ids.count() <= FINGER_AGENT_COUNT_MAX {
+            self.fingers =
+                (0..self.ids.count() as u32).map(|agent| Fingers::of(&self.ids, AgentId(agent))).collect();
+        }
+    }
+
+    /// Hints that `agent` will forward a message soon.
+    #[inline(always)]
+    pub(super) fn prefetch(&self, agent: AgentId) {
+        self.fingers.get(agent.index()).into_iter().for_each(prefetch_read);
+    }
+
+    /// The ID of the agent before `agent` on the ring.
+    pub(super) fn predecessor_id(&self, agent: AgentId) -> u64 {
+        chord::predecessor(&self.ids, self.ids.rank(agent))
+    }
+
+    /// The next hop from `at` toward the owner of `bucket`. `at` must not be the owner.
+    #[inline(always)]
+    pub(super) fn hop_to_bucket(&mut self, at: AgentId, bucket: &Bucket) -> AgentId {
+        let stored = self.fingers.get(at.index()).and_then(|fingers| fingers.next_hop(bucket.predecessor_id));
+        stored.unwrap_or_else(|| self.next_hop(at, bucket.key, bucket.holders.owner))
     }
 
     /// The agent that owns `key`.
@@ -54,12 +88,13 @@ impl Overlay {
         }
     }
 
-    /// The next hop from `at` toward the owner of `key`. `at` must not be the owner.
-    pub(super) fn next_hop(&mut self, at: AgentId, key: u64) -> AgentId {
+    /// The next hop from `at` toward the `owner` of `key`. `at` must not be the owner.
+    #[inline]
+    pub(super) fn next_hop(&mut self, at: AgentId, key: u64, owner: AgentId) -> AgentId {
         let Overlay { ids, ranks, .. } = self;
         let from = ids.rank(at);
         let rank = match self.dht {
-            Dht::Chord => chord::next_hop(ids, from, key),
+            Dht::Chord => chord::next_hop(ids, from, ids.rank(owner)),
             Dht::Kademlia => {
                 kademlia::contacts_towards(ids, from, key, self.contact_count_max, ranks);
                 kademlia::closest_of(ids, key, ranks) as usize
@@ -72,7 +107,7 @@ impl Overlay {
     /// predecessor knows all holders, because they are its successors. With Kademlia, an agent knows the holders that
     /// are among its contacts. `draw` chooses among the known holders.
     pub(super) fn hop_to_any(&mut self, at: AgentId, key: u64, holders: &Holders, draw: u64) -> AgentId {
-        let next = self.next_hop(at, key);
+        let next = self.next_hop(at, key, holders.owner);
         match self.dht {
             Dht::Chord if next == holders.owner => holders.drawn(draw),
             Dht::Chord => next,

@@ -1,11 +1,11 @@
 //! Routes outcomes and subscriptions to bucket owners, and pushes outcomes to subscribers.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_outcome::{Absorbed, Outcome, Policy, Signature};
+use ceiling_outcome::Signature;
 
-use super::bucket::Bucket;
 use super::payload::{Payload, is_among_holders, payload_and_band, tag};
 use super::{OutcomeRouting, PUBLISH, PUSH, SUBSCRIBE, agent_at};
+use crate::swarm::packet_queues::Stored;
 use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
 
 impl OutcomeRouting {
@@ -35,8 +35,7 @@ impl OutcomeRouting {
     ) {
         let bytes = packet.as_ref().map_or(self.request_bytes, Packet::bytes);
         let kind = if packet.is_some() { PUBLISH } else { SUBSCRIBE };
-        let bands = 0..self.directory.band_count;
-        let count = bands.filter(|band| self.first_hop(agent, signature, *band).is_some()).count();
+        let count = self.remote_band_count(signature, |holders| holders.owner == agent);
         let payload = self.payloads.insert(Payload { agent, signature, packet });
         let job = Message { tag: tag(payload, 0), ..self.message(agent, agent, bytes, kind) };
         let demand = Self::sending(bytes, count, fabric);
@@ -71,8 +70,7 @@ impl OutcomeRouting {
 
     /// Handles a publish or subscription by the bucket's own owner, which only needs to send replicas and pushes.
     fn deliver_locally<P: Ports>(&mut self, agent: AgentId, message: Message, fabric: &mut Fabric<P>) {
-        let (payload, band) = payload_and_band(message.tag);
-        let bucket = self.directory.bucket(self.payloads.get(payload).signature, band);
+        let ((payload, _), bucket) = (payload_and_band(message.tag), self.bucket_of(&message));
         self.payloads.add_references(payload, 1);
         fabric.note_routed(0);
         if message.kind == SUBSCRIBE {
@@ -100,27 +98,27 @@ impl OutcomeRouting {
         if is_among_holders(message.tag) {
             return SimDuration::ZERO;
         }
-        let (bucket, next) = self.route_of(message, fabric);
-        if next.is_some() {
+        let bucket = self.bucket_of(message);
+        if !self.is_at_owner(message, bucket) {
+            self.directory.overlay.prefetch(agent_at(message));
             return Self::sending(message.bytes, 1, fabric);
         }
         let packet = self.payloads.get(payload_and_band(message.tag).0).packet;
-        self.directory.buckets[bucket].prefetch(agent_at(message));
-        let push_count = self.push_count(bucket, &packet.expect("a publish message has a packet"), fabric);
+        let packet = packet.expect("a publish message has a packet");
+        if let Some(queue) = self.directory.queue(bucket, agent_at(message)) {
+            self.directory.packets.prefetch_end(queue);
+        }
+        let push_count = self.push_count(bucket, &packet, fabric);
         Self::sending(message.bytes, push_count + self.copy_count(bucket), fabric)
     }
 
     /// The number of push messages that a bucket's owner sends for `packet`.
     fn push_count<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> usize {
-        let Bucket { subscriptions, holders, .. } = &self.directory.buckets[bucket];
+        let subscriptions = &mut self.directory.buckets[bucket].subscriptions;
+        subscriptions.expire(fabric.now());
         // Counting is enough unless the owner, which needs no message, could be among the receivers.
-        if !subscriptions.has(holders.owner) {
-            return subscriptions.count(
-                packet,
-                fabric.now(),
-                self.parameters.fanout as usize,
-                &mut self.receivers.agents,
-            );
+        if !subscriptions.has_owner() {
+            return self.receivers.count(subscriptions, packet, self.parameters.fanout as usize);
         }
         self.choose_receivers(bucket, packet, fabric);
         self.receivers.agents.len()
@@ -130,8 +128,9 @@ impl OutcomeRouting {
         if is_among_holders(message.tag) {
             return self.on_copy_handled(message, fabric);
         }
-        let (bucket, next) = self.route_of(&message, fabric);
-        if let Some(next) = next {
+        let bucket = self.bucket_of(&message);
+        if !self.is_at_owner(&message, bucket) {
+            let next = self.hop(agent_at(&message), bucket);
             return self.forward(message, next, fabric);
         }
         fabric.note_routed(message.hop_count + 1);
@@ -142,17 +141,22 @@ impl OutcomeRouting {
                 fabric.learn(agent_at(&message), &packet);
             }
             self.payloads.add_references(payload, self.receivers.agents.len() as u32);
+            self.receivers.agents.iter().for_each(|receiver| fabric.prefetch_memory(*receiver));
             for receiver in &self.receivers.agents {
                 let push = self.message(agent_at(&message), *receiver, message.bytes, PUSH);
                 self.reply_expendable(Message { tag: message.tag, ..push }, fabric);
+            }
+            if let Some(memories) = fabric.memories() {
+                self.receivers.agents.iter().for_each(|receiver| memories.prefetch_end(receiver.index()));
             }
         }
         self.payloads.release(payload);
     }
 
     pub(super) fn on_subscribe_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        let (bucket, next) = self.route_of(&message, fabric);
-        if let Some(next) = next {
+        let bucket = self.bucket_of(&message);
+        if !self.is_at_owner(&message, bucket) {
+            let next = self.hop(agent_at(&message), bucket);
             return self.forward(message, next, fabric);
         }
         // A subscription that another holder forwarded does not count as a routed message.
@@ -164,8 +168,8 @@ impl OutcomeRouting {
 
     pub(super) fn on_push_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let (payload, _) = payload_and_band(message.tag);
-        let packet = self.payloads.get(payload).packet.expect("a push message has a packet");
-        fabric.learn(agent_at(&message), &packet);
+        let packet = self.payloads.get(payload).packet.as_ref().expect("a push message has a packet");
+        fabric.learn(agent_at(&message), packet);
         self.payloads.release(payload);
     }
 
@@ -178,22 +182,13 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) -> Option<Packet> {
         let packet = self.payloads.get(payload_and_band(message.tag).0).packet?;
-        let knowledge = fabric.knowledge_law()?;
-        let policy = Policy { capacity: self.parameters.bucket_packets as usize, ..knowledge.policy };
-        let bucket = &mut self.directory.buckets[bucket];
-        if !is_among_holders(message.tag) {
-            bucket.load += 1;
-        }
-        let packets = bucket.packets_of_mut(holder)?;
-        if !packets.update(packet.number(), packet.record()).is_empty() {
-            return Some(packet);
-        }
-        match packets.absorb(packet, &policy) {
-            Absorbed::Copy => return None,
-            Absorbed::Refused => (),
-            Absorbed::Kept => fabric.retain(packet.bytes()),
-            Absorbed::Displaced(oldest) => {
-                fabric.discard(oldest.bytes());
+        self.directory.buckets[bucket].load += u32::from(!is_among_holders(message.tag));
+        let queue = self.directory.queue(bucket, holder)?;
+        match self.directory.packets.store(queue, &packet) {
+            Stored::Copy => return None,
+            Stored::Feedback(_) | Stored::Refused => (),
+            Stored::New { evicted_bytes } => {
+                fabric.discard(evicted_bytes);
                 fabric.retain(packet.bytes());
             }
         }
@@ -230,8 +225,9 @@ impl OutcomeRouting {
             return false;
         }
         let fanout = self.parameters.fanout as usize;
-        let bucket = &self.directory.buckets[bucket];
-        bucket.subscriptions.choose(packet, bucket.key, fabric.now(), fanout, &mut self.receivers);
+        let bucket = &mut self.directory.buckets[bucket];
+        bucket.subscriptions.expire(fabric.now());
+        self.receivers.choose(&bucket.subscriptions, packet, bucket.key, fanout);
         let chosen_count = self.receivers.agents.len();
         self.receivers.agents.retain(|receiver| *receiver != bucket.holders.owner);
         self.receivers.agents.len() < chosen_count

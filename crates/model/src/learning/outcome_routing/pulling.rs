@@ -15,10 +15,7 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) -> Readiness {
         let Problem { signature, .. } = fabric.task(task).work.problem;
-        let bands = 0..self.directory.band_count;
-        let key = fabric.task(task).work.key;
-        let is_asked = |band: &u32| self.first_pull_hop(agent, signature, *band, key).is_some();
-        let count = bands.filter(is_asked).count();
+        let count = self.remote_band_count(signature, |holders| holders.has(agent));
         let demand = Self::sending(self.request_bytes, count, fabric);
         if demand.is_zero() {
             let is_waiting = self.send_pulls(agent, task, fabric);
@@ -69,11 +66,13 @@ impl OutcomeRouting {
 
     /// CPU time to search the bucket and send the answer, or to forward the pull.
     pub(super) fn pull_demand<P: Ports>(&mut self, message: &Message, fabric: &mut Fabric<P>) -> SimDuration {
-        let (bucket, next) = self.route_of(message, fabric);
-        if next.is_some() {
+        let bucket = self.pulled_bucket(message, fabric);
+        let Some(queue) = self.directory.queue(bucket, agent_at(message)) else {
+            self.directory.overlay.prefetch(agent_at(message));
             return Self::sending(message.bytes, 1, fabric);
-        }
-        self.directory.buckets[bucket].prefetch(agent_at(message));
+        };
+        self.directory.packets.prefetch_signatures(queue);
+        self.directory.buckets[bucket].subscriptions.prefetch_for_adding();
         let draw =
             Stream::BUCKET_LOOK_UP.draw_at(fabric.task(fabric.asker(message.task)).work.key, message.tag.0);
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {
@@ -86,6 +85,12 @@ impl OutcomeRouting {
         self.look_up.duration(draw)
             + Self::sending(bytes, 1, fabric)
             + Self::sending(self.request_bytes, forwarded_count, fabric)
+    }
+
+    /// The bucket that a pull is for.
+    #[inline(always)]
+    fn pulled_bucket<P: Ports>(&mut self, pull: &Message, fabric: &Fabric<P>) -> usize {
+        self.directory.bucket(fabric.task(fabric.asker(pull.task)).work.problem.signature, pull.tag.0)
     }
 
     fn answer_bytes<P: Ports>(
@@ -105,12 +110,12 @@ impl OutcomeRouting {
     }
 
     pub(super) fn on_pull_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        let (bucket, next) = self.route_of(&message, fabric);
-        if let Some(next) = next {
+        let (bucket, task) = (self.pulled_bucket(&message, fabric), fabric.asker(message.task));
+        if !self.directory.buckets[bucket].holders.has(agent_at(&message)) {
+            let next = self.pull_hop(agent_at(&message), bucket, message.tag.0, fabric.task(task).work.key);
             return self.forward(message, next, fabric);
         }
         fabric.note_routed(message.hop_count + 1);
-        let task = fabric.asker(message.task);
         let agent = fabric.task(task).agent().expect("a task that pulls has an agent");
         let holder = agent_at(&message);
         let answer = self.answer(bucket, holder, task, fabric);
@@ -166,7 +171,10 @@ impl OutcomeRouting {
         let policy = &fabric.knowledge_law()?.policy;
         let Problem { signature, .. } = fabric.task(task).work.problem;
         let (index, ranking) = self.answers.insert(policy.top_k);
-        self.directory.buckets[bucket].rank(holder, signature, fabric.now(), policy, ranking);
+        let queue = self.directory.queue(bucket, holder).expect("only a holder searches a bucket");
+        self.directory.packets.for_each_near(queue, signature, |packet| {
+            ranking.consider(packet, signature, fabric.now().as_ns(), policy);
+        });
         if ranking.is_empty() {
             self.answers.remove(index);
             return None;

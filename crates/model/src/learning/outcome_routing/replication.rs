@@ -15,7 +15,7 @@ use ceiling_outcome::Signature;
 use super::directory::HandOver;
 use super::payload::{Payload, among_holders, payload_and_band, tag};
 use super::{OutcomeRouting, PUBLISH, Route, SUBSCRIBE, agent_at};
-use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
+use crate::swarm::{AgentId, Fabric, Message, Ports};
 
 impl OutcomeRouting {
     /// The number of copies of each packet that a bucket's owner sends.
@@ -63,8 +63,7 @@ impl OutcomeRouting {
 
     /// Stores a copy, if its receiver still holds the bucket.
     pub(super) fn on_copy_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        let (payload, band) = payload_and_band(message.tag);
-        let bucket = self.directory.bucket(self.payloads.get(payload).signature, band);
+        let ((payload, _), bucket) = (payload_and_band(message.tag), self.bucket_of(&message));
         self.store_at(bucket, agent_at(&message), message, fabric);
         self.payloads.release(payload);
     }
@@ -98,11 +97,12 @@ impl OutcomeRouting {
     }
 
     /// The next hop of a pull from `at`, which does not hold the bucket. `key` is the task's random key.
+    #[inline(always)]
     pub(super) fn pull_hop(&mut self, at: AgentId, bucket: usize, band: u32, key: u64) -> AgentId {
-        let bucket = &self.directory.buckets[bucket];
-        if bucket.holders.others.is_empty() || self.parameters.route == Route::Index {
-            return self.hop(at, bucket.holders.owner, bucket.key);
+        if self.directory.buckets[bucket].holders.others.is_empty() || self.parameters.route == Route::Index {
+            return self.hop(at, bucket);
         }
+        let bucket = &self.directory.buckets[bucket];
         let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
         self.directory.overlay.hop_to_any(at, bucket.key, &bucket.holders, draw)
     }
@@ -144,11 +144,9 @@ impl OutcomeRouting {
     }
 
     fn hand_over<P: Ports>(&mut self, HandOver { bucket, from, to }: HandOver, fabric: &mut Fabric<P>) {
-        let bucket = &self.directory.buckets[bucket];
-        let band = bucket.band;
-        let packets: Vec<Packet> =
-            bucket.packets_of(from).into_iter().flat_map(|held| held.packets().copied()).collect();
-        for packet in packets {
+        let band = self.directory.buckets[bucket].band;
+        let queue = self.directory.queue(bucket, from).expect("a remaining holder hands over");
+        for &packet in self.directory.packets.packets(queue) {
             let payload = self.payloads.insert(Payload {
                 signature: packet.problem().signature,
                 agent: from,

@@ -1,34 +1,43 @@
-//! The subscriptions of a bucket, and the choice of subscribers to push a packet to.
+//! The subscriptions of a bucket.
 
-use ceiling_core::kernel::{SimTime, prefetch_whole};
-use ceiling_core::random::mixed;
-use ceiling_outcome::{Outcome, Signature};
-use multiversion::multiversion;
+use std::collections::VecDeque;
 
-use crate::swarm::{AgentId, Packet};
+use ceiling_core::kernel::{SimTime, prefetch_read, prefetch_whole};
+use ceiling_outcome::Signature;
 
-/// One entry per subscriber and signature, in no particular order. The fields are separate vectors, because most
-/// searches read only one of them.
-#[derive(Clone, Debug, Default)]
+use crate::swarm::AgentId;
+
+/// One entry per subscriber and signature, in the order in which they expire. The fields are separate lists, because
+/// most searches read only one of them.
+#[derive(Clone, Debug)]
 pub(super) struct Subscriptions {
-    agents: Vec<AgentId>,
-    signatures: Vec<Signature>,
-    expire_at: Vec<SimTime>,
-}
-
-/// The agents to which a packet is pushed, and reusable buffers for choosing them.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Receivers {
-    /// The chosen agents, most similar first.
-    pub(super) agents: Vec<AgentId>,
-    distances: Vec<u8>,
-    /// The subscribers at one distance, each with a random draw that breaks the tie.
-    tied: Vec<(u64, AgentId)>,
+    /// A hash of each entry's agent and signature.
+    hashes: VecDeque<u8>,
+    agents: VecDeque<AgentId>,
+    signatures: VecDeque<Signature>,
+    expire_at: VecDeque<SimTime>,
+    /// No entry expires before this time.
+    valid_until: SimTime,
+    /// The owner of the bucket, and the number of its own entries.
+    owner: AgentId,
+    owner_count: u32,
 }
 
 impl Subscriptions {
-    /// Subscribes `agent` to problems similar to `signature` until `expires_at`. If there are already `count_max`
-    /// subscriptions, replaces the one that expires first.
+    pub(super) fn new(owner: AgentId) -> Self {
+        Subscriptions {
+            hashes: VecDeque::new(),
+            agents: VecDeque::new(),
+            signatures: VecDeque::new(),
+            expire_at: VecDeque::new(),
+            valid_until: SimTime::MAX,
+            owner,
+            owner_count: 0,
+        }
+    }
+
+    /// Subscribes `agent` to problems similar to `signature` until `expires_at`, which must not precede the expiry of
+    /// any other entry. If there are already `count_max` subscriptions, replaces the oldest.
     pub(super) fn add(
         &mut self,
         agent: AgentId,
@@ -36,137 +45,94 @@ impl Subscriptions {
         expires_at: SimTime,
         count_max: usize,
     ) {
-        let mut all = self.agents.iter().zip(&self.signatures);
-        if self.has(agent)
-            && let Some(index) = all.position(|known| known == (&agent, &signature))
-        {
-            self.expire_at[index] = expires_at;
-        } else if self.agents.len() < count_max {
-            self.agents.push(agent);
-            self.signatures.push(signature);
-            self.expire_at.push(expires_at);
-        } else if let Some(index) = earliest(&self.expire_at) {
-            (self.agents[index], self.signatures[index], self.expire_at[index]) =
-                (agent, signature, expires_at);
+        if count_max == 0 {
+            return;
         }
+        let hash = ((signature.bits() ^ u64::from(agent.0)).wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 56) as u8;
+        let (front, back) = self.hashes.as_slices();
+        let in_back = memchr::memchr_iter(hash, back).map(|index| front.len() + index);
+        let is_renewed = |index: &usize| self.agents[*index] == agent && self.signatures[*index] == signature;
+        match memchr::memchr_iter(hash, front).chain(in_back).find(is_renewed) {
+            Some(index) => self.remove(index),
+            None if self.agents.len() >= count_max => self.remove_oldest(),
+            None => (),
+        }
+        self.hashes.push_back(hash);
+        self.agents.push_back(agent);
+        self.signatures.push_back(signature);
+        self.expire_at.push_back(expires_at);
+        self.valid_until = self.valid_until.min(expires_at);
+        self.owner_count += u32::from(agent == self.owner);
     }
 
-    /// Whether `agent` has a subscription, even an expired one.
-    pub(super) fn has(&self, agent: AgentId) -> bool {
-        // Branch-free, so that the compiler can vectorize the loop.
-        self.agents.iter().fold(false, |is_found, known| is_found | (*known == agent))
-    }
-
-    /// Chooses up to `fanout` subscribers that are most similar to `packet`, excluding its originator. Ties are broken
-    /// by a draw from the bucket's `key`, so that different buckets choose different subscribers.
-    pub(super) fn choose(
-        &self,
-        packet: &Packet,
-        key: u64,
-        now: SimTime,
-        fanout: usize,
-        receivers: &mut Receivers,
-    ) {
-        let Receivers { agents: chosen, distances, tied } = receivers;
-        chosen.clear();
-        distances.resize(self.signatures.len(), 0);
-        measure(&self.signatures, packet.signature(), distances);
-        let nearest = distances.iter().copied().min().unwrap_or(u8::MAX);
-        for distance in nearest..=distances.iter().copied().max().unwrap_or(0) {
-            let agents = memchr::memchr_iter(distance, distances)
-                .filter_map(|index| self.eligible(index, packet, now));
-            tied.clear();
-            tied.extend(agents.map(|agent| (mixed(packet.number() ^ key, agent.0.into()), agent)));
-            tied.sort_unstable_by_key(|(draw, _)| *draw);
-            if fill(chosen, tied.iter().map(|(_, agent)| *agent), fanout) {
-                return;
+    /// Removes the subscriptions that have expired.
+    #[inline]
+    pub(super) fn expire(&mut self, now: SimTime) {
+        while self.valid_until <= now {
+            match self.expire_at.front() {
+                Some(at) if *at <= now => self.remove_oldest(),
+                Some(at) => self.valid_until = *at,
+                None => return self.valid_until = SimTime::MAX,
             }
         }
     }
 
-    /// Counts the subscribers that [`Self::choose`] would return, much faster. Overwrites `buffer`.
-    pub(super) fn count(
-        &self,
-        packet: &Packet,
-        now: SimTime,
-        fanout: usize,
-        buffer: &mut Vec<AgentId>,
-    ) -> usize {
-        buffer.clear();
-        fill(buffer, (0..self.agents.len()).filter_map(|index| self.eligible(index, packet, now)), fanout);
-        buffer.len()
+    /// Whether the owner of the bucket has a subscription.
+    pub(super) fn has_owner(&self) -> bool {
+        self.owner_count > 0
     }
 
-    /// Prefetches the subscriptions into the CPU cache.
-    pub(super) fn prefetch(&self) {
-        prefetch_whole(self.agents.as_slice());
-        prefetch_whole(self.expire_at.as_slice());
+    /// The agent of each subscription.
+    pub(super) fn agents(&self) -> &VecDeque<AgentId> {
+        &self.agents
     }
 
-    pub(super) fn clear(&mut self) {
-        self.agents.clear();
-        self.signatures.clear();
-        self.expire_at.clear();
+    /// The signature of each subscription.
+    pub(super) fn signatures(&self) -> &VecDeque<Signature> {
+        &self.signatures
     }
 
-    /// The subscriber at `index`, unless it is the packet's originator or its subscription has expired.
-    fn eligible(&self, index: usize, packet: &Packet, now: SimTime) -> Option<AgentId> {
-        Some(self.agents[index]).filter(|agent| *agent != packet.originator() && self.expire_at[index] > now)
+    /// Hints that a subscription will be added soon.
+    #[inline]
+    pub(super) fn prefetch_for_adding(&self) {
+        let (front, back) = self.hashes.as_slices();
+        [front, back].into_iter().for_each(prefetch_whole);
+        self.agents.front().into_iter().for_each(prefetch_read);
+        self.signatures.back().into_iter().for_each(prefetch_read);
+        self.expire_at.back().into_iter().for_each(prefetch_read);
     }
-}
 
-/// Adds distinct candidates to `chosen` until it has `count_max`. Returns whether it reached that count.
-fn fill(chosen: &mut Vec<AgentId>, mut candidates: impl Iterator<Item = AgentId>, count_max: usize) -> bool {
-    while chosen.len() < count_max {
-        let Some(agent) = candidates.find(|agent| !chosen.contains(agent)) else { return false };
-        chosen.push(agent);
+    fn remove(&mut self, index: usize) {
+        self.owner_count -= u32::from(self.agents.remove(index) == Some(self.owner));
+        self.hashes.remove(index);
+        self.signatures.remove(index);
+        self.expire_at.remove(index);
     }
-    true
-}
 
-/// Computes the distance from `signature` to each of `signatures`.
-#[multiversion(targets("x86_64+avx2+popcnt"))]
-fn measure(signatures: &[Signature], signature: Signature, distances: &mut [u8]) {
-    for (distance, other) in distances.iter_mut().zip(signatures) {
-        *distance = other.distance(signature) as u8;
+    #[inline]
+    fn remove_oldest(&mut self) {
+        self.owner_count -= u32::from(self.agents.pop_front() == Some(self.owner));
+        self.hashes.pop_front();
+        self.signatures.pop_front();
+        self.expire_at.pop_front();
     }
-}
-
-/// The index of the earliest time. The first one wins a tie.
-#[multiversion(targets("x86_64+avx2+popcnt"))]
-fn earliest(times: &[SimTime]) -> Option<usize> {
-    let earliest_ns = times.iter().fold(u64::MAX, |earliest_ns, time| earliest_ns.min(time.as_ns()));
-    times.iter().position(|time| time.as_ns() == earliest_ns)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::swarm::Problem;
 
     #[test]
-    fn choose_returns_the_nearest_distinct_subscribers_and_count_agrees() {
-        let (now, later) = (SimTime::from_ns(5), SimTime::from_ns(9));
-        let mut subscriptions = Subscriptions::default();
-        // The subscribers include the originator, an expired subscription, and an agent with two interests.
-        for (agent, bits, expires_at) in
-            [(0, 0, later), (1, 0, now), (2, 7, later), (3, 3, later), (3, 1, later)]
-        {
-            subscriptions.add(AgentId(agent), Signature::from_bits(bits), expires_at, 8);
+    fn a_renewal_protects_a_subscription_from_eviction_and_expiry() {
+        let mut subscriptions = Subscriptions::new(AgentId(2));
+        for (agent, expires_ns) in [(1, 10), (2, 11), (3, 12), (1, 13)] {
+            subscriptions.add(AgentId(agent), Signature::default(), SimTime::from_ns(expires_ns), 3);
         }
-        let packet = Packet::new(
-            AgentId(0),
-            Problem { id: 1, signature: Signature::from_bits(0) },
-            now,
-            0.5,
-            true,
-            100,
-        );
-        let mut receivers = Receivers::default();
-        for fanout in 0..4 {
-            subscriptions.choose(&packet, 1, now, fanout, &mut receivers);
-            assert_eq!(receivers.agents, [AgentId(3), AgentId(2)][..fanout.min(2)]);
-            assert_eq!(subscriptions.count(&packet, now, fanout, &mut Vec::new()), fanout.min(2));
-        }
+        assert!(subscriptions.has_owner());
+        subscriptions.add(AgentId(4), Signature::default(), SimTime::from_ns(14), 3);
+        assert_eq!(*subscriptions.agents(), [3, 1, 4].map(AgentId));
+        assert!(!subscriptions.has_owner());
+        subscriptions.expire(SimTime::from_ns(13));
+        assert_eq!(*subscriptions.agents(), [AgentId(4)]);
     }
 }

@@ -128,10 +128,11 @@ impl OutcomeRouting {
     pub(super) fn look_up_contacts<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         for exponent in 0..Self::finger_count(fabric) {
             let key = self.directory.overlay.contact_key(agent, exponent);
-            if self.directory.overlay.owner(key) == agent {
+            let owner = self.directory.overlay.owner(key);
+            if owner == agent {
                 continue;
             }
-            let next = self.directory.overlay.next_hop(agent, key);
+            let next = self.directory.overlay.next_hop(agent, key, owner);
             let look_up = self.message(agent, next, self.request_bytes, JOIN);
             fabric.reply(Message { tag: look_up_tag(agent, exponent), ..look_up });
         }
@@ -141,8 +142,8 @@ impl OutcomeRouting {
     fn join_hop(&mut self, message: &Message) -> Option<AgentId> {
         let (agent, exponent) = unpack_look_up_tag(message.tag);
         let (at, key) = (agent_at(message), self.directory.overlay.contact_key(agent, exponent));
-        let has_arrived = self.directory.overlay.owner(key) == at;
-        (!has_arrived).then(|| self.directory.overlay.next_hop(at, key))
+        let owner = self.directory.overlay.owner(key);
+        (owner != at).then(|| self.directory.overlay.next_hop(at, key, owner))
     }
 
     /// The size of the reply to a joining agent's lookup. A contact has the size of an index entry.

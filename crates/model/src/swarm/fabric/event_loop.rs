@@ -4,12 +4,14 @@
 
 mod digest;
 mod dispatch;
+mod inbox;
 mod prefetch;
 mod stall;
 pub(crate) mod totals;
 
 use ceiling_core::kernel::{Digest, SimTime};
 
+use self::inbox::InboxEvent;
 use self::stall::StallDetector;
 use self::totals::RunTotals;
 use super::Fabric;
@@ -27,6 +29,8 @@ pub struct Run<C, L, P: Ports> {
     digest: Digest,
     /// The run continues at least until this instant, which is the end of the window or later.
     earliest_end: SimTime,
+    /// The latest event at or after the time to which the loop was to advance.
+    last_event: Event,
     /// The number of steps that agents have finished.
     finished_step_count: u64,
 }
@@ -67,6 +71,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             fabric,
             digest: Digest::default(),
             earliest_end,
+            last_event: Event::WindowOpened,
             finished_step_count: 0,
         }
     }
@@ -83,7 +88,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     pub fn finish(&mut self) -> Result<End, WorkloadError> {
         let end = loop {
             match self.advance(self.earliest_end) {
-                Some((at, event)) if !self.is_over(at, event) => (),
+                Some(at) if !self.is_over(at, self.last_event) => (),
                 _ => break End::Finished,
             }
             if self.is_over_budget() {
@@ -116,7 +121,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Handles one event and returns it with its time.
     pub fn step(&mut self) -> Option<(SimTime, Event)> {
-        self.advance(SimTime::ZERO)
+        self.advance(SimTime::ZERO).map(|at| (at, self.last_event))
     }
 
     /// Whether the run has exceeded its budget of events or of messages in flight.
@@ -145,6 +150,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Writes a trace log from now on.
     pub fn start_trace(&mut self, order: TraceOrder) {
+        self.fabric.engine.simple_inbox_count = 0;
         self.fabric.engine.latency.start_trace(order);
     }
 
@@ -173,24 +179,33 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         totals::close(self.fabric, deadlock)
     }
 
-    /// Handles events up to the first at or after `until`, or until the budget is spent. Returns the last one.
+    /// Handles events up to the first at or after `until`, or until the budget is spent. Returns the time of the last.
     #[inline(never)]
-    fn advance(&mut self, until: SimTime) -> Option<(SimTime, Event)> {
+    fn advance(&mut self, until: SimTime) -> Option<SimTime> {
         loop {
-            let (at, event) = self.handle_next()?;
+            let (at, event) = prefetch::next_event(&mut self.fabric)?;
+            if at > self.fabric.engine.settings.drain_until {
+                return None;
+            }
+            if at >= until {
+                self.last_event = event;
+            }
+            let at = match InboxEvent::of(&self.fabric.engine, &event) {
+                Some(event) => self.handle_inbox_events(event, until),
+                None => {
+                    self.handle_event(at, event);
+                    at
+                }
+            };
             if at >= until || self.is_over_budget() {
-                return Some((at, event));
+                return Some(at);
             }
         }
     }
 
     #[inline(always)]
-    fn handle_next(&mut self) -> Option<(SimTime, Event)> {
-        let (at, event) = prefetch::next_event(&mut self.fabric.engine, &self.fabric.messaging)?;
+    fn handle_event(&mut self, at: SimTime, event: Event) {
         let engine = &mut self.fabric.engine;
-        if at > engine.settings.drain_until {
-            return None;
-        }
         self.digest.absorb_pair(at.as_ns(), digest::encode_event(engine, &event));
         engine.counters.count_event();
         engine.recorder.on_event(at, &event);
@@ -203,7 +218,6 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if !self.fabric.engine.pending.is_empty::<P>() {
             self.handle_pending();
         }
-        Some((at, event))
     }
 
     /// Whether an event refers to the former slot of a withdrawn job. If so, this frees the slot.

@@ -4,6 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_outcome::Signature;
 
 use super::Fabric;
+use crate::swarm::packet_queues::PacketQueues;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::knowledge::archive::Archive;
 use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Problem, TaskId, Workload};
@@ -66,14 +67,16 @@ impl<P: Ports> Fabric<P> {
         Some(self.executor.knowledge.get().map_or(center, |knowledge| knowledge.field_in_view(agent, center)))
     }
 
-    /// Hints that a packet will reach `agent` soon.
+    /// Hints that `agent` will use its memory soon.
+    #[inline]
     pub(crate) fn prefetch_memory(&self, agent: AgentId) {
-        self.executor.knowledge.get().inspect(|knowledge| knowledge.prefetch_memory(agent));
+        self.memories().inspect(|memories| memories.prefetch(agent.index()));
     }
 
-    /// Hints that these packets will reach `agent` soon.
-    pub(crate) fn prefetch_copies(&self, agent: AgentId, packets: &[Packet]) {
-        self.executor.knowledge.get().inspect(|knowledge| knowledge.prefetch_copies(agent, packets));
+    /// The packets that the agents store, by the index of their agent; `None` if tasks have no problems.
+    #[inline]
+    pub(crate) fn memories(&self) -> Option<&PacketQueues> {
+        self.executor.knowledge.get().map(Knowledge::memories)
     }
 }
 

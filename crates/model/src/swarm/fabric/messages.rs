@@ -67,13 +67,14 @@ impl<P: Ports> Fabric<P> {
     /// plane's `demand`, for FIFO stations only.
     pub fn end_serially(&mut self, part: SimDuration) {
         if !part.is_zero() {
+            self.engine.simple_inbox_count = 0;
             self.engine.locks.get_or_insert_default().set_next(part);
         }
     }
 
     /// Sets a timer. The plane's `on_timer_fired` is called when it expires.
     pub fn set_timer(&mut self, after: SimDuration, timer: Timer) {
-        self.engine.calendar.schedule(self.now() + after, Event::TimerFired(timer));
+        self.engine.calendar.schedule_after(after, || Event::TimerFired(timer));
     }
 }
 

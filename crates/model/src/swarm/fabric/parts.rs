@@ -147,6 +147,7 @@ impl<P: Ports> Fabric<P> {
             tasks: Tasks::with_capacity(agent_count),
             latency: LatencyAccounts::new(),
             counters: Counters::new(settings.window),
+            simple_inbox_count: if parts.faults.is_empty() { parts.agent_count } else { 0 },
             locks: None,
             outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),

@@ -72,6 +72,7 @@ impl<P: Ports> Fabric<P> {
     /// Gives `task` to `agent`, which is idle.
     #[inline]
     pub fn assign(&mut self, task: TaskId, agent: AgentId) {
+        self.prefetch_memory(agent);
         self.engine.latency.clear_activity(agent, self.engine.calendar.now());
         steps::assign(&mut self.engine, task, agent);
     }

@@ -1,5 +1,6 @@
 //! The tables that all subsystems share: the event queue, stations, tasks and workflows.
 
+mod inbox;
 pub(in crate::swarm) mod locks;
 pub(in crate::swarm) mod outages;
 mod service;
@@ -36,6 +37,8 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) workflows: Workflows,
     pub(in crate::swarm) latency: LatencyAccounts<P>,
     pub(in crate::swarm) counters: Counters,
+    /// The number of agents, or 0 if the run has faults, serial locks or a trace log: see [`Engine::is_simple_inbox`].
+    pub(in crate::swarm) simple_inbox_count: u32,
     /// Exists once a plane has asked for serial work.
     pub(in crate::swarm) locks: Option<Box<SerialLocks>>,
     pub(in crate::swarm) outages: Optional<P, Outages>,
@@ -203,13 +206,13 @@ impl<P: Ports> Engine<P> {
     }
 
     /// Adds bytes to the retained state.
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn retain(&mut self, bytes: impl Into<u64>) {
         self.counters.retain(self.calendar.now(), bytes.into());
     }
 
     /// Removes bytes from the retained state.
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn discard(&mut self, bytes: impl Into<u64>) {
         self.counters.discard(self.calendar.now(), bytes.into());
     }

@@ -6,7 +6,6 @@
 //! confidence.
 
 pub(in crate::swarm) mod archive;
-mod fingerprints;
 mod memory;
 mod sharing;
 pub(in crate::swarm) mod views;
@@ -140,8 +139,10 @@ impl Knowledge {
                 && is_useful(packet)
         };
         let mut count = 0;
+        self.memories.queues().prefetch_signatures(agent.index());
         self.memories
-            .for_each_near(agent, problem.signature, |packet| count += usize::from(is_known(packet)));
+            .queues()
+            .for_each_near(agent.index(), problem.signature, |packet| count += usize::from(is_known(packet)));
         count >= *quorum
     }
 
@@ -171,8 +172,7 @@ impl Knowledge {
     /// outcomes considered.
     fn choose(&mut self, task: &mut Task, now: SimTime) -> Option<(Packet, f64)> {
         let agent = task.agent().expect("a task is assigned before it is executed");
-        let memory = self.memories.of(agent);
-        if task.offers == Task::NO_SLOT && memory.is_empty() {
+        if task.offers == Task::NO_SLOT && self.memories.queues().is_empty(agent.index()) {
             return None;
         }
         self.offers_mut(task);
@@ -183,7 +183,7 @@ impl Knowledge {
         // Offered outcomes may have expired while the task was queued.
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
         ranking.retain(|packet| config.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
-        self.memories.for_each_near(agent, signature, |packet| {
+        self.memories.queues().for_each_near(agent.index(), signature, |packet| {
             ranking.consider(packet, signature, now.as_ns(), &config.policy);
         });
         self.candidate_answers.clear();
@@ -292,7 +292,7 @@ impl Knowledge {
 
     /// Returns the packet `tried` with the result of this reuse added to the feedback that `agent` has for it.
     fn with_reuse_result(&self, agent: AgentId, tried: &Packet, has_worked: bool) -> Packet {
-        let known = self.memories.find(agent, tried.number());
+        let known = self.memories.queues().find(agent.index(), tried);
         let packet = *known.unwrap_or(tried);
         let mut record = packet.record();
         record.note(has_worked);

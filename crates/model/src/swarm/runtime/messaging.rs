@@ -12,14 +12,14 @@ use super::engine::Engine;
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::traffic::Traffic;
 use crate::swarm::transport::{Delivery, Wire};
-use crate::swarm::{Costs, Event, Message, Part, Party, Ports, StationId};
+use crate::swarm::{Costs, Event, Kind, Message, Part, Party, Ports, StationId};
 
 /// The network, and the costs and counts of messages.
 pub(in crate::swarm) struct Messaging {
     wire: Wire,
     costs: Costs,
     traffic: Traffic,
-    /// Set if agents learn. They then have many partners, whose table entries are rarely in the CPU cache.
+    /// Set if agents learn. They then have many partners, whose inboxes are rarely in the CPU cache.
     prefetches_receivers: bool,
 }
 
@@ -38,9 +38,8 @@ impl Messaging {
         &self.costs
     }
 
-    #[inline]
-    pub(in crate::swarm) fn traffic(&self) -> &Traffic {
-        &self.traffic
+    pub(in crate::swarm) fn into_traffic(self) -> Traffic {
+        self.traffic
     }
 
     /// Starts or ends a fault that loses a fraction of all messages.
@@ -69,30 +68,53 @@ impl Messaging {
     /// Puts a message on the network without CPU time at its sender.
     #[inline(always)]
     pub(in crate::swarm) fn send_at_once<P: Ports>(&mut self, engine: &mut Engine<P>, message: Message) {
-        let job = insert(engine, message, Stage::Sending);
-        self.transmit(engine, job);
+        let job = insert(engine, message, Stage::OnWire);
+        let Message { to, kind, bytes, .. } = message;
+        self.put_on_wire(engine, job, to, kind, bytes);
     }
 
     /// Moves a message from its sender's station to the network.
     #[inline]
     pub(in crate::swarm) fn transmit<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
-        let now = engine.now();
         let entry = engine.stations.jobs.get_mut(job);
         entry.stage = Stage::OnWire;
-        let message = entry.message;
+        let Message { to, kind, bytes, .. } = entry.message;
+        self.put_on_wire(engine, job, to, kind, bytes);
+    }
+
+    /// Takes the message's fields as arguments, because reading a job that has just been written stalls the processor.
+    #[inline]
+    fn put_on_wire<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        job: JobId,
+        to: StationId,
+        kind: Kind,
+        bytes: u32,
+    ) {
+        self.traffic.count_sent(kind, bytes, engine.is_measuring());
+        if !P::IS_PLAIN && self.prefetches_receivers {
+            engine.stations.prefetch(to);
+        }
+        match self.wire.constant_delay() {
+            Some(after) if engine.has_simple_inboxes() => {
+                engine.calendar.schedule_after(after, || Event::Arrived { job });
+            }
+            _ => self.deliver_or_lose(engine, job),
+        }
+    }
+
+    #[inline(never)]
+    fn deliver_or_lose<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        let (now, message) = (engine.now(), engine.message(job));
         if let Some(log) = engine.latency.trace() {
             log.note_sent(job, now);
-        }
-        self.traffic.count_sent(&message, engine.settings.window.contains(now));
-        if !P::IS_PLAIN && self.prefetches_receivers {
-            self.traffic.prefetch_link(&message);
-            engine.stations.prefetch(message.to);
         }
         if engine.outages.get().is_some_and(|outages| outages.blocks(&message, engine.agents.count())) {
             return self.reject(engine, job);
         }
         match self.wire.delivery(sender_index(engine, &message), message.bytes) {
-            Delivery::Arrives(after) => engine.calendar.schedule(now + after, Event::Arrived { job }),
+            Delivery::Arrives(after) => engine.calendar.schedule_after(after, || Event::Arrived { job }),
             Delivery::Lost => self.reject(engine, job),
         }
     }
@@ -157,7 +179,7 @@ impl Messaging {
     }
 
     #[inline(always)]
-    fn count_delivered<P: Ports>(&mut self, engine: &Engine<P>, message: &Message) {
+    pub(in crate::swarm) fn count_delivered<P: Ports>(&mut self, engine: &Engine<P>, message: &Message) {
         self.traffic.count_delivered(message, engine.now() >= engine.settings.window.closes_at());
     }
 }

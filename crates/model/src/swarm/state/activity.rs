@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
 
 use crate::swarm::Part;
 
@@ -29,6 +29,12 @@ pub struct ActivityLog {
 }
 
 impl ActivityLog {
+    /// Hints that a segment will be added soon.
+    #[inline]
+    pub(in crate::swarm) fn prefetch_last(&self) {
+        self.segments.back().into_iter().for_each(prefetch_read);
+    }
+
     /// Records that the agent spent the time up to `until` on `part`.
     pub fn note(&mut self, until: SimTime, part: Part) {
         if until <= self.ends_at {

@@ -27,6 +27,16 @@ pub(in crate::swarm) struct Branches {
 impl Branch {
     const PARTS: [Part; 4] = [Part::StationWait, Part::StationService, Part::Wire, Part::Retry];
 
+    /// By component: its index in `PARTS`. The index of any other component is out of bounds.
+    const INDICES: [u8; Part::ALL.len()] = {
+        let (mut indices, mut index) = ([u8::MAX; Part::ALL.len()], 0);
+        while index < Branch::PARTS.len() {
+            indices[Branch::PARTS[index] as usize] = index as u8;
+            index += 1;
+        }
+        indices
+    };
+
     /// The task that opened the branch.
     #[inline]
     pub(in crate::swarm) fn parent(&self) -> TaskId {
@@ -37,10 +47,8 @@ impl Branch {
     #[inline]
     pub(in crate::swarm) fn charge(&mut self, until: SimTime, part: Part) {
         if until > self.accounted_until {
-            let index = Branch::PARTS.iter().position(|own| *own == part);
-            let index =
-                index.expect("a branch can only queue, be served, cross the network or wait for a retry");
-            self.parts_ns[index] += (until - self.accounted_until).as_ns();
+            self.parts_ns[usize::from(Branch::INDICES[part as usize])] +=
+                (until - self.accounted_until).as_ns();
             self.accounted_until = until;
         }
     }

@@ -378,6 +378,12 @@ impl Stations {
         Some((at, Event::ShareServed { station, epoch }))
     }
 
+    /// Borrows the station of an agent or gate together with the job table.
+    #[inline(always)]
+    pub(in crate::swarm) fn member(&mut self, station: StationId) -> (&mut Station, &mut Jobs) {
+        (&mut self.members[station.index()], &mut self.jobs)
+    }
+
     /// Borrows a station together with the job table.
     #[inline(always)]
     pub(super) fn server(&mut self, station: StationId) -> (ServerMut<'_>, &mut Jobs) {

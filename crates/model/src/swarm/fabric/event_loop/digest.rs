@@ -7,15 +7,19 @@ use ceiling_core::stations::JobId;
 
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Event, Ports, Task};
+use crate::swarm::{Event, Message, Ports, Task};
+
+const SERVED: u64 = 0;
+const ARRIVED: u64 = 2;
+const CODE_SHIFT: u32 = 60;
 
 /// Encodes the event that is handled next.
 #[inline(always)]
 pub(super) fn encode_event<P: Ports>(engine: &Engine<P>, event: &Event) -> u64 {
     let (code, value) = match *event {
-        Event::Served { job, .. } => (0, encode_job(engine, job)),
+        Event::Served { job, .. } => (SERVED, encode_job(engine, job)),
         Event::ShareServed { station, .. } => (1, station.0.into()),
-        Event::Arrived { job } => (2, encode_job(engine, job)),
+        Event::Arrived { job } => (ARRIVED, encode_job(engine, job)),
         Event::Resent { job } => (3, encode_job(engine, job)),
         Event::Released { task } => (4, encode_task(engine.tasks.get(task))),
         Event::OpenReleased => (5, 0),
@@ -27,7 +31,14 @@ pub(super) fn encode_event<P: Ports>(engine: &Engine<P>, event: &Event) -> u64 {
         Event::WindowOpened => (8, 0),
         Event::WindowClosed => (9, 0),
     };
-    value ^ code << 60
+    value ^ code << CODE_SHIFT
+}
+
+/// Like [`encode_event`], for the arrival of `message` or the end of its service.
+#[inline(always)]
+pub(super) fn encode_message(event: &Event, message: &Message) -> u64 {
+    let code = if matches!(event, Event::Arrived { .. }) { ARRIVED } else { SERVED };
+    message.digest_value() ^ code << CODE_SHIFT
 }
 
 /// Identifies a message by its ends, kind and length, and an execution by its task.

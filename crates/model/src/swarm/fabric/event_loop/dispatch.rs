@@ -164,7 +164,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let Fabric { engine, messaging, executor, faults, .. } = &mut self.fabric;
         let entry = engine.stations.jobs.get_mut(job);
         entry.stage = Stage::Handling;
-        let mut message = entry.message;
+        let message = entry.message;
         engine.charge(message.task, Part::Wire);
         if message.to == StationId::CLIENT {
             messaging.pass(engine, job, message);
@@ -175,12 +175,18 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         } else if !faults.get().is_some_and(|faults| faults.delays(engine, &message))
             && self.is_free(&message)
         {
-            self.demand(&mut message);
-            self.fabric.messaging.pass(&mut self.fabric.engine, job, message);
-            self.conclude(job);
+            self.pass(job, message);
         } else if self.fabric.messaging.admit(&mut self.fabric.engine, job) {
             self.begin_handling(job);
         }
+    }
+
+    /// Handles a message that costs no CPU, without queueing.
+    #[inline]
+    pub(super) fn pass(&mut self, job: JobId, mut message: Message) {
+        self.demand(&mut message);
+        self.fabric.messaging.pass(&mut self.fabric.engine, job, message);
+        self.conclude(job);
     }
 
     /// Makes the next attempt of a message, a model call or a request for a resource.
@@ -269,7 +275,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
-    fn begin(&mut self, job: JobId) {
+    pub(super) fn begin(&mut self, job: JobId) {
         let Fabric { engine, executor, .. } = &mut self.fabric;
         match engine.stage(job) {
             Stage::Handling => self.begin_handling(job),
@@ -295,20 +301,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     }
 
     /// Starts the next action for a job whose service is complete.
-    fn conclude(&mut self, job: JobId) {
+    pub(super) fn conclude(&mut self, job: JobId) {
         let Fabric { engine, messaging, .. } = &mut self.fabric;
         match engine.stage(job) {
             Stage::Sending => messaging.transmit(engine, job),
-            Stage::Handling => {
-                let message = messaging::remove(engine, job);
-                if !P::IS_PLAIN && message.kind.is_look_back() {
-                    context::on_handled(engine, messaging, message);
-                } else if message.kind.is_learning() {
-                    self.learning.on_handled(message, &mut self.fabric);
-                } else {
-                    self.coordination.on_handled(message, &mut self.fabric);
-                }
-            }
+            Stage::Handling => self.end_handling(job),
             Stage::Serving => {
                 let work = messaging::remove(engine, job);
                 if work.kind.is_learning() {
@@ -319,6 +316,20 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             }
             Stage::Executing => self.finish_execution(job),
             stage => unreachable!("a job in the stage {stage:?} is ended by its own subsystem"),
+        }
+    }
+
+    /// Passes a message that has been handled to its plane.
+    #[inline(always)]
+    pub(super) fn end_handling(&mut self, job: JobId) {
+        let Fabric { engine, messaging, .. } = &mut self.fabric;
+        let message = messaging::remove(engine, job);
+        if !P::IS_PLAIN && message.kind.is_look_back() {
+            context::on_handled(engine, messaging, message);
+        } else if message.kind.is_learning() {
+            self.learning.on_handled(message, &mut self.fabric);
+        } else {
+            self.coordination.on_handled(message, &mut self.fabric);
         }
     }
 
@@ -351,9 +362,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Whether the handling of a message costs no CPU, so that it does not queue.
     #[inline(always)]
     fn is_free(&self, message: &Message) -> bool {
-        if self.fabric.engine.is_at_gate(message.to) {
-            return true;
-        }
+        self.fabric.engine.is_at_gate(message.to) || self.is_free_for_plane(message)
+    }
+
+    #[inline(always)]
+    pub(super) fn is_free_for_plane(&self, message: &Message) -> bool {
         if !P::IS_PLAIN && message.kind.is_look_back() {
             return context::demand(&self.fabric.engine, self.fabric.costs(), message).is_zero();
         }
@@ -364,7 +377,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     }
 
     #[inline(always)]
-    fn demand(&mut self, message: &mut Message) -> SimDuration {
+    pub(super) fn demand(&mut self, message: &mut Message) -> SimDuration {
         if !P::IS_PLAIN && message.kind.is_look_back() {
             return context::demand(&self.fabric.engine, self.fabric.costs(), message);
         }

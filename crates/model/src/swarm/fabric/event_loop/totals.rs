@@ -68,8 +68,8 @@ pub(super) fn close<P: Ports>(
     if let Some(error) = engine.counters.take_error() {
         return Err(error);
     }
-    let traffic = messaging.traffic();
-    let counts = final_counts(&engine, traffic);
+    let mut traffic = messaging.into_traffic();
+    let counts = final_counts(&engine, &traffic);
     check_conservation(&counts)?;
     let (now, window) = (engine.now(), engine.settings.window);
     let until = now.min(engine.settings.drain_until);

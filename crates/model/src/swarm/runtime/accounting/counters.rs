@@ -110,12 +110,12 @@ impl Counters {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn retain(&mut self, now: SimTime, bytes: u64) {
         self.state_bytes.raise(now, bytes, self.window);
     }
 
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn discard(&mut self, now: SimTime, bytes: u64) {
         self.state_bytes.lower(now, bytes, self.window);
     }

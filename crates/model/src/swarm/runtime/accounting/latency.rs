@@ -1,6 +1,6 @@
 //! Charges each wait of a task to a latency component, so that the components add up to its latency exactly.
 
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
 use ceiling_core::stations::Visit;
 
 use super::poll_spans::PollSpans;
@@ -42,11 +42,31 @@ impl<P: Ports> LatencyAccounts<P> {
     #[inline(always)]
     pub(in crate::swarm) fn charge(&mut self, tasks: &mut Tasks, task: TaskId, until: SimTime, part: Part) {
         if !task.is_task() {
-            return self.charge_branch_or_poll(task, until, part);
+            if task.is_some() {
+                self.charge_branch_or_poll(task, until, part);
+            }
+            return;
         }
         tasks.get_mut(task).charge(until, part);
         if self.logs_charges {
             self.log_charge(task, tasks.get(task), until, part);
+        }
+    }
+
+    /// Like [`LatencyAccounts::charge`], without a call for branches and polls. For the most frequent charges only.
+    #[inline(always)]
+    pub(in crate::swarm) fn charge_inline(
+        &mut self,
+        tasks: &mut Tasks,
+        task: TaskId,
+        until: SimTime,
+        part: Part,
+    ) {
+        match task {
+            _ if task.is_task() => self.charge(tasks, task, until, part),
+            TaskId::NONE => (),
+            _ if task.is_poll() => self.polls.charge(task, until, part),
+            _ => self.branches.get_mut(task).charge(until, part),
         }
     }
 
@@ -66,9 +86,6 @@ impl<P: Ports> LatencyAccounts<P> {
 
     #[inline(never)]
     fn charge_branch_or_poll(&mut self, task: TaskId, until: SimTime, part: Part) {
-        if !task.is_some() {
-            return;
-        }
         match task.is_poll() {
             true => self.polls.charge(task, until, part),
             false => self.branches.get_mut(task).charge(until, part),
@@ -95,6 +112,18 @@ impl<P: Ports> LatencyAccounts<P> {
         if let Some(activity) = self.activities.get_mut(agent.index()) {
             activity.note(until, part);
         }
+    }
+
+    /// Hints that an activity of the agent with this index will be logged.
+    #[inline]
+    pub(in crate::swarm) fn prefetch_activity(&self, agent: usize) {
+        self.activities.get(agent).into_iter().for_each(prefetch_whole);
+    }
+
+    /// The second hint after [`LatencyAccounts::prefetch_activity`].
+    #[inline]
+    pub(in crate::swarm) fn prefetch_last_activity(&self, agent: usize) {
+        self.activities.get(agent).into_iter().for_each(ActivityLog::prefetch_last);
     }
 
     #[inline]

@@ -84,7 +84,7 @@ impl PollSpan {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn charge(&mut self, until: SimTime, part: Part) {
         if until <= self.accounted_until {
             return;
@@ -156,7 +156,7 @@ impl PollSpans {
         end.asker
     }
 
-    #[inline]
+    #[inline(always)]
     pub(in crate::swarm) fn charge(&mut self, poll: TaskId, until: SimTime, part: Part) {
         self.spans[poll.poll_index()].charge(until, part);
     }

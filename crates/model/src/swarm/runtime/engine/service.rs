@@ -26,6 +26,17 @@ impl<P: Ports> Engine<P> {
     /// Queues a job whose demand is known, and serves it at once if a core is free.
     #[inline]
     pub(in crate::swarm) fn enqueue(&mut self, station: StationId, job: JobId, demand: SimDuration) {
+        if !self.is_simple_inbox(station) {
+            return self.enqueue_anywhere(station, job, demand);
+        }
+        if self.arrive_at_inbox(station, job, demand) {
+            self.end_wait(job, Part::StationWait);
+            self.serve_at_inbox(station, job, self.message(job).kind, demand);
+        }
+    }
+
+    #[inline(never)]
+    fn enqueue_anywhere(&mut self, station: StationId, job: JobId, demand: SimDuration) {
         if self.arrive(station, job, demand) {
             self.end_wait(job, Part::StationWait);
             self.serve(job, demand);

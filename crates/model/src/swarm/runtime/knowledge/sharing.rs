@@ -1,11 +1,14 @@
 //! How outcomes enter an agent's memory, and which outcomes an agent publishes after a step.
 
-use ceiling_outcome::{Absorbed, Outcome, Policy, Signature};
+use ceiling_outcome::{Policy, Signature};
 
 use super::archive::{Archive, Emitted};
 use super::{Decision, Knowledge};
+use crate::swarm::packet_queues::{PacketQueues, Stored};
 use crate::swarm::runtime::engine::Engine;
-use crate::swarm::{AgentId, ArchiveShape, Filed, KnowledgeLaw, Packet, Ports, Recorder, TaskId, Workload};
+use crate::swarm::{
+    AgentId, ArchiveShape, Filed, KnowledgeLaw, Packet, Ports, Recorder, Task, TaskId, Workload,
+};
 
 impl Knowledge {
     pub(in crate::swarm) fn config(&self) -> &KnowledgeLaw {
@@ -61,6 +64,9 @@ impl Knowledge {
     pub(in crate::swarm) fn keep_offered<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
         let state = engine.tasks.get(task);
         let Some(agent) = state.agent().filter(|_| state.work.problem.is_some()) else { return };
+        if state.offers != Task::NO_SLOT {
+            self.memories().prefetch_hashes(agent.index());
+        }
         for index in 0.. {
             let Some(packet) = self.offered(engine.tasks.get(task)).nth(index) else { break };
             // An agent that does not store the packet can still use it for this task.
@@ -141,28 +147,22 @@ impl Knowledge {
         bytes
     }
 
+    /// The packets that the agents store, by the index of their agent.
     #[inline]
-    pub(in crate::swarm) fn prefetch_memory(&self, agent: AgentId) {
-        self.memories.prefetch(agent);
+    pub(in crate::swarm) fn memories(&self) -> &PacketQueues {
+        self.memories.queues()
     }
 
     #[inline]
-    pub(in crate::swarm) fn prefetch_copies(&self, agent: AgentId, packets: &[Packet]) {
-        self.memories.prefetch_copies(agent, packets);
-    }
-
     fn store<P: Ports>(&mut self, engine: &mut Engine<P>, agent: AgentId, packet: &Packet) -> bool {
-        if !packet.record().is_empty() && self.memories.update(agent, packet) {
-            return true;
-        }
-        match self.memories.absorb(agent, *packet, &self.config.policy) {
-            Absorbed::Copy => {
+        match self.memories.store(agent, packet) {
+            Stored::New { evicted_bytes } => engine.discard(evicted_bytes),
+            Stored::Feedback(_) => return true,
+            Stored::Copy => {
                 engine.recorder.on_copy(engine.now());
                 return false;
             }
-            Absorbed::Refused => return false,
-            Absorbed::Displaced(oldest) => engine.discard(oldest.bytes()),
-            Absorbed::Kept => (),
+            Stored::Refused => return false,
         }
         engine.retain(packet.bytes());
         report_usable(engine, agent, packet);

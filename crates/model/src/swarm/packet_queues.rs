@@ -1,0 +1,211 @@
+//! Many FIFO queues of packets, such as the memories of all agents.
+//!
+//! Each queue behaves like an [`OutcomeRouter`](ceiling_outcome::OutcomeRouter). The queues of a large swarm do not fit
+//! into a CPU cache, so they share one table of packets, and hold 10 bytes per packet instead of 40.
+
+mod ring;
+mod table;
+
+use ceiling_core::kernel::prefetch_read;
+use ceiling_outcome::{Outcome, Policy, Record, Signature};
+
+use self::ring::Ring;
+use self::table::{PacketId, PacketTable};
+use super::Packet;
+
+/// Queues with the same capacity, numbered from zero.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PacketQueues {
+    rings: Vec<Ring>,
+    table: PacketTable,
+    capacity: u32,
+    /// The maximum number of bits in which a packet's signature may differ from that of a problem to which it applies.
+    distance_max: u32,
+}
+
+/// The result of adding a packet to a queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stored {
+    /// The packet was stored. If the queue was full, its oldest packet was evicted.
+    New { evicted_bytes: u32 },
+    /// The queue has a copy, and the packet's reuse counts were merged into it. This is their increase.
+    Feedback(Record),
+    /// The queue has a copy, to which the packet adds nothing.
+    Copy,
+    /// The capacity is zero.
+    Refused,
+}
+
+impl PacketQueues {
+    /// Creates `count` empty queues with the capacity and the similarity threshold of `policy`.
+    pub(crate) fn new(count: usize, policy: &Policy) -> Self {
+        PacketQueues {
+            rings: vec![Ring::default(); count],
+            table: PacketTable::default(),
+            capacity: u32::try_from(policy.capacity).unwrap_or(u32::MAX),
+            distance_max: policy.distance_max().unwrap_or(0),
+        }
+    }
+
+    /// Adds `count` empty queues.
+    pub(crate) fn add_queues(&mut self, count: usize) {
+        self.rings.resize_with(self.rings.len() + count, Ring::default);
+    }
+
+    pub(crate) fn is_empty(&self, queue: usize) -> bool {
+        self.rings[queue].is_empty()
+    }
+
+    /// The packets of a queue, oldest first.
+    pub(crate) fn packets(&self, queue: usize) -> impl Iterator<Item = &Packet> {
+        self.rings[queue].ids().map(|id| self.table.get(id))
+    }
+
+    /// The copy of `packet` in a queue, if it has one.
+    pub(crate) fn find(&self, queue: usize, packet: &Packet) -> Option<&Packet> {
+        self.slot_of(queue, packet).map(|slot| self.table.get(self.rings[queue].id(slot)))
+    }
+
+    /// Visits all packets of a queue that are similar enough to apply to a problem, and perhaps others, in any order.
+    #[inline]
+    pub(crate) fn for_each_near(&self, queue: usize, signature: Signature, mut visit: impl FnMut(&Packet)) {
+        self.rings[queue].for_each_near(signature, self.distance_max, |id| visit(self.table.get(id)));
+    }
+
+    /// Stores a packet, or merges its reuse counts into the copy that the queue has.
+    pub(crate) fn store(&mut self, queue: usize, packet: &Packet) -> Stored {
+        if self.capacity == 0 {
+            return Stored::Refused;
+        }
+        match self.slot_of(queue, packet) {
+            Some(_) if packet.record().is_empty() => Stored::Copy,
+            Some(slot) => self.merge(queue, slot, packet.record()),
+            None => {
+                let id = self.add_to_table(packet);
+                let evicted = self.rings[queue].push(id, packet, self.capacity);
+                Stored::New { evicted_bytes: evicted.map_or(0, |id| self.table.bytes(id)) }
+            }
+        }
+    }
+
+    /// Empties a queue. Returns the length of its packets in bytes.
+    pub(crate) fn clear(&mut self, queue: usize) -> u32 {
+        std::mem::take(&mut self.rings[queue]).ids().map(|id| self.table.bytes(id)).sum()
+    }
+
+    /// Exchanges the contents of two queues.
+    pub(crate) fn swap(&mut self, one: usize, other: usize) {
+        self.rings.swap(one, other);
+    }
+
+    /// Hints that one of the other hints will follow.
+    #[inline]
+    pub(crate) fn prefetch(&self, queue: usize) {
+        self.rings.get(queue).into_iter().for_each(prefetch_read);
+    }
+
+    /// Hints that a packet will be stored soon.
+    #[inline]
+    pub(crate) fn prefetch_end(&self, queue: usize) {
+        self.rings.get(queue).into_iter().for_each(Ring::prefetch_end);
+    }
+
+    /// Hints that packets which are not the latest will be stored soon.
+    #[inline]
+    pub(crate) fn prefetch_hashes(&self, queue: usize) {
+        self.rings.get(queue).into_iter().for_each(Ring::prefetch_hashes);
+    }
+
+    /// Hints that a queue will be searched for similar packets soon.
+    #[inline]
+    pub(crate) fn prefetch_signatures(&self, queue: usize) {
+        self.rings.get(queue).into_iter().for_each(Ring::prefetch_signatures);
+    }
+
+    #[inline(always)]
+    fn slot_of(&self, queue: usize, packet: &Packet) -> Option<usize> {
+        self.rings[queue].find(packet, |id| self.table.get(id).number() == packet.number())
+    }
+
+    fn merge(&mut self, queue: usize, slot: usize, record: Record) -> Stored {
+        let known = *self.table.get(self.rings[queue].id(slot));
+        let merged = known.record().merged(record);
+        if merged == known.record() {
+            return Stored::Copy;
+        }
+        let id = self.add_to_table(&known.recording(merged));
+        self.rings[queue].set_id(slot, id);
+        Stored::Feedback(merged.since(known.record()))
+    }
+
+    #[inline(always)]
+    fn add_to_table(&mut self, packet: &Packet) -> PacketId {
+        self.table.add(packet).unwrap_or_else(|| self.collect_and_add(packet))
+    }
+
+    #[cold]
+    fn collect_and_add(&mut self, packet: &Packet) -> PacketId {
+        self.table.collect(self.rings.iter().flat_map(Ring::ids), self.rings.len());
+        self.table.add(packet).expect("the queues hold fewer than 2^28 different packets")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ceiling_core::kernel::SimTime;
+    use ceiling_core::random::mixed;
+    use ceiling_outcome::{Absorbed, OutcomeRouter};
+
+    use super::*;
+    use crate::swarm::{AgentId, Problem};
+
+    /// One of the packets that were emitted shortly before `round`, perhaps with feedback.
+    fn packet_at(round: u64) -> Packet {
+        let draw = mixed(7, round);
+        let emitted_ns = (round / 2).saturating_sub(draw % 70 * (draw >> 8 & 1));
+        let bits = mixed(8, emitted_ns) & mixed(9, emitted_ns) & mixed(10, emitted_ns);
+        let problem = Problem { id: 1, signature: Signature::from_bits(bits) };
+        let bytes = 100 + emitted_ns as u32 % 23;
+        let packet = Packet::new(AgentId(0), problem, SimTime::from_ns(emitted_ns), 0.5, true, bytes);
+        packet.recording(Record::new((draw >> 16 & 3) as u16 / 2, (draw >> 24 & 7) as u16 / 3))
+    }
+
+    fn store_in_router(router: &mut OutcomeRouter<Packet>, packet: Packet, policy: &Policy) -> Stored {
+        let feedback = router.update(packet.number(), packet.record());
+        match router.absorb(packet, policy) {
+            Absorbed::Copy if !feedback.is_empty() => Stored::Feedback(feedback),
+            Absorbed::Copy => Stored::Copy,
+            Absorbed::Refused => Stored::Refused,
+            Absorbed::Kept => Stored::New { evicted_bytes: 0 },
+            Absorbed::Displaced(oldest) => Stored::New { evicted_bytes: oldest.bytes() },
+        }
+    }
+
+    #[test]
+    fn each_queue_behaves_like_a_router_and_the_table_stays_small() {
+        for capacity in [0, 1, 5, 32, 33, 100] {
+            let policy = Policy { capacity, ..Policy::default() };
+            let mut queues = PacketQueues::new(3, &policy);
+            let mut routers = vec![OutcomeRouter::default(); 3];
+            for round in 0..20_000 {
+                let (queue, packet) = ((mixed(1, round) % 3) as usize, packet_at(round));
+                let expected = store_in_router(&mut routers[queue], packet, &policy);
+                assert_eq!(queues.store(queue, &packet), expected, "capacity {capacity}, round {round}");
+                assert!(
+                    queues.packets(queue).eq(routers[queue].packets()),
+                    "capacity {capacity}, round {round}"
+                );
+
+                let applies = |known: &&Packet| policy.score(*known, packet.signature(), 0).is_some();
+                let mut near_count = 0;
+                queues.for_each_near(queue, packet.signature(), |known| {
+                    near_count += usize::from(applies(&known))
+                });
+                assert_eq!(near_count, routers[queue].packets().filter(applies).count());
+            }
+            assert!(queues.table.slot_count() < 2_000, "{}", queues.table.slot_count());
+            assert_eq!(queues.clear(1), routers[1].packets().map(Packet::bytes).sum());
+            assert!(queues.is_empty(1));
+        }
+    }
+}
