@@ -13,6 +13,7 @@ use ceiling_study::experiment::{
     Execution, Keeping, Plan, PlanError, Portion, Searched, SweepPlan, execute, execute_portion,
     execute_sweep, missing_portions, sensitivity,
 };
+use ceiling_study::internal::search_each;
 use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
@@ -257,8 +258,8 @@ impl Study {
             let plan = Plan::new(&loaded.scenario, &topologies)?;
             let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
             indices.dedup();
-            let search = |index: &usize| study.search_topology(loaded, *index, &searched, &execution);
-            let ceilings = indices.iter().map(search).collect::<Result<_, _>>().map_err(failed)?;
+            let search = |index: usize| study.search_topology(loaded, indices[index], &searched, &execution);
+            let ceilings = search_each(&execution, indices.len(), search).map_err(failed)?;
             let mut crossovers = Vec::new();
             for metric in metrics {
                 crossovers.extend(

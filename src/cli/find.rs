@@ -17,6 +17,7 @@ use ceiling_report::report::{CeilingStudy, OutputFolder, Searched};
 use ceiling_report::session::crossovers;
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::experiment::{Execution, Keeping, Plan};
+use ceiling_study::internal::search_each;
 use ceiling_study::internal::{is_of_cost, may_deadlock};
 use clap::Args;
 
@@ -270,21 +271,20 @@ impl<'a> Search<'a> {
     ) -> Result<CeilingStudy<'a>, Failure> {
         let scenario = &self.loaded.scenario;
         let topologies = topologies(scenario, &options.question.topology)?;
-        let mut study = CeilingStudy {
-            loaded: self.loaded,
-            searched: self.searched.clone(),
-            ceilings: Vec::new(),
-            crossovers: Vec::new(),
-        };
-        for (index, topology) in topologies.iter().enumerate() {
-            let name = &scenario.topologies[*topology].name;
+        let ceilings = search_each(&self.execution, topologies.len(), |index| {
+            let name = &scenario.topologies[topologies[index]].name;
             progress.begin_search(name);
             if !options.quiet && !std::io::stderr().is_terminal() {
                 eprint(format_args!("{name}: searching, topology {} of {}", index + 1, topologies.len()));
             }
-            let row = self.input.search_topology(self.loaded, *topology, self.searched, &self.execution);
-            study.ceilings.push(row.map_err(|error| failed(&error, ""))?);
-        }
+            self.input.search_topology(self.loaded, topologies[index], self.searched, &self.execution)
+        });
+        let mut study = CeilingStudy {
+            loaded: self.loaded,
+            searched: self.searched.clone(),
+            ceilings: ceilings.map_err(|error| failed(&error, ""))?,
+            crossovers: Vec::new(),
+        };
         for metric in metrics {
             let rows = crossovers(scenario, &topologies, *metric, &self.execution);
             study.crossovers.extend(rows.map_err(|error| failed(&error, ""))?);

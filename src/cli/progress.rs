@@ -4,6 +4,7 @@ use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::thread::{self, ThreadId};
 use std::time::Duration;
 
 use ceiling_study::experiment::{Observer, Piece};
@@ -28,8 +29,15 @@ pub(super) struct Progress {
     started_ns: u64,
     time_left: Mutex<TimeLeft>,
     reported_tenths: Mutex<usize>,
-    /// The name of the current search, and its bracket so far as text.
-    search: Mutex<Option<(String, String)>>,
+    /// The latest search of each thread. The one that has advanced most recently is last.
+    searches: Mutex<Vec<Search>>,
+}
+
+struct Search {
+    thread: ThreadId,
+    name: String,
+    /// The bracket so far, as text.
+    bracket: String,
 }
 
 enum Output {
@@ -74,14 +82,16 @@ impl Progress {
             started_ns: wall_ns(),
             time_left: Mutex::new(TimeLeft::new(job_count)),
             reported_tenths: Mutex::new(0),
-            search: Mutex::new(None),
+            searches: Mutex::default(),
         }
     }
 
     /// Starts a search. The total number of runs is unknown, so no remaining time is shown.
     pub(super) fn begin_search(&self, name: &str) {
-        if let Ok(mut search) = self.search.lock() {
-            *search = Some((name.to_owned(), String::new()));
+        if let Ok(mut searches) = self.searches.lock() {
+            let thread = thread::current().id();
+            searches.retain(|search| search.thread != thread);
+            searches.push(Search { thread, name: name.to_owned(), bracket: String::new() });
         }
     }
 
@@ -92,7 +102,7 @@ impl Progress {
 
     /// Whether a search is running. If so, the total counts only the runs that have been scheduled so far.
     pub(super) fn is_searching(&self) -> bool {
-        self.search.lock().is_ok_and(|search| search.is_some())
+        self.searches.lock().is_ok_and(|searches| !searches.is_empty())
     }
 
     /// The number of runs that came from the run cache.
@@ -116,7 +126,9 @@ impl Progress {
         let elapsed_ns = self.elapsed_ns();
         let events_hz = self.events.load(Ordering::Relaxed) as f64 / (elapsed_ns as f64 / 1e9).max(1e-9);
         let speed = format!("{:.1} M events/s", events_hz / 1e6);
-        if let Some((name, bracket)) = self.search.lock().ok().and_then(|search| search.clone()) {
+        if let Ok(searches) = self.searches.lock()
+            && let Some(Search { name, bracket, .. }) = searches.last()
+        {
             return format!("{speed}, {name}{bracket}");
         }
         let left_ns = self.time_left.lock().ok().and_then(|time_left| time_left.estimate_ns(elapsed_ns));
@@ -179,10 +191,12 @@ impl Observer for Progress {
         let holds = holds_at.map(|value| format!(": holds at {value}"));
         let breaks =
             breaks_at.map(|value| format!("{} breaks at {value}", if holds.is_some() { "," } else { ":" }));
-        if let Ok(mut search) = self.search.lock()
-            && let Some((_, bracket)) = &mut *search
-        {
-            *bracket = [holds, breaks].into_iter().flatten().collect();
+        let Ok(mut searches) = self.searches.lock() else { return };
+        // The threads of `coverage` report on the search that another thread has begun.
+        let own = searches.iter().position(|search| search.thread == thread::current().id());
+        if let Some(index) = own.or(searches.len().checked_sub(1)) {
+            searches[index].bracket = [holds, breaks].into_iter().flatten().collect();
+            searches[index..].rotate_left(1);
         }
     }
 

@@ -17,6 +17,7 @@ pub mod internal {
     pub use crate::experiment::failed_work::FailedWork;
     pub use crate::experiment::judgement::*;
     pub use crate::experiment::long_quotas::LongQuotas;
+    pub use crate::experiment::pool::search_each;
     pub use crate::experiment::results::mean_resources;
     pub use crate::experiment::session_start::SessionStart;
     pub use crate::experiment::threads::each_on_threads;

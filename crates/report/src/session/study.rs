@@ -10,12 +10,13 @@ use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep, Model};
 use ceiling_study::experiment::{
     Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved, execute_sweep,
 };
+use ceiling_study::internal::search_each;
 use ceiling_tables::internal::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
 
 use super::Results;
-use crate::report::{CeilingRow, CeilingStudy, Searched, TraceRecord};
+use crate::report::{CeilingStudy, Searched, TraceRecord};
 
 /// A loaded scenario that is ready to run.
 pub struct Study {
@@ -155,10 +156,10 @@ impl Study {
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
         let loaded = self.loaded.base();
         let searched = Searched::load_of(loaded);
-        let ceiling = |topology| self.search_topology(loaded, topology, &searched, execution);
-        let ceilings: Result<Vec<CeilingRow>, ExperimentError> =
-            topologies.into_iter().map(ceiling).collect();
-        Ok(CeilingStudy { loaded, searched, ceilings: ceilings?, crossovers: Vec::new() })
+        let topologies: Vec<usize> = topologies.into_iter().collect();
+        let ceiling = |index: usize| self.search_topology(loaded, topologies[index], &searched, execution);
+        let ceilings = search_each(execution, topologies.len(), ceiling)?;
+        Ok(CeilingStudy { loaded, searched, ceilings, crossovers: Vec::new() })
     }
 
     /// Returns the study for one combination of the sweep.

@@ -5,6 +5,7 @@
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimTime, TieOrder};
+use ceiling_scenario::Model;
 use ceiling_sim::RunError;
 use rayon::prelude::*;
 
@@ -111,6 +112,29 @@ pub fn execute_replicates(
     replicates: Range<u32>,
     execution: &Execution<'_>,
 ) -> Result<Vec<CellResult>, ExperimentError> {
+    let result = |(cell, (start, mut runs)): (&Cell, (Start, Vec<RunResult>))| {
+        set_statuses(plan.scenario, *cell, start, &mut runs);
+        CellResult { cell: *cell, runs }
+    };
+    Ok(plan.cells.iter().zip(execute_singly(plan, replicates, execution)?).map(result).collect())
+}
+
+/// Executes a range of replicates of one cell.
+pub(super) fn runs_of_cell(
+    scenario: &Model,
+    cell: Cell,
+    replicates: Range<u32>,
+    execution: &Execution<'_>,
+) -> Result<Vec<RunResult>, ExperimentError> {
+    Ok(execute_replicates(&Plan { scenario, cells: vec![cell] }, replicates, execution)?.swap_remove(0).runs)
+}
+
+/// Like [`execute_replicates`], but each run keeps its own status. Returns the start and the runs of each cell.
+pub(super) fn execute_singly(
+    plan: &Plan<'_>,
+    replicates: Range<u32>,
+    execution: &Execution<'_>,
+) -> Result<Vec<(Start, Vec<RunResult>)>, ExperimentError> {
     execution.observer.on_started(&plan.pieces(replicates.clone()));
     let cache_keys = execution.keeping.map(|keeping| CacheKeys::of_resolved(plan.scenario, keeping.files));
     let plans = [(plan.clone(), cache_keys)];
@@ -121,12 +145,7 @@ pub fn execute_replicates(
         let runs = execute_work(&work, &starts, &wanted, execution)?;
         Ok(starts.into_iter().zip(runs).collect::<Vec<_>>())
     })?;
-    let done = done.map_err(|(_, error): Failed| error)?;
-    let result = |(cell, (start, mut runs)): (&Cell, (Start, Vec<RunResult>))| {
-        set_statuses(plan.scenario, *cell, start, &mut runs);
-        CellResult { cell: *cell, runs }
-    };
-    Ok(plan.cells.iter().zip(done).map(result).collect())
+    done.map_err(|(_, error): Failed| error)
 }
 
 /// Returns the start of the measurement window of each cell: the end of the scenario's warm-up, or of the one that

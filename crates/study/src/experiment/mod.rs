@@ -12,7 +12,7 @@ pub(crate) mod judgement;
 pub(crate) mod long_quotas;
 mod memory_cache;
 mod plan;
-mod pool;
+pub(crate) mod pool;
 mod portion;
 mod precise;
 pub(crate) mod results;

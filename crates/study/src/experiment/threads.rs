@@ -1,9 +1,13 @@
 //! Runs jobs in parallel that each execute their own runs, such as searches or sampled scenarios.
 
 use std::collections::BTreeMap;
+use std::panic::resume_unwind;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{io, thread};
+
+/// As much as a main thread usually has, because a job may load scenarios.
+const STACK_BYTES: usize = 8 << 20;
 
 /// Calls `act` for each index below `count` on up to `job_count` threads, and returns the results in order.
 ///
@@ -24,8 +28,12 @@ pub fn each_on_threads<T: Send>(
         }
     };
     thread::scope(|scope| {
-        let mut threads = (0..job_count.min(count)).map(|_| thread::Builder::new().spawn_scoped(scope, work));
-        threads.try_for_each(|thread| thread.map(drop))
+        let spawn = |_| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work);
+        let threads: io::Result<Vec<_>> = (0..job_count.min(count)).map(spawn).collect();
+        // An observer cancels by unwinding, and its caller may need the payload.
+        threads.map(|threads| {
+            threads.into_iter().for_each(|one| one.join().unwrap_or_else(|cause| resume_unwind(cause)))
+        })
     })?;
     Ok(done.into_inner().expect("no thread panics while holding the lock").into_values().collect())
 }

@@ -9,10 +9,11 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_scenario::{CeilingQuestion, Model};
 
-use super::evaluations::{Evaluation, runs_of_cell};
+use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
 use super::remedy::Remedy;
 use crate::experiment::deadlock::DeadlockedRuns;
+use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Doubt, Judgement, Sample, Violation, judge};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 

@@ -1,80 +1,26 @@
 //! Executes and caches the runs of a search, and tracks its event budget.
 
 use std::borrow::Cow;
-use std::ops::Range;
+use std::cell::RefCell;
 
-use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{RunStatus, RunSummary};
+use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::Model;
 
-use super::super::{Cell, Execution, ExperimentError, Plan, RunResult, execute_replicates};
-use super::check::Check;
+use super::super::{Cell, Execution, ExperimentError, RunResult};
+use super::evaluation::Evaluation;
 use super::length::{
     Length, LengthChoice, RunSize, Volume, has_common_shocks, is_mostly_uncensored, is_throttled, start_up,
 };
+use super::look_ahead::EarlyRun;
 use super::variable::Variable;
 use crate::analysis::Excess;
-use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::long_quotas::LongQuotas;
-
-/// The runs of one topology at one value of the searched variable.
-#[derive(Clone, Debug)]
-pub struct Evaluation {
-    /// The value of the searched variable, which is the agent count by default.
-    pub value: f64,
-    /// The number of agents.
-    pub agent_count: u32,
-    /// The runs, indexed by replicate.
-    pub runs: Vec<RunResult>,
-    pub(super) length: Length,
-    /// The verification of the search's result. Only the first evaluation of a search has it.
-    pub(super) check: Option<Box<Check>>,
-}
-
-impl Evaluation {
-    /// An evaluation without runs.
-    pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
-        Evaluation { value, agent_count, runs: Vec::new(), length, check: None }
-    }
-
-    /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the
-    /// scenario's.
-    pub fn closes_s(&self, scenario: &ceiling_scenario::Scenario) -> f64 {
-        let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
-        chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
-    }
-
-    pub(super) fn deadlocked(&self) -> Option<DeadlockedRuns> {
-        DeadlockedRuns::of(&self.runs)
-    }
-
-    pub(super) fn first(&self) -> &RunSummary {
-        &self.runs[0].summary
-    }
-
-    /// Returns the volume of a full-length run, extrapolated from this evaluation's runs.
-    pub(super) fn volume(&self) -> Volume {
-        let counts = || self.runs.iter().map(|run| run.summary.counts);
-        let all = Volume {
-            event_count: counts().map(|counts| counts.events as f64).sum(),
-            workflow_count: counts().map(|counts| counts.completed as f64).sum(),
-        };
-        all.scaled(1.0 / (self.length.duration_ratio * self.runs.len() as f64))
-    }
-
-    /// Returns the distances to another point in agent count and in value. Each is the ratio of the larger number to
-    /// the smaller.
-    fn distance(&self, value: f64, agent_count: u32) -> (f64, f64) {
-        let ratio = |one: f64, other: f64| if one == other { 1.0 } else { (one / other).max(other / one) };
-        (ratio(self.agent_count.into(), agent_count.into()), ratio(self.value, value))
-    }
-}
 
 /// A run is only attempted if it is expected to use at most this fraction of its event budget.
 const RUN_BUDGET_RATIO: f64 = 0.8;
 
 /// Values within this factor of each other use the same run length, so that their replicates get the same work.
-const NEIGHBOR_FACTOR_MAX: f64 = 1.15;
+pub(super) const NEIGHBOR_FACTOR_MAX: f64 = 1.15;
 
 /// The maximum number of times that the first runs at a value are repeated with a greater length.
 const RETRY_COUNT_MAX: usize = 4;
@@ -93,7 +39,7 @@ pub(super) enum Halt {
 /// The runs of a search.
 pub(super) struct Evaluations<'a> {
     pub(super) variable: &'a dyn Variable,
-    topology: usize,
+    pub(super) topology: usize,
     pub(super) execution: &'a Execution<'a>,
     event_count_max: u64,
     pub(super) event_count: std::cell::Cell<u64>,
@@ -102,6 +48,7 @@ pub(super) struct Evaluations<'a> {
     pub(super) chooses_lengths: bool,
     pub(super) long_quotas: LongQuotas,
     pub(super) probes: Vec<Evaluation>,
+    pub(super) early_runs: RefCell<Vec<EarlyRun>>,
     /// Whether probes show the same loads as longer runs. `None` until this has been tested.
     pub(super) are_probes_valid: Option<bool>,
     /// For each value: the excess coordinator load of each replicate, caused by the random placement of agents.
@@ -128,6 +75,7 @@ impl<'a> Evaluations<'a> {
             chooses_lengths: false,
             long_quotas: LongQuotas::default(),
             probes: Vec::new(),
+            early_runs: RefCell::default(),
             excesses: Vec::new(),
             sizes: Vec::new(),
         }
@@ -298,12 +246,12 @@ impl<'a> Evaluations<'a> {
         let full_event_count =
             self.volume(one.value, one.agent_count).map_or(0.0, |volume| volume.event_count);
         let expected = full_event_count * one.length.duration_ratio * replicates.len() as f64;
-        if self.event_count.get() as f64 + expected > self.event_count_max as f64 {
+        if !self.is_within_budget(expected) {
             return Err(Halt::BudgetSpent);
         }
         let cell = Cell { topology: self.topology, agent_count: one.agent_count };
         let scenario = one.length.applied(Cow::Borrowed(scenario));
-        let runs = runs_of_cell(&scenario, cell, replicates, self.execution).map_err(Halt::Failed)?;
+        let runs = self.execute(&scenario, one.value, cell, replicates).map_err(Halt::Failed)?;
         self.event_count
             .update(|count| count + runs.iter().map(|run| run.summary.counts.events).sum::<u64>());
         Ok(runs)
@@ -312,8 +260,12 @@ impl<'a> Evaluations<'a> {
     /// Returns `true` if the remaining budget allows `run_count` more runs at a measured value.
     pub(super) fn affords(&self, value: f64, run_count: f64) -> bool {
         let known = self.done.iter().find(|one| one.value == value);
-        let expected = known.map_or(0.0, |one| run_count * one.first().counts.events as f64);
-        self.event_count.get() as f64 + expected <= self.event_count_max as f64
+        self.is_within_budget(known.map_or(0.0, |one| run_count * one.first().counts.events as f64))
+    }
+
+    /// Returns `true` unless this many more events are known to exceed the budget.
+    pub(super) fn is_within_budget(&self, event_count: f64) -> bool {
+        event_count.is_nan() || self.event_count.get() as f64 + event_count <= self.event_count_max as f64
     }
 
     /// The length of runs at a value.
@@ -323,7 +275,7 @@ impl<'a> Evaluations<'a> {
     }
 
     /// Returns the run length that is fixed for the whole search, or else that of a neighboring value.
-    fn settled_length(&self, value: f64, agent_count: u32) -> Option<Length> {
+    pub(super) fn settled_length(&self, value: f64, agent_count: u32) -> Option<Length> {
         let neighbor = nearest(self.not_overloaded(), value, agent_count).filter(|one| {
             let (size_ratio, value_ratio) = one.distance(value, agent_count);
             size_ratio.max(value_ratio) <= NEIGHBOR_FACTOR_MAX
@@ -365,17 +317,6 @@ impl<'a> Evaluations<'a> {
         };
         Some(self.variable.grown(nearest.volume(), growth))
     }
-}
-
-/// Executes a range of replicates of one cell.
-pub(super) fn runs_of_cell(
-    scenario: &Model,
-    cell: Cell,
-    replicates: Range<u32>,
-    execution: &Execution<'_>,
-) -> Result<Vec<RunResult>, ExperimentError> {
-    let cells = execute_replicates(&Plan { scenario, cells: vec![cell] }, replicates, execution)?;
-    Ok(cells.into_iter().flat_map(|cell| cell.runs).collect())
 }
 
 /// Returns the evaluation that is nearest in agent count, breaking ties by value.

@@ -8,7 +8,8 @@ use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::super::{Cell, Execution, ExperimentError, fullest_resource};
 use super::bracket::{bracket_at_ends, bracket_from_above};
-use super::evaluations::{Evaluation, Evaluations, Halt};
+use super::evaluation::Evaluation;
+use super::evaluations::{Evaluations, Halt};
 use super::failure_limit::with_failure_limit;
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::length::BIAS_MAX;
@@ -326,6 +327,26 @@ mod tests {
             found.broke_first.map(|first| first.to_string()),
             Some("busiest resource <= 80 %".to_owned())
         );
+    }
+
+    /// With runs of two million events, the search takes the slope from smaller swarms, and looks ahead with two threads.
+    #[test]
+    fn the_ceiling_of_a_large_hub_matches_theory_with_any_number_of_threads() {
+        let scenario = hubs(&["topology.near.coordination.hub.cores=4000", "ceiling.agents_max=200000"]);
+        let truth =
+            closed_form_ceiling(&scenario, &scenario.topologies[0], &scenario.ceiling).expect("it has one");
+        let [one, two] = [1, 2].map(|job_count| {
+            let execution = Execution { job_count, ..SINGLE_THREADED };
+            find_ceiling(&scenario, 0, &scenario.ceiling, &execution)
+                .unwrap_or_else(|error| panic!("{error}"))
+        });
+        assert_eq!((&one.per_replicate, one.event_count), (&two.per_replicate, two.event_count));
+        assert!(
+            one.estimate.is_some_and(|found| (found.mean / truth - 1.0).abs() < 0.005),
+            "{:?}",
+            one.estimate
+        );
+        assert!(one.evaluations.iter().any(|runs| (runs.value / truth - 0.25).abs() < 0.01));
     }
 
     /// At light load, the hub's utilization is N S ÷ (Z + S), which reaches 1 at N = 32.2.

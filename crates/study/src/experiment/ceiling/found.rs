@@ -6,7 +6,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::super::RunResult;
-use super::evaluations::Evaluation;
+use super::evaluation::Evaluation;
 use super::remedy::Remedy;
 use crate::analysis::{Estimate, ScalabilityLaw};
 use crate::experiment::FailedWork;

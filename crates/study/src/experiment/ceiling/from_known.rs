@@ -6,11 +6,12 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limited, Model};
 
 use super::super::{Cell, Execution, ExperimentError, RunResult};
-use super::evaluations::{Evaluation, runs_of_cell};
+use super::evaluation::Evaluation;
 use super::find::{find_ceiling, search, sizes};
 use super::found::{Criterion, FoundCeiling};
 use super::variable::Size;
 use crate::analysis::{Estimate, relative_change};
+use crate::experiment::execute::runs_of_cell;
 
 /// The effect of a scenario change on a known ceiling.
 #[derive(Clone, Debug)]

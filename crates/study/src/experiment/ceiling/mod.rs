@@ -10,6 +10,7 @@
 mod bracket;
 mod check;
 mod crossover;
+mod evaluation;
 mod evaluations;
 mod failure_limit;
 mod find;
@@ -18,6 +19,7 @@ mod fixtures;
 mod found;
 mod from_known;
 mod length;
+mod look_ahead;
 mod objective;
 mod probe;
 mod recorded;
@@ -29,7 +31,7 @@ mod variable;
 mod varied;
 
 pub use crossover::{FoundCrossover, find_crossover};
-pub use evaluations::Evaluation;
+pub use evaluation::Evaluation;
 pub use find::{find_ceiling, find_ceiling_and_law, find_enough_agents};
 pub use found::{Criterion, Ending, FoundCeiling, SizeVerdict};
 pub use from_known::{FoundBeside, find_ceiling_beside};

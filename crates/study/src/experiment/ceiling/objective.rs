@@ -55,6 +55,10 @@ pub(super) trait Objective {
     /// Returns the scores of the first `replicate_count` replicates at a value, running any that are missing.
     fn evaluate(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt>;
 
+    /// Announces the numbers of replicates that will be evaluated next at several values, and a value at which more are
+    /// likely. It changes only the speed.
+    fn look_ahead(&mut self, _wanted: &[(f64, u32)], _spare: Option<f64>) {}
+
     /// Measures a value with a very short run, if that is enough to step toward the crossing.
     fn probe(&mut self, _: f64) -> Result<Option<Measurement>, Halt> {
         Ok(None)
@@ -63,6 +67,11 @@ pub(super) trait Objective {
     /// Returns the measurement of an earlier probe at a value, without running anything.
     fn probed(&mut self, _: f64) -> Option<Measurement> {
         None
+    }
+
+    /// Whether a value within 5 % of this one has been evaluated.
+    fn has_runs_near(&self, _: f64) -> bool {
+        false
     }
 
     /// Returns how precisely one run at a value measures the limited metrics.
@@ -133,6 +142,10 @@ impl Objective for Criteria<'_> {
         self.measurement(value, &runs)
     }
 
+    fn look_ahead(&mut self, wanted: &[(f64, u32)], spare: Option<f64>) {
+        self.evaluations.look_ahead(wanted, spare);
+    }
+
     fn probe(&mut self, value: f64) -> Result<Option<Measurement>, Halt> {
         if !self.is_linear() {
             return Ok(None);
@@ -144,6 +157,10 @@ impl Objective for Criteria<'_> {
     fn probed(&mut self, value: f64) -> Option<Measurement> {
         let run = self.evaluations.probed(value)?.clone();
         self.measurement(value, &[run]).ok()
+    }
+
+    fn has_runs_near(&self, value: f64) -> bool {
+        self.evaluations.done.iter().any(|one| (one.value / value - 1.0).abs() <= 0.05)
     }
 
     fn run_size(&self, value: f64) -> RunSize {

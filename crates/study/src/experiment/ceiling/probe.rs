@@ -4,7 +4,8 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Model;
 
 use super::super::RunResult;
-use super::evaluations::{Evaluation, Evaluations, Halt};
+use super::evaluation::Evaluation;
+use super::evaluations::{Evaluations, Halt};
 use super::length::{LONG_EVENT_COUNT, Length, has_constant_work, is_mostly_uncensored, is_throttled};
 
 /// The warm-up and the window of a probe, in mean latencies.

@@ -2,7 +2,7 @@
 
 use ceiling_scenario::Model;
 
-use super::evaluations::Evaluation;
+use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
 use crate::analysis::sampling::SamplingError;
 use crate::experiment::{fullest_resource, pooled_estimate};

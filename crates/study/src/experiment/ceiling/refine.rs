@@ -33,6 +33,8 @@ pub(super) struct Crossing {
     /// The value near the crossing at which all replicates were measured, if only a few were measured at the three
     /// design values.
     pub(super) anchor: Option<f64>,
+    /// Whether the design is a quarter, half and all of the estimate. Only the first replicate is measured at all three.
+    pub(super) is_proportional: bool,
     /// Whether the latencies at any of these values were lower bounds.
     pub(super) is_censored: bool,
     /// Whether the crossing is within or near the measured values. Otherwise it is an extrapolation.
@@ -94,17 +96,62 @@ pub(super) fn locate_by_anchor(
     bracket: Ends,
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
-    let Some(first) =
-        locate(objective, range, bracket, full_count(replicate_count))?.filter(|one| one.is_within)
-    else {
+    let first = locate(objective, range, bracket, full_count(replicate_count))?.filter(|one| one.is_within);
+    first.map_or(Ok(None), |first| {
+        anchored(objective, range, first, bracket.breaks > bracket.holds, replicate_count)
+    })
+}
+
+/// Like [`locate_by_anchor`], but takes the slope from runs at a quarter and at half of the estimate, which together cost
+/// less than one at the estimate. Returns `None` unless the three lie on a line, and the resource is not saturated.
+pub(super) fn locate_by_proportion(
+    objective: &mut dyn Objective,
+    range: Range,
+    bracket: Ends,
+    replicate_count: u32,
+) -> Result<Option<Crossing>, Halt> {
+    let around = estimate(objective, range, bracket)?;
+    let design = [0.25, 0.5, 1.0].map(|factor| range.nearest(factor * around));
+    if design[0] <= range.min {
+        return Ok(None);
+    }
+    objective.look_ahead(&[2, 1, 0].map(|index| (design[index], 1)), Some(design[2]));
+    let whole = objective.evaluate(design[2], 1)?;
+    if whole.is_over_budget || whole.is_saturated {
+        return Ok(None);
+    }
+    let half = objective.evaluate(design[1], 1)?;
+    let measurements = [objective.evaluate(design[0], 1)?, half, whole];
+    let is_usable = |crossing: &Crossing| {
+        let scores =
+            measurements.each_ref().map(|one| one.scores[crossing.limit].as_deref().map_or(f64::NAN, mean));
+        let slope = |from: usize| (scores[from + 1] - scores[from]) / (design[from + 1] - design[from]);
+        (slope(0) / slope(1) - 1.0).abs() <= BEND_RATIO_MAX
+            && (mean(&crossing.per_replicate) / design[2] - 1.0).abs() <= ANCHOR_RATIO_MAX
+    };
+    let Some(first) = first_crossing(&measurements, design, None, true).filter(is_usable) else {
         return Ok(None);
     };
+    anchored(objective, range, Crossing { is_proportional: true, ..first }, true, replicate_count)
+}
+
+/// The relative difference of the two slopes up to which three values count as lying on a line. The crossing is within
+/// `ANCHOR_RATIO_MAX` of the anchor, so a slope that is wrong by this much moves it by at most 0.3 %.
+const BEND_RATIO_MAX: f64 = 0.1;
+
+/// Measures all replicates at one value near a first crossing.
+fn anchored(
+    objective: &mut dyn Objective,
+    range: Range,
+    first: Crossing,
+    is_rising: bool,
+    replicate_count: u32,
+) -> Result<Option<Crossing>, Halt> {
     let found = mean(&first.per_replicate);
     let nearest = nearest(first.design, found);
     let is_near = (nearest - found).abs() <= NEAR_RATIO_MAX * found;
     let anchor = Some(if is_near { nearest } else { range.nearest(found) });
-    let crossing =
-        measure(objective, &Crossing { anchor, ..first }, bracket.breaks > bracket.holds, replicate_count)?;
+    let crossing = measure(objective, &Crossing { anchor, ..first }, is_rising, replicate_count)?;
     Ok(crossing.filter(|one| one.is_within))
 }
 
@@ -131,9 +178,10 @@ pub(super) fn measure(
     is_rising: bool,
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
-    let Crossing { design, anchor, .. } = *known;
+    let Crossing { design, anchor, is_proportional, .. } = *known;
     let least = if anchor.is_some() { 1 } else { FULL_COUNT_MIN.min(replicate_count) };
-    let measurements = measure_design(objective, design, full_count(replicate_count).max(least))?;
+    let full_count = if is_proportional { 1 } else { full_count(replicate_count).max(least) };
+    let measurements = measure_design(objective, design, full_count)?;
     if measurements.iter().any(|measurement| measurement.is_over_budget) {
         return Ok(None);
     }
@@ -146,7 +194,7 @@ pub(super) fn measure(
             Some(anchor) => (found - anchor).abs() <= ANCHOR_RATIO_MAX * found,
             None => crossing.is_within,
         };
-        Crossing { anchor, is_within, ..crossing }
+        Crossing { anchor, is_proportional, is_within, ..crossing }
     }))
 }
 
@@ -161,6 +209,7 @@ fn measure_design(
     design: Design,
     replicate_count: u32,
 ) -> Result<Vec<Measurement>, Halt> {
+    objective.look_ahead(&design.map(|value| (value, replicate_count)), Some(design[1]));
     let mut measurements = Vec::with_capacity(design.len());
     for value in design {
         // If the first run exceeds its budget, the other replicates would too.
@@ -203,7 +252,18 @@ fn first_crossing(
         let per_replicate = curves.crossings()?;
         let is_within = curves.reaches(mean(&per_replicate));
         let is_passed = mean(scores_by_value[if is_rising { 0 } else { 2 }]) > 0.0;
-        Some((is_passed, Crossing { limit, per_replicate, design, anchor: None, is_censored, is_within }))
+        Some((
+            is_passed,
+            Crossing {
+                limit,
+                per_replicate,
+                design,
+                anchor: None,
+                is_proportional: false,
+                is_censored,
+                is_within,
+            },
+        ))
     });
     // Prefer a limit that is already violated before the design values, then the earliest crossing among them, then the
     // nearest extrapolation.

@@ -3,8 +3,8 @@
 use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::Model;
 
-use super::evaluations::runs_of_cell;
 use crate::experiment::deadlock::DeadlockedRuns;
+use crate::experiment::execute::runs_of_cell;
 use crate::experiment::{Cell, Execution, ExperimentError};
 
 /// The minimum number of runs that confirm a remedy.

@@ -9,7 +9,7 @@ use super::evaluations::Halt;
 use super::found::Ending;
 use super::length::RunSize;
 use super::objective::{Objective, mean};
-use super::refine::{Crossing, locate, locate_by_anchor, measure};
+use super::refine::{Crossing, locate, locate_by_anchor, locate_by_proportion, measure};
 use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
 use crate::analysis::{Estimate, relative_change};
@@ -118,11 +118,17 @@ impl<'g> Search<'g> {
     pub(super) fn measure_around(&mut self) {
         let Some(estimate) = self.crossed.as_ref().and_then(Crossed::estimate) else { return };
         let is_large = self.objective.run_size(self.range.nearest(estimate.mean)) == RunSize::Large;
-        for factor in AROUND {
+        let replicates_at = |factor: f64| {
             let value = self.range.nearest(factor * estimate.mean);
             let replicate_count = if is_large && factor > AROUND[0] { 1 } else { AROUND_REPLICATES };
-            let is_wanted = value < self.range.max && !(is_large && factor > 2.0);
-            if is_wanted && self.objective.evaluate(value, replicate_count).is_err() {
+            let is_known = is_large && self.objective.has_runs_near(value);
+            (value < self.range.max && !(is_large && factor > 2.0) && !is_known)
+                .then_some((value, replicate_count))
+        };
+        let wanted: Vec<(f64, u32)> = AROUND.into_iter().filter_map(replicates_at).collect();
+        self.objective.look_ahead(&wanted, None);
+        for (value, replicate_count) in wanted {
+            if self.objective.evaluate(value, replicate_count).is_err() {
                 break;
             }
         }
@@ -258,6 +264,14 @@ impl<'g> Search<'g> {
     fn locate_utilization(&mut self, bracket: Ends) -> Result<Option<Crossing>, Halt> {
         let size = self.objective.run_size(bracket.holds.max(bracket.breaks));
         let replicate_count = self.block_replicates(size);
+        if size == RunSize::Large
+            && bracket.breaks > bracket.holds
+            && self.references.is_empty()
+            && let Some(crossing) =
+                locate_by_proportion(self.objective, self.range, bracket, replicate_count)?
+        {
+            return Ok(Some(crossing));
+        }
         if size > RunSize::Small
             && let Some(crossing) = locate_by_anchor(self.objective, self.range, bracket, replicate_count)?
         {
@@ -307,7 +321,8 @@ impl<'g> Search<'g> {
         };
         let (count, excess) = (crossing.per_replicate.len() as f64, half_width / (self.precision * mean));
         let is_known = count >= f64::from(2 * BLOCK_REPLICATES) && self.references.is_empty();
-        is_known && !self.objective.affords(crossing.design[1], count * (excess * excess / 2.0 - 1.0))
+        let value = crossing.design[if crossing.is_proportional { 2 } else { 1 }];
+        is_known && !self.objective.affords(value, count * (excess * excess / 2.0 - 1.0))
     }
 
     /// Adds replicates until the crossing of stability is precise enough.

@@ -1,0 +1,62 @@
+//! The runs of a search at one value.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::RunSummary;
+
+use super::check::Check;
+use super::length::{Length, Volume};
+use crate::experiment::RunResult;
+use crate::experiment::deadlock::DeadlockedRuns;
+
+/// The runs of one topology at one value of the searched variable.
+#[derive(Clone, Debug)]
+pub struct Evaluation {
+    /// The value of the searched variable, which is the agent count by default.
+    pub value: f64,
+    /// The number of agents.
+    pub agent_count: u32,
+    /// The runs, indexed by replicate.
+    pub runs: Vec<RunResult>,
+    pub(super) length: Length,
+    /// The verification of the search's result. Only the first evaluation of a search has it.
+    pub(super) check: Option<Box<Check>>,
+}
+
+impl Evaluation {
+    /// An evaluation without runs.
+    pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
+        Evaluation { value, agent_count, runs: Vec::new(), length, check: None }
+    }
+
+    /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the
+    /// scenario's.
+    pub fn closes_s(&self, scenario: &ceiling_scenario::Scenario) -> f64 {
+        let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
+        chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
+    }
+
+    pub(super) fn deadlocked(&self) -> Option<DeadlockedRuns> {
+        DeadlockedRuns::of(&self.runs)
+    }
+
+    pub(super) fn first(&self) -> &RunSummary {
+        &self.runs[0].summary
+    }
+
+    /// Returns the volume of a full-length run, extrapolated from this evaluation's runs.
+    pub(super) fn volume(&self) -> Volume {
+        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let all = Volume {
+            event_count: counts().map(|counts| counts.events as f64).sum(),
+            workflow_count: counts().map(|counts| counts.completed as f64).sum(),
+        };
+        all.scaled(1.0 / (self.length.duration_ratio * self.runs.len() as f64))
+    }
+
+    /// Returns the distances to another point in agent count and in value. Each is the ratio of the larger number to
+    /// the smaller.
+    pub(super) fn distance(&self, value: f64, agent_count: u32) -> (f64, f64) {
+        let ratio = |one: f64, other: f64| if one == other { 1.0 } else { (one / other).max(other / one) };
+        (ratio(self.agent_count.into(), agent_count.into()), ratio(self.value, value))
+    }
+}
