@@ -36,15 +36,30 @@ def count(ceiling: str, scenario: str, options: list[str]) -> int:
     """Return the number of instructions that one replicate takes."""
     with tempfile.TemporaryDirectory() as directory:
         profile = Path(directory, "callgrind.out")
-        callgrind = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}", f"--toggle-collect={SIMULATION}"]
-        cell = ["cell", "--plan", str(ROOT / scenario), "--index", "0", "--out", str(Path(directory, "cells"))]
+        callgrind = [
+            "valgrind",
+            "--tool=callgrind",
+            f"--callgrind-out-file={profile}",
+            f"--toggle-collect={SIMULATION}",
+        ]
+        cell = [
+            "cell",
+            "--plan",
+            str(ROOT / scenario),
+            "--index",
+            "0",
+            "--out",
+            str(Path(directory, "cells")),
+        ]
         command = [*callgrind, ceiling, *cell, "--replicates", "1", "--jobs", "1", *options]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             sys.exit(f"error: the run of {scenario} failed:\n{done.stderr}")
         total = re.search(r"^totals: (\d+)", profile.read_text(errors="replace"), re.MULTILINE)
     if total is None or int(total[1]) == 0:
-        sys.exit(f"error: no instruction was counted; {ceiling} needs a function {SIMULATION}, and its symbols")
+        sys.exit(
+            f"error: no instruction was counted; {ceiling} needs a function {SIMULATION}, and its symbols"
+        )
     return int(total[1])
 
 

@@ -29,11 +29,11 @@ const BYTES_PER_BODY: f64 = 750.0;
 const BYTES_PER_SESSION: f64 = 150.0;
 /// A message in flight or in an inbox.
 const BYTES_PER_MESSAGE: f64 = 200.0;
-/// An outcome that any agent remembers.
-const BYTES_PER_OUTCOME: f64 = 50.0;
-/// The place for an outcome in an agent's memory. A memory starts with `MEMORY_SLOTS_MIN` places, and doubles them.
-const BYTES_PER_MEMORY_SLOT: f64 = 12.0;
-const MEMORY_SLOTS_MIN: f64 = 32.0;
+/// A stored copy of an outcome. Large memories share the copies that they store at about the same time.
+const BYTES_PER_OUTCOME: f64 = 48.0;
+/// A large memory has at least this capacity. It starts with as many slots, and doubles them.
+const LARGE_MEMORY_SLOTS_MIN: f64 = 32.0;
+const BYTES_PER_MEMORY_SLOT: f64 = 11.0;
 
 /// Address space ÷ resident memory, for tables that are in use.
 const ADDRESS_RATIO: f64 = 1.3;
@@ -218,17 +218,21 @@ impl Run<'_> {
     fn learning_bytes(&self) -> f64 {
         let Some(knowledge) = &self.scenario.knowledge else { return 0.0 };
         let (agents, capacity) = (f64::from(self.agent_count), knowledge.policy.capacity as f64);
-        // The number of agents that store each new outcome, and the number of messages in flight.
-        let (copies, messages) = match self.topology.learning {
-            LearningChoice::None(_) => (1.0, 0.0),
-            LearningChoice::OutcomeRouting(_) => (32.0, 12.0 * self.active_tasks()),
-            LearningChoice::Broadcast(_) | LearningChoice::Gossip(_) => (agents, 2.0 * agents),
-            _ => (3.0, self.active_tasks()),
+        // The number of agents that store each new outcome, the copies that large memories keep of it, and the number
+        // of messages in flight.
+        let (holders, shared_copies, messages) = match self.topology.learning {
+            LearningChoice::None(_) => (1.0, 1.0, 0.0),
+            LearningChoice::OutcomeRouting(_) => (32.0, 1.0, 12.0 * self.active_tasks()),
+            LearningChoice::Broadcast(_) => (agents, 1.0, 2.0 * agents),
+            LearningChoice::Gossip(_) => (agents, agents, 2.0 * agents),
+            _ => (3.0, 3.0, self.active_tasks()),
         };
-        let outcomes = self.solved_steps().min(agents * capacity);
-        let slots = (self.solved_steps() * copies * 1.5).min(agents * capacity);
-        outcomes * BYTES_PER_OUTCOME
-            + slots.max(outcomes.min(agents) * MEMORY_SLOTS_MIN) * BYTES_PER_MEMORY_SLOT
+        let stored = |copies: f64| (self.solved_steps() * copies).min(agents * capacity);
+        let slots = stored(1.5 * holders).max(stored(holders).min(agents) * LARGE_MEMORY_SLOTS_MIN);
+        let (copies, slots) =
+            if capacity < LARGE_MEMORY_SLOTS_MIN { (holders, 0.0) } else { (shared_copies, slots) };
+        stored(copies) * BYTES_PER_OUTCOME
+            + slots * BYTES_PER_MEMORY_SLOT
             + messages.min(self.in_flight_max()) * BYTES_PER_MESSAGE
     }
 

@@ -24,6 +24,7 @@ const BYTES_PER_TIMELINE: u64 = 24_000;
 /// Address space of the program itself, and of each thread's stack and allocator arena.
 const PROGRAM_ADDRESS_BYTES: u64 = 100 << 20;
 const THREAD_ADDRESS_BYTES: u64 = 66 << 20;
+const SEARCH_THREAD_ADDRESS_BYTES: u64 = 72 << 20;
 
 /// The memory limits of this process, in bytes; `u64::MAX` where there is none.
 #[derive(Clone, Copy, Debug)]
@@ -149,8 +150,13 @@ impl Capacity {
         agent_count: u32,
     ) -> Result<Capacity, Failure> {
         let limits = Limits::detect();
+        // With more than one run at a time, each topology may be searched on a thread of its own.
+        let search_bytes = if topologies.len() > 1 { SEARCH_THREAD_ADDRESS_BYTES } else { 0 };
         topologies.iter().try_fold(Capacity(usize::MAX), |Capacity(count), &topology| {
-            Ok(Capacity(count.min(limits.check(loaded, Cell { topology, agent_count }, 0)?)))
+            limits.check(loaded, Cell { topology, agent_count }, 0)?;
+            let run = Footprint::of(loaded, topology, agent_count);
+            let run = Footprint { address_space: run.address_space + search_bytes, ..run };
+            Ok(Capacity(count.min(limits.concurrent_runs(run, 0).max(1))))
         })
     }
 

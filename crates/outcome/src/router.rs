@@ -1,6 +1,6 @@
 //! A first-in, first-out store for the outcomes of one agent.
 //!
-//! A simulation holds a million routers, so a router is only a queue, and its methods take the policy as an argument. A
+//! A simulation may hold a million routers, so a router is only a queue, and its methods take the policy as an argument. A
 //! query scans all stored outcomes. For more than a few hundred, use [`super::OutcomeIndex`], which gives the same
 //! results.
 

@@ -7,6 +7,8 @@ mod difference;
 mod election_record;
 #[cfg(test)]
 mod event_order_tests;
+#[cfg(test)]
+mod inbox_tests;
 mod latency_record;
 mod learning_recorder;
 mod measurements;

@@ -17,7 +17,7 @@ use super::time::{SimDuration, SimTime};
 const HINT_DISTANCE: usize = 20;
 /// The caller gets the second hint this many pops in advance, when the data prefetched at the first hint has arrived.
 const LAST_HINT_DISTANCE: usize = 12;
-/// The number of events with one delay from which on they get hints.
+/// The minimum length of a lane for prefetch hints.
 const HINTED_LANE_LEN_MIN: usize = 128;
 
 const _: () = assert!(LAST_HINT_DISTANCE < HINT_DISTANCE && HINT_DISTANCE < FORESIGHT);

@@ -73,7 +73,7 @@ impl<E: Copy> Lane<E> {
         self.pushed_count.wrapping_sub(self.forgotten_count)
     }
 
-    /// Doubles a full buffer. Each event is then in two slots, one of which is its place in the larger ring.
+    /// Doubles a full buffer. Each event is then in two slots, one of which is its slot in the larger ring.
     #[cold]
     fn grow(&mut self, filler: Scheduled<E>) {
         match self.slots.is_empty() {

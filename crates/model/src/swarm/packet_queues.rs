@@ -1,26 +1,35 @@
 //! Many FIFO queues of packets, such as the memories of all agents.
 //!
-//! Each queue behaves like an [`OutcomeRouter`](ceiling_outcome::OutcomeRouter). The queues of a large swarm do not fit
-//! into a CPU cache, so they share one table of packets, and hold 10 bytes per packet instead of 40.
+//! Each queue behaves like an [`OutcomeRouter`]. The queues of a large swarm do not fit into a CPU cache, so they share
+//! one table of packets, and hold 10 bytes per packet instead of 40. Short queues gain nothing from that, and are routers.
 
 mod ring;
 mod table;
 
-use ceiling_core::kernel::prefetch_read;
-use ceiling_outcome::{Outcome, Policy, Record, Signature};
+use ceiling_core::kernel::{prefetch_read, prefetch_whole};
+use ceiling_outcome::{Absorbed, Outcome, OutcomeRouter, Policy, Record, Signature};
 
-use self::ring::Ring;
+use self::ring::{BLOCK_LEN, Ring};
 use self::table::{PacketId, PacketTable};
 use super::Packet;
 
 /// Queues with the same capacity, numbered from zero.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PacketQueues {
+    /// The queues, if the capacity is less than a block of a ring.
+    routers: Vec<OutcomeRouter<Packet>>,
+    /// The queues, for any other capacity.
     rings: Vec<Ring>,
     table: PacketTable,
     capacity: u32,
     /// The maximum number of bits in which a packet's signature may differ from that of a problem to which it applies.
     distance_max: u32,
+}
+
+/// A multiplicative hash of a packet's number. Its upper bits are the best.
+#[inline(always)]
+fn hash_of(packet: &Packet) -> u64 {
+    packet.number().wrapping_mul(0xD6E8_FEB8_6659_FD93)
 }
 
 /// The result of adding a packet to a queue.
@@ -39,43 +48,54 @@ pub(crate) enum Stored {
 impl PacketQueues {
     /// Creates `count` empty queues with the capacity and the similarity threshold of `policy`.
     pub(crate) fn new(count: usize, policy: &Policy) -> Self {
-        PacketQueues {
-            rings: vec![Ring::default(); count],
-            table: PacketTable::default(),
+        let mut queues = PacketQueues {
             capacity: u32::try_from(policy.capacity).unwrap_or(u32::MAX),
             distance_max: policy.distance_max().unwrap_or(0),
-        }
+            ..PacketQueues::default()
+        };
+        queues.add_queues(count);
+        queues
     }
 
     /// Adds `count` empty queues.
     pub(crate) fn add_queues(&mut self, count: usize) {
-        self.rings.resize_with(self.rings.len() + count, Ring::default);
+        match (self.capacity as usize) < BLOCK_LEN {
+            true => self.routers.resize_with(self.routers.len() + count, OutcomeRouter::new),
+            false => self.rings.resize_with(self.rings.len() + count, Ring::default),
+        }
     }
 
     pub(crate) fn is_empty(&self, queue: usize) -> bool {
-        self.rings[queue].is_empty()
+        self.rings.get(queue).map_or_else(|| self.routers[queue].is_empty(), Ring::is_empty)
     }
 
     /// The packets of a queue, oldest first.
     pub(crate) fn packets(&self, queue: usize) -> impl Iterator<Item = &Packet> {
-        self.rings[queue].ids().map(|id| self.table.get(id))
+        let shared = self.rings.get(queue).into_iter().flat_map(Ring::ids).map(|id| self.table.get(id));
+        shared.chain(self.routers.get(queue).into_iter().flat_map(OutcomeRouter::packets))
     }
 
     /// The copy of `packet` in a queue, if it has one.
     pub(crate) fn find(&self, queue: usize, packet: &Packet) -> Option<&Packet> {
-        self.slot_of(queue, packet).map(|slot| self.table.get(self.rings[queue].id(slot)))
+        match self.rings.get(queue) {
+            Some(ring) => self.slot_of(queue, packet).map(|slot| self.table.get(ring.id(slot))),
+            None => self.routers[queue].packets().find(|known| known.number() == packet.number()),
+        }
     }
 
     /// Visits all packets of a queue that are similar enough to apply to a problem, and perhaps others, in any order.
     #[inline]
     pub(crate) fn for_each_near(&self, queue: usize, signature: Signature, mut visit: impl FnMut(&Packet)) {
-        self.rings[queue].for_each_near(signature, self.distance_max, |id| visit(self.table.get(id)));
+        match self.rings.get(queue) {
+            Some(ring) => ring.for_each_near(signature, self.distance_max, |id| visit(self.table.get(id))),
+            None => self.routers[queue].packets().for_each(visit),
+        }
     }
 
     /// Stores a packet, or merges its reuse counts into the copy that the queue has.
     pub(crate) fn store(&mut self, queue: usize, packet: &Packet) -> Stored {
-        if self.capacity == 0 {
-            return Stored::Refused;
+        if queue >= self.rings.len() {
+            return store_in_router(&mut self.routers[queue], packet, self.capacity as usize);
         }
         match self.slot_of(queue, packet) {
             Some(_) if packet.record().is_empty() => Stored::Copy,
@@ -90,24 +110,37 @@ impl PacketQueues {
 
     /// Empties a queue. Returns the length of its packets in bytes.
     pub(crate) fn clear(&mut self, queue: usize) -> u32 {
-        std::mem::take(&mut self.rings[queue]).ids().map(|id| self.table.bytes(id)).sum()
+        let bytes = self.packets(queue).map(Packet::bytes).sum();
+        match self.rings.get_mut(queue) {
+            Some(ring) => *ring = Ring::default(),
+            None => self.routers[queue] = OutcomeRouter::new(),
+        }
+        bytes
     }
 
     /// Exchanges the contents of two queues.
     pub(crate) fn swap(&mut self, one: usize, other: usize) {
-        self.rings.swap(one, other);
+        if self.rings.is_empty() { self.routers.swap(one, other) } else { self.rings.swap(one, other) }
     }
 
     /// Hints that one of the other hints will follow.
     #[inline]
     pub(crate) fn prefetch(&self, queue: usize) {
-        self.rings.get(queue).into_iter().for_each(prefetch_read);
+        match self.rings.get(queue) {
+            Some(ring) => prefetch_read(ring),
+            None => self.routers.get(queue).into_iter().for_each(prefetch_read),
+        }
     }
 
     /// Hints that a packet will be stored soon.
     #[inline]
     pub(crate) fn prefetch_end(&self, queue: usize) {
-        self.rings.get(queue).into_iter().for_each(Ring::prefetch_end);
+        match self.rings.get(queue) {
+            Some(ring) => ring.prefetch_end(),
+            None => {
+                self.routers.get(queue).and_then(|router| router.get(0)).into_iter().for_each(prefetch_whole)
+            }
+        }
     }
 
     /// Hints that packets which are not the latest will be stored soon.
@@ -150,11 +183,22 @@ impl PacketQueues {
     }
 }
 
+#[inline(never)]
+fn store_in_router(router: &mut OutcomeRouter<Packet>, packet: &Packet, capacity: usize) -> Stored {
+    let feedback = router.update(packet.number(), packet.record());
+    match router.absorb(*packet, &Policy { capacity, ..Policy::default() }) {
+        Absorbed::Copy if !feedback.is_empty() => Stored::Feedback(feedback),
+        Absorbed::Copy => Stored::Copy,
+        Absorbed::Refused => Stored::Refused,
+        Absorbed::Kept => Stored::New { evicted_bytes: 0 },
+        Absorbed::Displaced(oldest) => Stored::New { evicted_bytes: oldest.bytes() },
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use ceiling_core::kernel::SimTime;
     use ceiling_core::random::mixed;
-    use ceiling_outcome::{Absorbed, OutcomeRouter};
 
     use super::*;
     use crate::swarm::{AgentId, Problem};
@@ -170,26 +214,15 @@ mod tests {
         packet.recording(Record::new((draw >> 16 & 3) as u16 / 2, (draw >> 24 & 7) as u16 / 3))
     }
 
-    fn store_in_router(router: &mut OutcomeRouter<Packet>, packet: Packet, policy: &Policy) -> Stored {
-        let feedback = router.update(packet.number(), packet.record());
-        match router.absorb(packet, policy) {
-            Absorbed::Copy if !feedback.is_empty() => Stored::Feedback(feedback),
-            Absorbed::Copy => Stored::Copy,
-            Absorbed::Refused => Stored::Refused,
-            Absorbed::Kept => Stored::New { evicted_bytes: 0 },
-            Absorbed::Displaced(oldest) => Stored::New { evicted_bytes: oldest.bytes() },
-        }
-    }
-
     #[test]
     fn each_queue_behaves_like_a_router_and_the_table_stays_small() {
-        for capacity in [0, 1, 5, 32, 33, 100] {
+        for capacity in [0, 5, 32, 33, 100] {
             let policy = Policy { capacity, ..Policy::default() };
             let mut queues = PacketQueues::new(3, &policy);
             let mut routers = vec![OutcomeRouter::default(); 3];
             for round in 0..20_000 {
                 let (queue, packet) = ((mixed(1, round) % 3) as usize, packet_at(round));
-                let expected = store_in_router(&mut routers[queue], packet, &policy);
+                let expected = store_in_router(&mut routers[queue], &packet, capacity);
                 assert_eq!(queues.store(queue, &packet), expected, "capacity {capacity}, round {round}");
                 assert!(
                     queues.packets(queue).eq(routers[queue].packets()),

@@ -116,7 +116,7 @@ pub fn execute_replicates(
         set_statuses(plan.scenario, *cell, start, &mut runs);
         CellResult { cell: *cell, runs }
     };
-    Ok(plan.cells.iter().zip(execute_singly(plan, replicates, execution)?).map(result).collect())
+    Ok(plan.cells.iter().zip(execute_unassessed(plan, replicates, execution)?).map(result).collect())
 }
 
 /// Executes a range of replicates of one cell.
@@ -129,8 +129,9 @@ pub(super) fn runs_of_cell(
     Ok(execute_replicates(&Plan { scenario, cells: vec![cell] }, replicates, execution)?.swap_remove(0).runs)
 }
 
-/// Like [`execute_replicates`], but each run keeps its own status. Returns the start and the runs of each cell.
-pub(super) fn execute_singly(
+/// Runs the given replicates of every cell, without deciding from all of a cell's runs whether it is overloaded. Returns
+/// the start and the runs of each cell.
+pub(super) fn execute_unassessed(
     plan: &Plan<'_>,
     replicates: Range<u32>,
     execution: &Execution<'_>,

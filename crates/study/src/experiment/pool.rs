@@ -1,8 +1,8 @@
 //! The thread pool that executes runs. Searches that run at the same time share one pool.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use rayon::{ThreadPool, ThreadPoolBuildError, ThreadPoolBuilder};
 
@@ -16,14 +16,18 @@ struct SharedPool {
 }
 
 thread_local! {
-    /// The pool that executes the runs of this thread, if it shares one.
+    /// The pool that executes the runs of this thread's search, if it shares one.
     static SHARED: RefCell<Option<Arc<SharedPool>>> = const { RefCell::new(None) };
+    /// Whether this thread belongs to a pool.
+    static IS_IN_POOL: Cell<bool> = const { Cell::new(false) };
 }
 
-/// WebAssembly has no threads.
-const HAS_THREADS: bool = cfg!(not(target_family = "wasm"));
+/// The number of threads that can execute runs. WebAssembly has only one.
+pub(super) fn thread_count(execution: &Execution<'_>) -> usize {
+    if cfg!(target_family = "wasm") { 1 } else { execution.job_count }
+}
 
-/// Runs `work` in the pool that this thread shares, or else in a new pool of `job_count` threads.
+/// Runs `work` in the pool that this thread belongs to or shares, or else in a new pool of `job_count` threads.
 ///
 /// # Errors
 /// Returns an error if the threads cannot be started.
@@ -31,32 +35,42 @@ pub(super) fn in_pool<Done: Send>(
     job_count: usize,
     work: impl FnOnce() -> Done + Send,
 ) -> Result<Done, ThreadPoolBuildError> {
-    Ok(if HAS_THREADS { shared_or_new(job_count)?.pool.install(work) } else { work() })
+    if cfg!(target_family = "wasm") || IS_IN_POOL.get() {
+        return Ok(work());
+    }
+    Ok(match SHARED.with_borrow(Clone::clone) {
+        Some(shared) => shared.pool.install(work),
+        None => new_pool(job_count)?.install(work),
+    })
 }
 
 /// Calls `search` for each index below `count`, and returns the results in order. Several searches run at once, so that
 /// one that waits for a single run leaves no thread idle. Together they execute at most `job_count` runs at a time.
 ///
 /// # Errors
-/// Returns the error of the first search that fails. No search starts after a failure.
+/// Returns the error of the failed search with the lowest index. No search with a higher index starts after it fails.
 pub fn search_each<T: Send>(
     execution: &Execution<'_>,
     count: usize,
     search: impl Fn(usize) -> Result<T, ExperimentError> + Sync,
 ) -> Result<Vec<T>, ExperimentError> {
-    let has_failed = AtomicBool::new(false);
-    let results = each_in_one_pool(execution.job_count, count, |index| {
-        if has_failed.load(Ordering::Relaxed) {
-            return None;
-        }
-        let shared = SHARED.with_borrow(Clone::clone);
-        shared.iter().for_each(|shared| _ = shared.search_count.fetch_add(1, Ordering::Relaxed));
-        let found = search(index);
-        shared.iter().for_each(|shared| _ = shared.search_count.fetch_sub(1, Ordering::Relaxed));
-        has_failed.fetch_or(found.is_err(), Ordering::Relaxed);
-        Some(found)
-    })?;
-    results.into_iter().flatten().collect()
+    let one_by_one = || (0..count).map(&search).collect();
+    if thread_count(execution).min(count) <= 1 {
+        return one_by_one();
+    }
+    let shared =
+        Arc::new(SharedPool { pool: new_pool(execution.job_count)?, search_count: AtomicUsize::new(0) });
+    let first_failed = AtomicUsize::new(usize::MAX);
+    let results = each_on_threads(execution.job_count, count, |index| {
+        (index < first_failed.load(Ordering::Relaxed)).then(|| {
+            SHARED.set(Some(Arc::clone(&shared)));
+            shared.search_count.fetch_add(1, Ordering::Relaxed);
+            let found = search(index);
+            shared.search_count.fetch_sub(1, Ordering::Relaxed);
+            found.inspect_err(|_| _ = first_failed.fetch_min(index, Ordering::Relaxed))
+        })
+    });
+    results.map_or_else(|_| one_by_one(), |results| results.into_iter().flatten().collect())
 }
 
 /// Whether other searches can use the threads that this one leaves idle.
@@ -66,28 +80,6 @@ pub(super) fn has_other_searches() -> bool {
     })
 }
 
-/// Calls `act` for each index below `count` on up to `job_count` threads, whose runs share one pool.
-pub(super) fn each_in_one_pool<T: Send>(
-    job_count: usize,
-    count: usize,
-    act: impl Fn(usize) -> T + Sync,
-) -> Result<Vec<T>, ThreadPoolBuildError> {
-    if !HAS_THREADS || job_count <= 1 {
-        return Ok((0..count).map(act).collect());
-    }
-    let shared = shared_or_new(job_count)?;
-    let done = each_on_threads(job_count, count, |index| {
-        SHARED.set(Some(Arc::clone(&shared)));
-        act(index)
-    });
-    // Without further threads, this one does all the work.
-    Ok(done.unwrap_or_else(|_| (0..count).map(act).collect()))
-}
-
-fn shared_or_new(job_count: usize) -> Result<Arc<SharedPool>, ThreadPoolBuildError> {
-    if let Some(shared) = SHARED.with_borrow(Clone::clone) {
-        return Ok(shared);
-    }
-    let pool = ThreadPoolBuilder::new().num_threads(job_count).build()?;
-    Ok(Arc::new(SharedPool { pool, search_count: AtomicUsize::new(0) }))
+fn new_pool(job_count: usize) -> Result<ThreadPool, ThreadPoolBuildError> {
+    ThreadPoolBuilder::new().num_threads(job_count).start_handler(|_| IS_IN_POOL.set(true)).build()
 }

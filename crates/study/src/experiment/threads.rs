@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{io, thread};
 
-/// As much as a main thread usually has, because a job may load scenarios.
+/// The stack size of a thread. It equals that of a typical main thread, because a job may load scenarios.
 const STACK_BYTES: usize = 8 << 20;
 
 /// Calls `act` for each index below `count` on up to `job_count` threads, and returns the results in order.
@@ -29,11 +29,12 @@ pub fn each_on_threads<T: Send>(
     };
     thread::scope(|scope| {
         let spawn = |_| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work);
-        let threads: io::Result<Vec<_>> = (0..job_count.min(count)).map(spawn).collect();
+        let mut spawned = (0..job_count.min(count)).map(spawn);
+        // The threads that start do the work of any that cannot.
+        let threads: Vec<_> = spawned.next().transpose()?.into_iter().chain(spawned.flatten()).collect();
         // An observer cancels by unwinding, and its caller may need the payload.
-        threads.map(|threads| {
-            threads.into_iter().for_each(|one| one.join().unwrap_or_else(|cause| resume_unwind(cause)))
-        })
+        threads.into_iter().for_each(|one| one.join().unwrap_or_else(|cause| resume_unwind(cause)));
+        io::Result::Ok(())
     })?;
     Ok(done.into_inner().expect("no thread panics while holding the lock").into_values().collect())
 }

@@ -5,6 +5,7 @@ use ceiling_outcome::{Outcome, Signature};
 use multiversion::multiversion;
 use wide::i16x8;
 
+use super::hash_of;
 use super::table::PacketId;
 use crate::swarm::Packet;
 
@@ -21,7 +22,7 @@ pub(super) struct Ring {
 }
 
 /// The number of slots that are compared at once.
-const BLOCK_LEN: usize = 32;
+pub(super) const BLOCK_LEN: usize = 32;
 
 #[derive(Clone, Copy, Debug, Default)]
 #[repr(C, align(64))]
@@ -61,7 +62,7 @@ impl Ring {
             self.grow(capacity);
         }
         let (block, index) = (&mut self.blocks[slot / BLOCK_LEN], slot % BLOCK_LEN);
-        (block.hashes[index], block.signatures[index]) = (hash(packet.number()), folded(packet.signature()));
+        (block.hashes[index], block.signatures[index]) = (hash(packet), folded(packet.signature()));
         let evicted = Some(std::mem::replace(&mut block.ids[index], id)).filter(|_| self.len == capacity);
         self.len += u32::from(self.len < capacity);
         self.next = if self.next + 1 == capacity { 0 } else { self.next + 1 };
@@ -77,7 +78,7 @@ impl Ring {
         }
         // Copies tend to arrive close together, so the search begins with the newest block.
         let newest = self.next.checked_sub(1).unwrap_or(self.len - 1) as usize / BLOCK_LEN;
-        let (hash, used_count) = (hash(packet.number()), (self.len as usize).div_ceil(BLOCK_LEN));
+        let (hash, used_count) = (hash(packet), (self.len as usize).div_ceil(BLOCK_LEN));
         let mut index = newest;
         for _ in 0..used_count {
             let block = &self.blocks[index];
@@ -158,8 +159,8 @@ impl Ring {
 const PREFETCHED_BLOCK_COUNT: usize = 8;
 
 #[inline(always)]
-fn hash(number: u64) -> i16 {
-    (number.wrapping_mul(0xD6E8_FEB8_6659_FD93) >> 48) as i16
+fn hash(packet: &Packet) -> i16 {
+    (hash_of(packet) >> 48) as i16
 }
 
 /// The two halves of a signature, combined by xor. Two folded signatures differ in no more bits than the signatures do.

@@ -1,7 +1,6 @@
 //! The packets that the queues refer to.
 
-use ceiling_outcome::Outcome;
-
+use super::hash_of;
 use crate::swarm::Packet;
 
 /// The slot of a packet in the lower bits, and the position of its length in `PacketTable::lengths` in the upper ones.
@@ -72,8 +71,7 @@ impl PacketTable {
     /// Returns the id of `packet`, and adds it unless it was added recently. Returns `None` if a collection is due.
     #[inline(always)]
     pub(super) fn add(&mut self, packet: &Packet) -> Option<PacketId> {
-        let hash =
-            (packet.number().wrapping_mul(0xD6E8_FEB8_6659_FD93) >> (u64::BITS - RECENT_BITS)) as usize;
+        let hash = (hash_of(packet) >> (u64::BITS - RECENT_BITS)) as usize;
         if self.packets.get(self.recent[hash].slot()) != Some(packet) {
             self.recent[hash] = self.add_new(packet)?;
         }

@@ -47,7 +47,8 @@ impl Branch {
     #[inline]
     pub(in crate::swarm) fn charge(&mut self, until: SimTime, part: Part) {
         if until > self.accounted_until {
-            self.parts_ns[usize::from(Branch::INDICES[part as usize])] +=
+            let part_ns = self.parts_ns.get_mut(usize::from(Branch::INDICES[part as usize]));
+            *part_ns.expect("a branch can only queue, be served, cross the network or wait for a retry") +=
                 (until - self.accounted_until).as_ns();
             self.accounted_until = until;
         }

@@ -7,10 +7,11 @@ use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::super::results::values_above_zero;
 use super::super::{Execution, ExperimentError};
+use super::crossed::Crossed;
 use super::evaluations::{Evaluations, Halt};
 use super::found::Ending;
 use super::objective::{Broken, Measurement, Objective, VALUE_MIN};
-use super::search::{Crossed, Search};
+use super::search::Search;
 use super::variable::{Range, Size};
 use crate::analysis::Estimate;
 

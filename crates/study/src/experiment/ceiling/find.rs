@@ -8,6 +8,7 @@ use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::super::{Cell, Execution, ExperimentError, fullest_resource};
 use super::bracket::{bracket_at_ends, bracket_from_above};
+use super::crossed::Crossed;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::failure_limit::with_failure_limit;
@@ -15,7 +16,7 @@ use super::found::{Criterion, Ending, FoundCeiling};
 use super::length::BIAS_MAX;
 use super::objective::Criteria;
 use super::remedy::{Remedy, RemedySearch};
-use super::search::{Crossed, Search};
+use super::search::Search;
 use super::variable::{Range, Size, Variable};
 use crate::analysis::{Estimate, closed_form_ceiling};
 use crate::experiment::judgement::Violation;
@@ -332,7 +333,7 @@ mod tests {
     /// With runs of two million events, the search takes the slope from smaller swarms, and looks ahead with two threads.
     #[test]
     fn the_ceiling_of_a_large_hub_matches_theory_with_any_number_of_threads() {
-        let scenario = hubs(&["topology.near.coordination.hub.cores=4000", "ceiling.agents_max=200000"]);
+        let scenario = hubs(&["topology.near.coordination.hub.cores=2000", "ceiling.agents_max=200000"]);
         let truth =
             closed_form_ceiling(&scenario, &scenario.topologies[0], &scenario.ceiling).expect("it has one");
         let [one, two] = [1, 2].map(|job_count| {

@@ -8,13 +8,14 @@ use std::ops::Range;
 
 use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::{Horizon, Model};
+use rayon::prelude::*;
 
 use super::bracket::BRIEF_REPLICATES;
 use super::evaluations::{Evaluations, NEIGHBOR_FACTOR_MAX};
 use super::length::Length;
 use crate::experiment::cell_status::set_statuses;
-use crate::experiment::execute::execute_singly;
-use crate::experiment::pool::{each_in_one_pool, has_other_searches};
+use crate::experiment::execute::execute_unassessed;
+use crate::experiment::pool::{has_other_searches, in_pool, thread_count};
 use crate::experiment::start::Start;
 use crate::experiment::{Cell, Execution, ExperimentError, Plan, RunResult};
 
@@ -28,7 +29,7 @@ pub(super) struct EarlyRun {
     run: RunResult,
 }
 
-/// Everything in which the runs of one search differ, except the replicate.
+/// The inputs that identify a run within a search, apart from its replicate.
 #[derive(Clone, Copy, PartialEq)]
 struct Setting {
     value: f64,
@@ -58,7 +59,7 @@ impl<'a> Evaluations<'a> {
     /// Executes the missing runs of several values at once. `wanted` has the number of replicates for each value.
     /// Threads that would be idle execute further replicates at `spare`.
     pub(super) fn look_ahead(&mut self, wanted: &[(f64, u32)], spare: Option<f64>) {
-        let job_count = self.execution.job_count;
+        let job_count = thread_count(self.execution);
         if job_count <= 1 {
             return;
         }
@@ -88,6 +89,7 @@ impl<'a> Evaluations<'a> {
                 return;
             }
             all.iter_mut().for_each(|one| one.replicates.start += 1);
+            all.retain(|one| !one.replicates.is_empty());
         }
         self.execute_early(&all, |one| one.replicates.clone());
     }
@@ -111,7 +113,7 @@ impl<'a> Evaluations<'a> {
             runs.push(one.run);
         }
         if !replicates.is_empty() {
-            let (own_start, rest) = singly(scenario, cell, replicates, self.execution)?;
+            let (own_start, rest) = unassessed_runs(scenario, cell, replicates, self.execution)?;
             start = Some(own_start);
             runs.extend(rest);
         }
@@ -158,10 +160,10 @@ impl<'a> Evaluations<'a> {
         replicates: impl Fn(&Expected<'_>) -> Range<u32> + Sync,
     ) -> bool {
         let execution = self.execution;
-        let execute = |index: usize| {
-            singly(&all[index].scenario, all[index].setting.cell, replicates(&all[index]), execution)
-        };
-        let Ok(done) = each_in_one_pool(execution.job_count, all.len(), execute) else { return false };
+        let execute =
+            |one: &Expected<'_>| unassessed_runs(&one.scenario, one.setting.cell, replicates(one), execution);
+        let execute_all = || all.par_iter().with_max_len(1).map(execute).collect::<Vec<_>>();
+        let Ok(done) = in_pool(execution.job_count, execute_all) else { return false };
         let mut is_within_budget = true;
         for (one, done) in all.iter().zip(done) {
             let Ok((start, runs)) = done else { return false };
@@ -174,11 +176,11 @@ impl<'a> Evaluations<'a> {
 }
 
 /// Executes a range of replicates of one cell. Each run keeps its own status.
-fn singly(
+fn unassessed_runs(
     scenario: &Model,
     cell: Cell,
     replicates: Range<u32>,
     execution: &Execution<'_>,
 ) -> Result<(Start, Vec<RunResult>), ExperimentError> {
-    Ok(execute_singly(&Plan { scenario, cells: vec![cell] }, replicates, execution)?.swap_remove(0))
+    Ok(execute_unassessed(&Plan { scenario, cells: vec![cell] }, replicates, execution)?.swap_remove(0))
 }

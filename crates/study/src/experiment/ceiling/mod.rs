@@ -9,6 +9,7 @@
 
 mod bracket;
 mod check;
+mod crossed;
 mod crossover;
 mod evaluation;
 mod evaluations;

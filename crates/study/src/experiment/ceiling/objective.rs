@@ -69,11 +69,6 @@ pub(super) trait Objective {
         None
     }
 
-    /// Whether a value within 5 % of this one has been evaluated.
-    fn has_runs_near(&self, _: f64) -> bool {
-        false
-    }
-
     /// Returns how precisely one run at a value measures the limited metrics.
     fn run_size(&self, _: f64) -> RunSize {
         RunSize::Small
@@ -157,10 +152,6 @@ impl Objective for Criteria<'_> {
     fn probed(&mut self, value: f64) -> Option<Measurement> {
         let run = self.evaluations.probed(value)?.clone();
         self.measurement(value, &[run]).ok()
-    }
-
-    fn has_runs_near(&self, value: f64) -> bool {
-        self.evaluations.done.iter().any(|one| (one.value / value - 1.0).abs() <= 0.05)
     }
 
     fn run_size(&self, value: f64) -> RunSize {

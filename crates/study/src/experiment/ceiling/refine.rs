@@ -41,6 +41,15 @@ pub(super) struct Crossing {
     pub(super) is_within: bool,
 }
 
+impl Crossing {
+    /// How far the crossing moves if the slope is wrong by `BEND_RATIO_MAX`. It is zero if the slope was measured at the
+    /// crossing.
+    pub(super) fn slope_error(&self) -> f64 {
+        let anchor = self.anchor.filter(|_| self.is_proportional);
+        anchor.map_or(0.0, |anchor| BEND_RATIO_MAX * (mean(&self.per_replicate) - anchor).abs())
+    }
+}
+
 /// Three values around an estimate; `None` if the range has fewer.
 pub(super) fn design(range: Range, around: f64, spread_ratio: f64) -> Option<Design> {
     let step = around * spread_ratio;
@@ -135,8 +144,7 @@ pub(super) fn locate_by_proportion(
     anchored(objective, range, Crossing { is_proportional: true, ..first }, true, replicate_count)
 }
 
-/// The relative difference of the two slopes up to which three values count as lying on a line. The crossing is within
-/// `ANCHOR_RATIO_MAX` of the anchor, so a slope that is wrong by this much moves it by at most 0.3 %.
+/// The relative difference of the two slopes up to which three values count as lying on a line.
 const BEND_RATIO_MAX: f64 = 0.1;
 
 /// Measures all replicates at one value near a first crossing.

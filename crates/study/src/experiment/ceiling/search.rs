@@ -5,6 +5,7 @@ use super::bracket::{
     BRIEF_REPLICATES, Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_far,
     is_narrow, narrow,
 };
+use super::crossed::Crossed;
 use super::evaluations::Halt;
 use super::found::Ending;
 use super::length::RunSize;
@@ -24,8 +25,14 @@ const AROUND: [f64; 5] = [0.125, 0.25, 0.5, 2.0, 4.0];
 /// is skipped, and the others get one.
 const AROUND_REPLICATES: u32 = 2;
 
+/// An extra agent count is skipped if the slope was measured within this relative distance of it.
+const SAME_VALUE_RATIO: f64 = 0.05;
+
 /// The relative width to which the boundary of deadlocks is bracketed, unless the values are whole.
 const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
+
+/// A search for a finer precision measures the slope at the crossing, and not at smaller values.
+const PROPORTIONAL_PRECISION_MIN: f64 = 0.01;
 
 /// The state of a search in progress.
 pub(super) struct Search<'g> {
@@ -34,49 +41,14 @@ pub(super) struct Search<'g> {
     precision: f64,
     /// The crossings of the same replicates in another scenario. If set, only the change from them has to be precise.
     pub(super) references: Vec<f64>,
+    /// The values at which [`locate_by_proportion`] has measured the slope of the current result.
+    slope_values: Vec<f64>,
     /// The current result.
     pub(super) crossed: Option<Crossed>,
     /// The value nearest to the crossing at which all criteria hold.
     pub(super) holds_at: Option<f64>,
     /// The value nearest to the crossing at which a criterion is violated.
     pub(super) breaks_at: Option<f64>,
-}
-
-/// The criterion that is violated first, and its crossing.
-pub(super) struct Crossed {
-    /// The index of the limit, or `None` for the stability criterion.
-    pub(super) limit: Option<usize>,
-    /// Where each replicate crosses it; empty if that could not be measured.
-    pub(super) per_replicate: Vec<f64>,
-    /// Whether any run near the crossing had unfinished tasks.
-    pub(super) is_censored: bool,
-    /// The discretization error of the mean, which the variance between replicates does not capture.
-    pub(super) resolution: f64,
-}
-
-impl Crossed {
-    /// Creates the result for a violated criterion whose crossing could not be measured.
-    fn without_values(limit: Option<usize>) -> Crossed {
-        Crossed { limit, per_replicate: Vec::new(), is_censored: false, resolution: 0.0 }
-    }
-
-    /// Where the crossing is, with an interval that is widened by the resolution.
-    pub(super) fn estimate(&self) -> Option<Estimate> {
-        let estimate = Estimate::of(&self.per_replicate)?;
-        let half_width = estimate.half_width.map(|half_width| half_width + self.resolution);
-        Some(Estimate { half_width, ..estimate })
-    }
-
-    /// Returns the ending if the search can stop, or `None` if more replicates can still narrow the interval.
-    fn ending(&self, precision: f64) -> Option<Ending> {
-        let Estimate { mean, half_width, .. } = self.estimate()?;
-        let (half_width, target) = (half_width?, precision * mean.abs());
-        if half_width <= target {
-            return Some(Ending::Precise);
-        }
-        let is_coarse = self.resolution > target / 2.0 && half_width <= 2.0 * self.resolution;
-        is_coarse.then_some(Ending::WholeNumbers)
-    }
 }
 
 impl<'g> Search<'g> {
@@ -86,6 +58,7 @@ impl<'g> Search<'g> {
             range,
             precision,
             references: Vec::new(),
+            slope_values: Vec::new(),
             crossed: None,
             holds_at: None,
             breaks_at: None,
@@ -121,7 +94,8 @@ impl<'g> Search<'g> {
         let replicates_at = |factor: f64| {
             let value = self.range.nearest(factor * estimate.mean);
             let replicate_count = if is_large && factor > AROUND[0] { 1 } else { AROUND_REPLICATES };
-            let is_known = is_large && self.objective.has_runs_near(value);
+            let is_known =
+                self.slope_values.iter().any(|known| (known / value - 1.0).abs() <= SAME_VALUE_RATIO);
             (value < self.range.max && !(is_large && factor > 2.0) && !is_known)
                 .then_some((value, replicate_count))
         };
@@ -267,6 +241,7 @@ impl<'g> Search<'g> {
         if size == RunSize::Large
             && bracket.breaks > bracket.holds
             && self.references.is_empty()
+            && self.precision >= PROPORTIONAL_PRECISION_MIN
             && let Some(crossing) =
                 locate_by_proportion(self.objective, self.range, bracket, replicate_count)?
         {
@@ -345,7 +320,9 @@ impl<'g> Search<'g> {
     }
 
     fn note(&mut self, crossing: Crossing) {
-        let Crossing { limit, per_replicate, is_censored, design, .. } = crossing;
+        let resolution = crossing.slope_error();
+        let Crossing { limit, per_replicate, is_censored, design, is_proportional, .. } = crossing;
+        self.slope_values = if is_proportional { design.to_vec() } else { Vec::new() };
         // A single run may have put an end of the bracket on the wrong side.
         let found = mean(&per_replicate);
         let (lower, upper) = match self.holds_at < self.breaks_at {
@@ -358,7 +335,7 @@ impl<'g> Search<'g> {
         if *upper < Some(found) {
             *upper = design.into_iter().find(|value| *value >= found).or(*upper);
         }
-        self.crossed = Some(Crossed { limit: Some(limit), per_replicate, is_censored, resolution: 0.0 });
+        self.crossed = Some(Crossed { limit: Some(limit), per_replicate, is_censored, resolution });
     }
 
     fn current_ending(&self) -> Option<Ending> {

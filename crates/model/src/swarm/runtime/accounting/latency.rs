@@ -65,8 +65,7 @@ impl<P: Ports> LatencyAccounts<P> {
         match task {
             _ if task.is_task() => self.charge(tasks, task, until, part),
             TaskId::NONE => (),
-            _ if task.is_poll() => self.polls.charge(task, until, part),
-            _ => self.branches.get_mut(task).charge(until, part),
+            _ => self.charge_branch_or_poll_inline(task, until, part),
         }
     }
 
@@ -86,6 +85,11 @@ impl<P: Ports> LatencyAccounts<P> {
 
     #[inline(never)]
     fn charge_branch_or_poll(&mut self, task: TaskId, until: SimTime, part: Part) {
+        self.charge_branch_or_poll_inline(task, until, part);
+    }
+
+    #[inline(always)]
+    fn charge_branch_or_poll_inline(&mut self, task: TaskId, until: SimTime, part: Part) {
         match task.is_poll() {
             true => self.polls.charge(task, until, part),
             false => self.branches.get_mut(task).charge(until, part),

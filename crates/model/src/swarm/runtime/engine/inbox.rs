@@ -29,7 +29,7 @@ impl<P: Ports> Engine<P> {
         self.latency.charge_inline(&mut self.tasks, task, self.calendar.now(), Part::Wire);
     }
 
-    /// Like [`Engine::arrive`].
+    /// Adds a job to an inbox. Returns whether the inbox is idle, so that the caller must start the service.
     #[inline(always)]
     pub(in crate::swarm) fn arrive_at_inbox(
         &mut self,
@@ -43,7 +43,7 @@ impl<P: Ports> Engine<P> {
         station.arrive(now, job, jobs, window) == Admission::Begins
     }
 
-    /// Like [`Engine::serve`], for a job of this `kind`.
+    /// Starts the service of a job of this `kind`, and schedules its end.
     #[inline(always)]
     pub(in crate::swarm) fn serve_at_inbox(
         &mut self,
@@ -59,7 +59,7 @@ impl<P: Ports> Engine<P> {
         self.calendar.schedule_after(demand, || Event::Served { station: inbox, job });
     }
 
-    /// Like [`Engine::depart`].
+    /// Ends the service of a job. The inbox stays busy until [`Engine::free_inbox`].
     #[inline(always)]
     pub(in crate::swarm) fn depart_from_inbox(&mut self, inbox: StationId, job: JobId) {
         let (now, window) = (self.now(), self.stations.window);
@@ -71,7 +71,7 @@ impl<P: Ports> Engine<P> {
         self.latency.charge_inline(&mut self.tasks, task, now, Part::StationService);
     }
 
-    /// Like [`Engine::free_core`].
+    /// Frees an inbox after a departure. Returns the next job, whose service the caller must start.
     #[inline(always)]
     pub(in crate::swarm) fn free_inbox(&mut self, inbox: StationId) -> Option<JobId> {
         let (station, jobs) = self.stations.member(inbox);
