@@ -1,7 +1,7 @@
 """Counts the instructions of three simulations with callgrind, and fails if one has risen by more than 5 %.
 
-Usage: python3 benches/instructions/count.py CEILING [--update]. It needs valgrind. The counts in baseline.json are those
-of `target/debug/ceiling` as `tests/all` builds it, in which the simulator is optimized.
+Usage: python3 benches/instructions/count.py CEILING [--update]. It needs valgrind. The counts in baseline.json are
+those of `target/debug/ceiling` as `tests/all` builds it, in which the simulator is optimized.
 """
 
 import argparse
@@ -65,7 +65,8 @@ def count(ceiling: str, scenario: str, options: list[str]) -> int:
 
 def toolchain() -> str:
     """Describe the compiler and the processor, on which the counts depend."""
-    version = subprocess.run(["rustc", "--version"], capture_output=True, text=True, check=True).stdout
+    command = [shutil.which("rustc") or "rustc", "--version"]
+    version = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     return f"rustc {version.split()[1]} on {platform.machine()}"
 
 

@@ -138,7 +138,7 @@ impl PacketQueues {
         match self.rings.get(queue) {
             Some(ring) => ring.prefetch_end(),
             None => {
-                self.routers.get(queue).and_then(|router| router.get(0)).into_iter().for_each(prefetch_whole)
+                self.routers.get(queue).and_then(|router| router.get(0)).into_iter().for_each(prefetch_whole);
             }
         }
     }
@@ -237,7 +237,7 @@ mod tests {
                 assert_eq!(near_count, routers[queue].packets().filter(applies).count());
             }
             assert!(queues.table.slot_count() < 2_000, "{}", queues.table.slot_count());
-            assert_eq!(queues.clear(1), routers[1].packets().map(Packet::bytes).sum());
+            assert_eq!(queues.clear(1), routers[1].packets().map(Packet::bytes).sum::<u32>());
             assert!(queues.is_empty(1));
         }
     }
