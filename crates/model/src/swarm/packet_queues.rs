@@ -232,7 +232,7 @@ mod tests {
                 let applies = |known: &&Packet| policy.score(*known, packet.signature(), 0).is_some();
                 let mut near_count = 0;
                 queues.for_each_near(queue, packet.signature(), |known| {
-                    near_count += usize::from(applies(&known))
+                    near_count += usize::from(applies(&known));
                 });
                 assert_eq!(near_count, routers[queue].packets().filter(applies).count());
             }
