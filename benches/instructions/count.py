@@ -76,8 +76,9 @@ def main() -> None:
     parser.add_argument("ceiling", help="the program")
     parser.add_argument("--update", action="store_true", help="write the counts to baseline.json")
     arguments = parser.parse_args()
-    if shutil.which("valgrind") is None:
-        sys.exit("error: valgrind is not installed")
+    for program in ("valgrind", arguments.ceiling):
+        if shutil.which(program) is None:
+            sys.exit(f"error: cannot find the program {program}")
     counts = {name: count(arguments.ceiling, *workload) for name, workload in WORKLOADS.items()}
     if arguments.update:
         BASELINE.write_text(json.dumps({"toolchain": toolchain(), "instructions": counts}, indent=2) + "\n")

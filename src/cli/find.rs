@@ -8,6 +8,7 @@ use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_core::metrics::MetricKey;
@@ -271,13 +272,21 @@ impl<'a> Search<'a> {
     ) -> Result<CeilingStudy<'a>, Failure> {
         let scenario = &self.loaded.scenario;
         let topologies = topologies(scenario, &options.question.topology)?;
+        let (prints_lines, done_count) =
+            (!options.quiet && !std::io::stderr().is_terminal(), AtomicUsize::new(0));
         let ceilings = search_each(&self.execution, topologies.len(), |index| {
             let name = &scenario.topologies[topologies[index]].name;
             progress.begin_search(name);
-            if !options.quiet && !std::io::stderr().is_terminal() {
+            if prints_lines {
                 eprint(format_args!("{name}: searching, topology {} of {}", index + 1, topologies.len()));
             }
-            self.input.search_topology(self.loaded, topologies[index], self.searched, &self.execution)
+            let row =
+                self.input.search_topology(self.loaded, topologies[index], self.searched, &self.execution)?;
+            let done_count = done_count.fetch_add(1, Ordering::Relaxed) + 1;
+            if prints_lines && topologies.len() > 1 {
+                eprint(format_args!("{name}: done, {done_count} of {} finished", topologies.len()));
+            }
+            Ok(row)
         });
         let mut study = CeilingStudy {
             loaded: self.loaded,
