@@ -40,7 +40,7 @@ const SELF_CONTAINED: [Example; 41] = examples![
     "workflows_across_hubs" "polling_rate" "polling_storm" "fan_out_and_join" "human_gate" "provider_limit" "where_they_cross"
     "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "retry_storm" "rate_limit" "shared_lock"
     "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
-    "hub_against_outcome_routing" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
+    "hub_against_outcome_routing" "routing_at_scale" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
     "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota"
     "poisoned_outcomes" "election_of_outcomes" "election_of_similarity" "election_of_networks"
 ];
