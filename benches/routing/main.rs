@@ -1,15 +1,14 @@
-//! Measures the time and the memory of outcome routing, by both routes, on the workload of
+//! Measures the CPU time and the memory of outcome routing, by both routes, on the workload of
 //! `scenarios/hub_against_outcome_routing.toml`.
 //!
 //! Run it with `cargo bench --bench routing`. To set the agent counts and the number of rounds, use
 //! `cargo bench --bench routing -- 100 10000 --rounds 5`.
 //!
 //! Each measurement is a process of its own, so that its peak memory is that of one run. The agent counts take turns,
-//! because the speed of a shared machine drifts.
+//! because the speed of a shared machine drifts. It needs Linux.
 
 use std::error::Error;
 use std::process::Command;
-use std::time::Instant;
 
 use clap::Parser;
 use coordination_ceiling::plane::{Model, SimDuration, Simulation};
@@ -92,7 +91,6 @@ fn measure_in_child(topology: &str, agent_count: u32) -> Result<Measurement, Box
     Ok(Measurement { us_per_task, events_per_task, peak_kib })
 }
 
-#[expect(clippy::disallowed_methods, reason = "a benchmark reads the wall clock")]
 fn measure(topology: &str, agent_count: u32) -> Result<Measurement, Box<dyn Error>> {
     let mut model = Model::from_text(SCENARIO)?;
     if agent_count > LONG_AGENT_COUNT_MAX {
@@ -102,20 +100,26 @@ fn measure(topology: &str, agent_count: u32) -> Result<Measurement, Box<dyn Erro
         });
     }
     let simulation = Simulation::new(&model, topology, agent_count).ok_or("the scenario cannot run this")?;
-    let (started_at, mut task_count, mut event_count) = (Instant::now(), 0.0, 0.0);
+    let (began_ns, mut task_count, mut event_count) = (cpu_ns()?, 0.0, 0.0);
     for replicate in 0..MEASURED_AGENT_COUNT_MIN.div_ceil(agent_count) {
         let counts = simulation.replicate(replicate).run()?.counts;
         task_count += counts.completed as f64;
         event_count += counts.events as f64;
     }
     Ok(Measurement {
-        us_per_task: started_at.elapsed().as_secs_f64() * 1e6 / task_count,
+        us_per_task: (cpu_ns()? - began_ns) / 1e3 / task_count,
         events_per_task: event_count / task_count,
         peak_kib: peak_kib().unwrap_or(f64::NAN),
     })
 }
 
-/// The peak resident memory of this process, on Linux.
+/// The CPU time of this thread.
+fn cpu_ns() -> Result<f64, Box<dyn Error>> {
+    let statistics = std::fs::read_to_string("/proc/thread-self/schedstat")?;
+    Ok(statistics.split_whitespace().next().unwrap_or_default().parse()?)
+}
+
+/// The peak resident memory of this process.
 fn peak_kib() -> Option<f64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?.split_whitespace().next()?.parse().ok()
