@@ -17,8 +17,8 @@ const EMPTY: u64 = u64::MAX;
 /// The bits of a time in a head, which are enough for 36 years. Later events get no lane.
 const TIME_BITS: u32 = u64::BITS - INDEX_BITS - 1;
 
-/// Of the delays without a lane, one in this many gets the chance to take one over. It is a prime, so that all delays
-/// of a periodic pattern get their turn.
+/// After this many events without a lane, the delay of the last one may take over a lane. The number is prime, so that
+/// a periodic pattern of delays does not always select the same one.
 const MISSES_PER_TAKEOVER: usize = 61;
 
 /// The initial capacity of a lane.
