@@ -11,7 +11,8 @@ pub(super) struct Crossed {
     pub(super) per_replicate: Vec<f64>,
     /// Whether any run near the crossing had unfinished tasks.
     pub(super) is_censored: bool,
-    /// The error of the mean from discretization or from an estimated slope, which the variance between replicates does not capture.
+    /// The error of the mean from discretization or from an estimated slope, which the variance between
+    /// replicates does not capture.
     pub(super) resolution: f64,
 }
 
