@@ -1,7 +1,7 @@
 //! A deterministic hash map from 64-bit keys to 32-bit values.
 //!
 //! The standard hash map is randomly seeded and therefore banned in this project, and an ordered map is slower. This
-//! table uses linear probing at a load factor of at most one half. Keys are never removed, so a search ends at the
+//! table uses linear probing at a load factor of at most one half. A removal closes its gap, so a search ends at the
 //! first empty slot. The table cannot be iterated, so the order of its slots cannot affect results.
 //!
 //! Measured on 1,000 to 3 million keys (sequential, random, and packed edges of a star, a ring, a grid and a complete
@@ -18,7 +18,7 @@ const EMPTY: u64 = u64::MAX;
 /// Minimum number of slots. An empty table takes 96 bytes.
 const SLOT_COUNT_MIN: usize = 8;
 
-/// A map from `u64` keys to `u32` values, without removal.
+/// A map from `u64` keys to `u32` values.
 #[derive(Clone, Debug)]
 pub struct NumberTable {
     /// The keys by slot, or `EMPTY`. The number of slots is a power of two.
@@ -84,13 +84,37 @@ impl NumberTable {
         value
     }
 
+    /// Removes `key`, and returns its value.
+    #[inline]
+    pub fn remove(&mut self, key: u64) -> Option<u32> {
+        let mut gap = Some(self.slot_of(key)).filter(|slot| self.keys[*slot] == key)?;
+        let (value, mask) = (self.values[gap], self.keys.len() - 1);
+        let mut slot = (gap + 1) & mask;
+        while self.keys[slot] != EMPTY {
+            // A key moves into the gap if its search passes there.
+            if slot.wrapping_sub(self.home(self.keys[slot])) & mask >= slot.wrapping_sub(gap) & mask {
+                (self.keys[gap], self.values[gap]) = (self.keys[slot], self.values[slot]);
+                gap = slot;
+            }
+            slot = (slot + 1) & mask;
+        }
+        self.keys[gap] = EMPTY;
+        self.len -= 1;
+        Some(value)
+    }
+
+    /// The slot at which the search for `key` starts. It is given by the upper bits of the hash.
+    #[inline]
+    fn home(&self, key: u64) -> usize {
+        (hash(key) >> (u64::BITS - self.keys.len().ilog2())) as usize
+    }
+
     /// The slot of `key`, or the empty slot where it would be inserted.
     #[inline]
     fn slot_of(&self, key: u64) -> usize {
         assert!(key != EMPTY, "u64::MAX is not a valid key");
         let mask = self.keys.len() - 1;
-        // The slot is given by the upper bits of the hash.
-        let mut slot = (hash(key) >> (u64::BITS - self.keys.len().ilog2())) as usize;
+        let mut slot = self.home(key);
         while self.keys[slot] != EMPTY && self.keys[slot] != key {
             slot = (slot + 1) & mask;
         }
@@ -148,6 +172,20 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn removals_match_an_ordered_map(changes in prop::collection::vec((0..40_u64, any::<Option<u32>>()), 0..300)) {
+            let (mut table, mut map) = (NumberTable::default(), BTreeMap::new());
+            for (key, value) in changes {
+                if let Some(value) = value {
+                    table.insert(key, value);
+                    map.insert(key, value);
+                } else {
+                    prop_assert_eq!(table.remove(key), map.remove(&key));
+                }
+                prop_assert!((0..40).all(|key| table.get(key) == map.get(&key).copied()) && table.len() == map.len());
+            }
+        }
+
         #[test]
         fn the_table_behaves_like_an_ordered_map(
             capacity in 0..100_usize,

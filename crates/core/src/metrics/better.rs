@@ -45,6 +45,7 @@ const HIGHER: &[MetricKey] = &[
     MetricKey::PathsRealised,
     MetricKey::ProblemsMastered,
     MetricKey::CacheHits,
+    MetricKey::OutputRate,
 ];
 
 impl MetricKey {

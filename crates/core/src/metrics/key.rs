@@ -205,6 +205,20 @@ metrics! {
         Fallbacks nearest GivenUp "fallback_ratio" "1" "Fraction of the answered model calls that a fallback answers.";
         OversizedCalls nearest CallFailures "oversized_calls_per_request" "1" "Attempts per request that a quota can never admit, because they are larger than the quota or because it is spent for good.";
         Rejected nearest GivenUp "rejected_ratio" "1" "Fraction of the requests arriving in the window that admission control rejects. They also count in given_up_ratio.";
+        FirstTokenMean nearest TaskLatencyMean "time_to_first_token_s_mean" "s" "Mean time from sending a call to a self-hosted model until its first token arrives, including queueing.";
+        FirstTokenP50 nearest TaskLatencyP50 "time_to_first_token_s_p50" "s" "Median time to first token.";
+        FirstTokenP90 nearest TaskLatencyP99 "time_to_first_token_s_p90" "s" "90th percentile of the time to first token.";
+        FirstTokenP95 nearest TaskLatencyP99 "time_to_first_token_s_p95" "s" "95th percentile of the time to first token.";
+        FirstTokenP99 nearest TaskLatencyP99 "time_to_first_token_s_p99" "s" "99th percentile of the time to first token.";
+        OutputTokenMean nearest TaskLatencyMean "time_per_output_token_s_mean" "s" "Mean time per output token after the first, for the calls of self-hosted models.";
+        OutputTokenP50 nearest TaskLatencyP50 "time_per_output_token_s_p50" "s" "Median time per output token.";
+        OutputTokenP90 nearest TaskLatencyP99 "time_per_output_token_s_p90" "s" "90th percentile of the time per output token.";
+        OutputTokenP95 nearest TaskLatencyP99 "time_per_output_token_s_p95" "s" "95th percentile of the time per output token.";
+        OutputTokenP99 nearest TaskLatencyP99 "time_per_output_token_s_p99" "s" "99th percentile of the time per output token.";
+        OutputRate nearest Throughput "output_token_rate_hz" "1/s" "Output tokens per second of all self-hosted models.";
+        KvUse nearest ProviderBusy "kv_cache_use_ratio" "1" "Time-averaged fraction of the KV cache that running calls hold, at the self-hosted model where it is highest. Cached prefixes that no call uses do not count.";
+        Preemptions nearest ProviderRefusals "preemptions_per_call" "1" "Preemptions per call that a self-hosted model starts. A replica preempts its newest call when the running calls fill its KV cache.";
+        AdmissionWaitMean nearest WaitForAgentMean "admission_wait_s_mean" "s" "With `admission.max_sessions`: the time that sessions wait for admission in the window ÷ the sessions admitted in it.";
     }
 }
 

@@ -29,6 +29,17 @@ const HEADERS: [(&str, MetricKey); 22] = [
     ("all done", MetricKey::BacklogDoneMax),
     ("too late", MetricKey::BacklogLate),
 ];
+/// Other words for labels.
+const SYNONYMS: [(&str, &str); 8] = [
+    ("latency", "task latency"),
+    ("ttft", "time to first token"),
+    ("tpot", "time per output token"),
+    ("cache hits", "cache hit"),
+    ("kv use", "kv cache use"),
+    ("kv cache usage", "kv cache use"),
+    ("preemptions", "preemptions per call"),
+    ("output tokens s", "output token rate"),
+];
 /// The units in column names, which labels omit.
 const UNITS: [&str; 4] = ["s", "hz", "ratio", "count"];
 
@@ -75,6 +86,7 @@ impl MetricKey {
         let spelled = |part: &str| match part {
             "cpu" => "CPU".to_owned(),
             "icc" => "ICC".to_owned(),
+            "kv" => "KV".to_owned(),
             part => part.to_owned(),
         };
         let words: Vec<String> = parts.into_iter().filter(is_word).map(spelled).collect();
@@ -115,7 +127,9 @@ impl MetricKey {
                 None => words.push(part),
             }
         }
-        let words = if words == ["latency"] { "task latency".to_owned() } else { words.join(" ") };
+        let words = words.join(" ");
+        let words =
+            SYNONYMS.iter().find(|(synonym, _)| *synonym == words).map_or(&*words, |(_, label)| label);
         let is_named = |metric: &&MetricKey| {
             let (own, qualifier) = metric.words();
             let is_asked = match asked {

@@ -5,7 +5,7 @@
 use super::{Figures, Metric, MetricKey, Observations, Percentiles};
 
 /// The percentiles of each kind of duration. The statistic in the name of a metric gives its rank.
-const PERCENTILES: [&[MetricKey]; Metric::PERCENTILES.len()] = {
+const PERCENTILES: [&[MetricKey]; Metric::PERCENTILES.len() + 2] = {
     use MetricKey::*;
     [
         &[TaskLatencyP50, TaskLatencyP90, TaskLatencyP95, TaskLatencyP99],
@@ -14,6 +14,8 @@ const PERCENTILES: [&[MetricKey]; Metric::PERCENTILES.len()] = {
         &[PropagationP50, PropagationP90, PropagationP99],
         &[BacklogDoneP50, BacklogDoneP90, BacklogDoneP99],
         &[StartWaitP50, StartWaitP90, StartWaitP99],
+        &[FirstTokenP50, FirstTokenP90, FirstTokenP95, FirstTokenP99],
+        &[OutputTokenP50, OutputTokenP90, OutputTokenP95, OutputTokenP99],
     ]
 };
 
@@ -42,7 +44,8 @@ impl Figures {
     #[doc(hidden)]
     pub fn set_distribution(&mut self, percentile: MetricKey, durations: &mut Percentiles) {
         let index = percentile.duration_index().expect("the metric is a percentile of durations");
-        self.observations[index] = Some(durations.observations());
+        let stored = self.observations.iter_mut().chain(&mut self.newer_observations).nth(index);
+        *stored.expect("each kind of duration has a distribution") = Some(durations.observations());
         for metric in PERCENTILES[index] {
             self.set(*metric, durations.quantiles_s([metric.rank_ratio()])[0]);
         }
@@ -51,7 +54,9 @@ impl Figures {
     /// The stored distribution of which `metric` is a percentile, and the rank of that percentile as a fraction.
     #[doc(hidden)]
     pub fn distribution(&self, metric: MetricKey) -> Option<(&Observations, f64)> {
-        Some((self.observations[metric.duration_index()?].as_ref()?, metric.rank_ratio()))
+        let stored =
+            self.observations.iter().chain(&self.newer_observations).nth(metric.duration_index()?)?;
+        Some((stored.as_ref()?, metric.rank_ratio()))
     }
 
     /// The stored distributions, by the rows of [`Metric::PERCENTILES`].

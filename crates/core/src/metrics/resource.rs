@@ -78,6 +78,28 @@ impl ResourceLoad {
         self.name.strip_suffix(Self::SERVER_SUFFIX).filter(|_| self.kind == ResourceKind::ProviderCalls)
     }
 
+    /// The ends of the names of a self-hosted model's resources, whose kind is [`ResourceKind::ProviderCalls`].
+    #[doc(hidden)]
+    pub const KV_CACHE: &'static str = " (KV cache)";
+    #[doc(hidden)]
+    pub const COMPUTE: &'static str = " (compute)";
+    #[doc(hidden)]
+    pub const SLOTS: &'static str = " (slots)";
+
+    /// The name of the model server, if the resource belongs to its replicas.
+    #[doc(hidden)]
+    pub fn hosting_server(&self) -> Option<&str> {
+        let server =
+            [Self::KV_CACHE, Self::COMPUTE, Self::SLOTS].iter().find_map(|end| self.name.strip_suffix(end));
+        server.filter(|_| self.kind == ResourceKind::ProviderCalls)
+    }
+
+    /// Whether the resource is the KV cache of a self-hosted model.
+    #[doc(hidden)]
+    pub fn is_kv_cache(&self) -> bool {
+        self.kind == ResourceKind::ProviderCalls && self.name.ends_with(Self::KV_CACHE)
+    }
+
     /// Whether the resource can limit the number of agents.
     pub fn is_limit(&self) -> bool {
         self.kind != ResourceKind::AgentsBroughtAlong

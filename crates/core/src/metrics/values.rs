@@ -15,6 +15,8 @@ pub struct Figures {
     exhausted_quotas: Vec<ExhaustedQuota>,
     deadlock: Option<Deadlock>,
     pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
+    /// The distributions that version 0.1.0 does not have.
+    pub(super) newer_observations: [Option<Observations>; 2],
 }
 
 impl Default for Figures {
@@ -27,6 +29,7 @@ impl Default for Figures {
             exhausted_quotas: Vec::new(),
             deadlock: None,
             observations: Default::default(),
+            newer_observations: Default::default(),
         }
     }
 }

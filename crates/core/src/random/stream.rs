@@ -89,6 +89,8 @@ streams! {
     RESOURCE_RETRY = 91, 1, 1;
     /// The agent at which the search for a subagent's free agent starts.
     SUBAGENT_HOME = 92, 1, 1;
+    /// The replica that the router of a self-hosted model picks. The draw is mixed with the attempt number.
+    REPLICA = 93, 1, 1;
     /// Whether a problem is new, similar or from the catalog.
     PROBLEM_KIND = 96, 1, 1;
     /// The key of a problem that occurs only once.

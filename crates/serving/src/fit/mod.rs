@@ -1,0 +1,107 @@
+//! Fits the [`Timing`] of a server to measurements.
+//!
+//! The parameters trade off against each other, so they predict well near the measured loads and lengths, but are no
+//! physical constants.
+
+mod curve;
+mod experiment;
+mod simplex;
+
+pub use self::curve::{CurvePoint, fit_curve};
+pub use self::experiment::{Experiment, MeasuredCall, Stage, Summary};
+use self::simplex::minimize;
+use crate::config::{FleetConfig, Timing};
+
+/// The most replays of one descent, and of one with a fixed prefill cost.
+const EVALUATION_COUNT: usize = 250;
+const PROFILE_EVALUATION_COUNT: usize = 150;
+
+/// The prefill cost is determined if halving and doubling it both raise the loss by this factor, and by `LOSS_GAIN_MIN`.
+const LOSS_FACTOR_MIN: f64 = 1.25;
+const LOSS_GAIN_MIN: f64 = 0.02 * 0.02;
+
+/// The index of the prefill cost among the parameters.
+const PREFILL: usize = 3;
+
+/// The logarithmic error of a forecast within the measured loads, and its growth with the logarithm of the distance.
+/// They were chosen so that nine in ten of 230 public load curves lie in the interval.
+const ERROR_WITHIN: f64 = 0.1;
+const ERROR_GROWTH: f64 = 0.19;
+
+/// A fitted server.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Fit {
+    /// The server.
+    pub config: FleetConfig,
+    /// The root mean square of the logarithmic errors that remain.
+    pub error_ratio: f64,
+    /// Whether the measurements rule out half and twice the prefill cost. A collapse cannot be forecast otherwise.
+    pub determines_prefill: bool,
+}
+
+/// The factor by which the 90 % interval of a forecast latency extends to either side, at `load_ratio` times the highest
+/// measured concurrency.
+pub fn forecast_factor(load_ratio: f64) -> f64 {
+    libm::exp(libm::hypot(ERROR_WITHIN, ERROR_GROWTH * libm::log(load_ratio.max(1.0))))
+}
+
+/// Fits the timing by replaying the `experiments`. The `candidates` differ in limits that are unknown, and their timing
+/// is ignored. A later one is chosen only if it fits clearly better.
+///
+/// # Panics
+/// Without a candidate, or if a call does not fit into its KV cache.
+pub fn fit(candidates: &[FleetConfig], experiments: &[Experiment]) -> Fit {
+    let guess = logarithms(Experiment::guess(experiments));
+    let descend = |config: &FleetConfig, start: [f64; 5], step: f64| {
+        minimize(start, [step; 5], EVALUATION_COUNT, |point| loss(config, experiments, point))
+    };
+    let fits = candidates.iter().map(|config| (config, descend(config, guess, 1.0)));
+    let chosen = fits.reduce(|best, next| if is_clearly_above(best.1.1, next.1.1) { next } else { best });
+    let (config, first) = chosen.expect("there is a candidate");
+    let second =
+        descend(config, std::array::from_fn(|index| guess[index] + [-0.7, 1.5, -1.5, 1.0, -1.0][index]), 1.0);
+    let mut best = descend(config, lower(first, second).0, 0.4);
+    let profile = |start: [f64; 5], factor: f64| {
+        let (mut start, mut steps) = (start, [0.5; 5]);
+        (start[PREFILL], steps[PREFILL]) = (start[PREFILL] + libm::log(factor), 0.0);
+        minimize(start, steps, PROFILE_EVALUATION_COUNT, |point| loss(config, experiments, point))
+    };
+    let mut rival = lower(profile(best.0, 0.5), profile(best.0, 2.0));
+    if rival.1 < best.1 {
+        best = descend(config, rival.0, 0.4);
+        rival = lower(profile(best.0, 0.5), profile(best.0, 2.0));
+    }
+    Fit {
+        config: FleetConfig { timing: timing(best.0), ..*config },
+        error_ratio: best.1.sqrt(),
+        determines_prefill: is_clearly_above(rival.1, best.1),
+    }
+}
+
+fn lower(one: ([f64; 5], f64), other: ([f64; 5], f64)) -> ([f64; 5], f64) {
+    if other.1 < one.1 { other } else { one }
+}
+
+fn is_clearly_above(loss: f64, other: f64) -> bool {
+    loss > LOSS_FACTOR_MIN * other + LOSS_GAIN_MIN
+}
+
+/// The weighted mean of the squared logarithmic errors.
+fn loss(config: &FleetConfig, experiments: &[Experiment], point: [f64; 5]) -> f64 {
+    let config = FleetConfig { timing: timing(point), ..*config };
+    let errors = experiments.iter().flat_map(|experiment| experiment.errors(&config));
+    let (sum, weights) = errors
+        .fold((0.0, 0.0), |(sum, weights), (error, weight)| (sum + weight * error * error, weights + weight));
+    sum / weights
+}
+
+fn logarithms(timing: Timing) -> [f64; 5] {
+    [timing.step_s, timing.batch_s, timing.context_s, timing.prefill_s, timing.delay_s]
+        .map(|value| libm::log(value.max(1e-12)))
+}
+
+fn timing(point: [f64; 5]) -> Timing {
+    let [step_s, batch_s, context_s, prefill_s, delay_s] =
+        point.map(|value| libm::exp(value.clamp(-30.0, 7.0)));
+    Timing { step_s, batch_s, context_s, prefill_s, delay_s }
+}

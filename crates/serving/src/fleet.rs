@@ -1,0 +1,144 @@
+//! The replicas of a model behind their router.
+
+use std::collections::VecDeque;
+
+use ceiling_core::kernel::SimTime;
+use ceiling_core::random::{below, mixed};
+use ceiling_core::stations::Window;
+
+use crate::call::{Prompt, Request, Served};
+use crate::config::{FleetConfig, Router};
+use crate::replica::{Replica, Shared};
+use crate::usage::Usage;
+
+/// The replicas of a model. After each change, the caller must act on all [notices](Fleet::next_notice).
+#[derive(Clone, Debug)]
+pub struct Fleet {
+    shared: Shared,
+    replicas: Vec<Replica>,
+}
+
+/// Identifies a call until it finishes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Ticket {
+    replica: u32,
+    slot: u32,
+}
+
+/// Something that the caller of a [`Fleet`] must act on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Notice {
+    /// Call [`Fleet::wake`] for the replica with this index at this instant.
+    Wake(u32, SimTime),
+    /// A call has produced its last token, which is on its way to the client.
+    Finished(Served),
+}
+
+impl Fleet {
+    /// An idle fleet with empty caches, which measures its usage in `window`.
+    pub fn new(config: FleetConfig, window: Window) -> Fleet {
+        let replicas = vec![Replica::default(); config.replica_count as usize];
+        Fleet {
+            shared: Shared { config, window, speed: 1.0, notices: VecDeque::with_capacity(16) },
+            replicas,
+        }
+    }
+
+    /// The parameters.
+    pub fn config(&self) -> &FleetConfig {
+        &self.shared.config
+    }
+
+    /// Sends a call to a replica. The router makes its random choices with `draw`.
+    ///
+    /// # Panics
+    /// If the call does not [fit](FleetConfig::fits).
+    pub fn submit(&mut self, now: SimTime, request: Request, draw: u64) -> Ticket {
+        assert!(
+            self.config().fits(request.prompt.tokens, request.output_tokens),
+            "the call fits into a KV cache"
+        );
+        let replica = self.route(&request.prompt, draw);
+        Ticket { replica, slot: self.change(replica, |own, shared| own.submit(shared, now, request)) }
+    }
+
+    /// Removes a call that has not finished.
+    pub fn cancel(&mut self, now: SimTime, ticket: Ticket) -> Served {
+        self.change(ticket.replica, |own, shared| own.cancel(shared, now, ticket.slot))
+    }
+
+    /// Lets a replica continue. It does nothing if a later notice has replaced the one for this instant.
+    pub fn wake(&mut self, now: SimTime, replica: u32) {
+        self.change(replica, |own, shared| {
+            while own.wakes_at() == Some(now) {
+                own.wake(shared, now);
+            }
+        });
+    }
+
+    /// Multiplies the speed of all replicas by `factor`.
+    pub fn change_speed(&mut self, now: SimTime, factor: f64) {
+        for replica in 0..self.replicas.len() as u32 {
+            self.change(replica, |own, shared| own.change_speed(shared, now, factor));
+        }
+        self.shared.speed *= factor;
+    }
+
+    /// Empties the caches, except for the memory of running calls.
+    pub fn clear_caches(&mut self) {
+        self.replicas.iter_mut().for_each(Replica::clear_cache);
+    }
+
+    /// Takes the oldest notice.
+    #[inline]
+    pub fn next_notice(&mut self) -> Option<Notice> {
+        self.shared.notices.pop_front()
+    }
+
+    /// Returns the usage of each replica up to `now`.
+    ///
+    /// # Panics
+    /// If calls or KV tokens are not conserved.
+    pub fn close(&mut self, now: SimTime) -> Vec<Usage> {
+        self.replicas.iter_mut().map(|replica| replica.close(&self.shared, now)).collect()
+    }
+
+    /// Changes a replica, and asks to be woken if its next event has moved.
+    fn change<T>(&mut self, index: u32, change: impl FnOnce(&mut Replica, &mut Shared) -> T) -> T {
+        let replica = &mut self.replicas[index as usize];
+        let before = replica.wakes_at();
+        let outcome = change(replica, &mut self.shared);
+        if let Some(at) = replica.wakes_at().filter(|at| before != Some(*at)) {
+            self.shared.notices.push_back(Notice::Wake(index, at));
+        }
+        outcome
+    }
+
+    fn route(&self, prompt: &Prompt, draw: u64) -> u32 {
+        let any = || self.least_loaded(draw, |_| true).expect("a fleet has a replica");
+        match self.config().router {
+            _ if self.replicas.len() == 1 => 0,
+            Router::Random => below(draw, self.replicas.len() as u64) as u32,
+            Router::LeastLoaded => any(),
+            Router::PrefixAffinity => self.holder(prompt, draw, any()),
+        }
+    }
+
+    /// The least loaded replica that has half of the prompt's context, or else half of the whole prompt, or else `least`.
+    fn holder(&self, prompt: &Prompt, draw: u64, least: u32) -> u32 {
+        let with =
+            |tokens: u32| self.least_loaded(draw, |replica| replica.hit_tokens(prompt) >= tokens.max(1));
+        let of_context = || with(prompt.shared.tokens + prompt.context.tokens.div_ceil(2).max(1));
+        // A system prompt would keep all new sessions on its first replica, so it spreads once that one is much busier.
+        let load = |index: u32| self.replicas[index as usize].load();
+        let of_prompt = || with(prompt.tokens.div_ceil(2)).filter(|index| load(*index) <= 2 * load(least));
+        of_context().or_else(of_prompt).unwrap_or(least)
+    }
+
+    /// The least loaded of the replicas that are eligible. Ties are broken at random.
+    fn least_loaded(&self, draw: u64, is_eligible: impl Fn(&Replica) -> bool) -> Option<u32> {
+        let eligible = (0..).zip(&self.replicas).filter(|(_, replica)| is_eligible(replica));
+        let rank = |(index, replica): &(u32, &Replica)| (replica.load(), mixed(draw, (*index).into()));
+        eligible.min_by_key(rank).map(|(index, _)| index)
+    }
+}

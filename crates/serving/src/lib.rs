@@ -1,0 +1,29 @@
+//! A self-hosted model server: replicas that prefill and decode, their KV caches, and a router.
+//!
+//! ```text
+//! call ──▶ router ──▶ FIFO queue ──▶ prefill, one call at a time ──▶ decode, all calls together ──▶ delivery
+//!                         ▲                                               │
+//!                         └──────── preempted if the KV cache is full ────┘
+//! ```
+//!
+//! The model has five time parameters, and knows nothing of GPUs or of one engine's scheduler. A call takes about three
+//! events, whatever its length. The crate has no event queue: a [`Fleet`] tells its caller when to wake it.
+//!
+//! These items are not public API, and may change in any release.
+
+mod batch;
+mod call;
+mod config;
+pub mod fit;
+mod fleet;
+mod kv_cache;
+mod list;
+mod replay;
+mod replica;
+mod usage;
+
+pub use self::call::{Prefix, Prompt, Request, Served};
+pub use self::config::{FleetConfig, REPLICA_COUNT_MAX, Router, Timing};
+pub use self::fleet::{Fleet, Notice, Ticket};
+pub use self::replay::{Arrival, Replayed, replay};
+pub use self::usage::Usage;
