@@ -9,7 +9,7 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_model::workload::trace::TraceFormat;
 use ceiling_scenario::internal::{
     AccountingFile, ActionFile, AdmissionFile, BodyFile, BreakerFile, CacheFile, CompactFile, ModelFile,
-    Preset, Presets, QuotaFile, RetryPolicyFile, RouteFile, SessionFile, TokenPricesFile,
+    Preset, Presets, QuotaFile, RetryPolicyFile, RouteFile, ServerFile, SessionFile, TokenPricesFile,
 };
 use ceiling_scenario::{
     ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
@@ -154,6 +154,7 @@ fn workflows() -> String {
 
 fn models() -> String {
     let inner = [
+        ("[model.server]", schema_for!(ServerFile)),
         ("[model.prices_per_million]", schema_for!(TokenPricesFile)),
         ("[model.cache]", schema_for!(CacheFile)),
         ("[model.accounting]", schema_for!(AccountingFile)),

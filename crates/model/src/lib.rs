@@ -13,7 +13,9 @@ pub mod internal {
     };
     pub use crate::swarm::behavior::count::DrawnCount;
     pub use crate::swarm::behavior::estimate::Estimate;
-    pub use crate::swarm::behavior::models::{CacheConfig, ModelConfig, Models, PROVIDER, ServerConfig};
+    pub use crate::swarm::behavior::models::{
+        CacheConfig, Hosting, ModelConfig, Models, PROVIDER, ServerConfig,
+    };
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
@@ -25,6 +27,7 @@ pub mod internal {
     pub use crate::swarm::runtime::accounting::trace::{Incident, TracedIncident};
     pub use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
     pub use crate::swarm::runtime::bodies::BodyTotals;
+    pub use crate::swarm::runtime::calls::hosted::HostedTotals;
     pub use crate::swarm::runtime::calls::ledger::{CallTotals, ModelTotals, ServerTotals};
     pub use crate::swarm::runtime::calls::quotas::QuotaUse;
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;

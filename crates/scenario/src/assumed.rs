@@ -77,8 +77,8 @@ fn model_defaults(document: &Document, loaded: &Loaded, bottleneck: &ResourceLoa
         let is_written =
             |key: &str| index.is_some_and(|index| document.has(&format!("model[{index}].{key}")));
         let is_own = bottleneck.server() == Some(&models.servers[usize::from(model.server)].name);
-        let is_relevant =
-            is_closed || is_own || matches!(bottleneck.kind, ResourceKind::Agents | ResourceKind::Held);
+        let is_relevant = models.hosting(model).is_none()
+            && (is_closed || is_own || matches!(bottleneck.kind, ResourceKind::Agents | ResourceKind::Held));
         let latencies = [
             ("time_to_first_token", "base", tokens.base),
             ("time_per_output_token", "per_output", tokens.per_output),

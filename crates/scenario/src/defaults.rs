@@ -44,7 +44,7 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
     if !findings.is_written("knowledge.top_k") {
         file.knowledge.top_k = file.knowledge.top_k.max(file.knowledge.quorum);
     }
-    for model in &mut file.model {
+    for model in file.model.iter_mut().filter(|model| model.server.is_none()) {
         let tokens = &file.workload.tokens;
         model.time_to_first_token.get_or_insert(tokens.base);
         model.time_per_output_token.get_or_insert(tokens.per_output);

@@ -15,6 +15,7 @@ pub(super) mod record;
 pub(super) mod recording;
 pub(super) mod resource;
 pub(super) mod route;
+pub(super) mod server;
 pub(super) mod session;
 pub(super) mod statement;
 pub(super) mod sweep;

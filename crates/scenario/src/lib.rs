@@ -75,6 +75,7 @@ pub mod internal {
     pub use crate::file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
     pub use crate::file::recording::{CaveatFile, RecordingFile, RepetitionFile};
     pub use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
+    pub use crate::file::server::{RouterFile, ServerFile};
     pub use crate::file::session::{AdmissionFile, SessionFile};
     pub use crate::presets::{Preset, Presets};
     pub use crate::recording::Recording;

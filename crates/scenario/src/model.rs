@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 
 use ceiling_core::internal::Convert;
 
-use ceiling_model::internal::{Behavior, Feature, Features, Quota};
+use ceiling_model::internal::{Behavior, Feature, Features, Hosting, Models, Quota};
 use ceiling_model::swarm::Budget;
 
 use super::document::{Mistakes, Sources};
@@ -59,6 +59,12 @@ impl Model {
     #[doc(hidden)]
     pub fn is_undisturbed(&self) -> bool {
         self.features().are_undisturbed()
+    }
+
+    /// The replicas of each self-hosted model, with the name of its server.
+    #[doc(hidden)]
+    pub fn hosted(&self) -> impl Iterator<Item = (&str, &Hosting)> {
+        self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&*server.name, hosting))
     }
 
     /// Sets the limits of the ceiling in both the model and the wrapped scenario.

@@ -77,6 +77,7 @@ impl ScenarioFile {
                 _ => collector.visit(key, key, value),
             }
         }
+        collector.found.retain(|found| !found.path.ends_with(".server.measured_calls"));
         if self.recording.is_some() {
             collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));
         }

@@ -70,12 +70,14 @@ impl Model {
             && !recording.replay.has(is_limit)
     }
 
-    /// Whether the first model of a route has a limit on its concurrency, or a quota.
+    /// Whether the first model of a route has a limit on its concurrency, a quota, or replicas.
     #[doc(hidden)]
     pub fn is_route_limited(&self, route: u16) -> bool {
         self.behavior.models.as_ref().is_some_and(|models| {
             let model = models.first_of(route);
-            !model.quotas.is_empty() || models.servers[usize::from(model.server)].concurrency.is_some()
+            !model.quotas.is_empty()
+                || models.hosting(model).is_some()
+                || models.servers[usize::from(model.server)].concurrency.is_some()
         })
     }
 
@@ -104,7 +106,12 @@ impl Model {
         // A shard can use only its own agents.
         let binds_early = topology.assignment != Assignment::AnyIdle
             || matches!(topology.coordination, CoordinationPlane::ShardedHub(_));
-        let factor = if binds_early { EARLY_BINDING_SPARE_FACTOR } else { SPARE_FACTOR };
+        // A self-hosted model may be much slower than the recorded one.
+        let factor = if binds_early || self.hosted().next().is_some() {
+            EARLY_BINDING_SPARE_FACTOR
+        } else {
+            SPARE_FACTOR
+        };
         let mut model = self.clone();
         let count = if let ArrivalPlan::Closed { agents_per_client, .. } = &mut model.workload.arrivals {
             let wanted = factor * agent_s / latency_s;

@@ -7,6 +7,7 @@ mod difference;
 mod election_record;
 #[cfg(test)]
 mod event_order_tests;
+mod hosting_metrics;
 #[cfg(test)]
 mod inbox_tests;
 mod latency_record;

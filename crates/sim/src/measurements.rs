@@ -34,6 +34,7 @@ impl Measurements<'_, '_> {
         self.coordinators(&mut metrics);
         self.stations(&mut metrics);
         self.models(&mut metrics);
+        self.hosted_models(&mut metrics);
         self.bodies(&mut metrics);
         self.utilizations(&mut metrics);
         self.tokens_and_cost(&mut metrics);
@@ -191,6 +192,7 @@ impl Measurements<'_, '_> {
         let admission = self.remains.admission;
         metrics.set(Rejected, admission.map(|admission| admission.rejected_count as f64 / released));
         let kills = scenario.workload.held.laws.iter().any(|config| config.kills);
+        metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
         if kills || admission.is_some() || models.is_some_and(Models::can_abandon) {
             metrics.set(GivenUp, recorder.losses.given_up_count as f64 / released);
         }

@@ -45,7 +45,8 @@ impl Measurements<'_, '_> {
         };
         metrics.set(ProviderTokens, highest(|counts| !matches!(counts, Counted::Requests | Counted::Cost)));
         metrics.set(ProviderRequests, highest(|counts| counts == Counted::Requests));
-        metrics.set(ProviderWaitMean, recorded.wait_ns as f64 / recorded.served_count as f64 / 1e9);
+        let wait_ns = recorded.wait_ns + calls.hosted.as_ref().map_or(0, |hosted| hosted.wait_ns);
+        metrics.set(ProviderWaitMean, wait_ns as f64 / recorded.served_count as f64 / 1e9);
         metrics.set(ProviderRefusals, self.per_task(recorded.refused_count as f64));
         let Some(config) = &self.request.scenario.behavior.models else { return };
         let sum = |count: fn(&ModelTotals) -> u64| calls.models.iter().map(count).sum::<u64>() as f64;
@@ -57,10 +58,10 @@ impl Measurements<'_, '_> {
         if config.routes.iter().any(|route| route.fallback.is_some()) {
             metrics.set(Fallbacks, sum(|model| model.fallback_count) / answered_count);
         }
-        if config.quotas.iter().any(|quota| !quota.allows_debt) {
+        if config.can_be_oversized() {
             metrics.set(OversizedCalls, self.per_request(sum(|model| model.oversized_count)));
         }
-        if config.list.iter().any(|model| model.cache.is_some()) {
+        if config.list.iter().any(|model| model.cache.is_some()) || calls.hosted.is_some() {
             let input = sum(|model| model.tokens.input + model.tokens.cache_write + model.tokens.cache_read);
             metrics.set(CacheHits, sum(|model| model.tokens.cache_read) / input);
         }
@@ -156,7 +157,8 @@ impl Measurements<'_, '_> {
         metrics.set(Cost, self.per_task(cost));
         metrics.set(CostPerRequest, self.per_request(cost));
         metrics.set(CostPerDay, cost / self.window.length().as_s() * SECONDS_PER_DAY);
-        if metrics.value(CacheHits).is_some() {
+        let mut models = self.request.scenario.behavior.models.iter().flat_map(|models| &models.list);
+        if metrics.value(CacheHits).is_some() && models.any(|model| model.cache.is_some()) {
             let expired =
                 |bill: &Bill<'_>| Some(bill.totals?.expired_tokens as f64 * bill.prices?.cache_write / 1e6);
             metrics.set(

@@ -32,7 +32,11 @@ impl Measurements<'_, '_> {
             .map(|load| self.while_up(load))
             .chain(self.model_servers(false))
             .chain(others.map(|load| self.while_up(load)));
-        all.chain(self.model_servers(true)).chain(self.quotas()).chain(self.admission()).collect()
+        all.chain(self.model_servers(true))
+            .chain(self.replica_loads())
+            .chain(self.quotas())
+            .chain(self.admission())
+            .collect()
     }
 
     /// Rescales a utilization to the time during which the resource is up, because downtime is not spare capacity.
@@ -55,7 +59,7 @@ impl Measurements<'_, '_> {
     }
 
     /// Like [`Measurements::while_up`], for a limit of the model servers with these names.
-    fn while_served(&self, load: ResourceLoad, servers: &[&str]) -> ResourceLoad {
+    pub(super) fn while_served(&self, load: ResourceLoad, servers: &[&str]) -> ResourceLoad {
         let are_covered =
             |target: &FaultTarget| servers.iter().all(|server| target.covers_server(server)).into();
         rescaled(load, self.request.scenario.up_ratio(are_covered))

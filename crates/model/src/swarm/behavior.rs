@@ -45,8 +45,10 @@ pub struct SessionConfig {
 /// The limits on the requests that enter the system.
 #[derive(Clone, Copy, Debug)]
 pub struct AdmissionConfig {
-    /// The maximum number of admitted requests that have not ended.
+    /// The maximum number of admitted requests, or sessions, that have not ended.
     pub in_progress_max: u32,
+    /// Whether a session keeps its admission from its first request to the end of its last.
+    pub counts_sessions: bool,
     /// The maximum number of requests that wait for admission. `None` means unlimited.
     pub queue_capacity: Option<u32>,
     /// A request that has waited this long is rejected.

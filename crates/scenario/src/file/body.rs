@@ -29,6 +29,10 @@ pub struct BodyFile {
     /// context starts empty).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub continues_session: bool,
+    /// If true, each agent starts the prompt with text of its own, such as its name or working directory. A context is
+    /// then cached only for the agent that sent it. Default: false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub prompt_per_agent: bool,
     /// The compaction of a long context. Default: the context grows without limit.
     pub compact: Option<CompactFile>,
     /// The actions, in order.

@@ -10,9 +10,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::route::{BreakerFile, RetryPolicyFile};
+use super::server::ServerFile;
 
 /// A model that agents call, with its latency, prices and limits. If the scenario has a `[provider]`, that serves
-/// the models which set neither `concurrency` nor a quota, and they share its limits.
+/// the models which set no `concurrency`, `server` or quota, and they share its limits.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Model")]
@@ -24,6 +25,9 @@ pub struct ModelFile {
     /// The client library whose defaults fill in `retry` and `timeout`. `ceiling list presets` shows them. Default:
     /// none.
     pub client: Option<String>,
+    /// The replicas of a self-hosted model, which determine its latency and its cache. Default: a provider serves the
+    /// model.
+    pub server: Option<ServerFile>,
     /// The time to the first output token, for an empty prompt. Default: `workload.tokens.base`.
     pub time_to_first_token: Option<SimDuration>,
     /// The time per output token. Default: `workload.tokens.per_output`.
@@ -140,7 +144,7 @@ pub struct AccountingFile {
     /// Whether the input of an attempt that fails or hangs is billed. Default: false.
     pub bills_failures: Option<bool>,
     /// Whether the server finishes and bills a call whose caller has left. Otherwise it stops at once, and bills the
-    /// input and the output so far. Default: true.
+    /// input and the output so far. Default: true, but false for a self-hosted model.
     pub finishes_abandoned_calls: Option<bool>,
 }
 

@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 pub struct RecordingFile {
     /// The table of requests, relative to the scenario's directory.
     pub file: String,
+    /// The model or route that serves all recorded calls, such as a self-hosted model. Default: each call goes to the
+    /// model with its recorded name.
+    pub model: Option<String>,
     /// With open arrivals: the value of `agents` that stands for as many agents as the load needs. Any other value is a
     /// number of workers, each of which runs one request at a time. Default: every value is a number of workers.
     pub assumed_agents: Option<NonZeroU32>,

@@ -23,14 +23,17 @@ pub struct SessionFile {
     pub think: Option<Distribution<SimDuration>>,
 }
 
-/// Admission control: a limit on the requests in progress. Other requests wait or are rejected, and put no load on any
+/// Admission control: a limit on the requests or sessions in progress. Other requests wait or are rejected, and put no load on any
 /// coordinator or model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Admission")]
 pub struct AdmissionFile {
-    /// The maximum number of admitted requests that have not ended.
-    pub max_in_progress: NonZeroU32,
+    /// The maximum number of admitted requests that have not ended. Set either this or `max_sessions`.
+    pub max_in_progress: Option<NonZeroU32>,
+    /// The maximum number of admitted sessions that have not ended. Only the first request of a session waits, so the
+    /// admitted sessions keep their cached contexts. Set either this or `max_in_progress`.
+    pub max_sessions: Option<NonZeroU32>,
     /// The maximum number of requests that wait in the FIFO queue. Further requests are rejected. Default: unlimited.
     pub queue_capacity: Option<u32>,
     /// A request that has waited this long is rejected. Default: unlimited.

@@ -4,6 +4,7 @@ mod actions;
 mod bodies;
 mod call_sizes;
 mod counts;
+mod hosting;
 mod models;
 mod quotas;
 mod recording;
@@ -63,10 +64,13 @@ pub(super) fn behavior(
     }
     if let Some(models) = &models {
         call_sizes::check(context, models, bodies.as_ref(), plan);
+        hosting::check_recorded_calls(context, models, bodies.as_ref());
     }
     let recording = file.recording.as_ref().zip(bodies.as_mut());
     let recording = recording.and_then(|(written, bodies)| recording::recording(written, bodies));
-    let sessions = sessions.or_else(|| recording::sessions(context, &recording.as_ref()?.replay, plan));
+    let sessions = sessions.or_else(|| {
+        recording::sessions(context, &recording.as_ref()?.replay, plan, hosting::has_servers(file))
+    });
     Some((Behavior { models, bodies, sessions, admission }, recording))
 }
 

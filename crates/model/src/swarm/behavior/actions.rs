@@ -32,6 +32,8 @@ pub struct Body {
     pub shared_prompt: u32,
     /// Whether the context is that of the request's session. Otherwise the body starts with an empty one.
     pub continues_session: bool,
+    /// Whether each agent starts the prompt with text of its own, so that it cannot use what another has cached.
+    pub has_prompt_per_agent: bool,
     /// When and how the context is shortened.
     pub compaction: Option<Compaction>,
     /// The step that runs the body as a subagent, if any action starts it through the coordination plane.

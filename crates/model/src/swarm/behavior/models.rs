@@ -3,6 +3,7 @@
 use ceiling_core::internal::{ByToken, Renewal};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
+use ceiling_serving::FleetConfig;
 
 use super::quotas::{Accounting, Counted, Quota};
 use super::routes::{Balancing, BreakerConfig, Deployment, Route};
@@ -79,6 +80,19 @@ pub struct ServerConfig {
     pub failure_ratio: f64,
     /// The fraction of calls that are never answered.
     pub hang_ratio: f64,
+    /// The replicas of a self-hosted model. They determine the duration of each call.
+    pub hosting: Option<Hosting>,
+}
+
+/// The replicas of a self-hosted model, and how well their parameters are known.
+#[derive(Clone, Copy, Debug)]
+pub struct Hosting {
+    /// The replicas.
+    pub fleet: FleetConfig,
+    /// The most calls per replica in the measurements that the timing was fitted to.
+    pub measured_call_count: Option<f64>,
+    /// Whether those measurements did not determine the prefill cost.
+    pub is_prefill_guessed: bool,
 }
 
 /// A prompt cache.
@@ -131,6 +145,7 @@ impl Models {
             retry_after: provider.retry_after.clone(),
             failure_ratio: provider.mishaps.failure_ratio,
             hang_ratio: provider.mishaps.hang_ratio,
+            hosting: None,
         };
         let route = Route {
             name: PROVIDER.to_owned(),
@@ -154,6 +169,27 @@ impl Models {
         &self.list[usize::from(self.routes[usize::from(route)].deployments[0].model)]
     }
 
+    /// The replicas of a model, if it is self-hosted.
+    #[inline]
+    pub fn hosting(&self, model: &ModelConfig) -> Option<&Hosting> {
+        self.servers[usize::from(model.server)].hosting.as_ref()
+    }
+
+    /// The servers of the self-hosted models.
+    pub fn hosted(&self) -> impl Iterator<Item = (&ServerConfig, &Hosting)> {
+        self.servers.iter().filter_map(|server| Some((server, server.hosting.as_ref()?)))
+    }
+
+    /// Whether a call can be too large for a quota or for a KV cache.
+    pub fn can_be_oversized(&self) -> bool {
+        self.quotas.iter().any(|quota| !quota.allows_debt) || self.has_kv_limit()
+    }
+
+    /// Whether a self-hosted model has a KV cache that can fill.
+    pub fn has_kv_limit(&self) -> bool {
+        self.hosted().any(|(_, hosting)| hosting.fleet.kv_tokens.is_some())
+    }
+
     /// Whether attempts can fail, hang or time out, or callers have a retry policy.
     pub fn have_failures(&self) -> bool {
         self.servers.iter().any(|server| server.failure_ratio > 0.0 || server.hang_ratio > 0.0)
@@ -169,6 +205,7 @@ impl Models {
         self.routes.iter().filter_map(|route| route.retry).any(is_bounded)
             || self.quotas.iter().any(|quota| !quota.allows_debt && quota.counts != Counted::Requests)
             || self.quotas.iter().any(|quota| quota.renewal == Renewal::Never)
+            || self.has_kv_limit()
     }
 }
 

@@ -15,6 +15,8 @@ pub struct Replay {
     pub requests: Vec<ReplayedRequest>,
     /// For each session, the indices of its requests.
     pub sessions: Vec<Range<u32>>,
+    /// The median number of cached tokens in the first call of a session. Other sessions must have sent them.
+    pub shared_tokens: u32,
 }
 
 /// One recorded request.
@@ -43,6 +45,8 @@ pub enum ReplayOp {
         time: SimDuration,
         /// The tokens, as the provider has billed them.
         tokens: ByToken<u32>,
+        /// Identifies the agent and the recorded model within a session.
+        context: u32,
     },
     /// Time outside the models.
     Work {
@@ -125,15 +129,14 @@ impl Replay {
     /// The mean number of uncached input tokens in the first model call of a request.
     pub fn first_prompt_tokens(&self) -> f64 {
         self.mean(|request| {
-            let ops = &self.ops[request.ops.start as usize..request.ops.end as usize];
-            let input = |op: &ReplayOp| match op {
-                ReplayOp::Call { tokens, .. } => {
-                    Some(f64::from(tokens.input) + f64::from(tokens.cache_write))
-                }
-                _ => None,
-            };
-            ops.iter().find_map(input).unwrap_or(0.0)
+            self.first_call(request)
+                .map_or(0.0, |tokens| f64::from(tokens.input) + f64::from(tokens.cache_write))
         })
+    }
+
+    /// The tokens of the first model call of a request.
+    pub fn first_call(&self, request: &ReplayedRequest) -> Option<ByToken<u32>> {
+        self.ops[request.ops.start as usize..request.ops.end as usize].iter().find_map(ReplayOp::tokens)
     }
 
     /// Whether any instruction satisfies `is_wanted`.
@@ -151,6 +154,11 @@ impl ReplayOp {
     /// Whether the instruction is a model call.
     pub fn is_call(&self) -> bool {
         matches!(self, ReplayOp::Call { .. })
+    }
+
+    /// The tokens of a model call.
+    pub fn tokens(&self) -> Option<ByToken<u32>> {
+        if let ReplayOp::Call { tokens, .. } = self { Some(*tokens) } else { None }
     }
 
     /// Whether the instruction starts a subagent.

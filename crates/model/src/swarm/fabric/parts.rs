@@ -129,9 +129,9 @@ impl<P: Ports> Fabric<P> {
                 parts.knowledge.map(|config| Knowledge::new(config, agent_count, settings.seed)),
             ),
             plain_call,
-            calls: Optional::new(
-                models.map(|config| CallClient::new(config, stations.model_server(0), body_count)),
-            ),
+            calls: Optional::new(models.map(|config| {
+                CallClient::new(config, stations.model_server(0), body_count, settings.window)
+            })),
             bodies: Optional::new(bodies.map(|config| {
                 let first_tool = stations.first_tool();
                 BodyRunner::new(config, first_tool, parts.assignment, &parts.teams, parts.agent_count)

@@ -13,6 +13,7 @@ mod attempts;
 mod balancer;
 mod batch;
 mod breaker;
+pub(crate) mod hosted;
 pub(crate) mod ledger;
 mod prompt_cache;
 mod providers;
@@ -22,11 +23,13 @@ mod server;
 use ceiling_core::internal::{Pool, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::mixed;
-use ceiling_core::stations::{JobId, Together};
+use ceiling_core::stations::{JobId, Together, Window};
+use ceiling_serving::{Fleet, Ticket};
 
 use self::attempts::Failure;
 use self::balancer::{Balancer, Tried};
 use self::breaker::Outcome;
+use self::hosted::HostedTotals;
 use self::ledger::CallTotals;
 pub(in crate::swarm) use self::prompt_cache::{Prompt, RecordedCache};
 use self::providers::{Progress, Providers};
@@ -48,6 +51,8 @@ pub(in crate::swarm) struct CallClient {
     last_attempt_id: u32,
     /// The number of calls whose caller has left.
     orphan_count: u32,
+    /// Exists if any model is self-hosted.
+    hosted: Option<HostedTotals>,
 }
 
 /// What waits for a call.
@@ -114,13 +119,24 @@ struct Attempt {
     response: Response,
     size: AttemptSize,
     expired_tokens: u32,
+    /// Exists while the attempt is at a replica of a self-hosted model.
+    ticket: Option<Ticket>,
+    /// The input tokens that such a replica had cached.
+    hit_tokens: u32,
 }
 
 impl CallClient {
-    pub(in crate::swarm) fn new(config: Models, first_station: StationId, body_count: usize) -> CallClient {
+    pub(in crate::swarm) fn new(
+        config: Models,
+        first_station: StationId,
+        body_count: usize,
+        window: Window,
+    ) -> CallClient {
+        let hosted = config.hosted().next().map(|_| HostedTotals::new());
         CallClient {
             balancer: Balancer::new(&config),
-            providers: Providers::new(config, first_station, body_count),
+            hosted,
+            providers: Providers::new(config, first_station, body_count, window),
             calls: Pool::default(),
             last_attempt_id: 0,
             orphan_count: 0,
@@ -193,19 +209,25 @@ impl CallClient {
             WorkTime { reuse: request.reuse_time, solve }.begin(engine, task)
         };
         self.providers.cache(engine, request, attempt, demand);
+        if attempt.response != Response::Hang && self.providers.server(station).fleet().is_some() {
+            engine.occupy(job, demand);
+            return self.submit(engine, job);
+        }
         let Some(batch) = self.providers.server(station).batch() else { return engine.serve(job, demand) };
         engine.occupy(job, demand);
         let demand = engine.stations.jobs.get(job).visit.demand;
         batch.change(engine, station, |calls| calls.begin(job, demand));
     }
 
-    /// Ends the next call of a server's batch and returns it, unless the event's `epoch` is outdated.
+    /// Ends the next call of a server's batch and returns it, unless the event's `epoch` is outdated. For a self-hosted
+    /// model, `epoch` is the replica that continues, and its calls end with events of their own.
     pub(in crate::swarm) fn end_in_batch<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         station: StationId,
         epoch: u32,
     ) -> Option<JobId> {
+        self.change_fleet(engine, station, |fleet, now| fleet.wake(now, epoch));
         let batch = self.providers.server(station).batch().filter(|batch| batch.is_current(epoch))?;
         batch.change(engine, station, Together::end_next)
     }
@@ -307,12 +329,14 @@ impl CallClient {
                 _ => self.fail(engine, job, Failure::Failed),
             }
         }
+        self.providers.server(station).fleet().into_iter().for_each(Fleet::clear_caches);
     }
 
     /// Runs the conservation checks of calls, tokens and money, and returns the totals.
     pub(in crate::swarm) fn close<P: Ports>(self, engine: &Engine<P>) -> CallTotals {
         let jobs = engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::Calling);
-        self.providers.close(engine, jobs.map(|(_, job)| &self.calls[job.message.tag.0 as usize].attempt))
+        let attempts = jobs.map(|(_, job)| &self.calls[job.message.tag.0 as usize].attempt);
+        CallTotals { hosted: self.hosted, ..self.providers.close(engine, attempts) }
     }
 
     /// Frees a slot of a server, and starts the next call in its queue.
@@ -350,13 +374,15 @@ impl CallClient {
 
     /// Takes an attempt out of its server, and bills it by `progress` if it was in service.
     fn withdraw<P: Ports>(&mut self, engine: &mut Engine<P>, tag: Tag, progress: Progress) {
+        let was_at_replica = self.recall(engine, self.calls[tag.0 as usize].job);
         let call = &mut self.calls[tag.0 as usize];
         let station = engine.message(call.job).to;
         let was_in_service = engine.withdraw(station, call.job);
         self.providers.end(engine, &call.attempt, if was_in_service { progress } else { Progress::Queued });
         match self.providers.server(station).batch().filter(|_| was_in_service) {
-            // No event refers to a job in a batch, so it keeps its slot.
+            // No event refers to a job in a batch or at a replica, so it keeps its slot.
             Some(batch) => batch.change(engine, station, |calls| calls.remove(call.job)),
+            None if was_at_replica => (),
             None => call.job = engine.stations.jobs.relocate(call.job),
         }
     }

@@ -8,8 +8,8 @@ pub(in crate::swarm) mod steps;
 
 use ceiling_core::kernel::SimTime;
 
-use self::admission::Verdict;
-use self::sessions::SessionRef;
+use self::admission::{Admission, Verdict};
+use self::sessions::{SessionRef, Sessions};
 use super::engine::Engine;
 use super::execution::Executor;
 use crate::swarm::runtime::accounting::trace::Incident;
@@ -93,11 +93,9 @@ pub(in crate::swarm) fn release<P: Ports>(
         state.workflow = engine.workflows.begin(state.work.key, state.work.kind, None);
     }
     let window = engine.settings.window;
-    match engine
-        .admission
-        .get_mut()
-        .map_or(Verdict::Admitted, |admission| admission.arrive(now, window, task))
-    {
+    let is_admitted = is_of_capped_sessions(engine, |sessions| sessions.is_admitted(task));
+    let admission = engine.admission.get_mut().filter(|_| !is_admitted);
+    match admission.map_or(Verdict::Admitted, |admission| admission.arrive(now, window, task)) {
         Verdict::Admitted => return admit(engine, executor, task),
         Verdict::Queued(None) => (),
         Verdict::Queued(Some(deadline)) => {
@@ -110,10 +108,17 @@ pub(in crate::swarm) fn release<P: Ports>(
     false
 }
 
+/// Whether admission control counts sessions, and `condition` holds for them.
+#[inline(always)]
+fn is_of_capped_sessions<P: Ports>(engine: &Engine<P>, condition: impl FnOnce(&Sessions) -> bool) -> bool {
+    engine.admission.get().is_some_and(Admission::counts_sessions)
+        && engine.sessions.get().is_some_and(condition)
+}
+
 /// Rejects the request that has waited too long for admission, unless it has been admitted.
 pub(in crate::swarm) fn expire_admission<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>) {
     let now = engine.now();
-    if let Some(task) = engine.admission.present().take_expired(now) {
+    if let Some(task) = engine.admission.present().take_expired(now, engine.settings.window) {
         reject(engine, executor, task);
     }
 }
@@ -130,6 +135,9 @@ fn reject<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: Ta
 /// Lets a workflow enter the system. Returns `false` if it first has to acquire resources.
 #[inline(always)]
 fn admit<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: TaskId) -> bool {
+    if let Some(sessions) = engine.sessions.get_mut() {
+        sessions.admit(task);
+    }
     if let Some(records) = executor.records.get_mut() {
         records.overtake(engine, task);
     }
@@ -163,7 +171,9 @@ pub(in crate::swarm) fn complete<P: Ports>(
         return None;
     }
     let (now, window) = (engine.now(), engine.settings.window);
-    if let Some(next) = engine.admission.get_mut().and_then(|admission| admission.depart(now, window)) {
+    let stays_admitted = is_of_capped_sessions(engine, |sessions| sessions.continues(task));
+    let admission = engine.admission.get_mut().filter(|_| !stays_admitted);
+    if let Some(next) = admission.and_then(|admission| admission.depart(now, window)) {
         engine.charge(next, Part::WaitForAgent);
         log_incident(engine, next, Incident::Admitted);
         if admit(engine, executor, next) {

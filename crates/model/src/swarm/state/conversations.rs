@@ -2,10 +2,32 @@
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::SimTime;
+use ceiling_core::random::mixed;
+
+use crate::swarm::AgentId;
 
 /// A conversation. The id is reused after its last user has released it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::swarm) struct ConversationId(u32);
+
+/// The text before a context. A context is cached only for prompts with the same preamble.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::swarm) struct Preamble {
+    /// The body whose shared prompt it is, if any.
+    pub(in crate::swarm) body: Option<u16>,
+    /// The agent, if the text differs between agents.
+    pub(in crate::swarm) author: Option<AgentId>,
+}
+
+impl Preamble {
+    /// The key of the text with the key `key` after this preamble.
+    pub(in crate::swarm) fn mixed_with(self, key: u64) -> u64 {
+        mixed(
+            mixed(key, self.body.map_or(u64::MAX, u64::from)),
+            self.author.map_or(u64::MAX, |agent| agent.0.into()),
+        )
+    }
+}
 
 /// An entry of a prompt cache.
 #[derive(Clone, Copy, Debug)]
@@ -13,8 +35,7 @@ pub(in crate::swarm) struct CachedPrefix {
     pub(in crate::swarm) tokens: u32,
     /// The part of `tokens` that can be read before `readable_at`, because an earlier call has written it.
     pub(in crate::swarm) earlier_tokens: u32,
-    /// The body whose shared prompt precedes the context, if any.
-    pub(in crate::swarm) preamble: Option<u16>,
+    pub(in crate::swarm) preamble: Preamble,
     pub(in crate::swarm) readable_at: SimTime,
     pub(in crate::swarm) expires_at: SimTime,
 }
@@ -23,7 +44,7 @@ impl CachedPrefix {
     pub(in crate::swarm) const NONE: CachedPrefix = CachedPrefix {
         tokens: 0,
         earlier_tokens: 0,
-        preamble: None,
+        preamble: Preamble { body: None, author: None },
         readable_at: SimTime::ZERO,
         expires_at: SimTime::ZERO,
     };
@@ -43,6 +64,8 @@ impl CachedPrefix {
 struct Conversation {
     key: u64,
     tokens: u32,
+    /// The number of times that the text was replaced.
+    version: u32,
     /// The number of sessions and frames that refer to it.
     user_count: u32,
     /// Whether a model is summarizing it.
@@ -69,6 +92,7 @@ impl Conversations {
         let id = ConversationId(self.table.insert(Conversation {
             key,
             tokens: 0,
+            version: 0,
             user_count: 1,
             is_compacting: false,
         }));
@@ -97,6 +121,11 @@ impl Conversations {
         self.table[id.0 as usize].key
     }
 
+    /// A key that changes when the text is replaced, but not when it grows.
+    pub(in crate::swarm) fn text_key(&self, id: ConversationId) -> u64 {
+        mixed(self.key(id), self.table[id.0 as usize].version.into())
+    }
+
     #[inline]
     pub(in crate::swarm) fn tokens(&self, id: ConversationId) -> u32 {
         self.table[id.0 as usize].tokens
@@ -118,7 +147,8 @@ impl Conversations {
 
     /// Replaces the text with a new one, which no model has cached.
     pub(in crate::swarm) fn replace(&mut self, id: ConversationId, tokens: u32) {
-        self.table[id.0 as usize].tokens = tokens;
+        let conversation = &mut self.table[id.0 as usize];
+        (conversation.tokens, conversation.version) = (tokens, conversation.version.wrapping_add(1));
         self.prefixes[id.0 as usize * self.stride..][..self.stride].fill(CachedPrefix::NONE);
     }
 

@@ -2,7 +2,10 @@
 //!
 //! A request can have very many spans that follow each other, so the compiler keeps its own stack.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::mixed;
 
 use super::{RecordedRequests, Row, RowKind};
 use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
@@ -31,6 +34,8 @@ struct Graph<'a> {
     followers: Vec<Vec<usize>>,
     /// By span: its duration if nothing waits.
     lengths: Vec<SimDuration>,
+    /// By span: a key for its agent, from the agent's name and its position among those of that name in the request.
+    agents: Vec<u64>,
 }
 
 /// What remains to be emitted.
@@ -91,7 +96,11 @@ impl RecordedRequests {
                 None => replay.sessions.push(index..index + 1),
             }
         }
-        replay
+        let first_calls =
+            replay.sessions.iter().filter_map(|one| replay.first_call(&replay.requests[one.start as usize]));
+        let mut cached: Vec<u32> = first_calls.map(|tokens| tokens.cache_read).collect();
+        cached.sort_unstable();
+        Replay { shared_tokens: cached.get(cached.len() / 2).copied().unwrap_or(0), ..replay }
     }
 }
 
@@ -99,8 +108,17 @@ impl<'a> Graph<'a> {
     /// Links the rows. Also returns the most agents that the request can need at once.
     fn of(rows: &'a [Row]) -> (Graph<'a>, u32) {
         let (starters, followers) = (vec![Vec::new(); rows.len()], vec![Vec::new(); rows.len()]);
-        let mut graph = Graph { rows, starters, followers, lengths: vec![SimDuration::ZERO; rows.len()] };
+        let (lengths, agents) = (vec![SimDuration::ZERO; rows.len()], vec![0; rows.len()]);
+        let mut graph = Graph { rows, starters, followers, lengths, agents };
+        let mut name_counts: BTreeMap<u16, u64> = BTreeMap::new();
         for (span, row) in rows.iter().enumerate().skip(1) {
+            graph.agents[span] = match row.kind {
+                RowKind::Agent => mixed(
+                    row.name.into(),
+                    *name_counts.entry(row.name).and_modify(|count| *count += 1).or_default(),
+                ),
+                _ => graph.agents[row.parent as usize],
+            };
             match row.after {
                 Some(after) => graph.followers[after as usize].push(span),
                 None => graph.starters[row.parent as usize].push(span),
@@ -155,7 +173,7 @@ impl Compiler<'_> {
                 Pending::Stages { starters, rest } => self.add_stage(graph, starters, rest, &mut stack),
                 Pending::Span(span) => self.add_span(graph, span, &mut stack),
                 Pending::Tail(span) if graph.rows[span].kind == RowKind::Tool => {
-                    self.add_own_time(&graph.rows[span]);
+                    self.add_own_time(graph, span);
                 }
                 Pending::Tail(span) => self.add_gap(graph.rows[span].duration, &graph.rows[span]),
                 Pending::Release => {
@@ -223,15 +241,21 @@ impl Compiler<'_> {
         }
         let starters = &graph.starters[span];
         match starters.is_empty() {
-            true => self.add_own_time(row),
+            true => self.add_own_time(graph, span),
             false => stack.extend([Pending::Tail(span), Pending::Stages { starters, rest: length }]),
         }
     }
 
-    fn add_own_time(&mut self, row: &Row) {
+    fn add_own_time(&mut self, graph: &Graph<'_>, span: usize) {
+        let row = &graph.rows[span];
         let (NameUse { route, tool, .. }, time) = (self.uses[usize::from(row.name)], row.duration);
         self.emit(match row.kind {
-            RowKind::Model => ReplayOp::Call { route, time, tokens: row.tokens },
+            RowKind::Model => ReplayOp::Call {
+                route,
+                time,
+                tokens: row.tokens,
+                context: mixed(graph.agents[span], row.name.into()) as u32,
+            },
             RowKind::Tool => ReplayOp::Work { tool, activity: Activity::Tool, time },
             RowKind::Agent | RowKind::Span => ReplayOp::Work { tool, activity: Activity::Other, time },
         });

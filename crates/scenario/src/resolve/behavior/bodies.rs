@@ -43,6 +43,7 @@ fn body(builder: &mut ActionBuilder<'_, '_>, index: usize, file: &BodyFile) -> O
         prompt: builder.context.optional(&path, "prompt", file.prompt.as_ref()),
         shared_prompt,
         continues_session: file.continues_session,
+        has_prompt_per_agent: file.prompt_per_agent,
         compaction: file.compact.map(|compact| Compaction {
             above_tokens: compact.above.get(),
             remaining_tokens: compact.to,

@@ -1,13 +1,13 @@
-//! Checks the tokens of calls against the quotas and prices of their models.
+//! Checks the tokens of calls against the quotas, KV caches and prices of their models.
 //!
 //! Only calls of a constant size can be refused here. A run counts the others in `oversized_calls_per_request`.
 
 use ceiling_core::random::Sampler;
 use ceiling_model::internal::{Action, Bodies, CallAction, Counted, ModelConfig, Models, Quota};
-use ceiling_model::workload::{ArrivalPlan, TaskLaw, WorkloadPlan};
+use ceiling_model::workload::{ArrivalPlan, Solve, TaskLaw, WorkloadPlan};
 
-use super::Context;
 use super::bodies::path_of;
+use super::{Context, hosting};
 use crate::document::Mistake;
 use crate::file::body::ActionFile;
 
@@ -21,6 +21,8 @@ struct KnownCall {
     output_mean: f64,
     max_tokens: Option<u32>,
     has_tokens: bool,
+    /// Whether the scenario gives the duration of the call.
+    has_time: bool,
 }
 
 pub(super) fn check(
@@ -46,6 +48,7 @@ pub(super) fn check(
                 output_mean: call.output.as_ref().map_or(0.0, Sampler::mean),
                 max_tokens: call.max_tokens,
                 has_tokens: input.is_some() || call.output.is_some() || body.shared_prompt > 0,
+                has_time: call.time.is_some(),
             };
             let call_path = || {
                 let seen_count = std::cell::Cell::new(0);
@@ -72,6 +75,7 @@ pub(super) fn check(
             output_mean: law.output_tokens.as_ref().map_or(0.0, Sampler::mean),
             max_tokens: None,
             has_tokens: law.has_tokens(),
+            has_time: matches!(law.solve, Solve::Drawn(_)),
         };
         error_of(models, &known).or_else(|| Some(cut_output(models, &known)?.at("model")))
     });
@@ -118,6 +122,9 @@ fn error_of(models: &Models, call: &KnownCall) -> Option<Mistake> {
             Mistake::new("the quota requires token counts, but a model call has none").at(quota.key.clone());
         return Some(error.help("give the call an `output` and its body a `prompt`, or set `workload.tokens` for a step without a body"));
     }
+    if let Some(error) = hosting_error(models, call) {
+        return Some(error);
+    }
     let exceeded = |model: &ModelConfig| {
         // A cache that does not count may hold all of the input.
         let input =
@@ -138,6 +145,30 @@ fn error_of(models: &Models, call: &KnownCall) -> Option<Mistake> {
     );
     let help = "raise the quota, shorten the call or its `max_tokens`, or give the model a `fallback`";
     Some(Mistake::new(message).at(quota.key.clone()).help(help))
+}
+
+/// The error of a call that a self-hosted model cannot time or cannot hold.
+fn hosting_error(models: &Models, call: &KnownCall) -> Option<Mistake> {
+    let deployments = &models.routes[usize::from(call.route)].deployments;
+    let index = deployments
+        .iter()
+        .map(|one| usize::from(one.model))
+        .find(|one| models.hosting(&models.list[*one]).is_some())?;
+    let (message, help) = match call {
+        KnownCall { has_tokens: false, .. } => (
+            "a self-hosted model needs token counts, but a call to it has none",
+            "give the call an `output` and its body a `prompt`, or set `workload.tokens` for a step without a body",
+        ),
+        KnownCall { has_time: true, .. } => (
+            "the server determines the duration of a call, but a call to it has its own",
+            "remove the `time` of the call, or the `solve` of the step",
+        ),
+        _ => {
+            let limit = call.max_tokens.or(models.list[index].max_tokens).unwrap_or(u32::MAX);
+            return hosting::never_fits(models, call.route, call.input, call.output.min(limit));
+        }
+    };
+    Some(Mistake::new(message).at(format!("model[{index}].server")).help(help))
 }
 
 /// The models that a route calls before any fallback.

@@ -12,7 +12,7 @@ use ceiling_model::internal::{
 use ceiling_model::swarm::{CallMishaps, ProviderLaw};
 use ceiling_model::workload::TokenLaw;
 
-use super::{Context, quotas, routes};
+use super::{Context, hosting, quotas, routes};
 use crate::file::ScenarioFile;
 use crate::file::body::BodyFile;
 use crate::file::model::{ModelFile, TokenPricesFile};
@@ -56,7 +56,11 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) 
             model.timeout = model.timeout.or_else(|| shared.timeout.clone());
         } else {
             model.server = models.servers.len() as u16;
-            models.servers.push(server(context, &path, written, model.timeout.is_some()));
+            let mut own = server(context, &path, written, model.timeout.is_some());
+            // In a recording, the provider's concurrency also limits each self-hosted model that has no limit of its own.
+            let of_provider = provider.and_then(|provider| provider.concurrency);
+            own.concurrency = own.concurrency.or(of_provider.filter(|_| written.is_capped_by_provider(file)));
+            models.servers.push(own);
             // For a recording, the provider's quotas count the calls of all models.
             let of_provider = shorthand.as_ref().filter(|_| file.recording.is_some());
             model.quotas.extend(of_provider.iter().flat_map(|one| &one.list[0].quotas));
@@ -118,7 +122,10 @@ fn is_shorthand_called(context: &mut Context<'_>, shorthand: &Models) -> bool {
     let is_called =
         file.model.is_empty() || calls.chain(fallbacks).chain(of_routes).any(|name| name == PROVIDER);
     let counts_all = file.recording.is_some() && !shorthand.quotas.is_empty();
-    if !is_called && !counts_all && !file.model.iter().any(|model| model.shares_provider(file)) {
+    if !is_called
+        && !counts_all
+        && !file.model.iter().any(|model| model.shares_provider(file) || model.is_capped_by_provider(file))
+    {
         let message = "`[provider]` has no effect: every model has its own limits";
         context.reject(PROVIDER, message, "set the limit in a `[[model]]`, such as `model.NAME.concurrency`");
     }
@@ -126,6 +133,10 @@ fn is_shorthand_called(context: &mut Context<'_>, shorthand: &Models) -> bool {
 }
 
 impl ModelFile {
+    fn is_capped_by_provider(&self, scenario: &ScenarioFile) -> bool {
+        self.server.is_some() && self.concurrency.is_none() && scenario.recording.is_some()
+    }
+
     /// Whether the model is served by the scenario's `[provider]`.
     pub(crate) fn shares_provider(&self, scenario: &ScenarioFile) -> bool {
         let rates = [
@@ -138,7 +149,7 @@ impl ModelFile {
         ];
         let has_quota =
             rates.iter().any(Option::is_some) || self.budget_per_day.is_some() || !self.quotas.is_empty();
-        scenario.provider.is_some() && !has_quota && self.concurrency.is_none()
+        scenario.provider.is_some() && !has_quota && self.concurrency.is_none() && self.server.is_none()
     }
 }
 
@@ -189,11 +200,11 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
         context.reject(format!("{path}.rejection_time"), message, "use a duration such as \"50 ms\"");
     }
     let (defaults, rules) = (&context.file.workload.tokens, file.accounting.unwrap_or_default());
-    let latency = TokenLaw {
+    let latency = file.server.as_ref().map(hosting::idle_latency).unwrap_or(TokenLaw {
         base_s: file.time_to_first_token.unwrap_or(defaults.base).as_s(),
         per_output_s: file.time_per_output_token.unwrap_or(defaults.per_output).as_s(),
         per_input_s: file.time_per_input_token.unwrap_or(defaults.per_input).as_s(),
-    };
+    });
     let factor = file.latency_cv.filter(|cv| cv.get() > 0.0).zip(Number::new(1.0));
     let factor = factor.map(|(cv, mean)| Distribution::Lognormal { mean, cv });
     let written_prices = file.prices_per_million.or(default_prices(context.file));
@@ -228,7 +239,7 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
         timeout,
         rejection_time: file.rejection_time.unwrap_or(REJECTION_TIME),
         bills_failures: rules.bills_failures.unwrap_or(false),
-        finishes_abandoned: rules.finishes_abandoned_calls.unwrap_or(true),
+        finishes_abandoned: rules.finishes_abandoned_calls.unwrap_or(file.server.is_none()),
     }
 }
 
@@ -239,7 +250,9 @@ fn check_cache_prices(
     file: &ModelFile,
     prices: Option<TokenPricesFile>,
 ) {
-    let Some(prices) = prices.filter(|_| context.file.recording.is_none()) else { return };
+    let Some(prices) = prices.filter(|_| context.file.recording.is_none() && file.server.is_none()) else {
+        return;
+    };
     let cache_path = format!("{path}.cache");
     let Some(cache) = file.cache else {
         let given = [("cache_read", prices.cache_read), ("cache_write", prices.cache_write)];
@@ -352,5 +365,6 @@ fn server(context: &mut Context<'_>, path: &str, file: &ModelFile, has_timeout: 
         retry_after,
         failure_ratio,
         hang_ratio,
+        hosting: hosting::hosting(context, path, file),
     }
 }

@@ -13,7 +13,7 @@ use ceiling_model::internal::{
 };
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 
-use super::Context;
+use super::{Context, hosting};
 use crate::document::suggest::remedy;
 use crate::file::recording::RecordingFile;
 use crate::recording::Recording;
@@ -38,7 +38,9 @@ pub(super) fn bodies(
     };
     let routes: Vec<&str> = models?.routes.iter().map(|route| route.name.as_str()).collect();
     let called = requests.span_names(|kind| kind == RowKind::Model);
-    if let Some(unknown) = called.iter().find(|name| !routes.contains(name)) {
+    if let Some(name) = &file.model {
+        context.index_of("model", &routes, name, "recording.model")?;
+    } else if let Some(unknown) = called.iter().find(|name| !routes.contains(name)) {
         let message =
             format!("the recorded requests call the model `{unknown}`, which the scenario does not have");
         context.reject("recording.file", message, format!("add it:\n[[model]]\nname = {unknown:?}"));
@@ -59,7 +61,7 @@ pub(super) fn bodies(
     let index =
         |names: &[&str], name: &str| names.iter().position(|known| *known == name).unwrap_or(0) as u16;
     let use_of = |name: &str| NameUse {
-        route: index(&routes, name),
+        route: index(&routes, file.model.as_deref().unwrap_or(name)),
         tool: index(&tools, name),
         holds: holds.get(name).copied(),
         opens: opens.get(name).copied(),
@@ -81,7 +83,9 @@ pub(super) fn bodies(
         name: BODY.to_owned(),
         prompt: context.optional("recording", "file", prompt.map(Distribution::Constant).as_ref()),
         shared_prompt: 0,
-        continues_session: false,
+        // A replica finds the cached context of a recorded call by its session.
+        continues_session: hosting::has_servers(context.file),
+        has_prompt_per_agent: false,
         compaction: None,
         subagent: None,
         action: Action::Replay(Arc::new(replay)),
@@ -125,15 +129,18 @@ fn resources<'f>(
 }
 
 /// The recorded sessions, if arrivals are open and any session has several requests. Closed-loop users draw single
-/// requests, because a session that lasted as long as the recording would keep all its users in step.
+/// requests, because a session that lasted as long as the recording would keep all its users in step. With
+/// `has_kv_cache` they draw sessions too, because a request without its session would find nothing cached.
 pub(super) fn sessions(
     context: &mut Context<'_>,
     replay: &Arc<Replay>,
     plan: &WorkloadPlan,
+    has_kv_cache: bool,
 ) -> Option<SessionConfig> {
     let (request_count, session_count) = (replay.requests.len() as f64, replay.sessions.len() as f64);
     let is_open = matches!(plan.arrivals, ArrivalPlan::Open { .. }) && plan.backlog.is_none();
-    (is_open && request_count > session_count).then(|| {
+    let is_closed = matches!(plan.arrivals, ArrivalPlan::Closed { .. });
+    ((is_open || (is_closed && has_kv_cache)) && request_count > session_count).then(|| {
         let think_s = replay.mean(|request| request.think.unwrap_or_default().as_s());
         let mean = SimDuration::from_s(think_s * request_count / (request_count - session_count));
         SessionConfig {

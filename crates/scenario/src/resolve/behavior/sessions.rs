@@ -90,8 +90,16 @@ pub(super) fn admission(context: &mut Context<'_>, plan: &WorkloadPlan) -> Optio
             "set a think time, such as `workload.arrivals.closed.think = \"1 s\"`, or use `max_wait`",
         );
     }
+    let ((Some(in_progress_max), None) | (None, Some(in_progress_max))) =
+        (file.max_in_progress, file.max_sessions)
+    else {
+        let help = "set `max_in_progress` to limit requests, or `max_sessions` to limit whole sessions";
+        context.reject("admission", "admission control needs exactly one limit", help);
+        return None;
+    };
     Some(AdmissionConfig {
-        in_progress_max: file.max_in_progress.get(),
+        in_progress_max: in_progress_max.get(),
+        counts_sessions: file.max_sessions.is_some(),
         queue_capacity: file.queue_capacity,
         wait_max: file.max_wait,
     })

@@ -234,6 +234,7 @@ pub(super) fn request<P: Ports>(
         tokens: tokens.saturating_add(body.shared_prompt),
         shared_tokens: body.shared_prompt,
         body: frame.start.body,
+        author: body.has_prompt_per_agent.then(|| engine.tasks.get(frame.account).agent()).flatten(),
         conversation: own_tokens.is_none().then_some(conversation),
         recorded: None,
     };

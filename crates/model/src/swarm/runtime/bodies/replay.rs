@@ -1,6 +1,7 @@
 //! Runs the instructions of recorded requests.
 
 use ceiling_core::internal::ByToken;
+use ceiling_core::random::mixed;
 
 use super::frames::State;
 use super::interpreter::{release, request, send, use_tool};
@@ -29,7 +30,7 @@ impl BodyRunner {
     ) -> Option<Yield> {
         let frame = self.table.get(index);
         match self.program.recorded(position).expect("the position follows the program's own instructions") {
-            ReplayOp::Call { route, time, tokens } => {
+            ReplayOp::Call { route, time, tokens, context } => {
                 let ByToken { input, cache_write, cache_read, output } = tokens;
                 let prompt = input.saturating_add(cache_write).saturating_add(cache_read);
                 let mut call = CallRequest {
@@ -37,8 +38,12 @@ impl BodyRunner {
                     time: Some(time),
                     ..request(run.engine, frame, index, &self.config.list[0], route, Some(prompt))
                 };
+                let context_key =
+                    mixed(run.engine.conversations.key(frame.start.conversation), context.into());
                 call.prompt.recorded =
-                    Some(RecordedCache { written_tokens: cache_write, read_tokens: cache_read });
+                    Some(RecordedCache { written_tokens: cache_write, read_tokens: cache_read, context_key });
+                let shared_tokens = self.program.replay.shared_tokens;
+                call.prompt.shared_tokens = if cache_read >= shared_tokens { shared_tokens } else { 0 };
                 frame.state = State::Calling { appends: false };
                 let key = frame.next_key();
                 send(run, frame, key, call);

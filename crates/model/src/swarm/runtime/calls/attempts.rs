@@ -44,6 +44,8 @@ impl Attempt {
             max_tokens: 0,
         },
         expired_tokens: 0,
+        ticket: None,
+        hit_tokens: 0,
     };
 }
 

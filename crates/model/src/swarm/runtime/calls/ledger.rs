@@ -1,7 +1,9 @@
 //! Counts the attempts, tokens and money of each model, and checks that they are conserved.
 
 use ceiling_core::internal::ByToken;
+use ceiling_serving::Usage;
 
+use super::hosted::HostedTotals;
 use super::quotas::QuotaUse;
 use crate::swarm::behavior::models::{ModelConfig, Models};
 
@@ -16,6 +18,8 @@ pub struct CallTotals {
     pub servers: Vec<ServerTotals>,
     /// By quota.
     pub quotas: Vec<QuotaUse>,
+    /// Exists if any model is self-hosted.
+    pub hosted: Option<HostedTotals>,
 }
 
 /// The attempts at one model that ended in the window.
@@ -36,12 +40,14 @@ pub struct ModelTotals {
 }
 
 /// The load of one server in the window, in addition to that of its station.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct ServerTotals {
     /// The throughput of a batching server as a fraction of its maximum.
     pub batch_utilization: Option<f64>,
     /// The service time of the calls that were abandoned or went to a fallback without being served.
     pub diverted_ns: u128,
+    /// For a self-hosted model: the usage of each replica.
+    pub replicas: Vec<Usage>,
 }
 
 /// Attempts with their tokens and cost.

@@ -7,9 +7,15 @@ use std::ops::Range;
 
 use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::SimTime;
+use ceiling_core::random::mixed;
+use ceiling_serving::Prefix;
 
+use crate::swarm::AgentId;
 use crate::swarm::behavior::models::{CacheConfig, ModelConfig};
-use crate::swarm::state::conversations::{CachedPrefix, ConversationId, Conversations};
+use crate::swarm::state::conversations::{CachedPrefix, ConversationId, Conversations, Preamble};
+
+/// The key from which those of the shared prompts are derived.
+const SHARED_KEY: u64 = 1;
 
 /// The prompt of a call.
 #[derive(Clone, Copy, Debug, Default)]
@@ -19,6 +25,8 @@ pub(in crate::swarm) struct Prompt {
     /// The leading tokens that all runs of `body` share.
     pub(in crate::swarm) shared_tokens: u32,
     pub(in crate::swarm) body: u16,
+    /// The agent, if each agent writes its own prompt for the same context.
+    pub(in crate::swarm) author: Option<AgentId>,
     /// The context that the prompt consists of, if it does.
     pub(in crate::swarm) conversation: Option<ConversationId>,
     /// For a recorded call: how the real cache treated its input.
@@ -30,6 +38,8 @@ pub(in crate::swarm) struct Prompt {
 pub(in crate::swarm) struct RecordedCache {
     pub(in crate::swarm) written_tokens: u32,
     pub(in crate::swarm) read_tokens: u32,
+    /// Identifies the session, agent and model whose earlier prompt this one may continue.
+    pub(in crate::swarm) context_key: u64,
 }
 
 /// The input of a call, divided by how the cache treats it.
@@ -50,8 +60,27 @@ pub(super) struct PromptCaches {
 
 impl Prompt {
     /// Prompts that start with different shared prompts have no common prefix.
-    fn preamble(&self) -> Option<u16> {
-        (self.shared_tokens > 0).then_some(self.body)
+    fn preamble(&self) -> Preamble {
+        Preamble { body: (self.shared_tokens > 0).then_some(self.body), author: self.author }
+    }
+
+    /// The prompt as a replica of a self-hosted model sees it. A recorded call repeats as many tokens as it had cached.
+    pub(super) fn in_kv_cache(&self, conversations: &Conversations) -> ceiling_serving::Prompt {
+        let shared = Prefix { key: mixed(SHARED_KEY, self.body.into()), tokens: self.shared_tokens };
+        let (key, changed_tokens) = match (self.recorded, self.conversation) {
+            (Some(recorded), _) => {
+                (Some(recorded.context_key), self.tokens.saturating_sub(recorded.read_tokens))
+            }
+            (None, id) => (id.map(|id| self.preamble().mixed_with(conversations.text_key(id))), 0),
+        };
+        let context =
+            key.map(|key| Prefix { key, tokens: self.tokens - self.shared_tokens }).unwrap_or_default();
+        ceiling_serving::Prompt {
+            shared,
+            context,
+            changed_tokens,
+            ..ceiling_serving::Prompt::unique(self.tokens)
+        }
     }
 
     /// The tokens that a cache stores.
@@ -78,7 +107,7 @@ impl PromptCaches {
     ) -> Lookup {
         let cacheable = model.cache.map_or(0, |cache| prompt.cacheable_tokens(cache));
         if cacheable == 0 {
-            let RecordedCache { written_tokens: cache_write, read_tokens: cache_read } =
+            let RecordedCache { written_tokens: cache_write, read_tokens: cache_read, .. } =
                 prompt.recorded.unwrap_or_default();
             let input = prompt.tokens.saturating_sub(cache_write).saturating_sub(cache_read);
             return Lookup {
@@ -107,9 +136,9 @@ impl PromptCaches {
         prefill: Range<SimTime>,
     ) {
         let (now, readable_at) = (prefill.start, prefill.end);
-        let write = |entry: &mut CachedPrefix, tokens: u32| {
+        let write = |entry: &mut CachedPrefix, tokens: u32, preamble: Preamble| {
             if tokens >= cache.tokens_min {
-                let (preamble, expires_at) = (prompt.preamble(), now + cache.lifetime);
+                let expires_at = now + cache.lifetime;
                 let earlier = if entry.preamble == preamble { *entry } else { CachedPrefix::NONE };
                 let is_written = now < earlier.expires_at && tokens <= earlier.tokens;
                 let readable_at = if is_written { earlier.readable_at.min(readable_at) } else { readable_at };
@@ -118,9 +147,13 @@ impl PromptCaches {
             }
         };
         let shared_index = self.shared_index(prompt, index);
-        write(&mut self.shared[shared_index], prompt.shared_tokens);
+        write(
+            &mut self.shared[shared_index],
+            prompt.shared_tokens,
+            Preamble { author: None, ..prompt.preamble() },
+        );
         if let Some(id) = prompt.conversation {
-            write(conversations.prefix_mut(id, index), prompt.tokens);
+            write(conversations.prefix_mut(id, index), prompt.tokens, prompt.preamble());
         }
     }
 

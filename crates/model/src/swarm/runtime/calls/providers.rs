@@ -3,6 +3,7 @@
 use ceiling_core::internal::{ByToken, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::mixed;
+use ceiling_core::stations::Window;
 
 use super::ledger::{CallTotals, Ledger, ServerTotals, Volume};
 use super::prompt_cache::PromptCaches;
@@ -35,7 +36,7 @@ pub(super) enum Rejection {
     Down,
     /// The queue is full, or the quotas have too little for this long.
     RateLimited(SimDuration),
-    /// A quota will never have enough.
+    /// A quota or a KV cache will never have enough.
     Oversized,
 }
 
@@ -53,10 +54,15 @@ pub(super) enum Progress {
 }
 
 impl Providers {
-    pub(super) fn new(config: Models, first_station: StationId, body_count: usize) -> Providers {
+    pub(super) fn new(
+        config: Models,
+        first_station: StationId,
+        body_count: usize,
+        window: Window,
+    ) -> Providers {
         Providers {
             first_station,
-            servers: config.servers.iter().cloned().map(Server::new).collect(),
+            servers: config.servers.iter().map(|server| Server::new(server.clone(), window)).collect(),
             diverted_ns: vec![0; config.servers.len()],
             quotas: Quotas::new(&config.quotas),
             caches: PromptCaches::new(config.list.len(), body_count),
@@ -96,8 +102,11 @@ impl Providers {
         let model = self.model(attempt.model);
         let lookup =
             self.caches.look_up(engine.now(), &engine.conversations, &request.prompt, model, attempt.model);
+        // A replica finds its cache hits only when it starts the call.
+        let uncached = ByToken { input: request.prompt.tokens, ..ByToken::default() };
+        let input = if self.config.hosting(model).is_some() { uncached } else { lookup.tokens };
         let max_tokens = request.max_tokens.or(model.max_tokens).unwrap_or(request.output_tokens);
-        let tokens = ByToken { output: request.output_tokens.min(max_tokens), ..lookup.tokens };
+        let tokens = ByToken { output: request.output_tokens.min(max_tokens), ..input };
         (attempt.size, attempt.expired_tokens) = (AttemptSize { tokens, max_tokens }, lookup.expired_tokens);
     }
 
@@ -117,6 +126,8 @@ impl Providers {
         let demand = demand(model, attempt);
         let rejection = if engine.is_down(station) {
             Rejection::Down
+        } else if self.config.hosting(model).is_some_and(|one| !one.fleet.fits(tokens.input, tokens.output)) {
+            Rejection::Oversized
         } else if engine.stations.is_full(station) {
             Rejection::RateLimited(SimDuration::ZERO)
         } else if let Some(wait) = self.quotas.wait(now, demand) {
@@ -191,6 +202,9 @@ impl Providers {
         ledger.bill(model, tokens, billed, is_measured);
         if is_measured {
             ledger.window.expired_tokens += u64::from(attempt.expired_tokens.min(billed.cache_write));
+            let hit_tokens = u64::from(attempt.hit_tokens.min(billed.input));
+            ledger.window.tokens.input -= hit_tokens;
+            ledger.window.tokens.cache_read += hit_tokens;
         }
     }
 
@@ -261,12 +275,14 @@ impl Providers {
         let server = |(server, diverted_ns): (&mut Server, u128)| ServerTotals {
             batch_utilization: server.batch_utilization(engine.now(), engine.settings.window),
             diverted_ns,
+            replicas: server.fleet().map_or_else(Vec::new, |fleet| fleet.close(engine.now())),
         };
         CallTotals {
             models: self.ledgers.iter().map(|ledger| ledger.window).collect(),
             servers: self.servers.iter_mut().zip(self.diverted_ns).map(server).collect(),
             quotas: self.quotas.totals(engine.settings.window),
             config: self.config,
+            hosted: None,
         }
     }
 }

@@ -1,9 +1,10 @@
-//! The server side of model calls: failures and batching. The server's station limits the concurrency and the queue.
+//! The server side of model calls: failures, batching and replicas. The server's station limits the concurrency and the queue.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{mixed, uniform};
 use ceiling_core::stations::Window;
+use ceiling_serving::Fleet;
 
 use super::batch::Batch;
 use crate::swarm::behavior::models::ServerConfig;
@@ -13,6 +14,8 @@ pub(in crate::swarm) struct Server {
     config: ServerConfig,
     /// The calls in service, if they slow each other.
     batch: Option<Batch>,
+    /// The replicas, if the model is self-hosted.
+    fleet: Option<Fleet>,
     /// The additional fraction of calls that fail because of current faults.
     outage_failure_ratio: f64,
     /// The additional fraction of calls that hang because of current faults.
@@ -28,9 +31,10 @@ pub(super) enum Response {
 }
 
 impl Server {
-    pub(super) fn new(config: ServerConfig) -> Self {
+    pub(super) fn new(config: ServerConfig, window: Window) -> Self {
         Server {
             batch: Batch::new(config.slowdown),
+            fleet: config.hosting.map(|hosting| Fleet::new(hosting.fleet, window)),
             outage_failure_ratio: 0.0,
             outage_hang_ratio: 0.0,
             config,
@@ -44,6 +48,11 @@ impl Server {
     #[inline]
     pub(super) fn batch(&mut self) -> Option<&mut Batch> {
         self.batch.as_mut()
+    }
+
+    #[inline]
+    pub(super) fn fleet(&mut self) -> Option<&mut Fleet> {
+        self.fleet.as_mut()
     }
 
     /// Draws the response to an attempt of the work with the random key `key`.

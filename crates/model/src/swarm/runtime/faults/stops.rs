@@ -108,9 +108,13 @@ pub(super) fn change_speed<P: Ports>(run: &mut Affected<'_, P>, station: Station
     let Affected { engine, executor, .. } = run;
     let outages = engine.outages.present();
     outages.multiply_speed(station, factor);
-    let is_batched =
-        executor.is_model_server(station) && executor.calls.present().server(station).is_batched();
-    if outages.is_stopped(station) || engine.stations.is_shared(station) || is_batched {
+    let is_stopped = outages.is_stopped(station);
+    let is_batched = executor.is_model_server(station) && {
+        let calls = executor.calls.present();
+        calls.change_fleet(engine, station, |fleet, now| fleet.change_speed(now, factor))
+            || calls.server(station).is_batched()
+    };
+    if is_stopped || engine.stations.is_shared(station) || is_batched {
         return;
     }
     let now = engine.now();

@@ -1,4 +1,4 @@
-//! Admission control: limits the requests in progress, and queues or rejects the others before any plane sees them.
+//! Admission control: limits the requests or sessions in progress, and queues or rejects the others before any plane sees them.
 
 use std::collections::VecDeque;
 
@@ -15,6 +15,9 @@ pub(in crate::swarm) struct Admission {
     in_progress: TimeWeightedLevel,
     /// The waiting requests in order of arrival, each with the time at which it is rejected.
     queue: VecDeque<(TaskId, SimTime)>,
+    waiting: TimeWeightedLevel,
+    /// The number of admissions in the window.
+    admitted_count: u64,
     totals: AdmissionTotals,
 }
 
@@ -27,6 +30,8 @@ pub struct AdmissionTotals {
     pub rejected_count: u64,
     /// The requests that were rejected in the window.
     pub rejected_in_window_count: u64,
+    /// If sessions are admitted: their mean wait, by Little's law.
+    pub session_wait_s: Option<f64>,
 }
 
 /// What happens to a request that arrives.
@@ -40,13 +45,18 @@ pub(in crate::swarm) enum Verdict {
 
 impl Admission {
     pub(in crate::swarm) fn new(config: AdmissionConfig) -> Admission {
-        let (in_progress, totals) = Default::default();
-        Admission { config, in_progress, queue: VecDeque::new(), totals }
+        let (in_progress, waiting, totals) = Default::default();
+        Admission { config, in_progress, queue: VecDeque::new(), waiting, admitted_count: 0, totals }
+    }
+
+    pub(in crate::swarm) fn counts_sessions(&self) -> bool {
+        self.config.counts_sessions
     }
 
     pub(in crate::swarm) fn arrive(&mut self, now: SimTime, window: Window, task: TaskId) -> Verdict {
         if self.in_progress.level() < self.config.in_progress_max.into() {
             self.in_progress.raise(now, 1, window);
+            self.admitted_count += u64::from(window.contains(now));
             return Verdict::Admitted;
         }
         if self.config.queue_capacity.is_some_and(|capacity| self.queue.len() >= capacity as usize) {
@@ -54,21 +64,23 @@ impl Admission {
         }
         let deadline = self.config.wait_max.map(|wait| now + wait);
         self.queue.push_back((task, deadline.unwrap_or(SimTime::MAX)));
+        self.waiting.raise(now, 1, window);
         Verdict::Queued(deadline)
     }
 
     /// Ends an admitted request. Returns the waiting request that is admitted in its place.
     pub(in crate::swarm) fn depart(&mut self, now: SimTime, window: Window) -> Option<TaskId> {
         let next = self.queue.pop_front();
-        if next.is_none() {
-            self.in_progress.lower(now, 1, window);
-        }
+        let level = if next.is_some() { &mut self.waiting } else { &mut self.in_progress };
+        level.lower(now, 1, window);
+        self.admitted_count += u64::from(next.is_some() && window.contains(now));
         next.map(|(task, _)| task)
     }
 
     /// Removes a request that has waited too long, if there is one.
-    pub(in crate::swarm) fn take_expired(&mut self, now: SimTime) -> Option<TaskId> {
+    pub(in crate::swarm) fn take_expired(&mut self, now: SimTime, window: Window) -> Option<TaskId> {
         self.queue.front().filter(|(_, deadline)| *deadline <= now)?;
+        self.waiting.lower(now, 1, window);
         self.queue.pop_front().map(|(task, _)| task)
     }
 
@@ -86,6 +98,12 @@ impl Admission {
     pub(in crate::swarm) fn close(mut self, now: SimTime, window: Window) -> AdmissionTotals {
         self.in_progress.set(now, self.in_progress.level(), window);
         let busy_ratio = self.in_progress.mean(window) / f64::from(self.config.in_progress_max);
-        AdmissionTotals { busy_ratio, ..self.totals }
+        self.waiting.set(now, self.waiting.level(), window);
+        let wait_s = self.waiting.mean(window) * window.length().as_s() / self.admitted_count.max(1) as f64;
+        AdmissionTotals {
+            busy_ratio,
+            session_wait_s: self.config.counts_sessions.then_some(wait_s),
+            ..self.totals
+        }
     }
 }

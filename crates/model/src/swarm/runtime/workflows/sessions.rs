@@ -26,6 +26,8 @@ struct Session {
     remaining_count: u32,
     /// In a recorded session: the index of the current request.
     request: u32,
+    /// Whether admission control has let a request of the session in.
+    is_admitted: bool,
 }
 
 /// A reference to a session that may have ended.
@@ -57,8 +59,13 @@ impl Sessions {
         self.last_serial = self.last_serial.wrapping_add(1).max(1);
         let (serial, remaining_count) = (self.last_serial, requests.end - requests.start - 1);
         let conversation = conversations.open(key);
-        let slot =
-            self.table.insert(Session { serial, conversation, remaining_count, request: requests.start });
+        let slot = self.table.insert(Session {
+            serial,
+            conversation,
+            remaining_count,
+            request: requests.start,
+            is_admitted: false,
+        });
         self.set(task, Some(SessionRef { slot, serial, key }));
         remaining_count
     }
@@ -81,6 +88,29 @@ impl Sessions {
         None
     }
 
+    /// Records that the request of `task` is admitted.
+    pub(in crate::swarm) fn admit(&mut self, task: TaskId) {
+        if let Some(reference) = self.of_tasks[task.index()] {
+            self.table[reference.slot as usize].is_admitted = true;
+        }
+    }
+
+    /// Whether an earlier request of the session of `task` was admitted.
+    pub(in crate::swarm) fn is_admitted(&self, task: TaskId) -> bool {
+        self.session(task).is_some_and(|session| session.is_admitted)
+    }
+
+    /// Whether another request follows that of `task`.
+    pub(in crate::swarm) fn continues(&self, task: TaskId) -> bool {
+        self.session(task).is_some_and(|session| session.remaining_count > 0)
+    }
+
+    /// The session of `task`, unless it has ended.
+    fn session(&self, task: TaskId) -> Option<&Session> {
+        let reference = self.of_tasks[task.index()]?;
+        Some(&self.table[reference.slot as usize]).filter(|session| session.serial == reference.serial)
+    }
+
     pub(in crate::swarm) fn set(&mut self, task: TaskId, session: Option<SessionRef>) {
         if self.of_tasks.len() <= task.index() {
             self.of_tasks.resize(task.index() + 1, None);
@@ -100,17 +130,13 @@ impl Sessions {
 
     /// The conversation of the session of `task`, unless that has ended.
     pub(in crate::swarm) fn conversation(&self, task: TaskId) -> Option<ConversationId> {
-        let reference = self.of_tasks[task.index()]?;
-        let session = &self.table[reference.slot as usize];
-        (session.serial == reference.serial).then_some(session.conversation)
+        Some(self.session(task)?.conversation)
     }
 
     /// The index of the recorded request that `task` replays, if its session is recorded and has not ended.
     pub(in crate::swarm) fn recorded_request(&self, task: TaskId) -> Option<u32> {
         self.config.as_ref()?.recorded.as_ref()?;
-        let reference = self.of_tasks[task.index()]?;
-        let session = &self.table[reference.slot as usize];
-        (session.serial == reference.serial).then_some(session.request)
+        Some(self.session(task)?.request)
     }
 
     /// The think time before the next request of an open session. That request has the random key `key`.

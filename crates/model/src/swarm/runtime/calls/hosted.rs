@@ -1,0 +1,112 @@
+//! Passes attempts to the replicas of self-hosted models, and records their results.
+//!
+//! An attempt is in service at its server's station from its arrival at the router until its last token is delivered.
+
+use ceiling_core::internal::Stream;
+use ceiling_core::kernel::SimTime;
+use ceiling_core::metrics::Percentiles;
+use ceiling_core::random::mixed;
+use ceiling_core::stations::JobId;
+use ceiling_serving::{Fleet, Notice, Request, Served};
+
+use super::server::Response;
+use super::{Call, CallClient, Caller};
+use crate::swarm::runtime::engine::Engine;
+use crate::swarm::{Event, Message, Part, Ports, StationId};
+
+/// The calls that left the replicas of any model in the window.
+#[derive(Clone, Debug)]
+pub struct HostedTotals {
+    /// The times to first token. For a call that is canceled before, it is the time until then.
+    pub first_tokens: Percentiles,
+    /// The times per output token of the answers with several tokens.
+    pub output_tokens: Percentiles,
+    /// The output tokens of the answers.
+    pub output_token_count: u64,
+    /// The time in the queues of the replicas.
+    pub wait_ns: u128,
+}
+
+impl HostedTotals {
+    pub(super) fn new() -> HostedTotals {
+        let (first_tokens, output_tokens) = (Percentiles::with_room(), Percentiles::with_room());
+        HostedTotals { first_tokens, output_tokens, output_token_count: 0, wait_ns: 0 }
+    }
+}
+
+impl CallClient {
+    /// Sends the attempt of `job`, which has begun its service, to a replica.
+    #[inline(never)]
+    pub(super) fn submit<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        let Message { task, tag, to: station, .. } = engine.message(job);
+        let Call { request, attempt, .. } = &mut self.calls[tag.0 as usize];
+        let prompt = request.prompt.in_kv_cache(&engine.conversations);
+        let request = Request { id: job.index() as u32, prompt, output_tokens: attempt.size.tokens.output };
+        let draw = mixed(Stream::REPLICA.draw(engine.tasks.get(task).work.key), attempt.number.into());
+        let fleet = self.providers.server(station).fleet().expect("the model is self-hosted");
+        attempt.ticket = Some(fleet.submit(engine.now(), request, draw));
+        self.heed_notices(engine, station);
+    }
+
+    /// Removes the attempt of `job` from its replica. Returns `false` if it is at none.
+    pub(super) fn recall<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) -> bool {
+        let Message { tag, to: station, .. } = engine.message(job);
+        let Some(ticket) = self.calls[tag.0 as usize].attempt.ticket else { return false };
+        let fleet = self.providers.server(station).fleet().expect("a ticket is that of a replica");
+        let served = fleet.cancel(engine.now(), ticket);
+        self.record(engine, served, false);
+        self.heed_notices(engine, station);
+        true
+    }
+
+    /// Changes the replicas at `station`. Returns `false` if its model is not self-hosted.
+    pub(in crate::swarm) fn change_fleet<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        station: StationId,
+        change: impl FnOnce(&mut Fleet, SimTime),
+    ) -> bool {
+        let Some(fleet) = self.providers.server(station).fleet() else { return false };
+        change(fleet, engine.now());
+        self.heed_notices(engine, station);
+        true
+    }
+
+    /// Schedules the events that the replicas at `station` have asked for.
+    fn heed_notices<P: Ports>(&mut self, engine: &mut Engine<P>, station: StationId) {
+        while let Some(notice) = self.providers.server(station).fleet().and_then(Fleet::next_notice) {
+            match notice {
+                Notice::Wake(replica, at) => {
+                    engine.calendar.schedule(at, Event::ShareServed { station, epoch: replica })
+                }
+                Notice::Finished(served) => {
+                    self.record(engine, served, true);
+                    let job = JobId::from_index(served.id);
+                    engine.calendar.schedule(served.ends_at, Event::Served { station, job });
+                }
+            }
+        }
+    }
+
+    /// Records an attempt that has left its replica, and charges its wait there.
+    fn record<P: Ports>(&mut self, engine: &mut Engine<P>, served: Served, is_finished: bool) {
+        let Message { task, tag, .. } = engine.message(JobId::from_index(served.id));
+        let Call { request, attempt, .. } = &mut self.calls[tag.0 as usize];
+        (attempt.ticket, attempt.hit_tokens) = (None, served.hit_tokens);
+        if task.is_task() {
+            let until = engine.tasks.get(task).accounted_until() + served.wait;
+            engine.charge_until(task, until.min(engine.now()), Part::Provider);
+        }
+        let Some(totals) = self.hosted.as_mut().filter(|_| engine.is_measuring()) else { return };
+        let first_token_at = served.first_token_at.unwrap_or(served.ends_at);
+        totals.first_tokens.record((first_token_at - attempt.began_at).as_ns());
+        totals.wait_ns += u128::from(served.wait.as_ns()) * u128::from(is_finished);
+        if is_finished && attempt.response == Response::Answer && request.caller != Caller::Gone {
+            let (tokens, decode) = (attempt.size.tokens.output, served.ends_at - first_token_at);
+            totals.output_token_count += u64::from(tokens);
+            if tokens > 1 {
+                totals.output_tokens.record(decode.as_ns() / u64::from(tokens - 1));
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! Computes the metrics and the utilizations of self-hosted models.
+
+use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
+use ceiling_model::internal::CallTotals;
+
+use super::measurements::Measurements;
+
+impl Measurements<'_, '_> {
+    /// Sets the metrics of the self-hosted models, if there are any.
+    pub(super) fn hosted_models(&mut self, metrics: &mut Figures) {
+        use MetricKey::*;
+        let Some(CallTotals { config, servers, hosted: Some(totals), .. }) = &mut self.remains.calls else {
+            return;
+        };
+        let length_s = self.window.length().as_s();
+        metrics.set(FirstTokenMean, totals.first_tokens.mean_s());
+        metrics.set_distribution(FirstTokenP50, &mut totals.first_tokens);
+        metrics.set(OutputTokenMean, totals.output_tokens.mean_s());
+        metrics.set_distribution(OutputTokenP50, &mut totals.output_tokens);
+        metrics.set(OutputRate, totals.output_token_count as f64 / length_s);
+        let uses = config.servers.iter().zip(&*servers).filter_map(|(server, totals)| {
+            let capacity = f64::from(server.hosting?.fleet.kv_tokens?) * totals.replicas.len() as f64;
+            Some(totals.replicas.iter().map(|usage| usage.pinned_token_s).sum::<f64>() / capacity / length_s)
+        });
+        metrics.set(KvUse, uses.reduce(f64::max).map(|ratio| ratio.min(1.0)));
+        let replicas = servers.iter().flat_map(|totals| &totals.replicas);
+        let counts =
+            replicas.fold((0, 0), |all, usage| (all.0 + usage.preemption_count, all.1 + usage.started_count));
+        metrics.set(Preemptions, counts.0 as f64 / counts.1 as f64);
+    }
+
+    /// Returns the utilizations of each self-hosted model, each at the replica where it is highest.
+    ///
+    /// A replica is busy whenever it has one call, so that time says nothing about its headroom. The utilization of its
+    /// compute is the part of the time that grows in proportion to the load.
+    pub(super) fn replica_loads(&self) -> Vec<ResourceLoad> {
+        let Some(calls) = &self.remains.calls else { return Vec::new() };
+        let mut loads = Vec::new();
+        for (server, totals) in calls.config.servers.iter().zip(&calls.servers) {
+            let Some(hosting) = server.hosting else { continue };
+            let amounts = totals
+                .replicas
+                .iter()
+                .map(|one| [one.prefill_s + one.context_s, one.running_call_s, one.claimed_token_s]);
+            let highest = amounts
+                .fold([0.0_f64; 3], |all, one| std::array::from_fn(|index| all[index].max(one[index])));
+            let capacities = [
+                (ResourceLoad::COMPUTE, Some(1)),
+                (ResourceLoad::SLOTS, hosting.fleet.running_max),
+                (ResourceLoad::KV_CACHE, hosting.fleet.kv_tokens),
+            ];
+            loads.extend(capacities.into_iter().zip(highest).filter_map(|((suffix, capacity), amount_s)| {
+                let busy_ratio = (amount_s / f64::from(capacity?) / self.window.length().as_s()).min(1.0);
+                let name = format!("{}{suffix}", server.name);
+                let load = ResourceLoad { kind: ResourceKind::ProviderCalls, name, busy_ratio, wait_s: None };
+                Some(self.while_served(load, &[&server.name]))
+            }));
+        }
+        loads
+    }
+}
