@@ -26,9 +26,9 @@ macro_rules! examples {
 }
 
 /// Templates of common systems, with placeholder numbers. Each runs in about two seconds.
-const TEMPLATES: [Example; 9] = examples![
+const TEMPLATES: [Example; 10] = examples![
     "scenarios/templates":
-    "react_agent" "subagents" "coding_agent"
+    "react_agent" "subagents" "coding_agent" "self_hosted"
     "orchestrator" "task_queue" "debate" "merge_queue" "model_supervisor" "log_pipeline"
 ];
 

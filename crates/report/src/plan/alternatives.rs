@@ -1,8 +1,8 @@
-//! Tries the changes that raise no limit: a cap on subagents, a longer cache lifetime, a fallback, or another topology.
+//! Tries the changes that raise no limit: a cap on subagents, a longer cache lifetime, a router, a fallback, or another topology.
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
-use ceiling_scenario::internal::ActionFile;
+use ceiling_scenario::internal::{ActionFile, RouterFile};
 
 use super::changes::{Change, Trial};
 use super::runner::Variant;
@@ -24,8 +24,12 @@ pub(super) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Ve
     let shared_cache = sharing
         .and_then(Sharing::cache)
         .map(|variant| ("share outcomes through a cache".to_owned(), variant.clone()));
-    let singles =
-        fallbacks(survey).into_iter().chain(topologies(survey)).chain(shared_cache).map(|step| vec![step]);
+    let singles = affinity(survey)
+        .into_iter()
+        .chain(fallbacks(survey))
+        .chain(topologies(survey))
+        .chain(shared_cache)
+        .map(|step| vec![step]);
     let (trial, mut changes) = (Trial::of(survey), Vec::new());
     for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
         let Some(mut step) = ladder.pop() else { continue };
@@ -97,6 +101,20 @@ fn lifetimes(survey: &Survey<'_>) -> Ladder {
     LIFETIMES_MIN.into_iter().filter_map(step).collect()
 }
 
+/// Routes by prefix affinity at the self-hosted models that have several replicas and another router.
+fn affinity(survey: &Survey<'_>) -> Option<(String, Variant)> {
+    let models = survey.runner.study.base().file.model.iter().enumerate();
+    let blind = models.filter(|(_, model)| {
+        model
+            .server
+            .is_some_and(|server| server.replicas > 1 && server.router != Some(RouterFile::PrefixAffinity))
+    });
+    let settings: Vec<String> =
+        blind.map(|(index, _)| format!("model[{index}].server.router=prefix_affinity")).collect();
+    (!settings.is_empty())
+        .then(|| ("route each call to a replica that has its prefix".to_owned(), with(settings)))
+}
+
 /// Sends the calls that the bottleneck's model rejects to each other model.
 fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Variant)> {
     let (loaded, Some(bottleneck)) = (survey.runner.study.base(), survey.bottleneck()) else {
@@ -105,7 +123,11 @@ fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Variant)> {
     let models = &loaded.file.model;
     let limited =
         models.iter().position(|model| bottleneck.name.starts_with(&format!("model {} (", model.name)));
-    let Some(index) = limited.filter(|index| models[*index].fallback.is_none()) else { return Vec::new() };
+    // Replicas queue their calls, so they reject none that a fallback could take.
+    let can_reject = bottleneck.hosting_server().is_none();
+    let Some(index) = limited.filter(|index| can_reject && models[*index].fallback.is_none()) else {
+        return Vec::new();
+    };
     let no_queue = bottleneck.server().map(|_| format!("model[{index}].queue_capacity=0"));
     let caveat = if loaded.scenario.recording.is_some() { ", whose latency is assumed" } else { "" };
     let fallback = |other: &str| {

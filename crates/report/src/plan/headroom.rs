@@ -46,6 +46,13 @@ impl Demand {
         Demand { resource: resource.clone(), throughput_hz, slope_s, saturation }
     }
 
+    /// The demand on a KV cache whose capacity is the load `peak`. Its utilization is the fraction of that load.
+    pub(super) fn of_peak(cache: &ResourceLoad, peak: Interval, hz_per_load: f64) -> Demand {
+        let (resource, throughput_hz) =
+            (ResourceLoad { busy_ratio: 1.0, ..cache.clone() }, peak.value * hz_per_load);
+        Demand { resource, throughput_hz, slope_s: 1.0 / throughput_hz, saturation: Some(peak) }
+    }
+
     pub(super) fn at(&self, throughput_hz: f64) -> f64 {
         (self.resource.busy_ratio + self.slope_s * (throughput_hz - self.throughput_hz)).max(0.0)
     }
@@ -61,7 +68,8 @@ fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
     let demand = Estimate::of_ratio(&point.runs.iter().filter_map(pair).collect::<Vec<_>>());
     let of_runs = demand.and_then(|demand| Some(demand.half_width? / demand.mean)).unwrap_or(0.0);
     let of_recording = SamplingError::of(&point.model).map_or(0.0, |error| error.of_utilization(resource));
-    libm::hypot(of_runs, of_recording).max(ERROR_RATIO_MIN)
+    let of_server = point.extrapolation().map_or(0.0, |error| error.of_utilization(resource));
+    libm::hypot(libm::hypot(of_runs, of_recording), of_server).max(ERROR_RATIO_MIN)
 }
 
 /// How the size of a resource is known.

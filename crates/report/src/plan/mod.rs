@@ -39,6 +39,7 @@ use self::thresholds::Threshold;
 use self::unknowns::Unknown;
 pub use self::verdict::Verdict;
 use self::waterfall::Waterfall;
+use crate::report::hosting::trusted;
 use crate::report::phrases::limit_label;
 use crate::session::Study;
 use crate::session::variable::RequestError;
@@ -71,6 +72,9 @@ pub struct CapacityPlan {
     /// The limit that sets the ceiling.
     limited_by: Option<String>,
     capacity: Option<Interval>,
+    /// The load at which throughput peaks, if a KV cache collapses beyond it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    peak: Option<Interval>,
     bottleneck: Option<String>,
     cost_per_request: Option<f64>,
     thresholds: Vec<Threshold>,
@@ -135,6 +139,7 @@ impl CapacityPlan {
             ceiling: survey.ceiling(),
             limited_by: survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text())),
             capacity: survey.capacity(),
+            peak: trusted(runner.scenario(), survey.found.peak()).and(survey.peak()),
             bottleneck: survey.bottleneck().map(crate::report::phrases::resource),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey),

@@ -10,7 +10,9 @@ use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{
     Cell, Criterion, Ending, Execution, FoundCeiling, Plan, RunResult, execute, find_ceiling, pooled_estimate,
 };
-use ceiling_study::internal::{Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources};
+use ceiling_study::internal::{
+    Extrapolation, Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources,
+};
 
 use super::PlanRequest;
 use super::load::LoadAxis;
@@ -256,8 +258,9 @@ impl<'a> Runner<'a> {
 
 /// Whether a longer or a shorter window measures the same system.
 fn is_stationary(scenario: &Model) -> bool {
-    let has_history =
-        scenario.knowledge.is_some() || scenario.behavior.sessions.is_some() && scenario.recording.is_none();
+    let has_history = scenario.knowledge.is_some()
+        || scenario.behavior.sessions.is_some()
+            && (scenario.recording.is_none() || scenario.hosted().next().is_some());
     matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. } | ArrivalPlan::Open { .. })
         && scenario.horizon.warm_up.is_some()
         && scenario.faults.is_empty()
@@ -292,7 +295,7 @@ impl Point {
         Some(Estimate::of(&values?)?.mean)
     }
 
-    /// The estimate of a metric, with the sampling error of a recording.
+    /// The estimate of a metric, with the errors of a recording and of a fitted server.
     pub(super) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
         Some(self.widened(metric, pooled_estimate(&self.runs, metric)?))
     }
@@ -300,7 +303,13 @@ impl Point {
     pub(super) fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
         let error =
             SamplingError::of(&self.model).map(|one| one.of_metric(metric, estimate.mean, self.busiest()));
-        SamplingError::widened(estimate, error.unwrap_or(0.0))
+        let of_server = self.extrapolation().map(|one| one.of_metric(metric, estimate.mean));
+        SamplingError::widened(estimate, libm::hypot(error.unwrap_or(0.0), of_server.unwrap_or(0.0)))
+    }
+
+    /// The error of a fitted server at this load.
+    pub(super) fn extrapolation(&self) -> Option<Extrapolation> {
+        Extrapolation::of(&self.model, self.mean(MetricKey::CallsInService)?)
     }
 
     pub(super) fn busiest(&self) -> Option<&ResourceLoad> {

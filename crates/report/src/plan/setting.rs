@@ -38,9 +38,15 @@ impl Setting {
                 ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => {
                     parameter.path == quota.map_or_else(|| of_provider(resource.kind), str::to_owned)
                 }
-                ResourceKind::ProviderCalls => resource.server().is_some_and(|server| {
-                    label == format!("{}.concurrency", server.replacen("model ", "model.", 1))
-                }),
+                ResourceKind::ProviderCalls => {
+                    let keys =
+                        [(resource.server(), "concurrency"), (resource.hosting_server(), "server.replicas")];
+                    keys.into_iter().any(|(server, key)| {
+                        server.is_some_and(|server| {
+                            label == format!("{}.{key}", server.replacen("model ", "model.", 1))
+                        })
+                    })
+                }
                 ResourceKind::Held => label == format!("resource.{}.units", resource.name),
                 ResourceKind::Gate => {
                     let name = label
@@ -48,7 +54,9 @@ impl Setting {
                         .and_then(|rest| rest.strip_suffix(".staff"));
                     name.is_some_and(|name| resource.name == format!("gate ({name})"))
                 }
-                ResourceKind::Agents => label == "admission.max_in_progress",
+                ResourceKind::Agents => {
+                    label == "admission.max_in_progress" || label == "admission.max_sessions"
+                }
                 ResourceKind::Coordinator => is_cores("coordination."),
                 ResourceKind::Store => is_cores("learning."),
                 ResourceKind::Inbox | ResourceKind::AgentsBroughtAlong => false,

@@ -153,6 +153,12 @@ impl<'a> Survey<'a> {
         let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
         let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
         demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
+        if let Some((peak, load)) = self.found.peak().zip(self.peak()) {
+            demands.retain(|demand| demand.resource.name != peak.cache.name);
+            let index =
+                demands.partition_point(|demand| !peak.sets_ceiling && saturation(demand) < load.value);
+            demands.insert(index, Demand::of_peak(&peak.cache, load, self.pace.hz_per_load));
+        }
         self.demands = demands;
         self.pace.capacity_hz =
             self.capacity().map_or(f64::INFINITY, |load| load.value * self.pace.hz_per_load);
@@ -216,6 +222,12 @@ impl<'a> Survey<'a> {
         })
     }
 
+    /// The load at which throughput peaks, if a KV cache collapses beyond it.
+    pub(super) fn peak(&self) -> Option<Interval> {
+        let (peak, load) = (self.found.peak()?, |value| self.runner.axis.of_searched(value));
+        Some(Interval::around(load(peak.top.value), load(peak.half_width)))
+    }
+
     /// The load at which the bottleneck saturates.
     pub(super) fn capacity(&self) -> Option<Interval> {
         self.demands.first()?.saturation
@@ -228,7 +240,8 @@ impl<'a> Survey<'a> {
     /// The utilization of a resource at a load. From the capacity upward, it is what the load would need.
     pub(super) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
         let is_served = self.capacity().is_none_or(|capacity| load < capacity.value);
-        let measured = self.at(load).filter(|_| is_served && self.runner.is_closed());
+        let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.name == demand.resource.name);
+        let measured = self.at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
         measured.map_or_else(
             || demand.at(load * self.pace.hz_per_load),
             |point| point.utilization(&demand.resource),

@@ -10,6 +10,7 @@ use super::load::times;
 use super::performance::Performance;
 use super::survey::Survey;
 use super::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
+use crate::report::hosting::{Doubt, trusted};
 use crate::report::phrases::integer;
 use crate::report::replayed::{applies, counted, exceeds_recorded_calls, unpriced_cache};
 
@@ -73,6 +74,7 @@ pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
     untested
         .into_iter()
         .chain(first_count(survey))
+        .chain(of_servers(survey))
         .chain(caveats(|caveat| caveat.overestimates))
         .chain(missing_limit(survey))
         .chain(too_close(survey))
@@ -85,6 +87,16 @@ pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
         .chain(of_input.map(|clause| Unknown::new(clause, "check whether this affects the target")))
         .chain(cache.filter(|text| !text.is_empty()).map(|text| Unknown::of_warning(&text)))
         .collect()
+}
+
+/// What the self-hosted models leave unknown.
+fn of_servers(survey: &Survey<'_>) -> Vec<Unknown> {
+    let scenario = survey.runner.scenario();
+    let of_peak = trusted(scenario, survey.found.peak()).map(|_| Doubt::of_peak());
+    let at_target =
+        survey.steady(survey.target).and_then(|point| Doubt::of_extrapolation(scenario, &point.runs));
+    let all = Doubt::of_parameters(scenario).chain(of_peak).chain(at_target);
+    all.map(|doubt| Unknown::new(&doubt.what, doubt.measure)).collect()
 }
 
 fn missing_limit(survey: &Survey<'_>) -> Option<Unknown> {
@@ -104,6 +116,9 @@ fn missing_limit(survey: &Survey<'_>) -> Option<Unknown> {
 
 fn too_close(survey: &Survey<'_>) -> Option<Unknown> {
     let measure = match &survey.runner.scenario().recording {
+        _ if survey.bottleneck().is_some_and(|resource| resource.hosting_server().is_some()) => {
+            "run a load test at the target".to_owned()
+        }
         Some(recording) => {
             format!(
                 "record {} requests, which halves the margin",

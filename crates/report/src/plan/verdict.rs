@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::performance::Interval;
 use super::sections::percent;
 use super::survey::{FAILURE_RATIO_MAX, Survey};
+use crate::report::hosting::{self, collapse, trusted};
 use crate::report::phrases::{self, limit_label};
 use crate::report::replayed::{exceeds_recorded_calls, no_limit};
 use crate::report::table::Notation;
@@ -53,7 +54,20 @@ pub(super) fn of(survey: &Survey<'_>) -> (Verdict, String) {
         survey.found.violation().is_none() && survey.ceiling().is_none_or(|ceiling| ceiling.upper > 0.0);
     let bottleneck = survey.bottleneck().filter(|_| is_due_to_load);
     let bottleneck = bottleneck.map(|resource| format!(" Bottleneck: {}.", phrases::resource(resource)));
-    (verdict, format!("{heading} {}.{}", sentence_case(&reason), bottleneck.unwrap_or_default()))
+    let load = |value: f64| survey.runner.axis.unit.format(survey.runner.axis.of_searched(value));
+    let peak = trusted(survey.runner.scenario(), survey.found.peak());
+    let peak = peak.map(|peak| {
+        format!(" {} The position of the peak is approximate.", collapse(peak.top, peak.beyond, load))
+    });
+    (
+        verdict,
+        format!(
+            "{heading} {}.{}{}",
+            sentence_case(&reason),
+            bottleneck.unwrap_or_default(),
+            peak.unwrap_or_default()
+        ),
+    )
 }
 
 /// The verdict of the scenario as it is, with a clause that gives the reason.
@@ -61,7 +75,10 @@ pub(super) fn decided(survey: &Survey<'_>) -> (Verdict, String) {
     let unit = survey.runner.axis.unit;
     let Some(ceiling) = survey.ceiling() else { return by_runs(survey) };
     let mut stated = format!("the ceiling is {}", unit.format(ceiling.value));
-    if survey.runner.is_closed() && survey.capacity().is_some_and(|capacity| capacity.upper < ceiling.value) {
+    if survey.runner.is_closed()
+        && survey.peak().is_none()
+        && survey.capacity().is_some_and(|capacity| capacity.upper < ceiling.value)
+    {
         stated += ". That is above the capacity, beyond which more load only adds waiting";
     }
     match Verdict::of_load(survey.target, ceiling) {
@@ -170,6 +187,7 @@ fn blind_spot(survey: &Survey<'_>) -> Option<String> {
     };
     let but = match untested(survey) {
         Some((what, _)) => what,
+        None if is_beyond && let Some(doubt) = hosting::Doubt::of_parameters(scenario).next() => doubt.what,
         None if is_beyond && is_warned => "the recording shows signs of another".to_owned(),
         None if is_beyond && exceeds_recorded_calls(scenario, survey.target * survey.pace.hz_per_load) => {
             "a model without a known limit gets more calls at once than were recorded".to_owned()

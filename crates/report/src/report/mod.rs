@@ -18,6 +18,7 @@ mod groups;
 #[cfg(feature = "charts")]
 mod headline_chart;
 mod headline_metric;
+pub(crate) mod hosting;
 pub(crate) mod junit;
 pub(crate) mod latency_components;
 pub(crate) mod manifest;

@@ -54,7 +54,7 @@ pub(super) fn failure(failed: FailedWork) -> String {
     ];
     let ways: Vec<&str> = ways.iter().filter(|(ratio, _)| *ratio > 1e-9).map(|(_, way)| *way).collect();
     let cause = match failed.is_oversized {
-        true => ", because calls are larger than a quota or a budget is spent",
+        true => ", because calls are larger than a quota or a KV cache, or a budget is spent",
         false => "",
     };
     format!("{} of the work is {}{cause}", Notation::Percent.number(failed.ratio(), 2), ways.join(" or "))

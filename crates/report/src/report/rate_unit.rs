@@ -28,8 +28,8 @@ pub(crate) enum RateUnit {
 
 /// Returns `true` if the metric counts events per unit of simulated time.
 pub(super) fn is_event_rate(metric: MetricKey) -> bool {
-    // Correct answers per agent second has its unit in its label.
-    metric.unit() == "1/s" && metric != MetricKey::RightPerMind
+    // Correct answers per agent second has its unit in its label, and tokens are always counted per second.
+    metric.unit() == "1/s" && !matches!(metric, MetricKey::RightPerMind | MetricKey::OutputRate)
 }
 
 impl Study<'_> {
@@ -79,7 +79,7 @@ impl RateUnit {
         units.into_iter().find(|unit| (one_hz * unit.seconds() - 1.0).abs() < 1e-9)
     }
 
-    fn fitting(throughputs_hz: impl Iterator<Item = f64>) -> RateUnit {
+    pub(super) fn fitting(throughputs_hz: impl Iterator<Item = f64>) -> RateUnit {
         let highest_hz = throughputs_hz.fold(0.0, f64::max);
         if highest_hz > 0.0 && highest_hz < HOURLY_BELOW_HZ { RateUnit::PerHour } else { RateUnit::PerSecond }
     }

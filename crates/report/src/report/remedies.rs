@@ -8,10 +8,10 @@ use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{DeadlockedRuns, SizeJudgement, Violation};
 
-use super::Study;
 use super::models::ModelSummary;
 use super::phrases::{self, agents, percent};
 use super::table::Notation;
+use super::{Study, hosting};
 
 /// The text of an answer, with the violations that it states.
 pub(super) struct Answer {
@@ -72,6 +72,7 @@ pub(super) fn with_remedies(answer: Answer, study: &Study<'_>, topology: usize, 
         lines.extend(cells().find_map(|cell| Some(at(cell, &of_rejections(cell)?))));
     }
     lines.iter().fold(answer.text, |text, line| text + "\n  " + line)
+        + &hosting::notes_of_run(study, topology)
 }
 
 fn positive(cell: &CellResult, metric: MetricKey) -> Option<f64> {
@@ -98,6 +99,22 @@ pub fn against_deadlock(scenario: &Model, deadlock: &Deadlock) -> String {
 
 fn of_oversized_calls(study: &Study<'_>, cell: &CellResult) -> Option<String> {
     let count = Notation::Plain.number(positive(cell, MetricKey::OversizedCalls)?, 2);
+    let rejects = |server: &str| {
+        let models = ModelSummary::of_cell(cell);
+        models.iter().any(|model| {
+            server.strip_prefix("model ") == Some(&model.name) && model.unanswered_attempts > Some(0.0)
+        })
+    };
+    let mut servers = study.loaded.scenario.hosted().filter(|(server, _)| rejects(server));
+    if let Some((server, kv_tokens)) =
+        servers.find_map(|(server, hosting)| Some((server, hosting.fleet.kv_tokens?)))
+    {
+        return Some(format!(
+            "{count} attempts per request are refused, because they can never fit into the {} tokens of {server}'s KV cache.\n  \
+             Raise `server.kv_tokens`, or shorten the prompt (`compact`) or `max_tokens`",
+            phrases::integer(kv_tokens)
+        ));
+    }
     let quotas = suspected_quotas(study.loaded.scenario.behavior.models.as_ref()?, cell);
     let models = &study.loaded.file.model;
     let named_key = |quota: &&Quota| {

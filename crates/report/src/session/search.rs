@@ -92,7 +92,7 @@ impl Study {
             }
         };
         let mut found = found?;
-        found.add_sampling_error(scenario);
+        found.add_measurement_error(scenario);
         let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
         let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);
         if let Some(bottleneck) = fullest_resource(runs) {

@@ -85,8 +85,10 @@ impl<'a> SamplingError<'a> {
             }
     }
 
-    /// The value of a metric of task latency if nothing waits. Returns `None` for other metrics.
+    /// The value of a metric of task latency if nothing waits. Returns `None` for other metrics, and if a self-hosted model
+    /// replaces the recorded durations.
     pub fn latency_without_waits(self, metric: MetricKey) -> Option<Estimate> {
+        let metric = Some(metric).filter(|_| self.models.hosted().next().is_none())?;
         let count = self.replay.requests.len();
         let ratio = match metric {
             MetricKey::TaskLatencyP50 => 0.5,
@@ -127,7 +129,7 @@ impl<'a> SamplingError<'a> {
         match resource.kind {
             ResourceKind::ProviderCalls => total(&|op| match op {
                 ReplayOp::Call { route, time, .. }
-                    if resource.server()
+                    if resource.server().or(resource.hosting_server())
                         == Some(&servers[usize::from(self.models.first_of(*route).server)].name) =>
                 {
                     time.as_s()

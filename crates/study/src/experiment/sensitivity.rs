@@ -60,6 +60,6 @@ pub fn sensitivity(
         }
         tried.push(Tried { parameter, found });
     }
-    base.add_sampling_error(scenario);
+    base.add_measurement_error(scenario);
     Ok(Sensitivity { topology, base, tried })
 }

@@ -9,7 +9,7 @@ use ceiling_study::internal::{Doubt, Violation, is_of_cost};
 
 use super::super::table::{Notation, ceiling_estimate};
 use super::deadlock::remedy;
-use super::{CeilingRow, CeilingStudy, Searched, exact, in_agents, replayed};
+use super::{CeilingRow, CeilingStudy, Searched, exact, hosted, in_agents, replayed};
 use crate::report::caveats::{
     assumptions, behavior_caveats, exhausted_quota, hidden_deadlock, utilization_caveats,
 };
@@ -60,7 +60,7 @@ fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
 
 /// The answer for one topology.
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    verdict(study, row) + &replayed::notes_at_ceiling(study, &row.found)
+    verdict(study, row) + &hosted::notes(study, &row.found) + &replayed::notes_at_ceiling(study, &row.found)
 }
 
 fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
@@ -134,6 +134,7 @@ fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String 
     let scenario = &*study.scenario();
     let limits_utilization = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
     let most = found.evaluations.iter().max_by_key(|one| one.runs.len());
+    let most = if found.is_set_by_peak() { found.nearest_evaluation() } else { most };
     let most = most.filter(|one| limits_utilization && found.holds_at.is_some() && one.runs.len() > 1);
     let nearest = found.nearest_evaluation().filter(|_| found.holds_at.is_some());
     let is_of_failures = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::GivenUp));
@@ -316,6 +317,10 @@ pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
     let name = bottleneck(found);
     let bottleneck = name.as_deref().unwrap_or("unknown");
     match &found.broke_first {
+        Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
+            let level = Notation::Percent.level(limit.level.min(1.0));
+            format!("Bottleneck: {bottleneck}, at {level} of the load beyond which it collapses.")
+        }
         Some(Criterion::Limit(limit)) if limit.limited.is_busy_share() => {
             let is_crossing = found.estimate.is_some_and(|estimate| estimate.half_width.is_some());
             let (above, condition) = match (is_crossing, found.is_need && found.estimate.is_some()) {

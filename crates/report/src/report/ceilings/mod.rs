@@ -3,6 +3,7 @@
 mod answer;
 mod coverage;
 mod deadlock;
+mod hosted;
 #[cfg(feature = "charts")]
 mod pictures;
 mod records;
@@ -122,9 +123,10 @@ impl CeilingStudy<'_> {
         })
     }
 
-    /// The fitted Universal Scalability Law, if the search was for the largest agent count.
+    /// The fitted Universal Scalability Law, if the search was for the largest agent count. It cannot describe a collapse.
     fn scalability_fit(&self, row: &CeilingRow) -> Option<ScalabilityLaw> {
-        if self.searched == Searched::Agents && !row.found.is_need { row.found.law() } else { None }
+        let applies = self.searched == Searched::Agents && !row.found.is_need && row.found.peak().is_none();
+        applies.then(|| row.found.law()).flatten()
     }
 
     /// The ceiling predicted by theory, if the search was over the agent count.

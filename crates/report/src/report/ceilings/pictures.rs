@@ -135,10 +135,13 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
     }
     let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
     let lines = LineChart::new(Axis::log(study.size_noun(), Unit::Count))
-        .with_panels([study.rate_unit().convert_panel(Panel::new("", y).with_series(series))])
-        .with_keys([Key::new("fitted Universal Scalability Law", Sample::Line(Stroke::Dashed))]);
-    Some(Chart::lines(
-        heading_of_search(&study.loaded.scenario, "Throughput and the fitted Universal Scalability Law"),
-        lines,
-    ))
+        .with_panels([study.rate_unit().convert_panel(Panel::new("", y).with_series(series))]);
+    let (title, lines) = match study.ceilings.iter().all(|row| row.found.peak().is_some()) {
+        true => ("Throughput peaks, and falls when the KV cache overflows", lines),
+        false => (
+            "Throughput and the fitted Universal Scalability Law",
+            lines.with_keys([Key::new("fitted Universal Scalability Law", Sample::Line(Stroke::Dashed))]),
+        ),
+    };
+    Some(Chart::lines(heading_of_search(&study.loaded.scenario, title), lines))
 }

@@ -8,6 +8,7 @@ use serde_json::json;
 use super::super::dataset::{Dataset, Rows};
 use super::answer::{answer, violation};
 use super::{CeilingRow, CeilingStudy, Searched};
+use crate::report::hosting::trusted;
 
 /// Returns a row per topology, with its ceiling, the predictions of theory and the fitted scalability law.
 pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
@@ -34,8 +35,10 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         .count("replicates", "Number of replicates in the estimate.", |row| {
             row.found.per_replicate.len() as u64
         })
-        .text("ending", "How the search ended.", |row| {
-            if row.found.is_unknown() { "unknown" } else { row.found.ending.name() }
+        .text("ending", "How the search ended.", |row| match &row.found {
+            found if found.is_unknown() => "unknown",
+            found if found.is_set_by_peak() => "peak",
+            found => found.ending.name(),
         })
         .number("holds_at", "", "The value closest to the ceiling at which all limits were met.", |row| {
             row.found.holds_at
@@ -99,8 +102,11 @@ fn with_scalability_columns<'a>(
     let rows = fitted(rows, ["alpha", "alpha_standard_error"], "1", |law| law.alpha);
     let rows = fitted(rows, ["beta", "beta_standard_error"], "1", |law| law.beta);
     let rows = fitted(rows, ["gamma_hz", "gamma_standard_error_hz"], "1/s", |law| law.gamma);
-    rows.number("peak", "", "The agent count at which the fitted throughput peaks.", |row| {
-        study.scalability_fit(row)?.peak()
+    let meaning =
+        "The load at which throughput peaks: as simulated if a KV cache collapses, and otherwise as fitted.";
+    rows.number("peak", "", meaning, |row| {
+        let simulated = trusted(&study.loaded.scenario, row.found.peak()).map(|peak| peak.top.value);
+        simulated.or_else(|| study.scalability_fit(row)?.peak())
     })
     .number("law_sizes", "1", "Number of agent counts used in the fit.", |row| {
         Some(study.scalability_fit(row)?.point_count as f64)

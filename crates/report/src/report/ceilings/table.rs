@@ -58,8 +58,11 @@ fn details_table(study: &CeilingStudy<'_>) -> String {
         let theory = [study.closed_form(row), study.predicted_capacity(row)];
         let theory = theory.map(|value| value.map_or_else(dash, exact));
         let replicates = replicate_count(row).to_string();
-        let ending =
-            if row.found.is_unknown() { "no limit is known" } else { ending_label(row.found.ending) };
+        let ending = match &row.found {
+            found if found.is_unknown() => "no limit is known",
+            found if found.is_set_by_peak() => "set by the peak",
+            found => ending_label(found.ending),
+        };
         rows.push(line(study.name(row.topology), theory, &replicates, ending));
     }
     format!("\n{}", aligned(&rows, &[true]))

@@ -19,6 +19,7 @@ mod provider;
 mod redundant_work;
 mod resources;
 mod sensitivity;
+mod servers;
 mod single_agent_count;
 mod supported;
 mod synthesis_paths;
@@ -105,9 +106,10 @@ const SIDE_PX_MAX: u32 = 8_000;
 type ChartBuilder = fn(&Study<'_>) -> Option<Chart>;
 
 /// The charts for every scenario.
-const CHARTS: [(&str, ChartBuilder); 13] = [
+const CHARTS: [(&str, ChartBuilder); 14] = [
     ("ceiling", ceiling::ceiling),
     ("answer", answer::answer),
+    ("servers", servers::servers),
     ("backlog", backlog::backlog),
     ("latency", latency::latency),
     ("hub_cpu", hub_cpu::hub_cpu),

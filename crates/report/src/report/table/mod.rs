@@ -11,7 +11,7 @@ mod verdicts;
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
 
-use activity::activity;
+use activity::{activity, hosted};
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
 pub(super) use cost::cost;
 use losses::losses;
@@ -43,8 +43,14 @@ pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
     let columns = in_rate_unit(columns, rate_unit);
     let mut rows = vec![heading(study, &columns)];
     rows.extend(study.cells.iter().map(|cell| row(study, cell, &columns)));
-    let further =
-        [groups_table(study, rate_unit), activity(study), utilization(study), losses(study), cost(study)];
+    let further = [
+        groups_table(study, rate_unit),
+        activity(study),
+        hosted(study),
+        utilization(study),
+        losses(study),
+        cost(study),
+    ];
     let further: String = further.into_iter().flatten().map(|table| format!("\n{table}")).collect();
     grouped(&rows, &[true]) + &footnotes(study, &columns) + &further
 }

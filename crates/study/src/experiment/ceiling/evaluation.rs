@@ -5,6 +5,7 @@ use ceiling_core::metrics::RunSummary;
 
 use super::check::Check;
 use super::length::{Length, Volume};
+use super::peak::Peak;
 use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
 
@@ -20,12 +21,14 @@ pub struct Evaluation {
     pub(super) length: Length,
     /// The verification of the search's result. Only the first evaluation of a search has it.
     pub(super) check: Option<Box<Check>>,
+    /// The peak of the throughput. Only the first evaluation of a search has it.
+    pub(super) peak: Option<Box<Peak>>,
 }
 
 impl Evaluation {
     /// An evaluation without runs.
     pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
-        Evaluation { value, agent_count, runs: Vec::new(), length, check: None }
+        Evaluation { value, agent_count, runs: Vec::new(), length, check: None, peak: None }
     }
 
     /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the

@@ -15,6 +15,7 @@ use super::failure_limit::with_failure_limit;
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::length::BIAS_MAX;
 use super::objective::Criteria;
+use super::peak::PeakSearch;
 use super::remedy::{Remedy, RemedySearch};
 use super::search::Search;
 use super::variable::{Range, Size, Variable};
@@ -65,9 +66,13 @@ fn find(
     fits_law: FitsScalabilityLaw,
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = sizes(scenario, question);
+    let (searched, start) = (scenario.as_searched(question), scenario.agent_counts[0].into());
+    let peak = PeakSearch { variable: &Size::of(&searched), topology, question, execution, start };
     let find_in = |range| {
-        with_failure_limit(scenario, question, |question| {
-            find_in(scenario, topology, question, range, execution, fits_law)
+        peak.then(range, |range| {
+            with_failure_limit(scenario, question, |question| {
+                find_in(scenario, topology, question, range, execution, fits_law)
+            })
         })
     };
     let mut found = find_in(range)?;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::super::RunResult;
@@ -176,7 +176,17 @@ impl FoundCeiling {
     #[doc(hidden)]
     pub fn saturation(&self) -> Option<f64> {
         let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
-        self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need)
+        let station = self.station.as_deref()?;
+        // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
+        if station.ends_with(ResourceLoad::KV_CACHE) || station.ends_with(ResourceLoad::SLOTS) {
+            return self
+                .peak()
+                .map(|peak| peak.top.value)
+                .filter(|_| station.ends_with(ResourceLoad::KV_CACHE));
+        }
+        let capacity =
+            self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need);
+        capacity.filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
     }
 
     /// Returns the value that a search over a setting reports as sufficient. If the limits hold throughout, this is the

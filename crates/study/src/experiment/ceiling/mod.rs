@@ -22,6 +22,7 @@ mod from_known;
 mod length;
 mod look_ahead;
 mod objective;
+pub(crate) mod peak;
 mod probe;
 mod recorded;
 mod refine;

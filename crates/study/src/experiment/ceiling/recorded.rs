@@ -1,9 +1,12 @@
-//! What a recording changes about the result of a search: it adds a sampling error, and may leave the result unknown.
+//! What measurements change about the result of a search: a recording adds a sampling error and may leave the result
+//! unknown, and a fitted server adds the error of its extrapolation.
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
 use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
+use crate::analysis::extrapolation::Extrapolation;
 use crate::analysis::sampling::SamplingError;
 use crate::experiment::{fullest_resource, pooled_estimate};
 
@@ -37,18 +40,34 @@ impl FoundCeiling {
         self.ending == Ending::HoldsThroughout && self.holds_at.is_none() && self.evaluations.is_empty()
     }
 
-    /// Widens the interval by the sampling error of the scenario's recording, if it has one.
+    /// Widens the interval by the errors of the scenario's recording and of its fitted servers, if it has any.
     #[doc(hidden)]
-    pub fn add_sampling_error(&mut self, scenario: &Model) {
-        let Some((sampling, estimate)) = SamplingError::of(scenario).zip(self.estimate) else { return };
-        let bottleneck = self.nearest_evaluation().and_then(|nearest| fullest_resource(&nearest.runs));
-        let of_load = bottleneck.map_or(0.0, |load| estimate.mean * sampling.of_utilization(&load));
-        let of_metric = self.error_of_limited_metric(sampling, estimate.mean).unwrap_or(0.0);
+    pub fn add_measurement_error(&mut self, scenario: &Model) {
+        let runs = self.nearest_evaluation().map_or(&[][..], |nearest| &nearest.runs);
+        let call_count = pooled_estimate(runs, MetricKey::CallsInService);
+        let (sampling, fitted) = (
+            SamplingError::of(scenario),
+            call_count.and_then(|count| Extrapolation::of(scenario, count.mean)),
+        );
+        let Some(estimate) = self.estimate.filter(|_| sampling.is_some() || fitted.is_some()) else { return };
+        let bottleneck = self.peak().filter(|peak| peak.sets_ceiling).map(|peak| peak.cache.clone());
+        let of_load = bottleneck.or_else(|| fullest_resource(runs)).map_or(0.0, |load| {
+            let ratios =
+                [sampling.map(|one| one.of_utilization(&load)), fitted.map(|one| one.of_utilization(&load))];
+            estimate.mean * together(ratios)
+        });
+        let error = |metric, level| {
+            together([
+                sampling.map(|one| one.of_metric(metric, level, None)),
+                fitted.map(|one| one.of_metric(metric, level)),
+            ])
+        };
+        let of_metric = self.error_of_limited_metric(error, estimate.mean).unwrap_or(0.0);
         self.estimate = Some(SamplingError::widened(estimate, libm::hypot(of_load, of_metric)));
     }
 
-    /// How far the error of a limited latency or cost moves the `ceiling`, at most by its own size.
-    fn error_of_limited_metric(&self, sampling: SamplingError<'_>, ceiling: f64) -> Option<f64> {
+    /// How far the `error` of a limited latency or cost moves the `ceiling`, at most by its own size.
+    fn error_of_limited_metric(&self, error: impl Fn(MetricKey, f64) -> f64, ceiling: f64) -> Option<f64> {
         let Some(Criterion::Limit(limit)) = &self.broke_first else { return None };
         let metric = limit.figure().filter(|_| !limit.limited.is_busy_share())?;
         let point = |one: &Evaluation| Some((one.value, pooled_estimate(&one.runs, metric)?.mean));
@@ -57,6 +76,11 @@ impl FoundCeiling {
         let (value, level) =
             below.or_else(|| points().find(|(value, _)| *value >= (1.0 + SLOPE_SPAN_MIN) * ceiling))?;
         let slope = ((limit.level - level) / (ceiling - value)).abs();
-        Some((sampling.of_metric(metric, limit.level, None) / slope).min(ceiling))
+        Some((error(metric, limit.level) / slope).min(ceiling))
     }
+}
+
+/// The sum of two independent errors.
+fn together([one, other]: [Option<f64>; 2]) -> f64 {
+    libm::hypot(one.unwrap_or(0.0), other.unwrap_or(0.0))
 }

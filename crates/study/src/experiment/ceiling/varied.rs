@@ -10,6 +10,7 @@ use super::evaluations::Halt;
 use super::failure_limit::with_failure_limit;
 use super::find::search;
 use super::found::{Ending, FoundCeiling};
+use super::peak::PeakSearch;
 use super::search::Search;
 use super::variable::{Range, Variable};
 
@@ -81,10 +82,14 @@ pub fn find_load(
     let min = if varied.is_whole { 1.0 } else { start / FACTOR_MAX };
     let range = Range { min, max: start * FACTOR_MAX, is_whole: varied.is_whole };
     let reported = |found: &FoundCeiling| found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
-    varied.search(question, range, execution, reported, |search| {
-        let bracket = search
-            .bracket(|objective, range, _| bracket_both_ways(objective, range, range.nearest(start)))?;
-        search.refine(&bracket)
+    let read = |value| Some((varied.read)(value)?.as_searched(question).into_owned());
+    let variable = &VariedScenario { read: &read, ..varied };
+    PeakSearch { variable, topology: varied.topology, question, execution, start }.then(range, |range| {
+        varied.search(question, range, execution, reported, |search| {
+            let bracket = search
+                .bracket(|objective, range, _| bracket_both_ways(objective, range, range.nearest(start)))?;
+            search.refine(&bracket)
+        })
     })
 }
 

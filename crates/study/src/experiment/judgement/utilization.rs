@@ -191,9 +191,11 @@ impl<'a> SteadyLoad<'a> {
                 name.as_ref().is_none_or(|name| name.starts_with(load.sort())).into()
             }
             (FaultTarget::Store, ResourceKind::Store) | (FaultTarget::Gate(_), ResourceKind::Gate) => 1.0,
-            (target, ResourceKind::ProviderCalls) => {
-                load.server().is_some_and(|server| target.covers_server(server)).into()
-            }
+            (target, ResourceKind::ProviderCalls) => load
+                .server()
+                .or(load.hosting_server())
+                .is_some_and(|server| target.covers_server(server))
+                .into(),
             _ => 0.0,
         };
         match fault.effect {

@@ -1,0 +1,113 @@
+//! The sentences about self-hosted models: the collapse of a KV cache, and what a fitted server leaves unknown.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Model;
+use ceiling_study::experiment::{RunResult, pooled_estimate};
+use ceiling_study::internal::{Extrapolation, Level, Peak};
+
+use super::Study;
+use super::rate_unit::RateUnit;
+use super::replayed::{amount, counted};
+use super::table::Notation;
+
+/// The interval of a forecast is stated from this multiple of the measured load upward.
+const DISTANCE_MIN: f64 = 1.2;
+
+/// Something that a self-hosted model leaves unknown, and what would settle it. Both are clauses.
+pub(crate) struct Doubt {
+    pub(crate) what: String,
+    pub(crate) measure: &'static str,
+}
+
+impl Doubt {
+    /// The doubt about any peak.
+    pub(crate) fn of_peak() -> Doubt {
+        let what = "the position of the peak is approximate, and real servers have collapsed with fewer sessions than \
+                    such a model predicts";
+        Doubt { what: what.to_owned(), measure: "confirm it with a load test of whole sessions" }
+    }
+
+    /// Why a collapse cannot be forecast, for each model to which that applies.
+    pub(crate) fn of_parameters(scenario: &Model) -> impl Iterator<Item = Doubt> {
+        scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
+            _ if hosting.is_prefill_guessed => Some(Doubt {
+                what: format!("the prefill cost of {name} is a guess, so it is unknown whether and where throughput collapses"),
+                measure: "import a load test with uncached prompts",
+            }),
+            None => Some(Doubt {
+                what: format!("the KV cache of {name} has no size, so the scenario cannot collapse and may be too optimistic"),
+                measure: "set `server.kv_tokens` to the \"GPU KV cache size\" in the server's log",
+            }),
+            Some(_) => None,
+        })
+    }
+
+    /// The doubt about `runs` that go beyond the load at which a server was measured.
+    pub(crate) fn of_extrapolation(scenario: &Model, runs: &[RunResult]) -> Option<Doubt> {
+        let Extrapolation { call_count, measured_call_count, factor } =
+            Extrapolation::of(scenario, pooled_estimate(runs, MetricKey::CallsInService)?.mean)?;
+        let what = format!(
+            "the server was measured with up to {} calls per replica, but has {} at this load, so its latency may be {} lower \
+             to {} higher (90 % interval)",
+            amount(measured_call_count),
+            amount(call_count),
+            Notation::Percent.number(1.0 - 1.0 / factor, 2),
+            Notation::Percent.number(factor - 1.0, 2)
+        );
+        (call_count >= DISTANCE_MIN * measured_call_count)
+            .then_some(Doubt { what, measure: "import a heavier load test too" })
+    }
+
+    /// The doubt as an indented line.
+    pub(super) fn line(&self) -> String {
+        let (first, rest) = self.measure.split_at(1);
+        format!("\n  Warning: {}. {}{rest}.", self.what, first.to_uppercase())
+    }
+}
+
+/// The peak, unless the parameters are too uncertain to forecast it.
+pub(crate) fn trusted<'a>(scenario: &Model, peak: Option<&'a Peak>) -> Option<&'a Peak> {
+    peak.filter(|_| scenario.hosted().all(|(_, hosting)| !hosting.is_prefill_guessed))
+}
+
+/// States where throughput peaks, and how it collapses. `load` formats the value of a level.
+pub(crate) fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) -> String {
+    let rate_unit = RateUnit::fitting([top.throughput_hz.mean].into_iter());
+    let percent = |ratio: f64| format!("{:.0} %", 100.0 * ratio);
+    let cause = match top.hit_ratio - beyond.hit_ratio
+        >= (beyond.preemption_count - top.preemption_count).min(0.02)
+    {
+        true => format!("cache hits fall from {} to {}", percent(top.hit_ratio), percent(beyond.hit_ratio)),
+        false => format!("preemptions rise to {} per call", amount(beyond.preemption_count)),
+    };
+    format!(
+        "Throughput peaks at about {} ({} {}). It falls to {} of that at {}, because the KV cache overflows: {cause}.",
+        load(top.value),
+        amount(top.throughput_hz.mean * rate_unit.seconds()),
+        rate_unit.tasks_label(),
+        percent(beyond.throughput_hz.mean / top.throughput_hz.mean),
+        load(beyond.value)
+    )
+}
+
+/// The indented lines that follow the answer of `ceiling run` for a topology. They are empty without a self-hosted model.
+pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> String {
+    let scenario = &study.loaded.scenario;
+    let levels =
+        study.of_topology(topology).filter_map(|cell| Level::of(cell.cell.agent_count.into(), &cell.runs));
+    let mut levels: Vec<Level> = levels.collect();
+    levels.sort_by(|one, other| one.value.total_cmp(&other.value));
+    let load = |count: f64| counted(count, if scenario.counts_users() { "user" } else { "agent" });
+    let mut text: String = Doubt::of_parameters(scenario).map(|doubt| doubt.line()).collect();
+    if text.is_empty() && !levels.is_empty() {
+        text = match Level::collapse(&levels) {
+            Some((top, beyond)) => format!("\n  {} `ceiling find` locates the peak.", collapse(top, beyond, load)),
+            None => "\n  Utilization gives no warning before a KV cache collapses. `ceiling find` searches for that load.".to_owned(),
+        };
+    }
+    let largest = study.of_topology(topology).max_by_key(|cell| cell.cell.agent_count);
+    text + &largest
+        .and_then(|cell| Doubt::of_extrapolation(scenario, &cell.runs))
+        .map(|doubt| doubt.line())
+        .unwrap_or_default()
+}
