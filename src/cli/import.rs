@@ -37,7 +37,8 @@ pub(super) struct ImportOptions {
     #[arg(long, value_name = "FILE", num_args = 1..)]
     holdout_file: Vec<PathBuf>,
     /// A limit that the provider had during a recording of spans, so that the waits for it are removed. KEY is
-    /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. Can be repeated.
+    /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. For a self-hosted model, KEY is
+    /// server.replicas, server.kv_tokens or server.max_running. Can be repeated.
     #[arg(long, value_name = "KEY=N", value_parser = limit)]
     set: Vec<(String, NonZeroU32)>,
     /// Overwrite existing output files.

@@ -6,6 +6,7 @@ use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_report::session::{Study, StudyError};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
+use ceiling_serving::fit::forecast_factor;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
@@ -54,6 +55,8 @@ impl Comparison {
             "latency, mean" => "mean latency",
             "latency, median" => "median latency",
             "latency, p95" => "p95 latency",
+            "latency, p99" => "p99 latency",
+            "time to first token, mean" => "mean time to first token",
             WAIT => "mean queue wait",
             "workers busy" => "worker utilization",
             name => name,
@@ -224,7 +227,12 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
         };
         cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
     };
-    let parameter_error = parameter_error(system, measured);
+    let call_count = cell.estimate_of(MetricKey::CallsInService).map_or(0.0, |count| count.mean);
+    let of_servers = system.fitted_servers().map(|server| {
+        forecast_factor(call_count / f64::from(server.fit.config.replica_count) / server.measured_call_count)
+            - 1.0
+    });
+    let parameter_error = of_servers.fold(parameter_error(system, measured), f64::hypot);
     let mean_s = measured.latency_s;
     let mut comparisons = Vec::new();
     let mut compare = |what, unit, measured: f64, runs: &[f64]| {
@@ -278,7 +286,13 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
     let usual_steps = system.kinds.first().map_or(&[][..], |(steps, _)| &system.steps[steps.clone()]);
     let works = usual_steps.iter().filter_map(|step| system.samples[step.sample].seconds.mean());
     let works = works.chain(system.replay.iter().map(|replayed| replayed.structure.latency));
-    let works = works.chain(system.server.iter().filter_map(|_| system.samples[0].seconds.mean()));
+    let works = works.chain(
+        system
+            .server
+            .iter()
+            .filter(|one| one.fitted().is_none())
+            .filter_map(|_| system.samples[0].seconds.mean()),
+    );
     let rate_error = match &system.arrivals {
         // The totals of a load test include its start and its end, in which the load is lower.
         _ if system.server.is_some() => (measured.latency_s / measured.length_s).clamp(0.05, 1.0),

@@ -30,8 +30,10 @@ mod file_groups;
 mod fitting;
 mod formats;
 mod formatting;
+mod generation;
 mod holdout_load;
 mod holdout_metrics;
+mod hosted;
 mod input;
 mod left_out;
 mod load_test;
@@ -59,6 +61,8 @@ mod workflow;
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
+use ceiling_serving::REPLICA_COUNT_MAX;
+
 pub use self::arrivals::Arrivals;
 pub use self::backtest::{Backtest, Comparison};
 #[cfg(feature = "charts")]
@@ -67,6 +71,7 @@ use self::clock::Clock;
 pub use self::error::ImportError;
 pub use self::formats::Format;
 use self::formats::{DecimalMarks, NamedColumn, ReadOptions, Reader};
+use self::hosted::KnownServer;
 use self::profile::Profile;
 pub use self::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
 use self::recording::Recording;
@@ -102,6 +107,7 @@ pub struct Import {
     holdout: f64,
     is_anonymous: bool,
     given: GivenLimits,
+    known_server: KnownServer,
 }
 
 /// The result of an import.
@@ -124,7 +130,8 @@ impl Default for Import {
         let clock = Clock::in_zone("").expect("UTC is always available");
         let options =
             ReadOptions { reader: None, columns: Vec::new(), clock, decimal_marks: DecimalMarks::new() };
-        Import { options, holdout: 1.0 / 3.0, is_anonymous: false, given: GivenLimits::default() }
+        let (given, known_server) = Default::default();
+        Import { options, holdout: 1.0 / 3.0, is_anonymous: false, given, known_server }
     }
 }
 
@@ -178,21 +185,30 @@ impl Import {
 
     /// States a limit that the provider had during a recording of spans or transcripts, so that the import can remove the
     /// waits for it. `key` is `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.
+    /// The keys `server.replicas`, `server.kv_tokens` and `server.max_running` describe a self-hosted model.
     ///
     /// # Errors
-    /// If `key` is another one.
+    /// If `key` is another one, or there are more than 1,024 replicas.
     pub fn with_limit(mut self, key: &str, value: NonZeroU32) -> Result<Self, ImportError> {
         let GivenLimits { concurrency, requests_per_minute, tokens_per_minute } = &mut self.given;
         let limit = match key {
             "provider.concurrency" => concurrency,
             "provider.requests_per_minute" => requests_per_minute,
             "provider.tokens_per_minute" => tokens_per_minute,
+            "server.replicas" if value.get() <= REPLICA_COUNT_MAX => &mut self.known_server.replica_count,
+            "server.replicas" => {
+                let message = format!("a server can have at most {REPLICA_COUNT_MAX} replicas");
+                let help = "test a part of the fleet".to_owned();
+                return Err(ImportError::File { file: key.to_owned(), message, help });
+            }
+            "server.kv_tokens" => &mut self.known_server.kv_tokens,
+            "server.max_running" => &mut self.known_server.running_max,
             _ => {
                 return Err(ImportError::File {
                     file: key.to_owned(),
                     message: "an import cannot set this key".to_owned(),
-                    help: "use `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`; \
-                           set other keys in the scenario"
+                    help: "use `provider.concurrency`, `provider.requests_per_minute`, `provider.tokens_per_minute`, \
+                           `server.replicas`, `server.kv_tokens` or `server.max_running`; set other keys in the scenario"
                         .to_owned(),
                 });
             }
@@ -214,6 +230,21 @@ impl Import {
     /// # Errors
     /// If a file cannot be read, or the files contain no durations.
     pub fn run(
+        &self,
+        files: &[PathBuf],
+        held_back: &[PathBuf],
+        table_name: &str,
+    ) -> Result<Imported, ImportError> {
+        let mut imported = self.fit(files, held_back, table_name)?;
+        if self.known_server != KnownServer::default() && imported.system.fitted_servers().next().is_none() {
+            imported
+                .record
+                .warn("no model server was fitted, so the `server` keys of `--set` have no effect");
+        }
+        Ok(imported)
+    }
+
+    fn fit(
         &self,
         files: &[PathBuf],
         held_back: &[PathBuf],
@@ -284,7 +315,9 @@ impl Import {
         held_back: &[PathBuf],
         table_name: &str,
     ) -> Result<Imported, ImportError> {
-        let Some(system) = load_test::system(&mut record) else {
+        let mut tests = std::mem::take(&mut record.load_tests);
+        let own_holdout = if held_back.is_empty() { self.holdout } else { 0.0 };
+        let Some(system) = load_test::system(&mut tests, own_holdout, &mut record) else {
             let help = "look for the cause in the output of the test, and run it again at a lower load";
             let (file, message) =
                 (files[0].display().to_string(), "all requests of the test failed".to_owned());
@@ -293,6 +326,8 @@ impl Import {
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
         let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.load_tests };
         let backtest = backtest::of_load_test(&system, &scenario, &holdout, table_name)?;
+        let backtest =
+            backtest.or_else(|| hosted::backtest(system.fitted_servers().next()?, &tests, own_holdout));
         if backtest.is_none() && !held_back.is_empty() {
             record.warn(
                 "the holdout is skipped: it needs a load test with answers, which is open if the others are, and \
@@ -310,6 +345,7 @@ impl Import {
     pub fn record(&self, files: &[PathBuf]) -> Result<Record, ImportError> {
         let mut record = Record { is_anonymous: self.is_anonymous, ..Record::default() };
         input::read(files, &self.options, &mut record)?;
+        record.known_server = self.known_server.or(record.known_server);
         vocabulary::complete(&mut record);
         if record.spans.is_empty() && record.loads.is_empty() {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });

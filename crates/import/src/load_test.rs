@@ -9,6 +9,7 @@ mod text;
 
 pub(crate) use self::fit::{TestedServer, system};
 pub(crate) use self::limit::FAILURE_RATIO_MIN;
+use crate::generation::Generation;
 use crate::record::{MeasuredLoad, Record};
 
 /// The upper bound on response times and think times, in seconds.
@@ -38,6 +39,8 @@ pub(crate) struct LoadTest {
     pub(crate) stages: Vec<Load>,
     /// The guesses that were needed to read the test.
     pub(crate) guesses: Vec<&'static str>,
+    /// The tokens, if the test is of a language model.
+    pub(crate) generation: Option<Generation>,
 }
 
 /// How much a file shows of a test, in ascending order.
@@ -119,6 +122,14 @@ impl LoadTest {
             Some(other) => {
                 if self.resolution > other.resolution {
                     std::mem::swap(other, &mut self);
+                }
+                // The requests of AIPerf do not say how they were paced, but its summary does.
+                if other.pacing == Pacing::Unclear && self.generation.is_some() {
+                    (other.pacing, other.offered_hz, other.timed_think_s) =
+                        (self.pacing, self.offered_hz, self.timed_think_s);
+                    let users =
+                        self.whole.answers.is_concurrency_told.then_some(self.whole.answers.concurrency);
+                    other.whole = other.whole.clone().with_users(users);
                 }
                 // The percentiles of a history may cover only its last seconds.
                 if other.resolution == Resolution::Seconds && !self.whole.answers.quantiles_s.is_empty() {

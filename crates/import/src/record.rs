@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use super::hosted::KnownServer;
 pub use super::left_out::LeftOut;
 use super::load_test::{Failures, LoadTest};
 use super::repetition::Inputs;
@@ -187,6 +188,10 @@ pub struct Record {
     pub(crate) subagents: Subagents,
     /// Whether the input has whole sessions, so that no request is missing at its ends.
     pub(crate) has_whole_sessions: bool,
+    /// If one user has several sessions: their starts, in ascending order.
+    pub(crate) session_starts_ns: Vec<i64>,
+    /// What the command line, or a file with its settings, says about a model server.
+    pub(crate) known_server: KnownServer,
     /// The number of skipped spans that belong to no request.
     pub(crate) outside_count: u64,
     /// The position of the first unreadable entry, such as "line 3".

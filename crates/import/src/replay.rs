@@ -9,6 +9,7 @@ mod call_spans;
 mod caveats;
 mod deck;
 mod hidden_retries;
+mod hosted;
 mod labels;
 mod law;
 mod limits;
@@ -30,6 +31,7 @@ use self::load::Load;
 use self::requests::Requests;
 pub(crate) use self::structure::Structure;
 use crate::backtest::{self, Backtest};
+use crate::hosted::FittedServer;
 use crate::record::Record;
 use crate::recording::Recording;
 use crate::scenario_text::ImportedScenario;
@@ -43,12 +45,17 @@ pub(crate) const ASSUMED_AGENT_COUNT: u32 = 10_000;
 /// A backtest simulates its holdout many times, so the holdout has at most this many spans.
 const HOLDOUT_SPAN_COUNT_MAX: f64 = 50_000.0;
 
+/// The most models to which a server is fitted.
+const HOSTED_COUNT_MAX: usize = 8;
+
 /// What an import has found in recorded requests.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Replayed {
     pub(crate) structure: Structure,
     pub(crate) caveats: Vec<Caveat>,
     limits: Vec<Limit>,
+    /// The models that slow down as a self-hosted one does.
+    pub(crate) servers: Vec<FittedServer>,
     /// The text of each label.
     names: Vec<String>,
     /// The requests that the scenario replays, as CSV.
@@ -81,8 +88,13 @@ pub(crate) fn import(
         format!("the scenario replays a random sample of {} of the {count} requests", deck.cards.len())
     }));
     let structure = Structure::of(&requests, &deck);
+    let unlimited =
+        structure.models().map(|model| model.label).filter(|label| !caveats::is_limited(*label, &limits));
+    let fitted = |label| Some((label, hosted::fitted(&requests, label, record.known_server)?));
+    let (hosted, servers): (Vec<_>, Vec<_>) = unlimited.take(HOSTED_COUNT_MAX).filter_map(fitted).unzip();
     let replayed = Replayed {
-        caveats: caveats::of(&requests, &recordings, &deck, &limits, &structure),
+        caveats: caveats::of(&requests, &recordings, &deck, &limits, &structure, &hosted),
+        servers,
         table: table::csv(&requests, deck.sessions()),
         has_think_times: load.has_named_users(),
         repetition,
@@ -150,9 +162,9 @@ impl EndTest<'_> {
 }
 
 impl Replayed {
-    /// Whether any limit was found or given.
+    /// Whether any limit was found or given, or a server was fitted.
     pub(crate) fn has_limits(&self) -> bool {
-        !self.limits.is_empty()
+        !self.limits.is_empty() || !self.servers.is_empty()
     }
 
     /// The number of workers, if they are the scenario's agents.
@@ -171,6 +183,7 @@ impl Replayed {
     /// States the limits, one per line, or that the capacity is unknown.
     pub(crate) fn headline(&self) -> String {
         let mut text: String = self.limits.iter().map(|limit| limit.sentence(&self.names) + "\n").collect();
+        text.extend(self.servers.iter().map(FittedServer::headline));
         match self.structure.peak_call_count {
             _ if self.has_limits() => (),
             0 => text += "No limit seen; capacity unknown.\n",

@@ -4,6 +4,8 @@ use ceiling_report::internal::aligned;
 use serde_json::{Value, json};
 
 use super::formatting::RateUnit;
+use super::hosted::FittedServer;
+use super::load_test::TestedServer;
 use super::system::{System, WorkKind};
 use super::{Backtest, Comparison, HOLDOUT_WORKFLOWS_MIN, Imported, Parameter};
 
@@ -50,6 +52,12 @@ pub fn told(imported: &Imported) -> String {
         None => format!("{}{text}\n{input}", warning.map(|warning| warning + "\n").unwrap_or_default()),
     };
 
+    if let Some(server) = system.server.as_ref().and_then(TestedServer::fitted) {
+        text.insert_str(0, &(server.headline() + "\n"));
+    }
+    for rows in system.fitted_servers().map(FittedServer::forecasts).filter(|rows| rows.len() > 1) {
+        text += &format!("\n{}", aligned(&rows, &[false, false, true]));
+    }
     let of_input: String =
         input_warnings(imported).iter().map(|clause| format!("Input: {clause}.\n")).collect();
     text.insert_str(text.find('\n').map_or(0, |end| end + 1), &of_input);
@@ -128,6 +136,7 @@ fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) ->
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
     let (is_replay, plural) = (system.replay.is_some(), if *agent_count == 1 { "" } else { "s" });
     let load = match (system.is_replay(), system.is_open()) {
+        _ if backtest.is_load_given && system.server.is_some() => "with their own arrival times".to_owned(),
         (true, true) => "at its own arrival rate".to_owned(),
         (true, false) => format!("with {agent_count} user{plural}"),
         (false, _) => format!("with {agent_count} agent{plural}"),
@@ -137,7 +146,7 @@ fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) ->
     if backtest.comparisons.is_empty() {
         return text;
     }
-    if backtest.is_load_given && !is_replay {
+    if backtest.is_load_given && !system.is_replay() {
         text += "The simulation used the holdout's arrival rate, which the rest of the recording cannot predict.\n";
     }
     let row = |comparison: &Comparison| {

@@ -7,6 +7,7 @@ use ceiling_study::analysis::Estimate;
 use super::arrivals::Arrivals;
 use super::correlation::Epochs;
 use super::formatting::{RateUnit, duration, listed};
+use super::hosted::FittedServer;
 use super::load_test::TestedServer;
 use super::profile::Profile;
 use super::replay::{ASSUMED_AGENT_COUNT, Caveat, Replayed};
@@ -229,10 +230,16 @@ impl System {
         format!("{workflows} of {steps}, run by {}; {arrivals}.", roles.join(", "))
     }
 
+    /// The self-hosted models that were fitted.
+    pub(super) fn fitted_servers(&self) -> impl Iterator<Item = &FittedServer> {
+        let of_spans = self.replay.iter().flat_map(|replayed| &replayed.servers);
+        self.server.iter().filter_map(TestedServer::fitted).chain(of_spans)
+    }
+
     /// Returns `true` if the system has a resource that can saturate: workers, or a limit that was found or given.
     pub fn can_be_full(&self) -> bool {
         self.is_queue()
-            || self.server.as_ref().is_some_and(|server| server.limit.is_some())
+            || self.server.as_ref().is_some_and(|server| server.limit.is_some() || server.fitted().is_some())
             || self.replay.as_ref().is_some_and(|one| one.has_limits())
     }
 

@@ -18,7 +18,10 @@ pub(super) const READER: &Reader = &Reader {
         "k6 results",
         &[
             &["type=Point|type=Metric", "metric", "data"],
-            &["metrics.http_req_duration|metrics.http_reqs|metrics.iterations"],
+            // AIPerf's requests have an `http_req_duration` too, but no statistics of it.
+            &[
+                "metrics.http_req_duration.avg|metrics.http_req_duration.med|metrics.http_req_duration.values|metrics.http_reqs|metrics.iterations",
+            ],
             &["results.metrics", "metadata.k6Version"],
         ],
         |_| Box::<K6>::default(),

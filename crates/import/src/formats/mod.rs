@@ -1,11 +1,14 @@
 //! The input formats. Each file maps the fields of one tool; a new format is a file and a line in [`READERS`].
 
+mod aiperf;
 mod atif;
 mod claude;
 mod codex;
 mod event_log;
 pub(crate) mod fields;
 mod format;
+mod generated;
+mod guidellm;
 mod jaeger;
 mod jmeter;
 mod job_columns;
@@ -28,6 +31,7 @@ mod openhands;
 mod otel;
 mod phoenix;
 mod reader;
+mod request_records;
 mod vllm;
 mod weka;
 mod zipkin;
@@ -57,6 +61,9 @@ pub(crate) const READERS: &[&Reader] = &[
     k6::READER,
     locust::READER,
     vllm::READER,
+    guidellm::READER,
+    aiperf::READER,
+    request_records::READER,
     jmeter::READER,
     job_logs::GITHUB,
     job_logs::READER,

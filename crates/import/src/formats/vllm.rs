@@ -6,6 +6,7 @@ use super::fields::{field, number, number_of, text};
 use super::load_timeline::{Outcome, Request, Timeline, quantiles};
 use super::load_totals::{Times, Totals};
 use super::{ReadOptions, Reader};
+use crate::generation::{GeneratedCall, Generation, Lengths, Tool};
 use crate::load_test::{LoadTest, Pacing, Resolution};
 use crate::record::Record;
 
@@ -48,7 +49,8 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     whole.failure_s = if list(document, "errors").iter().any(is_timeout) { whole.failure_s } else { 0.0 };
     whole.rejected_count = requests.iter().filter(|one| one.outcome == Outcome::Rejected).count() as u64;
     let resolution = if requests.is_empty() { Resolution::Summary } else { Resolution::Requests };
-    let mut test = LoadTest { resolution, whole, ..paced(document) };
+    let generation = generation(document, &requests, answer_count);
+    let mut test = LoadTest { resolution, whole, generation, ..paced(document) };
     if !list(document, "start_times").is_empty() {
         let mut timeline = Timeline::fine();
         requests.iter().for_each(|request| timeline.add(*request, record));
@@ -63,6 +65,28 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
         );
     }
     test.add_to(record);
+}
+
+/// The tokens of the test. Its results do not say whether prompts were cached.
+fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Option<Generation> {
+    let [starts, first_tokens, inputs, outputs] =
+        ["start_times", "ttfts", "input_lens", "output_lens"].map(|key| list(document, key));
+    let call = |(index, request): (usize, &Request)| {
+        let value = |values: &[Value]| values.get(index).and_then(number_of);
+        Some(GeneratedCall {
+            start_s: value(starts).filter(|_| request.outcome == Outcome::Answered)?,
+            lengths: Lengths::new(value(inputs), None, value(outputs))?,
+            first_token_s: value(first_tokens),
+            latency_s: Some(request.seconds.into()),
+        })
+    };
+    Generation::of_calls(Tool::Vllm, requests.iter().enumerate().filter_map(call).collect()).or_else(|| {
+        let [input, output] = ["total_input_tokens", "total_output_tokens"]
+            .map(|key| Some(number(document, &[key])? / answer_count));
+        let first_token_s =
+            number(document, &["mean_ttft_ms"]).filter(|_| !is_ramp(document)).map(|ms| ms / 1e3);
+        Generation::of_means(Tool::Vllm, Lengths::new(input, None, output), first_token_s)
+    })
 }
 
 fn is_ramp(document: &Value) -> bool {

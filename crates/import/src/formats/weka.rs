@@ -51,6 +51,7 @@ impl Parser for Weka {
         let block_tokens = number(document, &["block_size"]).unwrap_or(64.0);
         let mut session = Session { start_ns: self.next_ns, block_tokens, blocks: BTreeSet::new() };
         let mut lead = Transcript::of(USER);
+        record.session_starts_ns.push(self.next_ns);
         let end_ns = self.add(requests, self.next_ns, None, &mut lead, &mut session, record);
         let pause_s = if self.pauses.count() == 0 { 0.0 } else { self.pauses.mean_s() };
         self.next_ns = end_ns.saturating_add((pause_s.ceil() as i64).saturating_mul(SECOND_NS));

@@ -5,6 +5,7 @@ use ceiling_study::analysis::Estimate;
 use super::limit::{self, Limit};
 use super::{DURATION_S_MAX, DURATION_S_MIN, KEPT_RATIO, Load, LoadTest, Pacing, VALUE_COUNT, interpolated};
 use crate::arrivals::Arrivals;
+use crate::hosted::{self, FittedServer, TestFit};
 use crate::record::Record;
 use crate::sample::Sample;
 use crate::steps::NamedSample;
@@ -14,6 +15,8 @@ use crate::system::{System, WorkKind};
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct TestedServer {
     pub(crate) limit: Option<Limit>,
+    /// The self-hosted model that replaces `limit`, if the tests determine one.
+    pub(crate) hosted: TestFit,
     /// The number of answers from which the response time is known.
     pub(super) answer_count: usize,
     /// The mean number of successful requests in progress at the highest load.
@@ -43,13 +46,20 @@ pub(super) struct Points<'t> {
 /// The range of the number of requests that a scenario replays.
 const REPLAYED_COUNTS: (usize, usize) = (100, 2_000);
 
-/// Fits a system to the load tests of the record. Returns `None` if no request succeeded.
-pub(crate) fn system(record: &mut Record) -> Option<System> {
-    let mut tests = std::mem::take(&mut record.load_tests);
+impl TestedServer {
+    pub(crate) fn fitted(&self) -> Option<&FittedServer> {
+        if let TestFit::Fitted(server, _) = &self.hosted { Some(server) } else { None }
+    }
+}
+
+/// Fits a system to the load tests. Returns `None` if no request succeeded. See [`hosted::of_load_tests`] for `holdout`.
+pub(crate) fn system(tests: &mut [LoadTest], holdout: f64, record: &mut Record) -> Option<System> {
     tests.iter_mut().for_each(|test| test.explain_failures(&record.load_failures));
     tests.iter().for_each(|test| report(test, record));
-    let points = Points::of(&tests)?;
-    let finding = limit::find(&points);
+    let points = Points::of(tests)?;
+    let hosted = hosted::of_load_tests(tests, holdout, record);
+    let is_hosted = matches!(hosted, TestFit::Fitted(..));
+    let finding = if is_hosted { limit::Finding::default() } else { limit::find(&points) };
     let unanswered = tests.iter().flat_map(LoadTest::loads).filter(|load| load.answers.count == 0);
     let unexplained_failure_ratio =
         unanswered.map(Load::failure_ratio).fold(finding.unexplained_failure_ratio, f64::max);
@@ -67,7 +77,7 @@ pub(crate) fn system(record: &mut Record) -> Option<System> {
     let answer_count = timed.load.answers.count as usize;
     let seconds = timed.sample(answer_count.clamp(REPLAYED_COUNTS.0, REPLAYED_COUNTS.1), mean_s);
     let arrivals = match points.open {
-        Some(evidence) => open(&points, evidence, finding.limit.is_some(), record),
+        Some(evidence) => open(&points, evidence, is_hosted || finding.limit.is_some(), record),
         None => closed(&points, record),
     };
     let heavy = &points.heavy.load.answers;
@@ -78,6 +88,7 @@ pub(crate) fn system(record: &mut Record) -> Option<System> {
         samples: vec![NamedSample { name: "request".into(), seconds }],
         server: Some(TestedServer {
             limit,
+            hosted,
             answer_count,
             peak_call_count,
             doubts,

@@ -31,6 +31,7 @@ pub(crate) struct Limit {
 }
 
 /// What the loads show.
+#[derive(Default)]
 pub(super) struct Finding {
     pub(super) limit: Option<Limit>,
     pub(super) doubts: Vec<String>,

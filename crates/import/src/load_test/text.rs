@@ -10,6 +10,8 @@ use super::TestedServer;
 use super::limit::Limit;
 use crate::arrivals::Arrivals;
 use crate::formatting::{duration, listed, quoted};
+use crate::generation::Lengths;
+use crate::hosted::TestFit;
 use crate::replay::ASSUMED_AGENT_COUNT;
 use crate::scenario_text::{Parameter, Writer};
 
@@ -31,10 +33,14 @@ impl Writer<'_> {
             }
             None => "response time of the answers at the highest load, including queueing in the server",
         };
-        self.line("[recording]\n# The requests are interpolated between the quantiles of the test.");
-        let mean = Estimate { mean: seconds.mean_s(), half_width: None, count: server.answer_count };
-        // Programs know the response time by this key.
-        self.comment("workload.task.solve", mean, "s", how);
+        if server.fitted().is_some() {
+            self.line("[recording]\n# The requests have the tokens of the heaviest test.");
+        } else {
+            self.line("[recording]\n# The requests are interpolated between the quantiles of the test.");
+            let mean = Estimate { mean: seconds.mean_s(), half_width: None, count: server.answer_count };
+            // Programs know the response time by this key.
+            self.comment("workload.task.solve", mean, "s", how);
+        }
         self.line(format!("file = {}\npeak_calls = {}", quoted(self.table_name), server.peak_call_count));
         let load = system.scenario_rate_hz().or(system.agent_counts().last().copied().map(f64::from));
         self.line(format!("load = {}", ceiling_numbers::rounded(load.unwrap_or(1.0), 4)));
@@ -46,14 +52,28 @@ impl Writer<'_> {
         }
         match &server.limit {
             Some(limit) => self.server_limit(limit),
+            None if server.fitted().is_some() => (),
             None => self.assume(
                 "the server's response time does not depend on load",
                 "import a light test together with one that saturates the server",
             ),
         }
-        self.line("\n[[model]]\nname = \"server\"\n");
-        self.line("[[topology]]\nname = \"recorded\"\ncoordination.independent = {}");
-        table(seconds.values())
+        self.line("\n[[model]]\nname = \"server\"");
+        let mut rows: Vec<(f64, Lengths)> =
+            seconds.values().iter().map(|one| (*one, Lengths::default())).collect();
+        match &server.hosted {
+            TestFit::Fitted(fitted, calls) => {
+                self.fitted_server(fitted);
+                rows = calls.iter().map(|call| (fitted.idle_latency_s(*call), *call)).collect();
+            }
+            TestFit::TooFewLoads(tool, lengths) => self.assume(
+                "the server neither batches calls nor has a KV cache; fitting those needs tests at three loads",
+                tool.command("1 8 32", lengths.input, lengths.output),
+            ),
+            TestFit::Inapplicable => (),
+        }
+        self.line("\n[[topology]]\nname = \"recorded\"\ncoordination.independent = {}");
+        table(&rows)
     }
 
     fn tested_load(&mut self, response_s: f64) {
@@ -147,18 +167,23 @@ impl Writer<'_> {
     }
 }
 
-/// Formats the durations as a table of recorded requests, in a fixed random order.
-fn table(seconds: &[f64]) -> String {
-    let mut order: Vec<usize> = (0..seconds.len()).collect();
+/// Formats durations and their tokens as a table of recorded requests, in a fixed random order.
+fn table(rows: &[(f64, Lengths)]) -> String {
+    let mut order: Vec<usize> = (0..rows.len()).collect();
     order.sort_by_key(|index| mixed(1, *index as u64));
     let mut text = RECORDED_COLUMNS.join(",");
     for (number, index) in (1_u32..).zip(order) {
+        let (seconds, Lengths { input, cached, output }) = rows[index];
+        let count = |tokens: f64| if tokens < 0.5 { String::new() } else { tokens.round().to_string() };
         let field = |column: &str| match column {
             "request" | "session" => number.to_string(),
             "span" => "1".to_owned(),
             "kind" => "model".to_owned(),
             "name" => "server".to_owned(),
-            "duration_s" => format!("{:.6}", seconds[index]),
+            "duration_s" => format!("{seconds:.6}"),
+            "input_tokens" => count(input.round() - cached.round()),
+            "cache_read_tokens" => count(cached),
+            "output_tokens" => count(output),
             _ => String::new(),
         };
         let _ = write!(text, "\n{}", RECORDED_COLUMNS.map(field).join(","));

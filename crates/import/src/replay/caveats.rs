@@ -65,13 +65,14 @@ pub(super) fn of(
     deck: &Deck,
     limits: &[Limit],
     structure: &Structure,
+    hosted: &[Label],
 ) -> Vec<Caveat> {
     let names = requests.labels.texts();
     let warnings = [
         overload(deck),
         failures(limits, structure),
         retries(requests, limits, structure)
-            .or_else(|| contention(requests, limits, structure))
+            .or_else(|| contention(requests, limits, structure, hosted))
             .or_else(|| lag(requests, limits))
             .map(Caveat::overestimating),
         fall(deck, limits, names),
@@ -120,7 +121,7 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
     })
 }
 
-fn is_limited(model: Label, limits: &[Limit]) -> bool {
+pub(super) fn is_limited(model: Label, limits: &[Limit]) -> bool {
     limits
         .iter()
         .any(|limit| matches!(&limit.subject, Subject::Models { labels, .. } if labels.contains(&model)))
@@ -141,8 +142,16 @@ fn retries(requests: &Requests, limits: &[Limit], structure: &Structure) -> Opti
     ))
 }
 
-/// Warns if some spans, or the gaps, take longer under load although all known waits are removed.
-fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> Option<Caveat> {
+/// The factor by which the calls of a model take longer under load, if they do.
+pub(super) fn slowdown_of_calls(requests: &Requests, label: Label) -> Option<f64> {
+    contention::slowdown(
+        without_token_effects(requests, leaves_and_gaps(requests).0.get(&label)?),
+        BATCH_SLOWDOWN_MIN,
+    )
+}
+
+/// By label: the first leaf of each complete request. By recording: the mean gap of each such request.
+fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>, Vec<Vec<Timed>>) {
     let mut leaves: BTreeMap<Label, Vec<u32>> = BTreeMap::new();
     let mut gaps: Vec<Vec<Timed>> = vec![Vec::new(); requests.recording_count];
     for request in requests.list.iter().filter(|request| request.is_inner) {
@@ -162,6 +171,19 @@ fn contention(requests: &Requests, limits: &[Limit], structure: &Structure) -> O
         }
         gaps[usize::from(recording)].push((requests.node(request.nodes.start).start_ns, total_ns / count));
     }
+    (leaves, gaps)
+}
+
+/// Warns if some spans, or the gaps, take longer under load although all known waits are removed. The models `hosted` do so
+/// in the scenario too.
+fn contention(
+    requests: &Requests,
+    limits: &[Limit],
+    structure: &Structure,
+    hosted: &[Label],
+) -> Option<Caveat> {
+    let (mut leaves, gaps) = leaves_and_gaps(requests);
+    leaves.retain(|label, _| !hosted.contains(label));
     let least_ns = CONTENTION_RATIO_MIN * structure.latency.mean * 1e9;
     let is_material = |times: &Vec<Vec<Timed>>, least_ns: f64| {
         times.iter().flatten().map(|timed| timed.1 as f64).collect::<Sample>().mean_s() >= least_ns

@@ -245,7 +245,10 @@ fn cards(requests: &Requests, recording: &Recording, strain: Strain, is_closed: 
             let think_ns = index.checked_sub(1).map(|previous| workflow.start_ns - session[previous].end_ns);
             // A request that overlaps the previous one has not waited for its response.
             let think_ns = think_ns.filter(|think_ns| (0.0..pause_ns).contains(&(*think_ns as f64)));
-            let starts_session = !is_open || think_ns.is_none();
+            let number =
+                |one: &Workflow| requests.session_starts_ns.partition_point(|ns| *ns <= one.start_ns);
+            let starts_session =
+                !is_open || think_ns.is_none() || number(session[index - 1]) != number(workflow);
             is_open = is_short || is_usable(workflow);
             let think_ns = think_ns.filter(|_| is_closed || !starts_session);
             cards.extend(is_open.then_some(Card { request: workflow.request, think_ns, starts_session }));

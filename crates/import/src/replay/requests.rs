@@ -84,6 +84,8 @@ pub(super) struct Requests {
     pub(super) recording_count: usize,
     /// The resolution of the timestamps.
     pub(super) tick_ns: i64,
+    /// See [`Record::session_starts_ns`].
+    pub(super) session_starts_ns: Vec<i64>,
 }
 
 impl Node {
@@ -110,7 +112,9 @@ impl Requests {
             [1_000_000_000, 100_000_000, 10_000_000, 1_000_000].into_iter().find(is_multiple).unwrap_or(0);
         let labels = Labels::new(&spans, record.is_anonymous);
         let nodes = Vec::with_capacity(spans.len());
-        let mut requests = Requests { nodes, list: Vec::new(), labels, recording_count: 0, tick_ns };
+        let session_starts_ns = std::mem::take(&mut record.session_starts_ns);
+        let mut requests =
+            Requests { nodes, list: Vec::new(), labels, recording_count: 0, tick_ns, session_starts_ns };
         let (names, builder) = (std::mem::take(&mut record.names), TreeBuilder::new(&spans, &details));
         let workflows = workflow::by_recording(&spans, record, |trace| {
             builder.add(trace, &names, &mut requests);

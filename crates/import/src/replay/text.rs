@@ -170,6 +170,9 @@ impl Writer<'_> {
             };
             let own: Vec<&Limit> = replayed.limits.iter().filter(is_own).collect();
             is_provider_used |= own.is_empty();
+            let fitted =
+                replayed.servers.iter().filter(|server| server.name == replayed.names[label.index()]);
+            fitted.for_each(|server| self.fitted_server(server));
             self.server(replayed, &own);
         }
         if !shared.is_empty() && is_provider_used {

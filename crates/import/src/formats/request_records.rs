@@ -1,0 +1,100 @@
+//! Reads a server's records of single requests, each with its tokens and the time of its first token, and vLLM's settings.
+
+use serde_json::Value;
+
+use super::fields::{number, text};
+use super::generated::Calls;
+use super::load_timeline::Outcome;
+use super::{Parser, ReadOptions, Reader, Tables};
+use crate::generation::{GeneratedCall, Lengths, Tool};
+use crate::hosted::KnownServer;
+use crate::load_test::Pacing;
+use crate::record::Record;
+
+const INPUT: &str = "input_toks|input_tokens|prompt_tokens|input_length";
+const OUTPUT: &str = "output_toks|output_tokens|completion_tokens|output_length";
+/// An engine's own timestamps come first, because they share a clock.
+const START: &str = "queued_ts|arrival_ts|arrival_time|start_time|timestamp";
+const FIRST_TOKEN: &str = "first_token_ts|first_token_time";
+const LAST_TOKEN: &str = "last_token_ts|last_token_time|finished_time|end_time";
+
+pub(super) const READER: &Reader = &Reader {
+    tables: Tables::AsObjects,
+    ..Reader::new(
+        "requests",
+        "request records",
+        &[
+            &[FIRST_TOKEN, INPUT, OUTPUT, START, LAST_TOKEN],
+            &["ttft_s|ttft_ms", INPUT, OUTPUT, START, "latency_s|latency_ms"],
+            &["engine_kwargs", "vllm_version"],
+        ],
+        |_| Box::<Records>::default(),
+    )
+};
+
+#[derive(Default)]
+struct Records {
+    calls: Calls,
+    has_requests: bool,
+}
+
+impl Parser for Records {
+    fn read(&mut self, document: &Value, options: &ReadOptions, record: &mut Record) {
+        if document.get("engine_kwargs").is_some() {
+            return read_settings(document, record);
+        }
+        (self.has_requests, record.read_count) = (true, record.read_count + 1);
+        if let Some(error) = text(document, &["error"]).filter(|error| !error.is_empty()) {
+            return self.calls.add_failure(Outcome::of_error(&error));
+        }
+        let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
+        let time_ns = |columns| options.time(document, &names(columns));
+        let call = || {
+            let start_ns = time_ns(START)?;
+            let seconds = |columns, name: &str| {
+                let of_times = time_ns(columns).map(|ns| ns.saturating_sub(start_ns) as f64 / 1e9);
+                let of_ms = || Some(number(document, &[&format!("{name}_ms")])? / 1e3);
+                of_times.or_else(|| number(document, &[&format!("{name}_s")])).or_else(of_ms)
+            };
+            let [input, output] = [INPUT, OUTPUT].map(|columns| number(document, &names(columns)));
+            Some(GeneratedCall {
+                start_s: start_ns as f64 / 1e9,
+                lengths: Lengths::new(
+                    input,
+                    number(document, &["cached_tokens", "num_cached_tokens"]),
+                    output,
+                )?,
+                first_token_s: Some(seconds(FIRST_TOKEN, "ttft")?),
+                latency_s: Some(seconds(LAST_TOKEN, "latency")?),
+            })
+        };
+        self.calls.add(call(), record);
+    }
+
+    fn finish(&mut self, record: &mut Record) {
+        if !self.has_requests {
+            return;
+        }
+        let mut test = std::mem::take(&mut self.calls).into_test(Tool::default());
+        let calls = test.generation.as_ref().map_or(&[][..], |generation| &generation.calls);
+        if let [first, .., last] = calls {
+            test.offered_hz = (calls.len() - 1) as f64 / (last.start_s - first.start_s).max(1e-3);
+        }
+        test.pacing = Pacing::Open("the records do not show whether clients wait for their responses");
+        test.add_to(record);
+    }
+}
+
+fn read_settings(document: &Value, record: &mut Record) {
+    let count = |name: &str| number(document, &[name]).map(|count| count as u32).filter(|count| *count > 0);
+    let known = KnownServer {
+        replica_count: count("engine_kwargs.data_parallel_size")
+            .filter(|count| *count <= ceiling_serving::REPLICA_COUNT_MAX),
+        kv_tokens: count("kv_cache.num_kv_tokens"),
+        running_max: count("engine_kwargs.max_num_seqs"),
+    };
+    if ![KnownServer::default(), known].contains(&record.known_server) {
+        record.refuse("an earlier file has the settings of another server", "import the files of one server");
+    }
+    record.known_server = known;
+}
