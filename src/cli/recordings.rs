@@ -13,7 +13,8 @@ use super::exit::Failure;
 #[derive(Args, Debug, Default, PartialEq)]
 pub(super) struct ReadingOptions {
     /// Read the files as FORMAT instead of detecting it: otel, jaeger, zipkin, mlflow, langfuse, langsmith, phoenix,
-    /// litellm, claude, codex, atif, openhands, weka, github, jobs, k6, locust, vllm or jmeter.
+    /// litellm, claude, codex, atif, openhands, weka, github, jobs, k6, locust, vllm, guidellm, aiperf,
+    /// requests or jmeter.
     #[arg(long = "as", value_name = "FORMAT", value_parser = format)]
     format: Option<String>,
     /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,

@@ -176,7 +176,12 @@ fn model_use_adds_up(trial: &ModelTrial<'_>) -> Result<(), String> {
         })?;
         // Recorded calls bring their own cached tokens.
         let has_cache = trial.loaded.scenario.recording.is_some()
-            || configs().any(|config| config.name == model.name && config.cache.is_some());
+            || configs().any(|config| config.name == model.name && config.cache.is_some())
+            || trial
+                .loaded
+                .scenario
+                .hosted()
+                .any(|(server, _)| server.strip_prefix("model ") == Some(&model.name));
         ensure(has_cache || model.tokens.cache_read + model.tokens.cache_write == 0.0, || {
             format!("the model {} has no cache, but bills cached tokens", model.name)
         })?;

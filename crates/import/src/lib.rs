@@ -317,7 +317,7 @@ impl Import {
     ) -> Result<Imported, ImportError> {
         let mut tests = std::mem::take(&mut record.load_tests);
         let own_holdout = if held_back.is_empty() { self.holdout } else { 0.0 };
-        let Some(system) = load_test::system(&mut tests, own_holdout, &mut record) else {
+        let Some(system) = load_test::system(&mut tests, &mut record) else {
             let help = "look for the cause in the output of the test, and run it again at a lower load";
             let (file, message) =
                 (files[0].display().to_string(), "all requests of the test failed".to_owned());

@@ -25,6 +25,13 @@ const BREAKER: &str = concat!(
 
 const CLIENT: &str = r#"client = "$(openai_sdk|anthropic_sdk|google_sdk|litellm)""#;
 
+const SERVER: &str = concat!(
+    r#"server = { replicas = $(1..4), step = "$(100..5000) us", prefill_per_1k_tokens = "$(0..90) ms"$(|, delay = "$(1..90) ms")"#,
+    r#"$(|, step_per_sqrt_call = "$(1..500) us", step_per_1k_context = "$(1..50) us")$(|, max_running = $(1..9))"#,
+    r#"$(|, kv_tokens = $(12000..20000))$(|, router = "$(random|least_loaded|prefix_affinity)")"#,
+    "$(||, measured_calls = $(1..9), prefill_is_guessed = $(true|false)) }",
+);
+
 const SANDBOX: &str = r#"resource += { name = "sandbox", units = $(1..12)$(|||, asks_again = $(time 100)) }"#;
 
 /// A body that starts with the keys in `$head` and makes one model call.
@@ -157,12 +164,19 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     extra("body", "1/3", &["shared_prompt = $(0..1200)"]),
     extra("body", "1/3", &["continues_session = true"]),
     extra("body", "1/3", &["compact = { above = $(1300..3000), to = $(0..1200)$(|, summary = $(1..200)) }"]),
+    extra("body", "1/4", &["prompt_per_agent = true"]),
+    // A server determines the duration of its calls.
+    extra("model", concat!(
+        "1/2 !provider !trace !solve !do.time -time_to_first_token -time_per_output_token -time_per_input_token ",
+        "-latency_cv -slowdown -cache",
+    ), &[SERVER]),
     // Sessions and admission control.
     extra("", "2/3 closed continues_session", &["session = { $(turns = $(1..9)|mean_turns = $(1..9)) }"]),
     extra("", "1/3 !closed !bursts !trace !backlog", &[
         "session = { $(turns = $(number 10)|mean_turns = $(1..9))$(|, think = $(time 1000)) }",
     ]),
     extra("", "1/4", &["admission.max_in_progress = $(1..30)"]),
+    extra("admission", "1/2 session -max_in_progress", &["max_sessions = $(1..30)"]),
     extra("admission", "1/2", &["queue_capacity = $(0..9)"]),
     extra("admission", "1/2", &[r#"max_wait = "$(10..9000) ms""#]),
     extra("closed", "admission.queue_capacity", &["think = $(time 1000)"]),
@@ -174,6 +188,7 @@ pub(super) const RECORDING: &[Extra] = &[
     extra("", "!body !model !route !quota !session !role !workload.workflow !trace !workload.kind", &[
         r#"recording = { file = "requests.csv", peak_calls = $(0..40) }"#, r#"model += { name = "recorded" }"#,
     ]),
+    extra("recording", "1/3", &[r#"model = "recorded""#]),
     extra("recording", "!closed", &["assumed_agents = $(1..40)"]),
     extra("recording", "1/2", &[r#"caveat += { text = "Assumed: it is drawn."$(|, about = "provider"|, overestimates = true) }"#]),
     extra("recording", "1/2", &[

@@ -43,6 +43,7 @@ mod record;
 mod reproduce;
 mod run;
 mod run_cache;
+mod servers;
 mod signals;
 mod spellings;
 mod sweep_axes;

@@ -7,7 +7,7 @@ use ceiling_serving::fit::{Experiment, Fit, MeasuredCall, Stage, Summary, fit};
 use ceiling_serving::{Arrival, FleetConfig, Prompt, Timing};
 
 use super::KnownServer;
-use crate::generation::{GeneratedCall, Generation, Lengths};
+use crate::generation::{GeneratedCall, Generation, Lengths, levels};
 use crate::load_test::{LoadTest, Pacing};
 use crate::sample::Sample;
 
@@ -18,6 +18,9 @@ const STAGE_CALL_COUNT_MIN: u64 = 100;
 /// Answers of one length would keep all clients in step, which real engines do not. Their lengths vary by this fraction.
 const SPREAD_RATIO: f64 = 0.2;
 
+/// A limit is inferred only if the calls in progress exceed the running ones by this factor.
+const WAITING_FACTOR_MIN: f64 = 1.25;
+
 /// The measurements of one server.
 #[derive(Debug, Default)]
 pub(crate) struct Evidence {
@@ -25,6 +28,8 @@ pub(crate) struct Evidence {
     /// The most calls, and the most tokens, that were decoded at once at all replicas.
     running_count: f64,
     running_tokens: f64,
+    /// The most calls that were in progress, running or not.
+    present_count: f64,
 }
 
 impl Evidence {
@@ -59,6 +64,7 @@ impl Evidence {
             // A preempted call holds no memory, but is counted here. The maximum would be too high.
             self.running_tokens = self.running_tokens.max(tokens.quantile(0.6));
             self.running_count = self.running_count.max(counts.quantile(0.9));
+            self.present_count = self.present_count.max(levels(calls, 0.5).quantile(0.9));
         }
     }
 
@@ -85,6 +91,7 @@ impl Evidence {
         let stages = vec![Stage { calls: 0..arrivals.len(), summary, weight: 1.0 }];
         self.experiments.push(Experiment { arrivals, concurrency, stages, ..Experiment::default() });
         self.running_count = self.running_count.max(answers.rate_hz * (latency_s - first_token_s));
+        self.present_count = self.present_count.max(test.whole.pressure());
     }
 
     /// The tokens of the largest call.
@@ -107,7 +114,9 @@ impl Evidence {
         ];
         let is_possible =
             |config: &FleetConfig| config.kv_tokens.is_none_or(|tokens| tokens >= self.tokens_max());
-        let others = candidates.into_iter().filter(|config| *config != base && is_possible(config));
+        let has_waits = self.present_count >= WAITING_FACTOR_MIN * self.running_count;
+        let others =
+            candidates.into_iter().filter(|config| has_waits && *config != base && is_possible(config));
         is_possible(&base)
             .then(|| fit(&std::iter::once(base).chain(others).collect::<Vec<_>>(), &self.experiments))
     }

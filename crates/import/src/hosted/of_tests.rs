@@ -25,6 +25,9 @@ const ERROR_RATIO_MAX: f64 = 0.25;
 /// The fewest and the most requests in the table of a scenario.
 const ROW_COUNTS: (u64, usize) = (200, 2_000);
 
+/// The name of the model in the scenario.
+const MODEL: &str = "llm";
+
 /// A test with its tokens.
 type Test<'t> = (&'t LoadTest, &'t Generation);
 
@@ -39,8 +42,8 @@ pub(crate) enum TestFit {
     Fitted(FittedServer, Vec<Lengths>),
 }
 
-/// Fits a server. Of a single test, the last fraction `holdout` of the calls is left for [`backtest`].
-pub(crate) fn of_load_tests(tests: &[LoadTest], holdout: f64, record: &mut Record) -> TestFit {
+/// Fits a server to all of `tests`.
+pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit {
     let all: Option<Vec<Test<'_>>> =
         tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
     // Rejections show a limit that the server's model does not have.
@@ -62,7 +65,7 @@ pub(crate) fn of_load_tests(tests: &[LoadTest], holdout: f64, record: &mut Recor
     let known = record.known_server;
     let by_curve = curve(&tests, known)
         .filter(|fit| loads.len() >= LOAD_COUNT_MIN && fit.error_ratio <= CURVE_ERROR_RATIO_MAX);
-    let evidence = evidence(&tests, holdout);
+    let evidence = evidence(&tests);
     let is_possible = known.kv_tokens.is_none_or(|tokens| tokens >= evidence.tokens_max());
     let Some(fit) = by_curve.filter(|_| is_possible).or_else(|| evidence.fit(known)) else {
         record.warn(format!(
@@ -77,7 +80,7 @@ pub(crate) fn of_load_tests(tests: &[LoadTest], holdout: f64, record: &mut Recor
         return TestFit::Inapplicable;
     }
     let server = FittedServer {
-        name: "server".to_owned(),
+        name: MODEL.to_owned(),
         fit,
         known,
         measured_call_count: level(tests[tests.len() - 1]) / f64::from(fit.config.replica_count),
@@ -165,46 +168,36 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
     (timing.step_s + timing.batch_s > 0.0).then_some(Fit { config: known.config(timing), ..fit })
 }
 
-fn evidence(tests: &[Test<'_>], holdout: f64) -> Evidence {
+fn evidence(tests: &[Test<'_>]) -> Evidence {
     let mut evidence = Evidence::default();
     let chosen = || tests.iter().rev().step_by(tests.len().div_ceil(TEST_COUNT_MAX));
     for (test, generation) in chosen() {
-        if generation.calls.is_empty() {
-            evidence.add_summary(test, generation);
-            continue;
+        let count = (REPLAYED_COUNT_MAX / chosen().count()).max(4 * test.whole.user_count() as usize);
+        match window(&generation.calls, count.min(REPLAYED_COUNT_MAX)) {
+            ([], _) => evidence.add_summary(test, generation),
+            (calls, measured) => evidence.add_calls(calls, measured),
         }
-        let (calls, measured) = match first_held_out(tests.len(), &generation.calls, holdout) {
-            Some(end) if end <= REPLAYED_COUNT_MAX / 2 => {
-                (&generation.calls[..generation.calls.len().min(REPLAYED_COUNT_MAX)], 0..end)
-            }
-            Some(end) => window(&generation.calls[..end], REPLAYED_COUNT_MAX),
-            None => window(
-                &generation.calls,
-                (REPLAYED_COUNT_MAX / chosen().count())
-                    .max(4 * test.whole.user_count() as usize)
-                    .min(REPLAYED_COUNT_MAX),
-            ),
-        };
-        evidence.add_calls(calls, measured);
     }
     evidence
 }
 
-/// The index of the first call of the holdout, if there is a single test with enough calls on both sides.
-fn first_held_out(test_count: usize, calls: &[GeneratedCall], holdout: f64) -> Option<usize> {
-    let index = (calls.len() as f64 * (1.0 - holdout)).round() as usize;
-    (test_count == 1 && index >= CALL_COUNT_MIN && calls.len() - index >= CALL_COUNT_MIN).then_some(index)
-}
-
-/// Replays all arrivals of a single test, and compares the calls that [`of_load_tests`] has left out.
+/// Fits a server to a single test without its last fraction `holdout`, and compares the calls in that fraction. All
+/// arrivals are replayed.
 pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) -> Option<Backtest> {
-    let calls = &tests.first()?.generation.as_ref()?.calls;
-    let first = first_held_out(tests.len(), calls, holdout)?;
-    let mut evidence = Evidence::default();
-    evidence.add_calls(calls, 0..0);
-    let config = &server.fit.config;
-    config.kv_tokens.is_none_or(|tokens| tokens >= evidence.tokens_max()).then_some(())?;
-    let replayed = evidence.experiments[0].replay(config);
+    let [test] = tests else { return None };
+    let calls = &test.generation.as_ref()?.calls;
+    let first = (calls.len() as f64 * (1.0 - holdout)).round() as usize;
+    (first >= CALL_COUNT_MIN && calls.len() - first >= CALL_COUNT_MIN).then_some(())?;
+    let (mut training, mut all) = (Evidence::default(), Evidence::default());
+    let (fitted, measured) = match first <= REPLAYED_COUNT_MAX / 2 {
+        true => (&calls[..calls.len().min(REPLAYED_COUNT_MAX)], 0..first),
+        false => window(&calls[..first], REPLAYED_COUNT_MAX),
+    };
+    training.add_calls(fitted, measured);
+    all.add_calls(calls, 0..0);
+    let config = training.fit(server.known)?.config;
+    config.kv_tokens.is_none_or(|tokens| tokens >= all.tokens_max()).then_some(())?;
+    let replayed = all.experiments[0].replay(&config);
     let [mut latencies_s, mut first_tokens_s] = [(); 2].map(|()| [Sample::default(), Sample::default()]);
     for (call, simulated) in calls.iter().zip(&replayed).skip(first) {
         let Some((latency_s, first_token_s)) = call.latency_s.zip(call.first_token_s) else { continue };
@@ -225,13 +218,12 @@ pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) 
         compare("time to first token, mean", first_tokens_s.each_ref().map(Sample::mean_s)),
     ];
     let likely_cause = comparisons.iter().any(|one| !one.is_covered()).then(|| {
-        "the later requests reached a limit that the earlier ones did not; pass `--set server.kv_tokens=N` and \
-         `server.max_running`, or `--holdout 0`"
+        "the later requests reached a limit that the earlier ones did not. The scenario is fitted to all requests"
             .to_owned()
     });
     let length_s = calls[calls.len() - 1].start_s - calls[first].start_s;
     Some(Backtest {
-        agent_count: tests[0].whole.user_count(),
+        agent_count: test.whole.user_count(),
         work_count,
         length_s,
         is_load_given: true,

@@ -89,7 +89,7 @@ impl FittedServer {
             );
             let latency_s = Summary::of(&arrivals[steady.clone()], &replayed[steady]).latency_s?;
             let [lower, mean, upper] = [1.0 / forecast_factor(factor), 1.0, forecast_factor(factor)]
-                .map(|ratio| duration(rounded(ratio * latency_s, 3)));
+                .map(|ratio| format!("{} s", rounded(ratio * latency_s, 3)));
             Some(vec![client_count.to_string(), mean, format!("{lower} to {upper}")])
         };
         let heading = ["calls at once", "forecast latency", "90 % interval"].map(str::to_owned).to_vec();

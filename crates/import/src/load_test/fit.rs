@@ -52,12 +52,12 @@ impl TestedServer {
     }
 }
 
-/// Fits a system to the load tests. Returns `None` if no request succeeded. See [`hosted::of_load_tests`] for `holdout`.
-pub(crate) fn system(tests: &mut [LoadTest], holdout: f64, record: &mut Record) -> Option<System> {
+/// Fits a system to the load tests. Returns `None` if no request succeeded.
+pub(crate) fn system(tests: &mut [LoadTest], record: &mut Record) -> Option<System> {
     tests.iter_mut().for_each(|test| test.explain_failures(&record.load_failures));
     tests.iter().for_each(|test| report(test, record));
     let points = Points::of(tests)?;
-    let hosted = hosted::of_load_tests(tests, holdout, record);
+    let hosted = hosted::of_load_tests(tests, record);
     let is_hosted = matches!(hosted, TestFit::Fitted(..));
     let finding = if is_hosted { limit::Finding::default() } else { limit::find(&points) };
     let unanswered = tests.iter().flat_map(LoadTest::loads).filter(|load| load.answers.count == 0);

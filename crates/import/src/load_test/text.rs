@@ -58,7 +58,8 @@ impl Writer<'_> {
                 "import a light test together with one that saturates the server",
             ),
         }
-        self.line("\n[[model]]\nname = \"server\"");
+        let model = server.fitted().map_or("server", |fitted| &fitted.name);
+        self.line(format!("\n[[model]]\nname = {}", quoted(model)));
         let mut rows: Vec<(f64, Lengths)> =
             seconds.values().iter().map(|one| (*one, Lengths::default())).collect();
         match &server.hosted {
@@ -73,7 +74,7 @@ impl Writer<'_> {
             TestFit::Inapplicable => (),
         }
         self.line("\n[[topology]]\nname = \"recorded\"\ncoordination.independent = {}");
-        table(&rows)
+        table(model, &rows)
     }
 
     fn tested_load(&mut self, response_s: f64) {
@@ -168,7 +169,7 @@ impl Writer<'_> {
 }
 
 /// Formats durations and their tokens as a table of recorded requests, in a fixed random order.
-fn table(rows: &[(f64, Lengths)]) -> String {
+fn table(model: &str, rows: &[(f64, Lengths)]) -> String {
     let mut order: Vec<usize> = (0..rows.len()).collect();
     order.sort_by_key(|index| mixed(1, *index as u64));
     let mut text = RECORDED_COLUMNS.join(",");
@@ -179,7 +180,7 @@ fn table(rows: &[(f64, Lengths)]) -> String {
             "request" | "session" => number.to_string(),
             "span" => "1".to_owned(),
             "kind" => "model".to_owned(),
-            "name" => "server".to_owned(),
+            "name" => model.to_owned(),
             "duration_s" => format!("{seconds:.6}"),
             "input_tokens" => count(input.round() - cached.round()),
             "cache_read_tokens" => count(cached),

@@ -10,6 +10,8 @@ use crate::hosted::{Evidence, FittedServer, KnownServer, window};
 /// The most recordings, and the most calls of all together, that a fit replays.
 const RECORDING_COUNT_MAX: usize = 4;
 const REPLAYED_COUNT_MAX: usize = 2_400;
+/// With fewer calls at once, a slowdown has another cause than batching.
+const LEVEL_MIN: f64 = 3.0;
 /// A fit is used if its error is at most this, and at most this fraction of the error of a latency that ignores the load.
 /// The noisy latencies of a provider's API fail this test.
 const ERROR_RATIO_MAX: f64 = 0.2;
@@ -47,6 +49,7 @@ pub(super) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
         evidence.add_calls(calls, measured);
     }
     let level = levels(&recordings[0], 0.5).quantile(0.9);
+    (level >= LEVEL_MIN).then_some(())?;
     let server =
         FittedServer::of_calls(requests.labels.text(label), &evidence, &recordings.concat(), level, known)?;
     let points = || nodes().map(|(_, node)| (terms(node), node.recorded_ns().max(1) as f64 / 1e9));

@@ -18,6 +18,7 @@ mod load_tests;
 mod office_log;
 mod runs;
 mod samples;
+mod servers;
 mod span_cases;
 mod spans;
 mod stragglers;

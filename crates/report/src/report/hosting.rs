@@ -81,13 +81,18 @@ pub(crate) fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) 
         false => format!("preemptions rise to {} per call", amount(beyond.preemption_count)),
     };
     format!(
-        "Throughput peaks at about {} ({} {}). It falls to {} of that at {}, because the KV cache overflows: {cause}.",
+        "Throughput peaks near {} ({} {}). It falls to {} of that at {}, because the KV cache overflows: {cause}.",
         load(top.value),
         amount(top.throughput_hz.mean * rate_unit.seconds()),
         rate_unit.tasks_label(),
         percent(beyond.throughput_hz.mean / top.throughput_hz.mean),
         load(beyond.value)
     )
+}
+
+/// The indented lines of [`Doubt::of_parameters`].
+pub(super) fn of_parameters(scenario: &Model) -> String {
+    Doubt::of_parameters(scenario).map(|doubt| doubt.line()).collect()
 }
 
 /// The indented lines that follow the answer of `ceiling run` for a topology. They are empty without a self-hosted model.
@@ -98,7 +103,7 @@ pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> String {
     let mut levels: Vec<Level> = levels.collect();
     levels.sort_by(|one, other| one.value.total_cmp(&other.value));
     let load = |count: f64| counted(count, if scenario.counts_users() { "user" } else { "agent" });
-    let mut text: String = Doubt::of_parameters(scenario).map(|doubt| doubt.line()).collect();
+    let mut text = of_parameters(scenario);
     if text.is_empty() && !levels.is_empty() {
         text = match Level::collapse(&levels) {
             Some((top, beyond)) => format!("\n  {} `ceiling find` locates the peak.", collapse(top, beyond, load)),

@@ -8,10 +8,10 @@ use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{DeadlockedRuns, SizeJudgement, Violation};
 
+use super::Study;
 use super::models::ModelSummary;
 use super::phrases::{self, agents, percent};
 use super::table::Notation;
-use super::{Study, hosting};
 
 /// The text of an answer, with the violations that it states.
 pub(super) struct Answer {
@@ -72,7 +72,6 @@ pub(super) fn with_remedies(answer: Answer, study: &Study<'_>, topology: usize, 
         lines.extend(cells().find_map(|cell| Some(at(cell, &of_rejections(cell)?))));
     }
     lines.iter().fold(answer.text, |text, line| text + "\n  " + line)
-        + &hosting::notes_of_run(study, topology)
 }
 
 fn positive(cell: &CellResult, metric: MetricKey) -> Option<f64> {

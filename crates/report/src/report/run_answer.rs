@@ -14,6 +14,7 @@ use ceiling_study::internal::{SizeJudgement, Support, SupportedSizes, Violation}
 use super::caveats::{caveats, exhausted_quota, hidden_deadlock};
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
+use super::hosting::{notes_of_run, of_parameters};
 use super::phrases::{agents, agents_are, defaults, integer, percent, reason, resource, verdict};
 use super::remedies::{Answer, needs_remedy, with_remedies};
 use super::table::Notation;
@@ -40,7 +41,9 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
                     + &replayed::caveats(scenario, None)
             }
         };
-        Some(format!("{name}: {answer}{cost}\n"))
+        let of_servers =
+            if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
+        Some(format!("{name}: {answer}{of_servers}{cost}\n"))
     };
     first.topologies().into_iter().filter_map(line).collect()
 }

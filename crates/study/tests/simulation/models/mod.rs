@@ -4,6 +4,7 @@ mod bad_input;
 mod billing;
 mod bodies;
 mod cache;
+mod hosted;
 mod offered_load;
 mod quotas;
 mod routes;

@@ -1,0 +1,130 @@
+//! Tests `find` and `plan` on self-hosted models whose throughput peaks and falls.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::Sandbox;
+
+const LLAMA: &str = r#"
+topology = [{ name = "app", coordination.independent = {} }]
+[[model]]
+name = "llama"
+server = { kv_tokens = 461376, step = "19.6 ms", step_per_sqrt_call = "0.36 ms", step_per_1k_context = "23 us", prefill_per_1k_tokens = "83.5 ms", delay = "150 ms" }
+"#;
+
+/// Each session repeats a prompt of 50,000 tokens 40 times, so nine contexts fit into the cache.
+const SESSIONS: &str = r#"
+agents = [4]
+replicates = 4
+duration = "3 h"
+warm_up = "1 h"
+workload.arrivals.closed.think = { exponential = { mean = "2 s" } }
+body = [{ name = "agent", prompt = 50000, do = [{ count = { uniform = { lower = 20, upper = 60 } }, loop = [
+  { call = "llama", output = { uniform = { lower = 20, upper = 60 } } }, { tool = "read", time = { exponential = { mean = "1 s" } } }] }] }]
+"#;
+
+type Row = BTreeMap<String, String>;
+
+fn sandbox(scenario: &str) -> Sandbox {
+    Sandbox::with(format!("{scenario}{LLAMA}"))
+}
+
+/// Runs a command on the scenario, and returns its answer and the rows of the result file `table`.
+fn results(sandbox: &Sandbox, command: &str, table: &str, options: &[&str]) -> (String, Vec<Row>) {
+    let output =
+        sandbox.ceiling(&[&[command, "scenario.toml", "--quiet", "--out", command], options].concat());
+    assert_eq!(output.code, Some(0), "{}", output.stderr);
+    let mut reader = csv::Reader::from_path(sandbox.path(command).join(table)).unwrap();
+    (output.stdout, reader.deserialize().map(Result::unwrap).collect())
+}
+
+fn find(scenario: &str, options: &[&str]) -> (String, Row) {
+    let (answer, mut rows) = results(&sandbox(scenario), "find", "ceilings.csv", options);
+    (answer, rows.remove(0))
+}
+
+fn number(row: &Row, column: &str) -> f64 {
+    row[column].parse().unwrap_or_else(|_| panic!("{column} is no number in {row:?}"))
+}
+
+#[test]
+fn find_reports_the_peak_from_either_side_and_warns_that_it_is_approximate() {
+    for start in ["1", "200"] {
+        let (answer, row) = find(SESSIONS, &["--agents", start]);
+        assert!((7.0..=9.0).contains(&number(&row, "peak")), "{answer}");
+        assert_eq!((&*row["station"], &*row["ending"]), ("model llama (KV cache)", "peak"));
+        assert!((number(&row, "ceiling") / number(&row, "peak") - 0.8).abs() < 1e-6);
+        assert!(answer.contains("cache hits fall") && answer.contains("the peak is approximate"), "{answer}");
+    }
+}
+
+#[test]
+fn each_metric_of_a_server_is_a_limit() {
+    let limits = ["p99 TTFT < 8 s", "TPOT < 150 ms", "cache hits >= 80 %", "KV use <= 80 %"];
+    for limit in limits {
+        let (answer, row) = find(SESSIONS, &["--limit", limit, "--precision", "0.1"]);
+        assert!((6.0..=13.0).contains(&number(&row, "ceiling")), "{limit}: {answer}");
+    }
+    // The cache holds 20 whole answers, or 40 that are half written.
+    let long = "agents = [4]\nduration = '3 h'\nwarm_up = '1 h'\n\
+                body = [{ name = 'agent', prompt = 100, do = [{ call = 'llama', output = { uniform = { lower = 4000, upper = 6000 } } }] }]";
+    let options =
+        ["--limit", "preemptions <= 0.01", "--set", "model.server.kv_tokens=100000", "--precision", "0.1"];
+    let (answer, row) = find(long, &options);
+    assert!((18.0..=40.0).contains(&number(&row, "ceiling")), "{answer}");
+}
+
+#[test]
+fn a_minimum_throughput_is_met_up_to_a_load_beyond_the_peak() {
+    let (answer, row) = find(SESSIONS, &["--limit", "throughput >= 0.04 /s", "--precision", "0.1"]);
+    assert!(number(&row, "ceiling") > number(&row, "peak") && number(&row, "ceiling") < 14.0, "{answer}");
+}
+
+#[test]
+fn no_peak_is_reported_without_a_fall_or_with_a_guessed_prefill_cost() {
+    let (answer, _) = find(SESSIONS, &["--set", "model.server.prefill_is_guessed=true"]);
+    assert!(answer.contains("unknown whether and where") && !answer.contains("peaks near"), "{answer}");
+    let (answer, row) =
+        find(SESSIONS, &["--set", "model.server.prefill_per_1k_tokens=0 s", "--precision", "0.1"]);
+    assert!(row["ending"] != "peak" && !answer.contains("peaks near"), "{answer}");
+}
+
+#[test]
+fn plan_names_the_cache_and_adds_replicas() {
+    let options =
+        ["--users", "12", "--set", "model.server.router=prefix_affinity", "--format", "json", "--quiet"];
+    let output = sandbox(SESSIONS).ceiling(&[&["plan", "scenario.toml"], &options[..]].concat());
+    let plan: Value = serde_json::from_str(&output.stdout).unwrap();
+    assert_eq!((output.code, &plan["bottleneck"]), (Some(99), &"model llama (KV cache)".into()), "{plan}");
+    assert!((7.0..=9.0).contains(&plan["peak"]["value"].as_f64().unwrap()), "{plan}");
+    assert!(plan["answer"].as_str().unwrap().contains("approximate"));
+    assert!(
+        plan["changes"][0]["settings"][0].as_str().unwrap().starts_with("model.llama.server.replicas="),
+        "{plan}"
+    );
+}
+
+/// The cache has twice the size of the measured one, because the largest call has 469,139 tokens.
+#[test]
+#[ignore = "needs ../shared/servers"]
+fn real_sessions_collapse_unless_their_number_is_capped_with_public_data() {
+    let sandbox = sandbox(
+        "replicates = 3\nagents = [10]\nduration = '200 h'\nwarm_up = '40 h'\nworkload.arrivals.closed.think = '10 s'\n\
+         recording = { file = 'weka.csv', model = 'llama' }",
+    );
+    let sessions = concat!(env!("CARGO_MANIFEST_DIR"), "/../shared/servers/weka_sessions");
+    assert_eq!(sandbox.ceiling(&["import", sessions, "--out", "weka.toml", "--holdout", "0"]).code, Some(0));
+    let rate_hz = |users: &str, settings: &[&str]| {
+        let options = [&["--agents", users, "--set", "model.server.kv_tokens=922752"], settings].concat();
+        let (_, runs) = results(&sandbox, "run", "runs.csv", &options);
+        let mean = |column| runs.iter().map(|run| number(run, column)).sum::<f64>() / runs.len() as f64;
+        let (rate_hz, hit_pct) = (mean("output_token_rate_hz"), 100.0 * mean("cache_hit_ratio"));
+        println!("{users} sessions {settings:?}: {rate_hz:.1} output tokens/s, {hit_pct:.0} % cache hits");
+        rate_hz
+    };
+    let [few, peak, many] = ["5", "10", "40"].map(|users| rate_hz(users, &[]));
+    assert!(few < 0.7 * peak && many < 0.7 * peak);
+    assert!(rate_hz("40", &["--set", "model.server.max_running=4"]) < 0.7 * peak);
+    assert!((rate_hz("40", &["--set", "admission.max_sessions=10"]) / peak - 1.0).abs() < 0.1);
+}
