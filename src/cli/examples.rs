@@ -33,7 +33,7 @@ const TEMPLATES: [Example; 10] = examples![
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const SELF_CONTAINED: [Example; 43] = examples![
+const SELF_CONTAINED: [Example; 44] = examples![
     "scenarios":
     "coordination_ceiling" "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
     "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees"
@@ -41,7 +41,8 @@ const SELF_CONTAINED: [Example; 43] = examples![
     "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "retry_storm" "rate_limit" "shared_lock"
     "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
     "hub_against_outcome_routing" "routing_at_scale" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
-    "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota" "kv_collapse"
+    "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota"
+    "kv_collapse" "kv_collapse_joins"
     "poisoned_outcomes" "election_of_outcomes" "election_of_similarity" "election_of_networks"
 ];
 

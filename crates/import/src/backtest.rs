@@ -227,12 +227,9 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
         };
         cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
     };
-    let call_count = cell.estimate_of(MetricKey::CallsInService).map_or(0.0, |count| count.mean);
-    let of_servers = system.fitted_servers().map(|server| {
-        forecast_factor(call_count / f64::from(server.fit.config.replica_count) / server.measured_call_count)
-            - 1.0
-    });
-    let parameter_error = of_servers.fold(parameter_error(system, measured), f64::hypot);
+    let of_server =
+        cell.estimate_of(MetricKey::MeasuredLoad).map_or(0.0, |ratio| forecast_factor(ratio.mean) - 1.0);
+    let parameter_error = libm::hypot(parameter_error(system, measured), of_server);
     let mean_s = measured.latency_s;
     let mut comparisons = Vec::new();
     let mut compare = |what, unit, measured: f64, runs: &[f64]| {

@@ -41,6 +41,8 @@ pub(crate) struct LoadTest {
     pub(crate) guesses: Vec<&'static str>,
     /// The tokens, if the test is of a language model.
     pub(crate) generation: Option<Generation>,
+    /// Whether the file has only requests, and leaves the pacing and the shared prompt to the test's summary.
+    pub(crate) lacks_settings: bool,
 }
 
 /// How much a file shows of a test, in ascending order.
@@ -111,6 +113,20 @@ impl LoadTest {
             && self.whole.failure_ratio() < FAILURE_RATIO_MIN
     }
 
+    fn take_settings(&mut self, summary: &LoadTest) {
+        (self.pacing, self.offered_hz, self.timed_think_s) =
+            (summary.pacing, summary.offered_hz, summary.timed_think_s);
+        let answers = &summary.whole.answers;
+        self.whole =
+            self.whole.clone().with_users(answers.is_concurrency_told.then_some(answers.concurrency));
+        self.lacks_settings = summary.lacks_settings;
+        let uncached = self.generation.as_mut().filter(|own| own.lengths.cached == 0.0);
+        if let Some((own, other)) = uncached.zip(summary.generation.as_ref()) {
+            let all = own.calls.iter_mut().map(|call| &mut call.lengths).chain([&mut own.lengths]);
+            all.for_each(|lengths| lengths.cached = other.lengths.cached.min(lengths.input));
+        }
+    }
+
     /// Adds the test to the record. The files of one test become one test, with the data of the most detailed.
     pub(crate) fn add_to(mut self, record: &mut Record) {
         if self.whole.request_count() == 0 {
@@ -123,13 +139,8 @@ impl LoadTest {
                 if self.resolution > other.resolution {
                     std::mem::swap(other, &mut self);
                 }
-                // The requests of AIPerf do not say how they were paced, but its summary does.
-                if other.pacing == Pacing::Unclear && self.generation.is_some() {
-                    (other.pacing, other.offered_hz, other.timed_think_s) =
-                        (self.pacing, self.offered_hz, self.timed_think_s);
-                    let users =
-                        self.whole.answers.is_concurrency_told.then_some(self.whole.answers.concurrency);
-                    other.whole = other.whole.clone().with_users(users);
+                if other.lacks_settings {
+                    other.take_settings(&self);
                 }
                 // The percentiles of a history may cover only its last seconds.
                 if other.resolution == Resolution::Seconds && !self.whole.answers.quantiles_s.is_empty() {

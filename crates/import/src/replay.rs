@@ -15,6 +15,7 @@ mod law;
 mod limits;
 mod load;
 mod requests;
+mod slowdown;
 mod structure;
 mod table;
 mod text;

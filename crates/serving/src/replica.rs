@@ -122,7 +122,7 @@ impl Replica {
         if self.calls[slot as usize].queued_at.is_some() {
             self.dequeue(now, slot);
         } else {
-            self.stop(slot, None);
+            self.stop(shared, slot, None);
         }
         self.calls.release(slot);
         if !self.is_prefilling() {
@@ -256,7 +256,7 @@ impl Replica {
     fn finish(&mut self, shared: &mut Shared, now: SimTime, slot: u32) {
         let served = self.calls[slot as usize].served;
         let ends_at = delivery(&self.batch, shared, now).max(served.first_token_at.unwrap_or(now));
-        self.stop(slot, None);
+        self.stop(shared, slot, None);
         self.calls.release(slot);
         shared.notices.push_back(Notice::Finished(Served { ends_at, ..served }));
     }
@@ -267,14 +267,14 @@ impl Replica {
         self.preemption_count += 1;
         self.usage.preemption_count += u64::from(shared.window.contains(now));
         let own_key = Some(mixed(u64::MAX, self.preemption_count));
-        self.stop(slot, own_key);
+        self.stop(shared, slot, own_key);
         let call = &mut self.calls[slot as usize];
         (call.own_key, call.queued_at) = (own_key, Some(now));
         self.waiting.push_first(slot);
     }
 
     /// Unpins the memory of a running call. The end of its chain is evicted first.
-    fn stop(&mut self, slot: u32, own_key: Option<u64>) {
+    fn stop(&mut self, shared: &Shared, slot: u32, own_key: Option<u64>) {
         let call = &mut self.calls[slot as usize];
         self.private_tokens -= u64::from(call.private_tokens());
         if self.activity == Activity::Prefill(Some(slot)) {
@@ -282,7 +282,10 @@ impl Replica {
         } else {
             call.produced_tokens += self.batch.leave(slot);
         }
-        self.cache.store(own_key, call.private_tokens());
+        // No call can hit an entry without a key, which matters only if it takes limited memory.
+        if own_key.is_some() || call.private_tokens() > 0 && shared.config.kv_tokens.is_some() {
+            self.cache.store(own_key, call.private_tokens());
+        }
         self.cache.unpin(call.request.prompt.context);
         self.cache.unpin(call.request.prompt.shared);
     }

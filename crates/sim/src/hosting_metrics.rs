@@ -23,6 +23,14 @@ impl Measurements<'_, '_> {
             Some(totals.replicas.iter().map(|usage| usage.pinned_token_s).sum::<f64>() / capacity / length_s)
         });
         metrics.set(KvUse, uses.reduce(f64::max).map(|ratio| ratio.min(1.0)));
+        let distances = config.servers.iter().zip(&self.remains.stations.model_servers).filter_map(
+            |(server, account)| {
+                let measured_count =
+                    server.hosting?.measured_call_count? * f64::from(server.hosting?.fleet.replica_count);
+                Some(account.busy_ns as f64 / 1e9 / length_s / measured_count)
+            },
+        );
+        metrics.set(MeasuredLoad, distances.reduce(f64::max));
         let replicas = servers.iter().flat_map(|totals| &totals.replicas);
         let counts =
             replicas.fold((0, 0), |all, usage| (all.0 + usage.preemption_count, all.1 + usage.started_count));

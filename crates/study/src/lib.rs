@@ -10,12 +10,12 @@ pub mod released;
 #[cfg(feature = "experiment")]
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::analysis::extrapolation::Extrapolation;
     pub use crate::analysis::sampling::SamplingError;
     pub use crate::experiment::ceiling::peak::{Level, Peak};
     pub use crate::experiment::ceiling::remedy::{Remedy, Slots};
     pub use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
     pub use crate::experiment::encoding::{decoded, encoded};
+    pub use crate::experiment::extrapolation::Extrapolation;
     pub use crate::experiment::failed_work::FailedWork;
     pub use crate::experiment::judgement::*;
     pub use crate::experiment::long_quotas::LongQuotas;

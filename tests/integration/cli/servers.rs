@@ -50,9 +50,10 @@ fn number(row: &Row, column: &str) -> f64 {
 
 #[test]
 fn find_reports_the_peak_from_either_side_and_warns_that_it_is_approximate() {
-    for start in ["1", "200"] {
-        let (answer, row) = find(SESSIONS, &["--agents", start]);
-        assert!((7.0..=9.0).contains(&number(&row, "peak")), "{answer}");
+    for (start, agents_per_client) in [("1", 1.0), ("200", 1.0), ("2", 4.0)] {
+        let shared = format!("workload.arrivals.closed.agents_per_client={agents_per_client}");
+        let (answer, row) = find(SESSIONS, &["--agents", start, "--set", &shared]);
+        assert!((7.0..10.0).contains(&(number(&row, "peak") / agents_per_client)), "{answer}");
         assert_eq!((&*row["station"], &*row["ending"]), ("model llama (KV cache)", "peak"));
         assert!((number(&row, "ceiling") / number(&row, "peak") - 0.8).abs() < 1e-6);
         assert!(answer.contains("cache hits fall") && answer.contains("the peak is approximate"), "{answer}");
@@ -83,26 +84,50 @@ fn a_minimum_throughput_is_met_up_to_a_load_beyond_the_peak() {
 
 #[test]
 fn no_peak_is_reported_without_a_fall_or_with_a_guessed_prefill_cost() {
-    let (answer, _) = find(SESSIONS, &["--set", "model.server.prefill_is_guessed=true"]);
-    assert!(answer.contains("unknown whether and where") && !answer.contains("peaks near"), "{answer}");
+    let (answer, row) = find(SESSIONS, &["--set", "model.server.prefill_is_guessed=true"]);
+    assert!(
+        answer.contains("unknown whether and where")
+            && !answer.contains("peaks near")
+            && row["ending"] != "peak",
+        "{answer}"
+    );
     let (answer, row) =
         find(SESSIONS, &["--set", "model.server.prefill_per_1k_tokens=0 s", "--precision", "0.1"]);
     assert!(row["ending"] != "peak" && !answer.contains("peaks near"), "{answer}");
 }
 
 #[test]
-fn plan_names_the_cache_and_adds_replicas() {
-    let options =
-        ["--users", "12", "--set", "model.server.router=prefix_affinity", "--format", "json", "--quiet"];
-    let output = sandbox(SESSIONS).ceiling(&[&["plan", "scenario.toml"], &options[..]].concat());
-    let plan: Value = serde_json::from_str(&output.stdout).unwrap();
-    assert_eq!((output.code, &plan["bottleneck"]), (Some(99), &"model llama (KV cache)".into()), "{plan}");
-    assert!((7.0..=9.0).contains(&plan["peak"]["value"].as_f64().unwrap()), "{plan}");
-    assert!(plan["answer"].as_str().unwrap().contains("approximate"));
-    assert!(
-        plan["changes"][0]["settings"][0].as_str().unwrap().starts_with("model.llama.server.replicas="),
-        "{plan}"
-    );
+fn plan_names_the_cache_and_adds_replicas_until_a_second_plan_says_yes() {
+    let plan = |setting: &str| {
+        let options = ["--users", "12", "--set", "model.server.router=prefix_affinity", "--set", setting];
+        let output = sandbox(SESSIONS)
+            .ceiling(&[&["plan", "scenario.toml", "--format", "json"], &options[..]].concat());
+        serde_json::from_str::<Value>(&output.stdout).unwrap()
+    };
+    let first = plan("seed=1");
+    assert_eq!([&first["verdict"], &first["bottleneck"]], ["no", "model llama (KV cache)"], "{first}");
+    assert!((7.0..=9.0).contains(&first["peak"]["value"].as_f64().unwrap()), "{first}");
+    assert!(first["answer"].as_str().unwrap().contains("approximate"));
+    let change = first["changes"][0]["settings"][0].as_str().unwrap();
+    assert!(change.starts_with("model.llama.server.replicas="), "{first}");
+    assert_eq!(plan(change)["verdict"], "yes");
+}
+
+#[test]
+fn only_the_calls_of_a_fitted_server_count_as_its_distance_from_the_measurements() {
+    let scenario = "agents = [40]\nreplicates = 2\nduration = '1 h'\nwarm_up = '10 min'\n\
+                    body = [{ name = 'agent', prompt = 100, do = [{ call = 'llama', output = 50 }, { call = 'api', output = 1, time = '60 s' }] }]";
+    let answer = |measured: &str| {
+        let sandbox = Sandbox::with(format!("{scenario}{LLAMA}[[model]]\nname = 'api'"));
+        results(
+            &sandbox,
+            "run",
+            "runs.csv",
+            &["--set", &format!("model.llama.server.measured_calls={measured}")],
+        )
+        .0
+    };
+    assert!(!answer("8").contains("90 % interval") && answer("0.25").contains("90 % interval"));
 }
 
 /// The cache has twice the size of the measured one, because the largest call has 469,139 tokens.

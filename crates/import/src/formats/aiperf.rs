@@ -62,7 +62,7 @@ impl Parser for AiPerf {
 
     fn finish(&mut self, record: &mut Record) {
         if let Some(calls) = self.calls.take() {
-            calls.into_test(Tool::AiPerf).add_to(record);
+            LoadTest { lacks_settings: true, ..calls.into_test(Tool::AiPerf) }.add_to(record);
         }
     }
 }

@@ -15,6 +15,7 @@ const INPUT: &str = "input_toks|input_tokens|prompt_tokens|input_length";
 const OUTPUT: &str = "output_toks|output_tokens|completion_tokens|output_length";
 /// An engine's own timestamps come first, because they share a clock.
 const START: &str = "queued_ts|arrival_ts|arrival_time|start_time|timestamp";
+const START_MS: &str = "arrival_ms|start_ms|timestamp_ms";
 const FIRST_TOKEN: &str = "first_token_ts|first_token_time";
 const LAST_TOKEN: &str = "last_token_ts|last_token_time|finished_time|end_time";
 
@@ -26,6 +27,7 @@ pub(super) const READER: &Reader = &Reader {
         &[
             &[FIRST_TOKEN, INPUT, OUTPUT, START, LAST_TOKEN],
             &["ttft_s|ttft_ms", INPUT, OUTPUT, START, "latency_s|latency_ms"],
+            &["ttft_s|ttft_ms", INPUT, OUTPUT, START_MS, "latency_s|latency_ms"],
             &["engine_kwargs", "vllm_version"],
         ],
         |_| Box::<Records>::default(),
@@ -50,7 +52,8 @@ impl Parser for Records {
         let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
         let time_ns = |columns| options.time(document, &names(columns));
         let call = || {
-            let start_ns = time_ns(START)?;
+            let start_ns =
+                time_ns(START).or_else(|| Some((1e6 * number(document, &names(START_MS))?) as i64))?;
             let seconds = |columns, name: &str| {
                 let of_times = time_ns(columns).map(|ns| ns.saturating_sub(start_ns) as f64 / 1e9);
                 let of_ms = || Some(number(document, &[&format!("{name}_ms")])? / 1e3);
@@ -78,6 +81,9 @@ impl Parser for Records {
         let mut test = std::mem::take(&mut self.calls).into_test(Tool::default());
         let calls = test.generation.as_ref().map_or(&[][..], |generation| &generation.calls);
         if let [first, .., last] = calls {
+            if last.start_s < 1e9 && calls.iter().all(|call| call.start_s.fract() == 0.0) {
+                record.warn("the arrival times are read as seconds; if they are milliseconds, name their field `arrival_ms`");
+            }
             test.offered_hz = (calls.len() - 1) as f64 / (last.start_s - first.start_s).max(1e-3);
         }
         test.pacing = Pacing::Open("the records do not show whether clients wait for their responses");

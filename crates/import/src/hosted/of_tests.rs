@@ -46,10 +46,12 @@ pub(crate) enum TestFit {
 pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit {
     let all: Option<Vec<Test<'_>>> =
         tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
+    let mut tests = all.unwrap_or_default();
     // Rejections show a limit that the server's model does not have.
-    let mut tests = all
-        .filter(|all| all.iter().all(|(test, _)| test.whole.failure_ratio() < FAILURE_RATIO_MIN))
-        .unwrap_or_default();
+    if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
+        record.warn("no model server is fitted, because a test has 1 % or more errors; leave that test out to fit one");
+        return TestFit::Inapplicable;
+    }
     tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
     let Some(&(_, heaviest)) = tests.last() else { return TestFit::Inapplicable };
     let mut loads: Vec<f64> = tests.iter().map(|test| level(*test)).collect();

@@ -12,6 +12,8 @@ use crate::scenario_text::{Parameter, Writer};
 
 /// A test of the prefill cost has prompts of at least this length.
 const PROMPT_TOKENS_MIN: f64 = 8_000.0;
+/// A test of the cost of long contexts has four times the measured prompts, up to this length.
+const LONG_TOKENS_MAX: f64 = 32_000.0;
 /// The multiples of the measured concurrency that the report forecasts, up to `CLIENT_COUNT_MAX` clients.
 const FORECAST_FACTORS: [f64; 3] = [2.0, 4.0, 8.0];
 const CLIENT_COUNT_MAX: f64 = 10_000.0;
@@ -63,6 +65,17 @@ impl FittedServer {
                 )
             );
         }
+        if !self.has_context_cost() {
+            text += &format!(
+                "Warning: the tests have one prompt length, so the scenario decodes longer contexts too fast. To forecast \
+                 those, also import this test:\n  {}\n",
+                self.tool.command(
+                    "1 4 16",
+                    (4.0 * self.lengths.input).min(LONG_TOKENS_MAX).max(1.5 * self.lengths.input),
+                    self.lengths.output
+                )
+            );
+        }
         if self.fit.config.kv_tokens.is_none() {
             text += "Warning: the size of the KV cache is unknown, so the scenario cannot collapse. Look up \"GPU KV cache \
                      size\" in the server's log, and import again with `--set server.kv_tokens=N`.\n";
@@ -101,6 +114,11 @@ impl FittedServer {
         self.fit.config.timing.closed_latency_s(1.0, lengths.input - lengths.cached, lengths.output)
     }
 
+    /// The fit of a single curve leaves out the cost of contexts.
+    fn has_context_cost(&self) -> bool {
+        self.fit.config.timing.context_s > 0.0
+    }
+
     fn measured_calls(&self) -> f64 {
         rounded(self.measured_call_count, 3).max(1.0)
     }
@@ -137,15 +155,13 @@ impl Writer<'_> {
             "# These durations were fitted together. They trade off, and are no physical constants."
                 .to_owned(),
         );
-        let (timing, prefill) = (
-            config.timing,
-            if server.fit.determines_prefill { "fitted" } else { "*assumed*: the data do not determine it" },
-        );
+        let source = |is_fitted| if is_fitted { "fitted" } else { "*assumed*: the data do not determine it" };
+        let timing = config.timing;
         for (key, seconds, how) in [
             ("step", timing.step_s.max(1e-9), "fitted"),
             ("step_per_sqrt_call", timing.batch_s, "fitted"),
-            ("step_per_1k_context", 1e3 * timing.context_s, "fitted"),
-            ("prefill_per_1k_tokens", 1e3 * timing.prefill_s, prefill),
+            ("step_per_1k_context", 1e3 * timing.context_s, source(server.has_context_cost())),
+            ("prefill_per_1k_tokens", 1e3 * timing.prefill_s, source(server.fit.determines_prefill)),
             ("delay", timing.delay_s, "fitted"),
         ] {
             let seconds = if seconds < 0.5e-9 { 0.0 } else { seconds };
@@ -168,7 +184,7 @@ impl Writer<'_> {
             );
         }
         self.assume(
-            "no prompt was cached unless the input says so, and longer prompts and contexts cost as much per token",
+            "no prompt was cached unless the input says so, and longer prompts cost as much per token",
             "test with fresh random prompts at two lengths, one as long as your real ones",
         );
     }

@@ -33,14 +33,13 @@ impl Writer<'_> {
             }
             None => "response time of the answers at the highest load, including queueing in the server",
         };
-        if server.fitted().is_some() {
-            self.line("[recording]\n# The requests have the tokens of the heaviest test.");
-        } else {
-            self.line("[recording]\n# The requests are interpolated between the quantiles of the test.");
-            let mean = Estimate { mean: seconds.mean_s(), half_width: None, count: server.answer_count };
-            // Programs know the response time by this key.
-            self.comment("workload.task.solve", mean, "s", how);
-        }
+        self.line(match server.fitted() {
+            Some(_) => "[recording]\n# The requests have the tokens of the heaviest test.",
+            None => "[recording]\n# The requests are interpolated between the quantiles of the test.",
+        });
+        let mean = Estimate { mean: seconds.mean_s(), half_width: None, count: server.answer_count };
+        // Programs know the response time by this key.
+        self.comment("workload.task.solve", mean, "s", how);
         self.line(format!("file = {}\npeak_calls = {}", quoted(self.table_name), server.peak_call_count));
         let load = system.scenario_rate_hz().or(system.agent_counts().last().copied().map(f64::from));
         self.line(format!("load = {}", ceiling_numbers::rounded(load.unwrap_or(1.0), 4)));

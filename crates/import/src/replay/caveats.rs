@@ -1,15 +1,13 @@
 //! The warnings and assumptions that an imported scenario carries, so that later answers can repeat them.
 
-use std::collections::BTreeMap;
-
 use ceiling_model::internal::RowKind;
 
 use super::deck::{Deck, SATURATED_RATIO};
 use super::hidden_retries::delayed_ratio;
 use super::labels::Label;
-use super::law::{Law, terms};
 use super::limits::{Evidence, Limit, Response, Subject, is_lagging};
-use super::requests::{Outcome, Requests};
+use super::requests::Requests;
+use super::slowdown::{BATCH_SLOWDOWN_MIN, leaves_and_gaps, without_token_effects};
 use super::structure::Structure;
 use crate::contention::{self, Timed};
 use crate::recording::Recording;
@@ -25,9 +23,6 @@ const COUNT_PER_SQUARED_SKEWNESS: f64 = 25.0;
 const SKEWNESS_MIN: f64 = 4.0;
 /// Spans that take less than this fraction of a request are not checked for contention.
 const CONTENTION_RATIO_MIN: f64 = 0.01;
-
-/// A server that batches calls is only a little slower at a low load, but much slower at its limit.
-const BATCH_SLOWDOWN_MIN: f64 = 1.03;
 
 /// A warning or an assumption.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -142,38 +137,6 @@ fn retries(requests: &Requests, limits: &[Limit], structure: &Structure) -> Opti
     ))
 }
 
-/// The factor by which the calls of a model take longer under load, if they do.
-pub(super) fn slowdown_of_calls(requests: &Requests, label: Label) -> Option<f64> {
-    contention::slowdown(
-        without_token_effects(requests, leaves_and_gaps(requests).0.get(&label)?),
-        BATCH_SLOWDOWN_MIN,
-    )
-}
-
-/// By label: the first leaf of each complete request. By recording: the mean gap of each such request.
-fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>, Vec<Vec<Timed>>) {
-    let mut leaves: BTreeMap<Label, Vec<u32>> = BTreeMap::new();
-    let mut gaps: Vec<Vec<Timed>> = vec![Vec::new(); requests.recording_count];
-    for request in requests.list.iter().filter(|request| request.is_inner) {
-        let Some(recording) = request.recording else { continue };
-        let (mut total_ns, mut count) = (0, 0);
-        for (index, node) in request.nodes.clone().map(|index| (index, requests.node(index))) {
-            let is_leaf = requests.is_leaf(index);
-            (total_ns, count) = (total_ns + node.gap_ns + if is_leaf { 0 } else { node.own_ns }, count + 1);
-            // The calls of one request are not independent, so only its first counts.
-            let own = leaves.entry(node.label).or_default();
-            if is_leaf
-                && node.outcome == Outcome::Done
-                && own.last().is_none_or(|last| *last < request.nodes.start)
-            {
-                own.push(index);
-            }
-        }
-        gaps[usize::from(recording)].push((requests.node(request.nodes.start).start_ns, total_ns / count));
-    }
-    (leaves, gaps)
-}
-
 /// Warns if some spans, or the gaps, take longer under load although all known waits are removed. The models `hosted` do so
 /// in the scenario too.
 fn contention(
@@ -238,20 +201,6 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
             "find the cause, and add a span around the work that it limits",
         )
     })
-}
-
-/// By recording: the starts of the nodes, and the durations that they would have with the mean tokens.
-fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<Vec<Timed>> {
-    let calls = nodes.iter().map(|node| requests.node(*node));
-    let law = Law::of(calls.clone().map(|call| (terms(call), call.own_ns as f64 / 1e9)));
-    let mean_s = calls.map(|call| call.own_ns as f64 / 1e9).collect::<Sample>().mean_s();
-    let mut times = vec![Vec::new(); requests.recording_count];
-    for node in nodes {
-        let (call, recording) = (requests.node(*node), requests.request_of(*node).recording.unwrap_or(0));
-        times[usize::from(recording)]
-            .push((call.start_ns, (call.own_ns as f64 * mean_s / law.seconds(terms(call))) as i64));
-    }
-    times
 }
 
 fn fall(deck: &Deck, limits: &[Limit], names: &[String]) -> Option<Caveat> {

@@ -1,9 +1,9 @@
 //! Fits a self-hosted model to the calls of each model that slows down under load without a limit that explains it.
 
-use super::caveats::slowdown_of_calls;
 use super::labels::Label;
 use super::law::{Law, terms};
 use super::requests::{Node, Outcome, Requests};
+use super::slowdown::slowdown_of_calls;
 use crate::generation::{GeneratedCall, Lengths, levels};
 use crate::hosted::{Evidence, FittedServer, KnownServer, window};
 

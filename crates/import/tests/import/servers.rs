@@ -114,6 +114,21 @@ fn aiperf_gives_its_pacing_and_its_failures_without_the_warm_up() {
 }
 
 #[test]
+fn arrival_times_that_may_be_milliseconds_get_a_warning() {
+    let report = |name: &str| {
+        let row = |index: u32| format!("{},900,50,100,{}\n", 250 * index, 1_000 + index);
+        told(&imported(&format!(
+            "{name},input_length,output_length,ttft_ms,latency_ms\n{}",
+            (0..60).map(row).collect::<String>()
+        )))
+    };
+    assert!(
+        report("timestamp").contains("are read as seconds")
+            && !report("arrival_ms").contains("are read as seconds")
+    );
+}
+
+#[test]
 fn one_load_fits_no_server_and_prints_the_test_that_would() {
     let report = told(&of_tools(&["aiperf_c4.json"]));
     assert!(report.contains("for n in 1 8 32; do aiperf profile") && !report.contains(PREFILL), "{report}");
@@ -131,6 +146,7 @@ fn cached_prompts_leave_the_prefill_cost_open_until_an_uncached_test_is_added() 
     let uncached = [vllm(1.0, 440.0, 20.0), vllm(8.0, 900.0, 26.5), vllm(32.0, 1_500.0, 48.0)].concat();
     assert_near(&imported(&uncached), PREFILL, 0.1, 0.1);
     assert!(!imported(&uncached).scenario.text.contains("prefill_is_guessed"));
+    assert!(told(&imported(&uncached)).contains("the tests have one prompt length"));
 }
 
 #[test]

@@ -24,6 +24,8 @@ const RAISE_COUNT_MAX: i32 = 7;
 const BISECTION_COUNT_MAX: usize = 5;
 /// The next limit is named if it saturates below this multiple of the target.
 const NEXT_FACTOR_MAX: f64 = 100.0;
+/// The slope of the throughput near a peak is measured over this fraction of the load.
+const PEAK_STEP_RATIO: f64 = 0.15;
 /// Raising a resource whose utilization is below this does not help.
 const RELEVANT_RATIO_MIN: f64 = 0.05;
 
@@ -81,7 +83,20 @@ impl<'a> Trial<'a> {
         }) {
             return Ok(Some(false));
         }
-        Ok(self.run_at(variant, self.load)?.map(|point| self.holds(&point)))
+        let Some(point) = self.run_at(variant, self.load)? else { return Ok(None) };
+        Ok(Some(self.holds(&point) && self.is_before_peak(variant)?))
+    }
+
+    /// Whether throughput still rises at the load of which a limit on utilization allows this one.
+    fn is_before_peak(&self, variant: &Variant) -> Result<bool, StudyError> {
+        let Some(level) = self.survey.peak().and(self.survey.runner.utilization_max()) else {
+            return Ok(true);
+        };
+        let (upper, is_rate) = (self.load / level.min(1.0), self.survey.runner.axis.unit == Unit::Rate);
+        let lower = upper * (1.0 - PEAK_STEP_RATIO);
+        let [lower, upper] = if is_rate { [lower, upper] } else { [lower.floor(), upper.ceil()] };
+        let points = self.run_at(variant, lower)?.zip(self.run_at(variant, upper)?);
+        Ok(points.is_none_or(|(lower, upper)| upper.throughput_hz >= lower.throughput_hz))
     }
 
     fn holds(&self, point: &Point) -> bool {
@@ -222,10 +237,13 @@ impl<'a> Raises<'a> {
     ) -> Result<(Verdict, Option<String>), StudyError> {
         for round in 0.. {
             let Some(point) = trial.run_at(&self.variant(), trial.load)? else { break };
-            if trial.holds(&point) {
+            let holds = trial.holds(&point);
+            if holds && trial.is_before_peak(&self.variant())? {
                 return Ok((Verdict::Yes, None));
             }
-            let busiest = point.busiest().filter(|resource| resource.busy_ratio >= RELEVANT_RATIO_MIN);
+            let cache = trial.survey.found.peak().filter(|_| holds).map(|peak| &peak.cache);
+            let busiest =
+                cache.or(point.busiest().filter(|resource| resource.busy_ratio >= RELEVANT_RATIO_MIN));
             let mut demands = trial.survey.demands.iter();
             // A run that exceeded its budget has no utilizations.
             let index = match busiest {
@@ -236,7 +254,8 @@ impl<'a> Raises<'a> {
                 index.and_then(|index| rows.get(index)?.key.as_ref()).filter(|_| round < RAISE_COUNT_MAX);
             let raise = self.0.iter_mut().flatten().find(|raise| key == Some(&raise.new.key));
             let Some(raise) = raise else {
-                let reason = phrases::reason(&point.judgement);
+                let too_near = cache.map(|_| "the target is too near the peak of the throughput".to_owned());
+                let reason = too_near.unwrap_or_else(|| phrases::reason(&point.judgement));
                 return Ok((Verdict::No, Some(format!("With them, {reason}."))));
             };
             raise.floor = raise.new.value;

@@ -39,7 +39,6 @@ use self::thresholds::Threshold;
 use self::unknowns::Unknown;
 pub use self::verdict::Verdict;
 use self::waterfall::Waterfall;
-use crate::report::hosting::trusted;
 use crate::report::phrases::limit_label;
 use crate::session::Study;
 use crate::session::variable::RequestError;
@@ -139,7 +138,7 @@ impl CapacityPlan {
             ceiling: survey.ceiling(),
             limited_by: survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text())),
             capacity: survey.capacity(),
-            peak: trusted(runner.scenario(), survey.found.peak()).and(survey.peak()),
+            peak: survey.peak(),
             bottleneck: survey.bottleneck().map(crate::report::phrases::resource),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey),

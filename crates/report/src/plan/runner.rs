@@ -309,7 +309,7 @@ impl Point {
 
     /// The error of a fitted server at this load.
     pub(super) fn extrapolation(&self) -> Option<Extrapolation> {
-        Extrapolation::of(&self.model, self.mean(MetricKey::CallsInService)?)
+        Extrapolation::of(&self.runs)
     }
 
     pub(super) fn busiest(&self) -> Option<&ResourceLoad> {

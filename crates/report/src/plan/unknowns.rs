@@ -10,7 +10,7 @@ use super::load::times;
 use super::performance::Performance;
 use super::survey::Survey;
 use super::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
-use crate::report::hosting::{Doubt, trusted};
+use crate::report::hosting::Doubt;
 use crate::report::phrases::integer;
 use crate::report::replayed::{applies, counted, exceeds_recorded_calls, unpriced_cache};
 
@@ -92,9 +92,8 @@ pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
 /// What the self-hosted models leave unknown.
 fn of_servers(survey: &Survey<'_>) -> Vec<Unknown> {
     let scenario = survey.runner.scenario();
-    let of_peak = trusted(scenario, survey.found.peak()).map(|_| Doubt::of_peak());
-    let at_target =
-        survey.steady(survey.target).and_then(|point| Doubt::of_extrapolation(scenario, &point.runs));
+    let of_peak = survey.found.peak().map(|_| Doubt::of_peak());
+    let at_target = survey.steady(survey.target).and_then(|point| Doubt::of_extrapolation(&point.runs));
     let all = Doubt::of_parameters(scenario).chain(of_peak).chain(at_target);
     all.map(|doubt| Unknown::new(&doubt.what, doubt.measure)).collect()
 }

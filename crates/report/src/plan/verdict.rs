@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::performance::Interval;
 use super::sections::percent;
 use super::survey::{FAILURE_RATIO_MAX, Survey};
-use crate::report::hosting::{self, collapse, trusted};
+use crate::report::hosting::{self, collapse};
 use crate::report::phrases::{self, limit_label};
 use crate::report::replayed::{exceeds_recorded_calls, no_limit};
 use crate::report::table::Notation;
@@ -55,8 +55,7 @@ pub(super) fn of(survey: &Survey<'_>) -> (Verdict, String) {
     let bottleneck = survey.bottleneck().filter(|_| is_due_to_load);
     let bottleneck = bottleneck.map(|resource| format!(" Bottleneck: {}.", phrases::resource(resource)));
     let load = |value: f64| survey.runner.axis.unit.format(survey.runner.axis.of_searched(value));
-    let peak = trusted(survey.runner.scenario(), survey.found.peak());
-    let peak = peak.map(|peak| {
+    let peak = survey.found.peak().map(|peak| {
         format!(" {} The position of the peak is approximate.", collapse(peak.top, peak.beyond, load))
     });
     (

@@ -1,9 +1,8 @@
 //! The sentences about self-hosted models: the collapse of a KV cache, and what a fitted server leaves unknown.
 
-use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
-use ceiling_study::experiment::{RunResult, pooled_estimate};
-use ceiling_study::internal::{Extrapolation, Level, Peak};
+use ceiling_study::experiment::RunResult;
+use ceiling_study::internal::{Extrapolation, Level};
 
 use super::Study;
 use super::rate_unit::RateUnit;
@@ -43,19 +42,16 @@ impl Doubt {
     }
 
     /// The doubt about `runs` that go beyond the load at which a server was measured.
-    pub(crate) fn of_extrapolation(scenario: &Model, runs: &[RunResult]) -> Option<Doubt> {
-        let Extrapolation { call_count, measured_call_count, factor } =
-            Extrapolation::of(scenario, pooled_estimate(runs, MetricKey::CallsInService)?.mean)?;
+    pub(crate) fn of_extrapolation(runs: &[RunResult]) -> Option<Doubt> {
+        let Extrapolation { load_ratio, factor } = Extrapolation::of(runs)?;
         let what = format!(
-            "the server was measured with up to {} calls per replica, but has {} at this load, so its latency may be {} lower \
-             to {} higher (90 % interval)",
-            amount(measured_call_count),
-            amount(call_count),
+            "at this load a server has {} times the most calls at once with which it was measured, so its latency may be {} \
+             lower to {} higher (90 % interval)",
+            Notation::Plain.number(load_ratio, 2),
             Notation::Percent.number(1.0 - 1.0 / factor, 2),
             Notation::Percent.number(factor - 1.0, 2)
         );
-        (call_count >= DISTANCE_MIN * measured_call_count)
-            .then_some(Doubt { what, measure: "import a heavier load test too" })
+        (load_ratio >= DISTANCE_MIN).then_some(Doubt { what, measure: "import a heavier load test too" })
     }
 
     /// The doubt as an indented line.
@@ -63,11 +59,6 @@ impl Doubt {
         let (first, rest) = self.measure.split_at(1);
         format!("\n  Warning: {}. {}{rest}.", self.what, first.to_uppercase())
     }
-}
-
-/// The peak, unless the parameters are too uncertain to forecast it.
-pub(crate) fn trusted<'a>(scenario: &Model, peak: Option<&'a Peak>) -> Option<&'a Peak> {
-    peak.filter(|_| scenario.hosted().all(|(_, hosting)| !hosting.is_prefill_guessed))
 }
 
 /// States where throughput peaks, and how it collapses. `load` formats the value of a level.
@@ -112,7 +103,7 @@ pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> String {
     }
     let largest = study.of_topology(topology).max_by_key(|cell| cell.cell.agent_count);
     text + &largest
-        .and_then(|cell| Doubt::of_extrapolation(scenario, &cell.runs))
+        .and_then(|cell| Doubt::of_extrapolation(&cell.runs))
         .map(|doubt| doubt.line())
         .unwrap_or_default()
 }

@@ -109,7 +109,7 @@ fn of_oversized_calls(study: &Study<'_>, cell: &CellResult) -> Option<String> {
         servers.find_map(|(server, hosting)| Some((server, hosting.fleet.kv_tokens?)))
     {
         return Some(format!(
-            "{count} attempts per request are refused, because they can never fit into the {} tokens of {server}'s KV cache.\n  \
+            "{count} attempts per request are rejected, because they can never fit into the {} tokens of {server}'s KV cache.\n  \
              Raise `server.kv_tokens`, or shorten the prompt (`compact`) or `max_tokens`",
             phrases::integer(kv_tokens)
         ));

@@ -5,8 +5,6 @@ mod closed_form;
 mod closed_form_ceiling;
 mod comparison;
 mod crossing;
-#[cfg(feature = "experiment")]
-pub(crate) mod extrapolation;
 mod interval;
 mod overload;
 mod pooled;

@@ -7,6 +7,7 @@ pub(crate) mod encoding;
 mod evidence;
 mod execute;
 mod execute_sweep;
+pub(crate) mod extrapolation;
 pub(crate) mod failed_work;
 pub(crate) mod judgement;
 pub(crate) mod long_quotas;

@@ -15,7 +15,7 @@ pub struct Replay {
     pub requests: Vec<ReplayedRequest>,
     /// For each session, the indices of its requests.
     pub sessions: Vec<Range<u32>>,
-    /// The median number of cached tokens in the first call of a session. Other sessions must have sent them.
+    /// The length of the prompt that sessions share, such as a system prompt.
     pub shared_tokens: u32,
 }
 
@@ -47,6 +47,8 @@ pub enum ReplayOp {
         tokens: ByToken<u32>,
         /// Identifies the agent and the recorded model within a session.
         context: u32,
+        /// Whether it is the first call of its session.
+        is_first: bool,
     },
     /// Time outside the models.
     Work {
@@ -129,14 +131,29 @@ impl Replay {
     /// The mean number of uncached input tokens in the first model call of a request.
     pub fn first_prompt_tokens(&self) -> f64 {
         self.mean(|request| {
-            self.first_call(request)
-                .map_or(0.0, |tokens| f64::from(tokens.input) + f64::from(tokens.cache_write))
+            let ops = &self.ops[request.ops.start as usize..request.ops.end as usize];
+            let first = ops.iter().find_map(ReplayOp::tokens);
+            first.map_or(0.0, |tokens| f64::from(tokens.input) + f64::from(tokens.cache_write))
         })
     }
 
-    /// The tokens of the first model call of a request.
-    pub fn first_call(&self, request: &ReplayedRequest) -> Option<ByToken<u32>> {
-        self.ops[request.ops.start as usize..request.ops.end as usize].iter().find_map(ReplayOp::tokens)
+    /// Marks the first call of each session, and infers the shared prompt. A shared prompt gives many first calls exactly
+    /// the same number of cached tokens, which the history of a resumed session does not.
+    pub(crate) fn with_first_calls_marked(mut self) -> Replay {
+        let mut cached = Vec::new();
+        for session in &self.sessions {
+            let ops = &self.requests[session.start as usize].ops;
+            let first = self.ops[ops.start as usize..ops.end as usize].iter_mut().find(|op| op.is_call());
+            if let Some(ReplayOp::Call { tokens, is_first, .. }) = first {
+                *is_first = true;
+                cached.extend(Some(tokens.cache_read).filter(|count| *count > 0));
+            }
+        }
+        cached.sort_unstable();
+        let is_common = |equal: &&[u32]| equal.len() >= (self.sessions.len() / 10).max(2);
+        let commonest =
+            cached.chunk_by(|one, other| one == other).filter(is_common).max_by_key(|equal| equal.len());
+        Replay { shared_tokens: commonest.map_or(0, |equal| equal[0]), ..self }
     }
 
     /// Whether any instruction satisfies `is_wanted`.

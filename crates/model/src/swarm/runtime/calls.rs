@@ -202,14 +202,17 @@ impl CallClient {
         let Message { task, tag, to: station, .. } = engine.message(job);
         let Call { request, attempt, was_served, .. } = &mut self.calls[tag.0 as usize];
         *was_served = true;
+        let is_hosted = self.providers.server(station).fleet().is_some();
         let demand = if attempt.response == Response::Hang {
             attempt.times_out_at.since(engine.now())
         } else {
             let solve = self.providers.service_time(request, attempt, engine.tasks.get(task).work.key);
-            WorkTime { reuse: request.reuse_time, solve }.begin(engine, task)
+            // A replica times the whole call by its tokens, so the call may end before the time of a reuse.
+            let reuse = if is_hosted { SimDuration::ZERO } else { request.reuse_time };
+            WorkTime { reuse, solve }.begin(engine, task)
         };
         self.providers.cache(engine, request, attempt, demand);
-        if attempt.response != Response::Hang && self.providers.server(station).fleet().is_some() {
+        if attempt.response != Response::Hang && is_hosted {
             engine.occupy(job, demand);
             return self.submit(engine, job);
         }

@@ -96,11 +96,7 @@ impl RecordedRequests {
                 None => replay.sessions.push(index..index + 1),
             }
         }
-        let first_calls =
-            replay.sessions.iter().filter_map(|one| replay.first_call(&replay.requests[one.start as usize]));
-        let mut cached: Vec<u32> = first_calls.map(|tokens| tokens.cache_read).collect();
-        cached.sort_unstable();
-        Replay { shared_tokens: cached.get(cached.len() / 2).copied().unwrap_or(0), ..replay }
+        replay.with_first_calls_marked()
     }
 }
 
@@ -255,6 +251,7 @@ impl Compiler<'_> {
                 time,
                 tokens: row.tokens,
                 context: mixed(graph.agents[span], row.name.into()) as u32,
+                is_first: false,
             },
             RowKind::Tool => ReplayOp::Work { tool, activity: Activity::Tool, time },
             RowKind::Agent | RowKind::Span => ReplayOp::Work { tool, activity: Activity::Other, time },

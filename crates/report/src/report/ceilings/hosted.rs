@@ -4,7 +4,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_study::experiment::FoundCeiling;
 
 use super::{CeilingStudy, Searched, exact};
-use crate::report::hosting::{Doubt, collapse, trusted};
+use crate::report::hosting::{Doubt, collapse};
 use crate::report::phrases::agents;
 
 /// Indented lines on the peak of the throughput, and on what the servers leave unknown.
@@ -18,7 +18,7 @@ pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
         }
     };
     let mut text = String::new();
-    if let Some(peak) = trusted(scenario, found.peak()) {
+    if let Some(peak) = found.peak() {
         text = format!("\n  {}", collapse(peak.top, peak.beyond, load));
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
         if ceiling.is_some_and(|ceiling| ceiling > peak.top.value + peak.half_width) {
@@ -33,7 +33,6 @@ pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
         }
         text += &Doubt::of_peak().line();
     }
-    let extrapolation =
-        found.nearest_evaluation().and_then(|nearest| Doubt::of_extrapolation(scenario, &nearest.runs));
+    let extrapolation = found.nearest_evaluation().and_then(|nearest| Doubt::of_extrapolation(&nearest.runs));
     text + &Doubt::of_parameters(scenario).chain(extrapolation).map(|doubt| doubt.line()).collect::<String>()
 }

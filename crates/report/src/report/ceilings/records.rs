@@ -8,7 +8,6 @@ use serde_json::json;
 use super::super::dataset::{Dataset, Rows};
 use super::answer::{answer, violation};
 use super::{CeilingRow, CeilingStudy, Searched};
-use crate::report::hosting::trusted;
 
 /// Returns a row per topology, with its ceiling, the predictions of theory and the fitted scalability law.
 pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
@@ -105,7 +104,7 @@ fn with_scalability_columns<'a>(
     let meaning =
         "The load at which throughput peaks: as simulated if a KV cache collapses, and otherwise as fitted.";
     rows.number("peak", "", meaning, |row| {
-        let simulated = trusted(&study.loaded.scenario, row.found.peak()).map(|peak| peak.top.value);
+        let simulated = row.found.peak().map(|peak| peak.top.value);
         simulated.or_else(|| study.scalability_fit(row)?.peak())
     })
     .number("law_sizes", "1", "Number of agent counts used in the fit.", |row| {

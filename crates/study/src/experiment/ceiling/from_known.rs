@@ -40,9 +40,12 @@ pub fn find_ceiling_beside(
     let Some(nearest) = nearest(known) else {
         return Ok(FoundBeside::Again(Box::new(find_ceiling(scenario, topology, question, execution)?)));
     };
-    let scenario = &*scenario.as_searched(question);
+    let (written, scenario) = (scenario, &*scenario.as_searched(question));
     if is_unmoved(scenario, topology, question, nearest, execution)? {
         return Ok(FoundBeside::Unmoved);
+    }
+    if known.peak().is_some() {
+        return Ok(FoundBeside::Again(Box::new(find_ceiling(written, topology, question, execution)?)));
     }
     let (variable, range) = (Size { scenario, length: Some(nearest.length) }, sizes(scenario, question));
     let references = &known.per_replicate;
@@ -85,9 +88,10 @@ fn moved(references: &[f64], crossings: &[f64]) -> Option<Estimate> {
     Some(Estimate { mean: factor * known.mean, half_width: Some(half_width), ..change })
 }
 
-/// Returns the evaluation nearest to the ceiling that has enough runs for the comparison.
+/// Returns the evaluation nearest to the ceiling that has enough runs for the comparison. The size of a KV cache may
+/// affect no event there, so after a collapse it is the evaluation beyond the peak.
 fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
-    let ceiling = known.estimate?.mean;
+    let ceiling = known.peak().map_or(known.estimate?.mean, |peak| peak.beyond.value);
     let is_enough = |one: &&Evaluation| {
         one.value == f64::from(one.agent_count) && one.runs.len() >= COMPARED_REPLICATES as usize
     };

@@ -122,11 +122,11 @@ impl PeakSearch<'_> {
         range: Range,
         search: impl Fn(Range) -> Result<FoundCeiling, ExperimentError>,
     ) -> Result<FoundCeiling, ExperimentError> {
-        let Some(replicate_count) = self.replicate_count(range) else { return search(range) };
+        let Some((scanned, replicate_count)) = self.scanned(range) else { return search(range) };
         let evaluations =
             Evaluations::new(self.variable, self.topology, self.execution, self.question.event_count_max / 2);
-        let mut scan = Scan { evaluations, range, replicate_count, levels: Vec::new() };
-        let peak = scan.peak(range.nearest(self.start))?;
+        let mut scan = Scan { evaluations, range: scanned, replicate_count, levels: Vec::new() };
+        let peak = scan.peak(scanned.nearest(self.start))?;
         let event_count = scan.evaluations.event_count.get();
         let mut found = match peak {
             Some(mut peak) => {
@@ -145,22 +145,28 @@ impl PeakSearch<'_> {
         Ok(found)
     }
 
-    /// Returns `None` unless the scenario has a KV cache that can fill, and the variable adds load.
-    fn replicate_count(&self, range: Range) -> Option<u32> {
-        let (scenario, _) = self.variable.at(range.nearest(self.start))?;
-        scenario
-            .behavior
-            .models
-            .as_ref()
-            .filter(|models| models.has_kv_limit() && !scenario.lasts_until_done())?;
+    /// The part of `range` in which each doubling adds load, and the replicates per load. Returns `None` if there is no
+    /// such part, or if the scenario cannot forecast a collapse.
+    fn scanned(&self, range: Range) -> Option<(Range, u32)> {
+        let start = range.nearest(self.start);
+        let (scenario, _) = self.variable.at(start)?;
+        let is_known = scenario.hosted().all(|(_, hosting)| !hosting.is_prefill_guessed);
+        (scenario.behavior.models.as_ref()?.has_kv_limit() && is_known && !scenario.lasts_until_done())
+            .then_some(())?;
         let load = |value: f64| {
             let (scenario, agent_count) = self.variable.at(value)?;
             let arrivals = &scenario.workload.arrivals;
             Some(arrivals.rate_hz(agent_count).unwrap_or_else(|| arrivals.client_count(agent_count) as f64))
         };
-        let value = range.nearest(self.start);
-        (load(2.0 * value)? > load(value)?)
-            .then(|| scenario.replicate_count.clamp(REPLICATE_COUNTS.0, REPLICATE_COUNTS.1))
+        let adds_load =
+            |value: &f64| load(*value).zip(load(2.0 * value)).is_some_and(|(one, other)| other > one);
+        // Several agents may share one client.
+        let mut lowest =
+            std::iter::successors(Some(range.min), |value| Some(2.0 * value)).take(STEP_COUNT_MAX);
+        let min =
+            if range.is_whole { lowest.find(adds_load)? } else { adds_load(&start).then_some(range.min)? };
+        let replicate_count = scenario.replicate_count.clamp(REPLICATE_COUNTS.0, REPLICATE_COUNTS.1);
+        Some((Range { min: min.min(range.max), ..range }, replicate_count))
     }
 
     fn ceiling(

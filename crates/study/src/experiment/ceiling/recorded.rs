@@ -6,8 +6,8 @@ use ceiling_scenario::Model;
 
 use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
-use crate::analysis::extrapolation::Extrapolation;
 use crate::analysis::sampling::SamplingError;
+use crate::experiment::extrapolation::Extrapolation;
 use crate::experiment::{fullest_resource, pooled_estimate};
 
 /// The slope of a latency is measured over at least this fraction of the ceiling.
@@ -44,11 +44,7 @@ impl FoundCeiling {
     #[doc(hidden)]
     pub fn add_measurement_error(&mut self, scenario: &Model) {
         let runs = self.nearest_evaluation().map_or(&[][..], |nearest| &nearest.runs);
-        let call_count = pooled_estimate(runs, MetricKey::CallsInService);
-        let (sampling, fitted) = (
-            SamplingError::of(scenario),
-            call_count.and_then(|count| Extrapolation::of(scenario, count.mean)),
-        );
+        let (sampling, fitted) = (SamplingError::of(scenario), Extrapolation::of(runs));
         let Some(estimate) = self.estimate.filter(|_| sampling.is_some() || fitted.is_some()) else { return };
         let bottleneck = self.peak().filter(|peak| peak.sets_ceiling).map(|peak| peak.cache.clone());
         let of_load = bottleneck.or_else(|| fullest_resource(runs)).map_or(0.0, |load| {

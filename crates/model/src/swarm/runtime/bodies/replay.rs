@@ -30,7 +30,7 @@ impl BodyRunner {
     ) -> Option<Yield> {
         let frame = self.table.get(index);
         match self.program.recorded(position).expect("the position follows the program's own instructions") {
-            ReplayOp::Call { route, time, tokens, context } => {
+            ReplayOp::Call { route, time, tokens, context, is_first } => {
                 let ByToken { input, cache_write, cache_read, output } = tokens;
                 let prompt = input.saturating_add(cache_write).saturating_add(cache_read);
                 let mut call = CallRequest {
@@ -40,8 +40,12 @@ impl BodyRunner {
                 };
                 let context_key =
                     mixed(run.engine.conversations.key(frame.start.conversation), context.into());
-                call.prompt.recorded =
-                    Some(RecordedCache { written_tokens: cache_write, read_tokens: cache_read, context_key });
+                call.prompt.recorded = Some(RecordedCache {
+                    written_tokens: cache_write,
+                    read_tokens: cache_read,
+                    context_key,
+                    is_first,
+                });
                 let shared_tokens = self.program.replay.shared_tokens;
                 call.prompt.shared_tokens = if cache_read >= shared_tokens { shared_tokens } else { 0 };
                 frame.state = State::Calling { appends: false };

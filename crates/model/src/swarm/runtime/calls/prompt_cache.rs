@@ -40,6 +40,8 @@ pub(in crate::swarm) struct RecordedCache {
     pub(in crate::swarm) read_tokens: u32,
     /// Identifies the session, agent and model whose earlier prompt this one may continue.
     pub(in crate::swarm) context_key: u64,
+    /// Whether it starts its session, so that calls outside the recording must have sent its cached tokens.
+    pub(in crate::swarm) is_first: bool,
 }
 
 /// The input of a call, divided by how the cache treats it.
@@ -75,12 +77,9 @@ impl Prompt {
         };
         let context =
             key.map(|key| Prefix { key, tokens: self.tokens - self.shared_tokens }).unwrap_or_default();
-        ceiling_serving::Prompt {
-            shared,
-            context,
-            changed_tokens,
-            ..ceiling_serving::Prompt::unique(self.tokens)
-        }
+        let resumed = self.recorded.filter(|one| one.is_first && one.read_tokens != self.shared_tokens);
+        let precomputed_tokens = resumed.map_or(0, |one| one.read_tokens);
+        ceiling_serving::Prompt { tokens: self.tokens, shared, context, changed_tokens, precomputed_tokens }
     }
 
     /// The tokens that a cache stores.

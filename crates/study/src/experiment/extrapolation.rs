@@ -1,33 +1,24 @@
 //! The error of a fitted model server, which grows with the distance from the load at which it was measured.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
-use ceiling_scenario::Model;
 use ceiling_serving::fit::forecast_factor;
+
+use super::{RunResult, pooled_estimate};
 
 /// The distance of some runs from the measurements of a self-hosted model.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Extrapolation {
-    /// The mean number of calls in progress per replica in the runs.
-    pub call_count: f64,
-    /// The most in the measurements.
-    pub measured_call_count: f64,
+    /// The calls in progress as a multiple of the most that were measured.
+    pub load_ratio: f64,
     /// The factor by which the 90 % interval of a duration extends to either side.
     pub factor: f64,
 }
 
 impl Extrapolation {
-    /// The largest distance of any fitted server, if all models together serve `call_count` calls on average.
-    pub fn of(scenario: &Model, call_count: f64) -> Option<Extrapolation> {
-        let all = scenario.hosted().filter_map(|(_, hosting)| {
-            let (call_count, measured_call_count) =
-                (call_count / f64::from(hosting.fleet.replica_count), hosting.measured_call_count?);
-            Some(Extrapolation {
-                call_count,
-                measured_call_count,
-                factor: forecast_factor(call_count / measured_call_count),
-            })
-        });
-        all.max_by(|one, other| one.factor.total_cmp(&other.factor))
+    /// The largest distance of any fitted server. Returns `None` if there is none.
+    pub fn of(runs: &[RunResult]) -> Option<Extrapolation> {
+        let load_ratio = pooled_estimate(runs, MetricKey::MeasuredLoad)?.mean;
+        Some(Extrapolation { load_ratio, factor: forecast_factor(load_ratio) })
     }
 
     /// The relative error of the load at which a resource reaches some utilization.
