@@ -74,6 +74,7 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     let mut import = options.reading.import()?.with_holdout(options.holdout);
     for (key, value) in &options.set {
         let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
+        let key = key.strip_prefix("model.").filter(|rest| rest.starts_with("server.")).unwrap_or(key);
         import = import.with_limit(key, *value).map_err(invalid)?;
     }
     if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {

@@ -8,6 +8,8 @@ pub mod workload;
 /// Items for the other crates of the workspace. They are not public API, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use ceiling_serving::{Router, Usage};
+
     pub use crate::swarm::behavior::actions::{
         Action, Bodies, Body, CallAction, Compaction, Fork, LOCAL_CPU, Spawn, SubagentStep, ToolAction,
     };

@@ -124,8 +124,9 @@ impl KvCache {
         self.unpinned.push_last(slot);
     }
 
-    /// Evicts until the unpinned entries have at most `free_tokens`.
-    pub(crate) fn trim(&mut self, free_tokens: u64) {
+    /// Evicts until the unpinned entries have at most `free_tokens`. Returns the evicted tokens.
+    pub(crate) fn trim(&mut self, free_tokens: u64) -> u64 {
+        let evicted_tokens = self.unpinned_tokens.saturating_sub(free_tokens);
         while let Some(oldest) = self.unpinned.first() {
             match self.unpinned_tokens.saturating_sub(free_tokens) {
                 _ if self.unpinned.len() > ENTRY_COUNT_MAX => self.shorten(oldest, u64::MAX),
@@ -133,6 +134,7 @@ impl KvCache {
                 excess => self.shorten(oldest, excess),
             }
         }
+        evicted_tokens
     }
 
     /// Removes up to `tokens` from an unpinned entry.

@@ -320,7 +320,8 @@ impl Replica {
     }
 
     fn trim(&mut self, shared: &Shared) {
-        self.cache.trim(capacity(shared).saturating_sub(self.pinned()) / SCALE);
+        let evicted_tokens = self.cache.trim(capacity(shared).saturating_sub(self.pinned()) / SCALE);
+        self.usage.evicted_tokens += if shared.window.contains(self.updated_at) { evicted_tokens } else { 0 };
     }
 
     /// The scaled tokens of the running calls.

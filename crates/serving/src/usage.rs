@@ -15,6 +15,8 @@ pub struct Usage {
     pub claimed_token_s: f64,
     /// The calls that started for the first time.
     pub started_count: u64,
+    /// The cached tokens that were evicted.
+    pub evicted_tokens: u64,
     /// The preemptions.
     pub preemption_count: u64,
 }

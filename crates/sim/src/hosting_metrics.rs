@@ -1,7 +1,7 @@
 //! Computes the metrics and the utilizations of self-hosted models.
 
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::CallTotals;
+use ceiling_model::internal::{CallTotals, Usage};
 
 use super::measurements::Measurements;
 
@@ -31,10 +31,11 @@ impl Measurements<'_, '_> {
             },
         );
         metrics.set(MeasuredLoad, distances.reduce(f64::max));
-        let replicas = servers.iter().flat_map(|totals| &totals.replicas);
-        let counts =
-            replicas.fold((0, 0), |all, usage| (all.0 + usage.preemption_count, all.1 + usage.started_count));
-        metrics.set(Preemptions, counts.0 as f64 / counts.1 as f64);
+        let sum = |count: fn(&Usage) -> u64| {
+            servers.iter().flat_map(|one| &one.replicas).map(count).sum::<u64>() as f64
+        };
+        metrics.set(Preemptions, sum(|usage| usage.preemption_count) / sum(|usage| usage.started_count));
+        metrics.set(Evictions, sum(|usage| usage.evicted_tokens) / sum(|usage| usage.started_count));
     }
 
     /// Returns the utilizations of each self-hosted model, each at the replica where it is highest.

@@ -11,7 +11,8 @@ pub mod released;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::analysis::sampling::SamplingError;
-    pub use crate::experiment::ceiling::peak::{Level, Peak};
+    pub use crate::experiment::ceiling::collapse::Level;
+    pub use crate::experiment::ceiling::peak::Peak;
     pub use crate::experiment::ceiling::remedy::{Remedy, Slots};
     pub use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
     pub use crate::experiment::encoding::{decoded, encoded};

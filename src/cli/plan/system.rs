@@ -70,9 +70,17 @@ impl System {
         let mut import = options.reading.import()?;
         // The recording may have met a given limit of the provider, so the import removes the waits for it.
         for (key, value) in changes.set.iter().filter_map(|setting| setting.split_once('=')) {
-            let value = value.trim().replace('_', "").parse::<NonZeroU32>().ok();
-            import =
-                value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import);
+            let (key, value) = (key.trim(), value.trim().replace('_', "").parse::<NonZeroU32>().ok());
+            match value.and_then(|value| import.clone().with_limit(key, value).ok()) {
+                Some(limited) => import = limited,
+                None if key.starts_with("server.") => {
+                    return Err(Failure::usage(format!("`--set {key}` does not describe a measured server")).help(
+                        "set `server.replicas`, `server.kv_tokens` or `server.max_running` to a whole number; \
+                         `model.server.KEY` changes the fitted server",
+                    ));
+                }
+                None => (),
+            }
         }
         let name =
             if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
@@ -81,8 +89,10 @@ impl System {
         let imported = import.run(&options.files, &[], TABLE).map_err(|error| failure(&error))?;
         let (report, scenario) = (told_to_programs(&imported), imported.scenario);
         let sources = Sources::from_text("the imported scenario", &scenario.text);
-        let sources =
-            overrides(changes)?.iter().fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
+        // The keys of `server` describe the measured server, and are no keys of a scenario.
+        let overrides = overrides(changes)?;
+        let overrides = overrides.iter().filter(|(_, text)| !text.trim_start().starts_with("server."));
+        let sources = overrides.fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
         let tables = FilesIn::new("").with_table(TABLE, scenario.table.as_bytes());
         let study = Study::with_files(sources, Path::new(&format!("{name}.toml")), tables)?;
         let written = [(SCENARIO, scenario.text), (TABLE, scenario.table), (REPORT, format!("{report:#}\n"))];

@@ -62,7 +62,7 @@ fn find_reports_the_peak_from_either_side_and_warns_that_it_is_approximate() {
 
 #[test]
 fn each_metric_of_a_server_is_a_limit() {
-    let limits = ["p99 TTFT < 8 s", "TPOT < 150 ms", "cache hits >= 80 %", "KV use <= 80 %"];
+    let limits = ["p99 TTFT < 8 s", "time/token < 150 ms", "cache hits >= 80 %", "KV use <= 80 %"];
     for limit in limits {
         let (answer, row) = find(SESSIONS, &["--limit", limit, "--precision", "0.1"]);
         assert!((6.0..=13.0).contains(&number(&row, "ceiling")), "{limit}: {answer}");
@@ -94,6 +94,49 @@ fn no_peak_is_reported_without_a_fall_or_with_a_guessed_prefill_cost() {
     let (answer, row) =
         find(SESSIONS, &["--set", "model.server.prefill_per_1k_tokens=0 s", "--precision", "0.1"]);
     assert!(row["ending"] != "peak" && !answer.contains("peaks near"), "{answer}");
+}
+
+#[test]
+fn a_run_that_is_too_short_shows_neither_a_false_peak_nor_a_recovery() {
+    let options =
+        ["--set", "model.server.kv_tokens=4000000000", "--set", "duration=70 min", "--precision", "0.1"];
+    let (answer, _) = find(SESSIONS, &options);
+    assert!(!answer.contains("peaks near"), "{answer}");
+    let (answer, _) = results(&sandbox(SESSIONS), "run", "runs.csv", &["--agents", "4,8,16,2000"]);
+    assert!(answer.contains("peaks near 8 agents") && answer.contains("are not steady"), "{answer}");
+}
+
+#[test]
+fn no_run_collapses_at_the_highest_supported_rate() {
+    let open =
+        SESSIONS.replace("closed.think = { exponential = { mean = \"2 s\" } }", "poisson.rate = '1 /h'");
+    for limit in ["peak utilization <= 80 %", "p95 TTFT < 60 s"] {
+        let (answer, row) =
+            find(&open, &["--agents", "500", "--over", "workload.arrivals.rate", "--limit", limit]);
+        assert!(
+            answer.contains("runs collapse") && number(&row, "ceiling") <= number(&row, "peak"),
+            "{answer}"
+        );
+        let rate = format!("workload.arrivals.poisson.rate={} /s", 0.8 * number(&row, "peak"));
+        let (_, runs) =
+            results(&sandbox(&open), "run", "runs.csv", &["--agents", "500", "--seed", "7", "--set", &rate]);
+        assert!(runs.iter().all(|run| number(run, "cache_hit_ratio") > 0.9), "{answer}");
+    }
+}
+
+#[test]
+fn plan_and_find_agree_on_an_imported_load_test() {
+    let test = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/crates/import/tests/data/llm_tests/guidellm_concurrent.json.gz"
+    );
+    let options = ["--users", "16", "--set", "server.kv_tokens=461376", "--format", "json"];
+    let output = Sandbox::with("").ceiling(&[&["plan", test], &options[..]].concat());
+    let plan: Value = serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
+    assert!(
+        plan["capacity"]["value"].as_f64().unwrap() > plan["ceiling"]["value"].as_f64().unwrap(),
+        "{plan}"
+    );
 }
 
 #[test]

@@ -218,6 +218,7 @@ metrics! {
         OutputRate nearest Throughput "output_token_rate_hz" "1/s" "Output tokens per second of all self-hosted models.";
         KvUse nearest ProviderBusy "kv_cache_use_ratio" "1" "Time-averaged fraction of the KV cache that running calls hold, at the self-hosted model where it is highest. Cached prefixes that no call uses do not count.";
         Preemptions nearest ProviderRefusals "preemptions_per_call" "1" "Preemptions per call that a self-hosted model starts. A replica preempts its newest call when the running calls fill its KV cache.";
+        Evictions nearest InputTokens "evicted_tokens_per_call" "1" "Cached tokens that the KV caches evict, per call that a self-hosted model starts.";
         MeasuredLoad nearest ProviderBusy "load_to_measured_ratio" "1" "Time-averaged calls in progress per replica ÷ `server.measured_calls`, at the self-hosted model where it is highest.";
         AdmissionWaitMean nearest WaitForAgentMean "admission_wait_s_mean" "s" "With `admission.max_sessions`: the time that sessions wait for admission in the window ÷ the sessions admitted in it.";
     }

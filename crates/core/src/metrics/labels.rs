@@ -30,11 +30,19 @@ const HEADERS: [(&str, MetricKey); 22] = [
     ("too late", MetricKey::BacklogLate),
 ];
 /// Other words for labels.
-const SYNONYMS: [(&str, &str); 8] = [
+const SYNONYMS: [(&str, &str); 16] = [
     ("latency", "task latency"),
     ("ttft", "time to first token"),
     ("tpot", "time per output token"),
     ("cache hits", "cache hit"),
+    ("first token", "time to first token"),
+    ("time token", "time per output token"),
+    ("time per token", "time per output token"),
+    ("cache hit rate", "cache hit"),
+    ("prefix cache hits", "cache hit"),
+    ("prefix cache hit rate", "cache hit"),
+    ("preemptions call", "preemptions per call"),
+    ("session wait", "admission wait"),
     ("kv use", "kv cache use"),
     ("kv cache usage", "kv cache use"),
     ("preemptions", "preemptions per call"),

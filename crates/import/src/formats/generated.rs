@@ -17,8 +17,10 @@ pub(super) struct Calls {
 impl Calls {
     /// Adds a call that was answered, or skips it if its times or tokens are missing.
     pub(super) fn add(&mut self, call: Option<GeneratedCall>, record: &mut Record) {
-        let is_ordered =
-            |call: &GeneratedCall| call.first_token_s >= Some(0.0) && call.latency_s >= call.first_token_s;
+        let is_ordered = |call: &GeneratedCall| {
+            let first_token_s = call.first_token_s.unwrap_or(0.0);
+            first_token_s >= 0.0 && call.latency_s >= Some(first_token_s)
+        };
         match call {
             _ if self.list.len() == CALL_COUNT_MAX => {
                 record.warn("only the first 100,000 requests of a file are used")
@@ -27,6 +29,10 @@ impl Calls {
             Some(_) => record.skip(LeftOut::Backwards),
             None => record.skip(LeftOut::WithoutTime),
         }
+    }
+
+    pub(super) fn count(&self) -> u64 {
+        self.list.len() as u64 + self.failed_count
     }
 
     pub(super) fn add_failure(&mut self, outcome: Outcome) {
@@ -46,7 +52,7 @@ impl Calls {
             mean_s: latencies_s().sum::<f64>() / self.list.len().max(1) as f64,
             quantiles_s: quantiles(latencies_s().map(|seconds| seconds as f32).collect()),
         };
-        let (count, failed_count) = (self.list.len() as u64 + self.failed_count, self.failed_count);
+        let (count, failed_count) = (self.count(), self.failed_count);
         let totals = Totals {
             count,
             failed_count,

@@ -6,7 +6,7 @@ use super::fields::{number, text};
 use super::generated::Calls;
 use super::load_timeline::Outcome;
 use super::{Parser, ReadOptions, Reader, Tables};
-use crate::generation::{GeneratedCall, Lengths, Tool};
+use crate::generation::{CALL_COUNT_MAX, GeneratedCall, Lengths, Tool};
 use crate::hosted::KnownServer;
 use crate::load_test::Pacing;
 use crate::record::Record;
@@ -18,6 +18,11 @@ const START: &str = "queued_ts|arrival_ts|arrival_time|start_time|timestamp";
 const START_MS: &str = "arrival_ms|start_ms|timestamp_ms";
 const FIRST_TOKEN: &str = "first_token_ts|first_token_time";
 const LAST_TOKEN: &str = "last_token_ts|last_token_time|finished_time|end_time";
+/// A duration in seconds, in milliseconds, and without a unit.
+const TTFT: &str = "ttft_s|ttft(s)|ttft_ms|ttft(ms)|ttft";
+const LATENCY: &str = "latency_s|latency(s)|latency_ms|latency(ms)|latency";
+/// The values of `error` that mean that there was none.
+const NO_ERROR: [&str; 8] = ["", "0", "false", "no", "none", "null", "n/a", "-"];
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::AsObjects,
@@ -26,8 +31,8 @@ pub(super) const READER: &Reader = &Reader {
         "request records",
         &[
             &[FIRST_TOKEN, INPUT, OUTPUT, START, LAST_TOKEN],
-            &["ttft_s|ttft_ms", INPUT, OUTPUT, START, "latency_s|latency_ms"],
-            &["ttft_s|ttft_ms", INPUT, OUTPUT, START_MS, "latency_s|latency_ms"],
+            &[TTFT, INPUT, OUTPUT, START, LATENCY],
+            &[TTFT, INPUT, OUTPUT, START_MS, LATENCY],
             &["engine_kwargs", "vllm_version"],
         ],
         |_| Box::<Records>::default(),
@@ -37,7 +42,7 @@ pub(super) const READER: &Reader = &Reader {
 #[derive(Default)]
 struct Records {
     calls: Calls,
-    has_requests: bool,
+    record_count: u64,
 }
 
 impl Parser for Records {
@@ -45,8 +50,10 @@ impl Parser for Records {
         if document.get("engine_kwargs").is_some() {
             return read_settings(document, record);
         }
-        (self.has_requests, record.read_count) = (true, record.read_count + 1);
-        if let Some(error) = text(document, &["error"]).filter(|error| !error.is_empty()) {
+        (self.record_count, record.read_count) = (self.record_count + 1, record.read_count + 1);
+        if let Some(error) =
+            text(document, &["error"]).filter(|error| !NO_ERROR.contains(&&*error.trim().to_lowercase()))
+        {
             return self.calls.add_failure(Outcome::of_error(&error));
         }
         let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
@@ -54,10 +61,11 @@ impl Parser for Records {
         let call = || {
             let start_ns =
                 time_ns(START).or_else(|| Some((1e6 * number(document, &names(START_MS))?) as i64))?;
-            let seconds = |columns, name: &str| {
+            let seconds = |columns, durations| {
+                let durations = names(durations);
                 let of_times = time_ns(columns).map(|ns| ns.saturating_sub(start_ns) as f64 / 1e9);
-                let of_ms = || Some(number(document, &[&format!("{name}_ms")])? / 1e3);
-                of_times.or_else(|| number(document, &[&format!("{name}_s")])).or_else(of_ms)
+                let of_ms = || Some(number(document, &durations[2..4])? / 1e3);
+                of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms)
             };
             let [input, output] = [INPUT, OUTPUT].map(|columns| number(document, &names(columns)));
             Some(GeneratedCall {
@@ -67,16 +75,25 @@ impl Parser for Records {
                     number(document, &["cached_tokens", "num_cached_tokens"]),
                     output,
                 )?,
-                first_token_s: Some(seconds(FIRST_TOKEN, "ttft")?),
-                latency_s: Some(seconds(LAST_TOKEN, "latency")?),
+                first_token_s: seconds(FIRST_TOKEN, TTFT),
+                latency_s: Some(seconds(LAST_TOKEN, LATENCY)?),
             })
         };
         self.calls.add(call(), record);
     }
 
     fn finish(&mut self, record: &mut Record) {
-        if !self.has_requests {
+        if self.record_count == 0 {
             return;
+        }
+        let unusable_count = self.record_count.min(CALL_COUNT_MAX as u64).saturating_sub(self.calls.count());
+        if unusable_count > self.calls.count() {
+            let message = format!(
+                "{unusable_count} of {} request records lack a number, or end before their first token",
+                self.record_count
+            );
+            let help = "write plain numbers with a decimal point, and put the unit in the name: `ttft_ms`, `latency_s`";
+            return record.refuse(message, help);
         }
         let mut test = std::mem::take(&mut self.calls).into_test(Tool::default());
         let calls = test.generation.as_ref().map_or(&[][..], |generation| &generation.calls);

@@ -23,7 +23,7 @@ const REPLAYED_COUNT_MAX: usize = 2_400;
 const CURVE_ERROR_RATIO_MAX: f64 = 0.1;
 const ERROR_RATIO_MAX: f64 = 0.25;
 /// The fewest and the most requests in the table of a scenario.
-const ROW_COUNTS: (u64, usize) = (200, 2_000);
+const ROW_COUNTS: (usize, usize) = (200, 2_000);
 
 /// The name of the model in the scenario.
 const MODEL: &str = "llm";
@@ -62,6 +62,14 @@ pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit 
     let does_vary =
         calls.count() >= CALL_COUNT_MIN && calls.quantile(0.95) >= LEVEL_FACTOR_MIN * calls.quantile(0.05);
     if loads.len() < LOAD_COUNT_MIN && !does_vary {
+        if record.known_server != KnownServer::default() {
+            record.warn(format!(
+                "a model server needs tests at {LOAD_COUNT_MIN} loads, or {CALL_COUNT_MIN} single requests under a varying \
+                 load; the input has {} and {}",
+                loads.len(),
+                calls.count()
+            ));
+        }
         return TestFit::TooFewLoads(heaviest.tool, heaviest.lengths);
     }
     let known = record.known_server;
@@ -78,7 +86,7 @@ pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit 
     };
     if fit.error_ratio > ERROR_RATIO_MAX {
         let error_pct = 100.0 * fit.error_ratio;
-        record.warn(format!("no model server is fitted: the best misses the times by {error_pct:.0} %; check that all tests are of one server, and pass its `--set server.replicas=N`"));
+        record.warn(format!("no model server is fitted: the best misses the times by {error_pct:.0} %; check that all tests are of one server, and pass its `--set server.replicas=N`, `server.kv_tokens` and `server.max_running`"));
         return TestFit::Inapplicable;
     }
     let server = FittedServer {
@@ -90,13 +98,21 @@ pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit 
         call_count: tests.iter().map(|(test, _)| test.whole.answers.count as usize).sum(),
         tool: heaviest.tool,
     };
-    let rows = match heaviest.calls.len() {
-        ..CALL_COUNT_MIN => (0..ROW_COUNTS.0).map(|index| spread(heaviest.lengths, index)).collect(),
-        count => {
-            heaviest.calls.iter().step_by(count.div_ceil(ROW_COUNTS.1)).map(|call| call.lengths).collect()
-        }
-    };
-    TestFit::Fitted(server, rows)
+    TestFit::Fitted(server, rows(heaviest))
+}
+
+/// The calls that a scenario replays. Answers of one length would keep its users in step, so they are spread.
+fn rows(test: &Generation) -> Vec<Lengths> {
+    let chosen = test.calls.iter().step_by(test.calls.len().div_ceil(ROW_COUNTS.1).max(1));
+    let mut rows: Vec<Lengths> = chosen.map(|call| call.lengths).collect();
+    if rows.len() < CALL_COUNT_MIN {
+        rows = vec![test.lengths; ROW_COUNTS.0];
+    }
+    let equal_count = rows.iter().filter(|row| is_near(row.output, test.lengths.output, 0.05)).count();
+    if 2 * equal_count > rows.len() {
+        rows = (0..).zip(rows).map(|(index, row)| spread(row, index)).collect();
+    }
+    rows
 }
 
 impl FittedServer {

@@ -49,14 +49,14 @@ impl FittedServer {
     pub(crate) fn headline(&self) -> String {
         let (name, error_pct) = (&self.name, 100.0 * self.fit.error_ratio);
         let mut text = format!(
-            "Fitted the self-hosted model `{name}` to {} calls, with up to {} at once per replica. It misses their times \
-             by {error_pct:.1} % (root mean square).\n",
+            "Fitted the self-hosted model `{name}` to {} calls, with up to {} at once per replica. It typically misses \
+             their times by {error_pct:.1} %.\n",
             self.call_count,
             self.measured_calls()
         );
         if !self.fit.determines_prefill {
             text += &format!(
-                "Warning: the data do not determine the prefill cost, so a collapse cannot be forecast. Run this load \
+                "Warning: the data do not determine the prefill cost, as when prompts were cached, so a collapse cannot be forecast. Run this load \
                  test with uncached prompts as long as your real ones, and import it:\n  {}\n",
                 self.tool.command(
                     "1 4 16",
@@ -65,10 +65,10 @@ impl FittedServer {
                 )
             );
         }
-        if !self.has_context_cost() {
+        if !self.fit.determines_context {
             text += &format!(
-                "Warning: the tests have one prompt length, so the scenario decodes longer contexts too fast. To forecast \
-                 those, also import this test:\n  {}\n",
+                "Warning: the data do not determine how contexts slow the decoding, so the scenario may decode longer ones \
+                 too fast. To forecast those, also import this test:\n  {}\n",
                 self.tool.command(
                     "1 4 16",
                     (4.0 * self.lengths.input).min(LONG_TOKENS_MAX).max(1.5 * self.lengths.input),
@@ -114,11 +114,6 @@ impl FittedServer {
         self.fit.config.timing.closed_latency_s(1.0, lengths.input - lengths.cached, lengths.output)
     }
 
-    /// The fit of a single curve leaves out the cost of contexts.
-    fn has_context_cost(&self) -> bool {
-        self.fit.config.timing.context_s > 0.0
-    }
-
     fn measured_calls(&self) -> f64 {
         rounded(self.measured_call_count, 3).max(1.0)
     }
@@ -160,7 +155,7 @@ impl Writer<'_> {
         for (key, seconds, how) in [
             ("step", timing.step_s.max(1e-9), "fitted"),
             ("step_per_sqrt_call", timing.batch_s, "fitted"),
-            ("step_per_1k_context", 1e3 * timing.context_s, source(server.has_context_cost())),
+            ("step_per_1k_context", 1e3 * timing.context_s, source(server.fit.determines_context)),
             ("prefill_per_1k_tokens", 1e3 * timing.prefill_s, source(server.fit.determines_prefill)),
             ("delay", timing.delay_s, "fitted"),
         ] {

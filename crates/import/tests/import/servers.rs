@@ -129,6 +129,29 @@ fn arrival_times_that_may_be_milliseconds_get_a_warning() {
 }
 
 #[test]
+fn records_from_a_spreadsheet_fit_despite_a_missing_cell_and_a_missing_row() {
+    let mut table = "Timestamp,Input Tokens,Output Tokens,TTFT (s),Latency (s),Error\n".to_owned();
+    for (index, (input, output, [start_s, first_s, last_s])) in
+        chunked_server(4.0, 300, 16).into_iter().enumerate().skip(1)
+    {
+        let first = if index == 5 { "n/a".to_owned() } else { format!("{:.3}", first_s - start_s) };
+        let _ = writeln!(table, "{start_s:.3},{input},{output},{first},{:.3},FALSE", last_s - start_s);
+    }
+    assert_near(&imported(&table), "model.llm.server.max_running", 16.0, 0.07);
+    let files = Files::of(&[("records.csv", table.replace(" (s)", "").as_bytes())]);
+    let error = Import::default().run(&files.paths, &[], "times.csv").unwrap_err();
+    assert!(error.help().unwrap().contains("the unit in the name"), "{error}");
+}
+
+#[test]
+fn answers_of_one_length_are_spread_in_the_scenario() {
+    let table = of_tools(&["guidellm_concurrent.json"]).scenario.table;
+    let outputs: std::collections::BTreeSet<&str> =
+        table.lines().filter_map(|line| line.rsplit(',').next()).collect();
+    assert!(outputs.len() > 10, "{outputs:?}");
+}
+
+#[test]
 fn one_load_fits_no_server_and_prints_the_test_that_would() {
     let report = told(&of_tools(&["aiperf_c4.json"]));
     assert!(report.contains("for n in 1 8 32; do aiperf profile") && !report.contains(PREFILL), "{report}");
@@ -146,7 +169,7 @@ fn cached_prompts_leave_the_prefill_cost_open_until_an_uncached_test_is_added() 
     let uncached = [vllm(1.0, 440.0, 20.0), vllm(8.0, 900.0, 26.5), vllm(32.0, 1_500.0, 48.0)].concat();
     assert_near(&imported(&uncached), PREFILL, 0.1, 0.1);
     assert!(!imported(&uncached).scenario.text.contains("prefill_is_guessed"));
-    assert!(told(&imported(&uncached)).contains("the tests have one prompt length"));
+    assert!(told(&imported(&uncached)).contains("do not determine how contexts slow"));
 }
 
 #[test]

@@ -46,11 +46,22 @@ impl Demand {
         Demand { resource: resource.clone(), throughput_hz, slope_s, saturation }
     }
 
-    /// The demand on a KV cache whose capacity is the load `peak`. Its utilization is the fraction of that load.
-    pub(super) fn of_peak(cache: &ResourceLoad, peak: Interval, hz_per_load: f64) -> Demand {
+    /// A demand whose utilization is the load as a fraction of `capacity`.
+    pub(super) fn with_capacity(resource: &ResourceLoad, capacity: Interval, hz_per_load: f64) -> Demand {
         let (resource, throughput_hz) =
-            (ResourceLoad { busy_ratio: 1.0, ..cache.clone() }, peak.value * hz_per_load);
-        Demand { resource, throughput_hz, slope_s: 1.0 / throughput_hz, saturation: Some(peak) }
+            (ResourceLoad { busy_ratio: 1.0, ..resource.clone() }, capacity.value * hz_per_load);
+        Demand { resource, throughput_hz, slope_s: 1.0 / throughput_hz, saturation: Some(capacity) }
+    }
+
+    /// The demand of closed-loop clients on a self-hosted model. They slow down long before it saturates, so their pace at
+    /// a light load says nothing about its capacity.
+    pub(super) fn of_clients(resource: &ResourceLoad, reference: &Point, hz_per_load: f64) -> Demand {
+        let load = reference.load / resource.busy_ratio;
+        Demand::with_capacity(
+            resource,
+            Interval::around(load, load * error_ratio(resource, reference)),
+            hz_per_load,
+        )
     }
 
     pub(super) fn at(&self, throughput_hz: f64) -> f64 {

@@ -149,7 +149,11 @@ impl<'a> Survey<'a> {
         let matters = |resource: &&ResourceLoad| {
             resource.kind != ResourceKind::Inbox || resource.busy_ratio >= reference.peak_utilization() / 2.0
         };
-        let demand = |resource| Demand::of(resource, light, reference, self.pace.hz_per_load);
+        let demand =
+            |resource: &ResourceLoad| match self.runner.is_closed() && resource.hosting_server().is_some() {
+                true => Demand::of_clients(resource, reference, self.pace.hz_per_load),
+                false => Demand::of(resource, light, reference, self.pace.hz_per_load),
+            };
         let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
         let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
         demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
@@ -157,7 +161,7 @@ impl<'a> Survey<'a> {
             demands.retain(|demand| demand.resource.name != peak.cache.name);
             let index =
                 demands.partition_point(|demand| !peak.sets_ceiling && saturation(demand) < load.value);
-            demands.insert(index, Demand::of_peak(&peak.cache, load, self.pace.hz_per_load));
+            demands.insert(index, Demand::with_capacity(&peak.cache, load, self.pace.hz_per_load));
         }
         self.demands = demands;
         self.pace.capacity_hz =

@@ -1,7 +1,8 @@
 //! The sentences about self-hosted models: the collapse of a KV cache, and what a fitted server leaves unknown.
 
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
-use ceiling_study::experiment::RunResult;
+use ceiling_study::experiment::{CellResult, RunResult};
 use ceiling_study::internal::{Extrapolation, Level};
 
 use super::Study;
@@ -11,6 +12,8 @@ use super::table::Notation;
 
 /// The interval of a forecast is stated from this multiple of the measured load upward.
 const DISTANCE_MIN: f64 = 1.2;
+/// A run is too short if its closed-loop clients complete fewer tasks on average.
+const TASK_COUNT_MIN: u64 = 3;
 
 /// Something that a self-hosted model leaves unknown, and what would settle it. Both are clauses.
 pub(crate) struct Doubt {
@@ -65,6 +68,21 @@ impl Doubt {
 pub(crate) fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) -> String {
     let rate_unit = RateUnit::fitting([top.throughput_hz.mean].into_iter());
     let percent = |ratio: f64| format!("{:.0} %", 100.0 * ratio);
+    let rate = |level: Level| {
+        format!("{} {}", amount(level.throughput_hz.mean * rate_unit.seconds()), rate_unit.tasks_label())
+    };
+    if let Some(worst_ratio) = beyond.worst_hit_ratio.filter(|_| top.is_open) {
+        return format!(
+            "Throughput peaks near {} ({}). Above that, runs collapse because the KV cache overflows: at {}, cache hits fall \
+             from {} to as little as {}. A longer period or a burst can also cause a lasting collapse below the peak; \
+             `admission.max_sessions` prevents that.",
+            load(top.value),
+            rate(top),
+            load(beyond.value),
+            percent(top.hit_ratio),
+            percent(worst_ratio)
+        );
+    }
     let cause = match top.hit_ratio - beyond.hit_ratio
         >= (beyond.preemption_count - top.preemption_count).min(0.02)
     {
@@ -72,10 +90,9 @@ pub(crate) fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) 
         false => format!("preemptions rise to {} per call", amount(beyond.preemption_count)),
     };
     format!(
-        "Throughput peaks near {} ({} {}). It falls to {} of that at {}, because the KV cache overflows: {cause}.",
+        "Throughput peaks near {} ({}). It falls to {} of that at {}, because the KV cache overflows: {cause}.",
         load(top.value),
-        amount(top.throughput_hz.mean * rate_unit.seconds()),
-        rate_unit.tasks_label(),
+        rate(top),
         percent(beyond.throughput_hz.mean / top.throughput_hz.mean),
         load(beyond.value)
     )
@@ -89,17 +106,31 @@ pub(super) fn of_parameters(scenario: &Model) -> String {
 /// The indented lines that follow the answer of `ceiling run` for a topology. They are empty without a self-hosted model.
 pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> String {
     let scenario = &study.loaded.scenario;
-    let levels =
-        study.of_topology(topology).filter_map(|cell| Level::of(cell.cell.agent_count.into(), &cell.runs));
+    let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let levels = study
+        .of_topology(topology)
+        .filter_map(|cell| Level::of(cell.cell.agent_count.into(), &cell.runs, !is_closed));
     let mut levels: Vec<Level> = levels.collect();
     levels.sort_by(|one, other| one.value.total_cmp(&other.value));
     let load = |count: f64| counted(count, if scenario.counts_users() { "user" } else { "agent" });
     let mut text = of_parameters(scenario);
     if text.is_empty() && !levels.is_empty() {
         text = match Level::collapse(&levels) {
-            Some((top, beyond)) => format!("\n  {} `ceiling find` locates the peak.", collapse(top, beyond, load)),
-            None => "\n  Utilization gives no warning before a KV cache collapses. `ceiling find` searches for that load.".to_owned(),
+            Some((top, beyond)) if scenario.grows_with_agents() => format!("\n  {} `ceiling find` locates the peak.", collapse(top, beyond, load)),
+            _ => "\n  Utilization gives no warning before a KV cache collapses. `ceiling find` searches for that load.".to_owned(),
         };
+    }
+    let is_too_short = |cell: &&CellResult| {
+        let needed_count = TASK_COUNT_MIN * scenario.workload.arrivals.client_count(cell.cell.agent_count);
+        cell.runs.iter().all(|run| run.summary.counts.completed < needed_count)
+    };
+    let unsteady = study.of_topology(topology).filter(is_too_short).map(|cell| cell.cell.agent_count).min();
+    if let Some(count) = unsteady.filter(|_| is_closed && !levels.is_empty()) {
+        let what = format!(
+            "from {} on, a client finishes too few tasks for its context to grow, so throughput and cache hits are not steady",
+            load(count.into())
+        );
+        text += &Doubt { what, measure: "raise `duration` and `warm_up`" }.line();
     }
     let largest = study.of_topology(topology).max_by_key(|cell| cell.cell.agent_count);
     text + &largest

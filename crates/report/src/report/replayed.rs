@@ -82,7 +82,7 @@ pub(super) fn needs_without_limit(scenario: &Model, agent_count: u32) -> String 
     };
     format!(
         "{}\n  {advice}{}",
-        needs(&recording.replay, &load(scenario, agent_count), rate_hz),
+        needs(scenario, &recording.replay, &load(scenario, agent_count), rate_hz),
         caveats(scenario, None)
     )
 }
@@ -92,7 +92,7 @@ pub(super) fn needs_without_limit(scenario: &Model, agent_count: u32) -> String 
 pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> String {
     let Some(recording) = &scenario.recording else { return String::new() };
     let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
-    let mut text = needs(&recording.replay, load, rate_hz);
+    let mut text = needs(scenario, &recording.replay, load, rate_hz);
     if exceeds_recorded_calls(scenario, rate_hz) {
         text += &format!(
             "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
@@ -104,7 +104,7 @@ pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f6
 }
 
 /// An indented line with what `rate_hz` requests per second need of the models. It is empty if they need nothing.
-fn needs(replay: &Replay, load: &str, rate_hz: f64) -> String {
+fn needs(scenario: &Model, replay: &Replay, load: &str, rate_hz: f64) -> String {
     let per_second = |amount: fn(f64, f64) -> f64| {
         rate_hz
             * replay.mean_total(|op| match op {
@@ -119,11 +119,12 @@ fn needs(replay: &Replay, load: &str, rate_hz: f64) -> String {
         return String::new();
     }
     let tokens = if tokens > 0.0 { format!(" and {} tokens", amount(tokens)) } else { String::new() };
-    format!(
-        "\n  With {load}, the models get {} calls at once on average, and {} requests{tokens} per minute.",
-        amount(per_second(|time_s, _| time_s)),
-        amount(calls)
-    )
+    // The calls of a self-hosted model do not take their recorded time.
+    let at_once = match scenario.hosted().next() {
+        Some(_) => String::new(),
+        None => format!("{} calls at once on average, and ", amount(per_second(|time_s, _| time_s))),
+    };
+    format!("\n  With {load}, the models get {at_once}{} requests{tokens} per minute.", amount(calls))
 }
 
 /// An indented line if recorded cache hits are billed like new input.

@@ -3,7 +3,7 @@
 //! With n clients the latency is A + B √n + h n, where h is the prefill time of one call. A free h extrapolates badly, so
 //! it comes from the time to first token.
 
-use super::Fit;
+use super::{Fit, seems_cached};
 use crate::config::{FleetConfig, Timing};
 
 /// The time to first token shows the prefill cost if it is at least this long, and at least `STEP_COUNT_MIN` decode steps.
@@ -47,7 +47,9 @@ pub fn fit_curve(points: &[CurvePoint], input_tokens: f64, output_tokens: f64) -
         config: FleetConfig::unlimited(timing),
         error_ratio: (squared_error(points, prefill_s, [fixed_s, batch_s]) / points.len() as f64).sqrt(),
         determines_prefill: prefill_s >= own_s / 2.0
-            && first_token_s >= FIRST_TOKEN_S_MIN.max(STEP_COUNT_MIN * token_s),
+            && first_token_s >= FIRST_TOKEN_S_MIN.max(STEP_COUNT_MIN * token_s)
+            && !seems_cached(timing),
+        determines_context: false,
     }
 }
 

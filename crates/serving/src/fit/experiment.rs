@@ -9,6 +9,8 @@ use crate::replay::{Arrival, Replayed, replay};
 const FIRST_TOKEN_WEIGHT: f64 = 0.3;
 /// At most this is added to the time to first token of a single call, so that the noise of short times does not dominate.
 const FIRST_TOKEN_OFFSET_S_MAX: f64 = 0.5;
+/// The error of a single call counts less beyond this size. A call that just misses a full batch waits many times as long.
+const OUTLIER_ERROR: f64 = 0.5;
 /// Shorter times are not told apart.
 const TIME_S_MIN: f64 = 1e-6;
 
@@ -124,6 +126,9 @@ impl Experiment {
                 ]),
                 None => errors.push((error(latency_s, call.latency_s), 2.0 * weight)),
             }
+        }
+        for (error, _) in &mut errors {
+            *error = OUTLIER_ERROR * libm::log1p(*error * *error / (OUTLIER_ERROR * OUTLIER_ERROR)).sqrt();
         }
         for stage in &self.stages {
             let simulated = Summary::of(&self.arrivals[stage.calls.clone()], &replayed[stage.calls.clone()]);

@@ -12,16 +12,21 @@ pub use self::experiment::{Experiment, MeasuredCall, Stage, Summary};
 use self::simplex::minimize;
 use crate::config::{FleetConfig, Timing};
 
-/// The most replays of one descent, and of one with a fixed prefill cost.
+/// The most replays of one descent, and of one with a fixed parameter.
 const EVALUATION_COUNT: usize = 250;
 const PROFILE_EVALUATION_COUNT: usize = 150;
 
-/// The prefill cost is determined if halving and doubling it both raise the loss by this factor, and by `LOSS_GAIN_MIN`.
+/// A parameter is determined if halving and doubling it both raise the loss by this factor, and by `LOSS_GAIN_MIN`.
 const LOSS_FACTOR_MIN: f64 = 1.25;
 const LOSS_GAIN_MIN: f64 = 0.02 * 0.02;
 
-/// The index of the prefill cost among the parameters.
+/// The indices of two parameters.
+const CONTEXT: usize = 2;
 const PREFILL: usize = 3;
+
+/// If 1,000 tokens are prefilled in fewer decode steps than this, the prompts were probably cached. The least in 230 public
+/// load curves is 1.2, and the median is 6.
+const PREFILL_STEP_COUNT_MIN: f64 = 0.8;
 
 /// The logarithmic error of a forecast within the measured loads, and its growth with the logarithm of the distance.
 /// They were chosen so that nine in ten of 230 public load curves lie in the interval.
@@ -33,10 +38,17 @@ const ERROR_GROWTH: f64 = 0.19;
 pub struct Fit {
     /// The server.
     pub config: FleetConfig,
-    /// The root mean square of the logarithmic errors that remain.
+    /// The root mean square of the logarithmic errors that remain, in which outliers count less.
     pub error_ratio: f64,
     /// Whether the measurements rule out half and twice the prefill cost. A collapse cannot be forecast otherwise.
     pub determines_prefill: bool,
+    /// Whether they also rule out half and twice the cost of contexts in a decode step.
+    pub determines_context: bool,
+}
+
+/// Whether the prefill cost is too low for uncached prompts.
+fn seems_cached(timing: Timing) -> bool {
+    1e3 * timing.prefill_s < PREFILL_STEP_COUNT_MIN * timing.decode_step_s(1.0, 0.0)
 }
 
 /// The factor by which the 90 % interval of a forecast latency extends to either side, at `load_ratio` times the highest
@@ -61,20 +73,24 @@ pub fn fit(candidates: &[FleetConfig], experiments: &[Experiment]) -> Fit {
     let second =
         descend(config, std::array::from_fn(|index| guess[index] + [-0.7, 1.5, -1.5, 1.0, -1.0][index]), 1.0);
     let mut best = descend(config, lower(first, second).0, 0.4);
-    let profile = |start: [f64; 5], factor: f64| {
-        let (mut start, mut steps) = (start, [0.5; 5]);
-        (start[PREFILL], steps[PREFILL]) = (start[PREFILL] + libm::log(factor), 0.0);
-        minimize(start, steps, PROFILE_EVALUATION_COUNT, |point| loss(config, experiments, point))
+    let profile = |start: [f64; 5], index: usize| {
+        let [half, twice] = [0.5, 2.0].map(|factor| {
+            let (mut start, mut steps) = (start, [0.5; 5]);
+            (start[index], steps[index]) = (start[index] + libm::log(factor), 0.0);
+            minimize(start, steps, PROFILE_EVALUATION_COUNT, |point| loss(config, experiments, point))
+        });
+        lower(half, twice)
     };
-    let mut rival = lower(profile(best.0, 0.5), profile(best.0, 2.0));
+    let mut rival = profile(best.0, PREFILL);
     if rival.1 < best.1 {
         best = descend(config, rival.0, 0.4);
-        rival = lower(profile(best.0, 0.5), profile(best.0, 2.0));
+        rival = profile(best.0, PREFILL);
     }
     Fit {
         config: FleetConfig { timing: timing(best.0), ..*config },
         error_ratio: best.1.sqrt(),
-        determines_prefill: is_clearly_above(rival.1, best.1),
+        determines_prefill: is_clearly_above(rival.1, best.1) && !seems_cached(timing(best.0)),
+        determines_context: is_clearly_above(profile(best.0, CONTEXT).1, best.1),
     }
 }
 

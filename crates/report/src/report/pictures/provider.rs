@@ -11,6 +11,10 @@ use crate::report::Study;
 pub(in crate::report) const TITLE_OF_MODELS: &str = "Peak utilization among the models' limits";
 
 pub(super) fn provider(study: &Study<'_>) -> Option<Chart> {
+    let limits = [MetricKey::ProviderBusy, MetricKey::ProviderTokens, MetricKey::ProviderRequests];
+    let has_limit =
+        study.cells.iter().any(|cell| limits.iter().any(|limit| cell.estimate_of(*limit).is_some()));
+    (has_limit || study.loaded.scenario.hosted().next().is_none()).then_some(())?;
     let fraction = |label: &str| Axis::linear(label, Unit::Ratio).covering(0.0, 1.0);
     let limit = || [Guide::limit(1.0, "limit")];
     let panels = [

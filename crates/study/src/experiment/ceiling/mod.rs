@@ -9,6 +9,7 @@
 
 mod bracket;
 mod check;
+pub(crate) mod collapse;
 mod crossed;
 mod crossover;
 mod evaluation;

@@ -4,14 +4,15 @@
 //! load by factors of two, and then narrows the gaps next to the highest throughput.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Limit};
 
+use super::collapse::{Level, fullest_cache, highest};
 use super::evaluations::{Evaluations, Halt};
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::variable::{Range, Variable};
 use crate::analysis::Estimate;
-use crate::experiment::results::mean_resources;
-use crate::experiment::{Execution, ExperimentError, RunResult, pooled_estimate};
+use crate::experiment::{Execution, ExperimentError};
 
 /// The fewest and the most replicates at each load.
 const REPLICATE_COUNTS: (u32, u32) = (4, 10);
@@ -20,14 +21,14 @@ const STEP_COUNT_MAX: usize = 16;
 /// The scan ends at this multiple of the first load with `PLATEAU_RATIO` of the highest throughput.
 const BEYOND_FACTOR: f64 = 2.9;
 const PLATEAU_RATIO: f64 = 0.9;
+/// The scan starts where the utilization of the KV cache is below this.
+const LIGHT_RATIO: f64 = 0.3;
 /// The loads next to the peak differ by at most this factor.
 const GAP_FACTOR_MAX: f64 = 1.06;
+/// The least relative error of the load at which the first of several runs with open arrivals collapses.
+const OPEN_ERROR_RATIO: f64 = 0.1;
 /// A throughput within this fraction of the highest, or within its interval, may be the peak.
 const NEAR_RATIO: f64 = 0.02;
-/// A collapse lowers the throughput by this fraction. It also lowers the cache hits, or raises the preemptions per call, by
-/// `CAUSE_MIN`.
-const FALL_RATIO_MIN: f64 = 0.05;
-const CAUSE_MIN: f64 = 0.02;
 
 /// The highest throughput, and the collapse beyond it.
 #[derive(Clone, Debug)]
@@ -42,53 +43,6 @@ pub struct Peak {
     pub cache: ResourceLoad,
     /// Whether the ceiling is the fraction of the peak's load that a limit on utilization allows.
     pub sets_ceiling: bool,
-}
-
-/// The results at one load.
-#[derive(Clone, Copy, Debug)]
-pub struct Level {
-    /// The agent count, or the value of the searched key.
-    pub value: f64,
-    /// The completed tasks per second.
-    pub throughput_hz: Estimate,
-    /// The fraction of the input tokens that were cached.
-    pub hit_ratio: f64,
-    /// The preemptions per call.
-    pub preemption_count: f64,
-    kv_ratio: f64,
-}
-
-impl Level {
-    /// Returns `None` if the runs have no metrics.
-    pub fn of(value: f64, runs: &[RunResult]) -> Option<Level> {
-        let mean = |metric| pooled_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
-        Some(Level {
-            value,
-            throughput_hz: pooled_estimate(runs, MetricKey::Throughput)?,
-            hit_ratio: mean(MetricKey::CacheHits),
-            preemption_count: mean(MetricKey::Preemptions),
-            kv_ratio: fullest_cache(runs)?.busy_ratio,
-        })
-    }
-
-    /// Among `levels` in ascending order: the highest throughput, and the lowest beyond it if that is a collapse.
-    pub fn collapse(levels: &[Level]) -> Option<(Level, Level)> {
-        let (top, later) = levels[highest(levels)?..].split_first()?;
-        let beyond = later.iter().min_by(|one, other| one.hz().total_cmp(&other.hz()))?;
-        let has_fallen = top.hz() - beyond.hz()
-            > (FALL_RATIO_MIN * top.hz()).max(libm::hypot(top.error(), beyond.error()));
-        let has_cause = top.hit_ratio - beyond.hit_ratio >= CAUSE_MIN
-            || beyond.preemption_count - top.preemption_count >= CAUSE_MIN;
-        (has_fallen && has_cause).then_some((*top, *beyond))
-    }
-
-    fn hz(&self) -> f64 {
-        self.throughput_hz.mean
-    }
-
-    fn error(&self) -> f64 {
-        self.throughput_hz.half_width.unwrap_or(0.0)
-    }
 }
 
 impl FoundCeiling {
@@ -126,21 +80,20 @@ impl PeakSearch<'_> {
         let evaluations =
             Evaluations::new(self.variable, self.topology, self.execution, self.question.event_count_max / 2);
         let mut scan = Scan { evaluations, range: scanned, replicate_count, levels: Vec::new() };
-        let peak = scan.peak(scanned.nearest(self.start))?;
+        let mut peak = scan.peak(scanned.nearest(self.start))?;
         let event_count = scan.evaluations.event_count.get();
-        let mut found = match peak {
-            Some(mut peak) => {
-                let mut found = self.ceiling(&mut peak, range, search)?;
-                let check = found.evaluations.first_mut().and_then(|first| first.check.take());
-                let mut scanned = scan.evaluations.into_all();
-                scanned.retain(|one| found.evaluations.iter().all(|known| known.value != one.value));
-                found.evaluations.append(&mut scanned);
-                found.evaluations.sort_by(|one, other| one.value.total_cmp(&other.value));
-                (found.evaluations[0].check, found.evaluations[0].peak) = (check, Some(Box::new(peak)));
-                found
-            }
+        let mut found = match &mut peak {
+            Some(peak) => self.ceiling(peak, range, search)?,
             None => search(range)?,
         };
+        if peak.is_some() || Level::first_thrashing(&scan.levels).is_some() {
+            let check = found.evaluations.first_mut().and_then(|first| first.check.take());
+            let mut scanned = scan.evaluations.into_all();
+            scanned.retain(|one| found.evaluations.iter().all(|known| known.value != one.value));
+            found.evaluations.append(&mut scanned);
+            found.evaluations.sort_by(|one, other| one.value.total_cmp(&other.value));
+            (found.evaluations[0].check, found.evaluations[0].peak) = (check, peak.map(Box::new));
+        }
         found.event_count += event_count;
         Ok(found)
     }
@@ -180,8 +133,11 @@ impl PeakSearch<'_> {
             limit.relation.is_upper()
                 && matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
         };
-        let Some(limit) =
-            limits().filter(covers_cache).min_by(|one, other| one.level.total_cmp(&other.level))
+        let limit = limits().filter(covers_cache).min_by(|one, other| one.level.total_cmp(&other.level));
+        // With open arrivals, there is no steady state beyond the peak.
+        let Some(ratio) = limit
+            .map(|limit| limit.level.min(1.0))
+            .or((peak.top.is_open && self.question.is_stability_asked).then_some(1.0))
         else {
             // A minimum throughput is missed on both sides of the peak.
             let is_minimum = |limit: &Limit| {
@@ -194,17 +150,17 @@ impl PeakSearch<'_> {
                 .transpose()?;
             return above.filter(|found| found.holds_at.is_some()).map_or_else(|| search(range), Ok);
         };
-        let mean = (limit.level.min(1.0) * peak.top.value).max(range.min);
+        let mean = (ratio * peak.top.value).max(range.min);
         let found =
             search(Range { max: range.nearest(if range.is_whole { mean.floor() } else { mean }), ..range })?;
         peak.sets_ceiling = found.ending == Ending::HoldsThroughout;
         if !peak.sets_ceiling {
             return Ok(found);
         }
-        let half_width = Some(limit.level.min(1.0) * peak.half_width);
+        let half_width = Some(ratio * peak.half_width);
         Ok(FoundCeiling {
             estimate: Some(Estimate { mean, half_width, ..peak.top.throughput_hz }),
-            broke_first: Some(Criterion::Limit(limit.clone())),
+            broke_first: Some(limit.cloned().map_or(Criterion::Stability, Criterion::Limit)),
             station: Some(peak.cache.name.clone()),
             ending: Ending::NoCurve,
             breaks_at: Some(peak.top.value),
@@ -239,7 +195,8 @@ impl Scan<'_> {
         }
         let Some((top, beyond)) = Level::collapse(&self.levels) else { return Ok(None) };
         let is_near = |level: &Level| level.hz() >= top.hz() - top.error().max(NEAR_RATIO * top.hz());
-        let ends = [self.levels.iter().position(is_near), self.levels.iter().rposition(is_near)]
+        let healthy = &self.levels[..Level::first_thrashing(&self.levels).unwrap_or(self.levels.len())];
+        let ends = [healthy.iter().position(is_near), healthy.iter().rposition(is_near)]
             .map(Option::unwrap_or_default);
         let [lower, upper] =
             [(ends[0], ends[0].saturating_sub(1)), (ends[1], ends[1] + 1)].map(|(end, next)| {
@@ -250,7 +207,11 @@ impl Scan<'_> {
         let cache = runs.and_then(fullest_cache);
         Ok(cache.map(|cache| Peak {
             top,
-            half_width: (upper - lower) / 2.0,
+            half_width: ((upper - lower) / 2.0).max(if top.is_open {
+                OPEN_ERROR_RATIO * top.value
+            } else {
+                0.0
+            }),
             beyond,
             cache,
             sets_ceiling: false,
@@ -260,7 +221,7 @@ impl Scan<'_> {
     /// Half the lowest load, unless throughput clearly rises from there. In a collapse it is flat.
     fn lower(&self, top: usize) -> Option<f64> {
         let lowest = self.levels[0];
-        (lowest.hz() >= PLATEAU_RATIO * self.levels[top].hz() || lowest.kv_ratio >= PLATEAU_RATIO)
+        (lowest.hz() >= PLATEAU_RATIO * self.levels[top].hz() || lowest.kv_ratio >= LIGHT_RATIO)
             .then_some(lowest.value / 2.0)
     }
 
@@ -274,8 +235,11 @@ impl Scan<'_> {
     /// The middle of the wider gap next to the highest throughput, if the scan has passed a full cache or a fall.
     fn nearer(&self, top: usize) -> Option<f64> {
         let is_full = self.levels.iter().any(|level| level.kv_ratio >= PLATEAU_RATIO);
-        (is_full || Level::collapse(&self.levels).is_some()).then_some(())?;
-        let around = &self.levels[top.saturating_sub(1)..self.levels.len().min(top + 2)];
+        let has_collapsed = Level::collapse(&self.levels).is_some();
+        (is_full || has_collapsed).then_some(())?;
+        // With open arrivals, the peak is where the first run collapses.
+        let first = if has_collapsed && self.levels[top].is_open { top } else { top.saturating_sub(1) };
+        let around = &self.levels[first..self.levels.len().min(top + 2)];
         let gaps = around.windows(2).map(|pair| (pair[0].value, pair[1].value));
         let open = gaps.filter(|(low, high)| {
             *high > GAP_FACTOR_MAX * low && !(self.range.is_whole && high - low <= 1.0)
@@ -290,21 +254,17 @@ impl Scan<'_> {
         if self.levels.get(index).is_some_and(|level| level.value == value) {
             return Ok(false);
         }
-        let level = match self.evaluations.runs(value, self.replicate_count) {
-            Ok(runs) => Level::of(value, runs),
+        let is_open =
+            self.evaluations.variable.at(value).is_some_and(|(scenario, _)| {
+                !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+            });
+        // A collapse under open arrivals is a rare event, so it takes more runs to see.
+        let replicate_count = if is_open { REPLICATE_COUNTS.1 } else { self.replicate_count };
+        let level = match self.evaluations.runs(value, replicate_count) {
+            Ok(runs) => Level::of(value, runs, is_open),
             Err(Halt::Failed(error)) => return Err(error),
             Err(Halt::BudgetSpent | Halt::OutOfRange) => None,
         };
         Ok(level.inspect(|level| self.levels.insert(index, *level)).is_some())
     }
-}
-
-/// The index of the highest throughput.
-fn highest(levels: &[Level]) -> Option<usize> {
-    (0..levels.len()).rev().max_by(|one, other| levels[*one].hz().total_cmp(&levels[*other].hz()))
-}
-
-fn fullest_cache(runs: &[RunResult]) -> Option<ResourceLoad> {
-    let caches = mean_resources(runs).into_iter().filter(ResourceLoad::is_kv_cache);
-    caches.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))
 }
