@@ -20,7 +20,7 @@ const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];
 
 /// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
-const HEADINGS: [(&str, &str); 22] = [
+const HEADINGS: [(&str, &str); 23] = [
     ("coverage_ratio", "interested agents reached"),
     ("error_amplification_ratio", "error amplification"),
     ("first_network_ratio", "agents in first network"),
@@ -35,6 +35,7 @@ const HEADINGS: [(&str, &str); 22] = [
     ("synthesis_paths_potential_count", "possible paths"),
     ("synthesis_paths_realised_count", "paths used"),
     ("wait_due_to_binding_s_mean", "mean wait due to early binding"),
+    ("body.task.do[1].max_parallel", "subagents at once"),
     ("knowledge.aggregate", "rule"),
     ("knowledge.feedback", "feedback"),
     ("knowledge.misleading.share", "liars"),

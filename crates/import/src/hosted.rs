@@ -29,6 +29,8 @@ pub(crate) struct FittedServer {
     pub(crate) measured_call_count: f64,
     /// The mean tokens of the measured calls.
     lengths: Lengths,
+    /// The mean input tokens of the test with the longest prompts.
+    input_tokens_max: f64,
     /// The number of measured calls.
     call_count: usize,
     /// The tool for a further test.

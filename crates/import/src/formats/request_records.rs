@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::fields::{number, text};
 use super::generated::Calls;
+use super::job_units::parse_duration_s;
 use super::load_timeline::Outcome;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::generation::{CALL_COUNT_MAX, GeneratedCall, Lengths, Tool};
@@ -65,7 +66,9 @@ impl Parser for Records {
                 let durations = names(durations);
                 let of_times = time_ns(columns).map(|ns| ns.saturating_sub(start_ns) as f64 / 1e9);
                 let of_ms = || Some(number(document, &durations[2..4])? / 1e3);
-                of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms)
+                let with_unit =
+                    || parse_duration_s(&text(document, &durations).filter(|text| !text.is_empty())?);
+                of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms).or_else(with_unit)
             };
             let [input, output] = [INPUT, OUTPUT].map(|columns| number(document, &names(columns)));
             Some(GeneratedCall {
@@ -96,6 +99,9 @@ impl Parser for Records {
             return record.refuse(message, help);
         }
         let mut test = std::mem::take(&mut self.calls).into_test(Tool::default());
+        if test.generation.is_none() {
+            record.warn("no model server is fitted, because no record has a time to first token");
+        }
         let calls = test.generation.as_ref().map_or(&[][..], |generation| &generation.calls);
         if let [first, .., last] = calls {
             if last.start_s < 1e9 && calls.iter().all(|call| call.start_s.fract() == 0.0) {

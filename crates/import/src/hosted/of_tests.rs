@@ -95,6 +95,7 @@ pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit 
         known,
         measured_call_count: level(tests[tests.len() - 1]) / f64::from(fit.config.replica_count),
         lengths: heaviest.lengths,
+        input_tokens_max: tests.iter().map(|test| test.1.lengths.input).fold(0.0, f64::max),
         call_count: tests.iter().map(|(test, _)| test.whole.answers.count as usize).sum(),
         tool: heaviest.tool,
     };
@@ -139,6 +140,7 @@ impl FittedServer {
             known,
             measured_call_count,
             lengths,
+            input_tokens_max: lengths.input,
             call_count,
             tool: Tool::default(),
         })

@@ -71,7 +71,7 @@ impl FittedServer {
                  too fast. To forecast those, also import this test:\n  {}\n",
                 self.tool.command(
                     "1 4 16",
-                    (4.0 * self.lengths.input).min(LONG_TOKENS_MAX).max(1.5 * self.lengths.input),
+                    (4.0 * self.input_tokens_max).min(LONG_TOKENS_MAX).max(1.5 * self.input_tokens_max),
                     self.lengths.output
                 )
             );

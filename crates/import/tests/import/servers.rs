@@ -135,10 +135,10 @@ fn records_from_a_spreadsheet_fit_despite_a_missing_cell_and_a_missing_row() {
         chunked_server(4.0, 300, 16).into_iter().enumerate().skip(1)
     {
         let first = if index == 5 { "n/a".to_owned() } else { format!("{:.3}", first_s - start_s) };
-        let _ = writeln!(table, "{start_s:.3},{input},{output},{first},{:.3},FALSE", last_s - start_s);
+        let _ = writeln!(table, "{start_s:.3},{input},{output},{first},{:.3} s,FALSE", last_s - start_s);
     }
     assert_near(&imported(&table), "model.llm.server.max_running", 16.0, 0.07);
-    let files = Files::of(&[("records.csv", table.replace(" (s)", "").as_bytes())]);
+    let files = Files::of(&[("records.csv", table.replace(" (s)", "").replace(" s,", ",").as_bytes())]);
     let error = Import::default().run(&files.paths, &[], "times.csv").unwrap_err();
     assert!(error.help().unwrap().contains("the unit in the name"), "{error}");
 }

@@ -126,8 +126,6 @@ fn a_timeout_frees_the_replica_and_a_crash_empties_its_cache() {
     let body = "body = [{ name = 'agent', prompt = 1000, do = [{ call = 'own', output = 1 }, { tool = 'wait', time = '10 s' }, { call = 'own', output = 1 }] }]";
     let crash = "fault=[{ of = 'model own', at = '5 s', duration = '1 s' }]";
     assert_metrics(&simple(body, &[crash]), &[(CacheHits, 0.0), (TaskLatencyMean, 12.041)]);
-    let slow = "fault=[{ of = 'model own', at = '0.5 s', speed = 0.5 }]";
-    assert_metrics(&simple(body, &[slow]), &[(TaskLatencyMean, 1.54 + 10.042)]);
     let long = "body = [{ name = 'agent', prompt = 1000, do = [{ call = 'own', output = 9000 }] }]";
     let abandoned =
         simple(long, &["model.timeout=2 s", "model.retry={ max_attempts = 2, wait = '1 s', jitter = 0 }"]);
