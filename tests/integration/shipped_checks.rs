@@ -5,7 +5,7 @@ use std::fs;
 
 use coordination_ceiling::analysis::Verdict;
 use coordination_ceiling::experiment::{Cell, CellResult, RunResult};
-use coordination_ceiling::metrics::{Figures, Metric, RunCounts, RunStatus, RunSummary};
+use coordination_ceiling::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
 use coordination_ceiling::report::{Judged, SweepStudy};
 use coordination_ceiling::scenario::document::Sources;
 use coordination_ceiling::scenario::{FilesIn, LoadedSweep, StatementKind};
@@ -46,7 +46,7 @@ fn names() -> Vec<String> {
 /// Rebuilds a run from its row in `runs.csv`. Fields that the file lacks do not affect verdicts.
 fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
     let mut figures = Figures::default();
-    for metric in Metric::ALL {
+    for metric in MetricKey::ALL {
         let field = fields.get(metric.name()).unwrap_or_else(|| {
             assert!(!metric.is_always_written(), "{metric:?} has no column");
             &""

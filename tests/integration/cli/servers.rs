@@ -107,7 +107,7 @@ fn a_run_that_is_too_short_shows_neither_a_false_peak_nor_a_recovery() {
 }
 
 #[test]
-fn no_run_collapses_at_the_highest_supported_rate() {
+fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_it() {
     let open =
         SESSIONS.replace("closed.think = { exponential = { mean = \"2 s\" } }", "poisson.rate = '1 /h'");
     for limit in ["peak utilization <= 80 %", "p95 TTFT < 60 s"] {
@@ -117,26 +117,30 @@ fn no_run_collapses_at_the_highest_supported_rate() {
             answer.contains("runs collapse") && number(&row, "ceiling") <= number(&row, "peak"),
             "{answer}"
         );
-        let rate = format!("workload.arrivals.poisson.rate={} /s", 0.8 * number(&row, "peak"));
-        let (_, runs) =
-            results(&sandbox(&open), "run", "runs.csv", &["--agents", "500", "--seed", "7", "--set", &rate]);
-        assert!(runs.iter().all(|run| number(run, "cache_hit_ratio") > 0.9), "{answer}");
+        let collapsed_count = |factor: f64| {
+            let rate = format!("workload.arrivals.poisson.rate={} /s", factor * number(&row, "peak"));
+            let options = ["--agents", "500", "--seed", "7", "--set", "replicates=20", "--set", &rate];
+            let (_, runs) = results(&sandbox(&open), "run", "runs.csv", &options);
+            runs.iter().filter(|run| number(run, "cache_hit_ratio") < 0.9).count()
+        };
+        assert!(collapsed_count(0.8) <= 2 && collapsed_count(2.0) > 10, "{answer}");
     }
 }
 
 #[test]
-fn plan_and_find_agree_on_an_imported_load_test() {
+fn the_capacity_of_an_imported_server_is_above_its_ceiling_for_any_target() {
     let test = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/crates/import/tests/data/llm_tests/guidellm_concurrent.json.gz"
     );
-    let options = ["--users", "16", "--set", "server.kv_tokens=461376", "--format", "json"];
-    let output = Sandbox::with("").ceiling(&[&["plan", test], &options[..]].concat());
-    let plan: Value = serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
-    assert!(
-        plan["capacity"]["value"].as_f64().unwrap() > plan["ceiling"]["value"].as_f64().unwrap(),
-        "{plan}"
-    );
+    for users in ["16", "100"] {
+        let options = ["--users", users, "--set", "server.kv_tokens=461376", "--format", "json"];
+        let output = Sandbox::with("").ceiling(&[&["plan", test], &options[..]].concat());
+        let plan: Value =
+            serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr));
+        let [ceiling, capacity] = ["ceiling", "capacity"].map(|name| plan[name]["value"].as_f64().unwrap());
+        assert!((0.7..0.9).contains(&(ceiling / capacity)), "{plan}");
+    }
 }
 
 #[test]

@@ -66,8 +66,7 @@ impl Parser for Records {
                 let durations = names(durations);
                 let of_times = time_ns(columns).map(|ns| ns.saturating_sub(start_ns) as f64 / 1e9);
                 let of_ms = || Some(number(document, &durations[2..4])? / 1e3);
-                let with_unit =
-                    || parse_duration_s(&text(document, &durations).filter(|text| !text.is_empty())?);
+                let with_unit = || parse_duration_s(&text(document, &durations)?);
                 of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms).or_else(with_unit)
             };
             let [input, output] = [INPUT, OUTPUT].map(|columns| number(document, &names(columns)));

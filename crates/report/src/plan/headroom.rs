@@ -17,8 +17,11 @@ use crate::report::phrases;
 const GROWTH_RATIO_MIN: f64 = 0.1;
 /// The least relative error of a saturation, which also covers the pace of closed-loop clients.
 const ERROR_RATIO_MIN: f64 = 0.01;
+/// Closed-loop clients never saturate the compute of a self-hosted model, because larger batches slow them down. Its
+/// capacity is extrapolated from the load with this utilization.
+const BATCHED_RATIO: f64 = 0.8;
 
-/// The utilization of a resource as a linear function of the throughput.
+/// The utilization of a resource as a function of the throughput.
 #[derive(Clone, Debug)]
 pub(super) struct Demand {
     /// The resource, with its utilization at `throughput_hz`.
@@ -28,6 +31,8 @@ pub(super) struct Demand {
     slope_s: f64,
     /// The load at which the utilization is 100 %, unless it does not grow.
     pub(super) saturation: Option<Interval>,
+    /// Whether `u / (1 - u)` is linear in the load up to `BATCHED_RATIO`, and not the utilization `u` itself.
+    is_batched: bool,
 }
 
 impl Demand {
@@ -43,30 +48,42 @@ impl Demand {
         let load = (throughput_hz + (1.0 - resource.busy_ratio) / slope_s) / hz_per_load;
         let saturation = (slope_s >= GROWTH_RATIO_MIN * proportional_s)
             .then(|| Interval::around(load, load * error_ratio(resource, reference)));
-        Demand { resource: resource.clone(), throughput_hz, slope_s, saturation }
+        Demand { resource: resource.clone(), throughput_hz, slope_s, saturation, is_batched: false }
     }
 
     /// A demand whose utilization is the load as a fraction of `capacity`.
     pub(super) fn with_capacity(resource: &ResourceLoad, capacity: Interval, hz_per_load: f64) -> Demand {
         let (resource, throughput_hz) =
             (ResourceLoad { busy_ratio: 1.0, ..resource.clone() }, capacity.value * hz_per_load);
-        Demand { resource, throughput_hz, slope_s: 1.0 / throughput_hz, saturation: Some(capacity) }
+        let (slope_s, saturation) = (1.0 / throughput_hz, Some(capacity));
+        Demand { resource, throughput_hz, slope_s, saturation, is_batched: false }
     }
 
     /// The demand of closed-loop clients on a self-hosted model. They slow down long before it saturates, so their pace at
     /// a light load says nothing about its capacity.
     pub(super) fn of_clients(resource: &ResourceLoad, reference: &Point, hz_per_load: f64) -> Demand {
-        let load = reference.load / resource.busy_ratio;
-        Demand::with_capacity(
-            resource,
-            Interval::around(load, load * error_ratio(resource, reference)),
-            hz_per_load,
-        )
+        let is_batched = resource.name.ends_with(ResourceLoad::COMPUTE);
+        let ratio = match is_batched {
+            true => BATCHED_RATIO * odds(resource.busy_ratio.min(0.999)) / odds(BATCHED_RATIO),
+            false => resource.busy_ratio,
+        };
+        let load = reference.load / ratio;
+        let capacity = Interval::around(load, load * error_ratio(resource, reference));
+        Demand { is_batched, ..Demand::with_capacity(resource, capacity, hz_per_load) }
     }
 
     pub(super) fn at(&self, throughput_hz: f64) -> f64 {
-        (self.resource.busy_ratio + self.slope_s * (throughput_hz - self.throughput_hz)).max(0.0)
+        let ratio = (self.resource.busy_ratio + self.slope_s * (throughput_hz - self.throughput_hz)).max(0.0);
+        if !self.is_batched || ratio >= BATCHED_RATIO {
+            return ratio;
+        }
+        let odds = odds(BATCHED_RATIO) * ratio / BATCHED_RATIO;
+        odds / (1.0 + odds)
     }
+}
+
+fn odds(ratio: f64) -> f64 {
+    ratio / (1.0 - ratio)
 }
 
 /// The relative error of a resource's demand per request, due to the simulation and to the recording.

@@ -149,11 +149,13 @@ impl<'a> Survey<'a> {
         let matters = |resource: &&ResourceLoad| {
             resource.kind != ResourceKind::Inbox || resource.busy_ratio >= reference.peak_utilization() / 2.0
         };
-        let demand =
-            |resource: &ResourceLoad| match self.runner.is_closed() && resource.hosting_server().is_some() {
+        let demand = |resource: &ResourceLoad| {
+            let is_hosted = resource.hosting_server().is_some() && resource.busy_ratio > 0.0;
+            match is_hosted && self.runner.is_closed() {
                 true => Demand::of_clients(resource, reference, self.pace.hz_per_load),
                 false => Demand::of(resource, light, reference, self.pace.hz_per_load),
-            };
+            }
+        };
         let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
         let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
         demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));

@@ -23,7 +23,7 @@ mod server;
 use ceiling_core::internal::{Pool, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::mixed;
-use ceiling_core::stations::{JobId, Together, Window};
+use ceiling_core::stations::{JobId, Window};
 use ceiling_serving::{Fleet, Ticket};
 
 use self::attempts::Failure;
@@ -220,19 +220,6 @@ impl CallClient {
         engine.occupy(job, demand);
         let demand = engine.stations.jobs.get(job).visit.demand;
         batch.change(engine, station, |calls| calls.begin(job, demand));
-    }
-
-    /// Ends the next call of a server's batch and returns it, unless the event's `epoch` is outdated. For a self-hosted
-    /// model, `epoch` is the replica that continues, and its calls end with events of their own.
-    pub(in crate::swarm) fn end_in_batch<P: Ports>(
-        &mut self,
-        engine: &mut Engine<P>,
-        station: StationId,
-        epoch: u32,
-    ) -> Option<JobId> {
-        self.change_fleet(engine, station, |fleet, now| fleet.wake(now, epoch));
-        let batch = self.providers.server(station).batch().filter(|batch| batch.is_current(epoch))?;
-        batch.change(engine, station, Together::end_next)
     }
 
     /// Ends an attempt that its server has served. Returns the call if that has ended too.

@@ -4,8 +4,9 @@
 //! + s (n − 1)) times that of one call, which approaches 1 ÷ s as n grows.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::stations::{Pace, Together, Window};
+use ceiling_core::stations::{JobId, Pace, Together, Window};
 
+use super::CallClient;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{Event, Ports, StationId};
 
@@ -73,5 +74,20 @@ impl Batch {
         self.served_ns += speed * window.overlap_ns(self.counted_until, now) as f64;
         self.counted_until = now;
         self.calls.advance(now, Some(pace));
+    }
+}
+
+impl CallClient {
+    /// Ends the next call of a server's batch and returns it, unless the event's `epoch` is outdated. For a self-hosted
+    /// model, `epoch` is the replica that continues, and its calls end with events of their own.
+    pub(in crate::swarm) fn end_in_batch<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        station: StationId,
+        epoch: u32,
+    ) -> Option<JobId> {
+        self.change_fleet(engine, station, |fleet, now| fleet.wake(now, epoch));
+        let batch = self.providers.server(station).batch().filter(|batch| batch.is_current(epoch))?;
+        batch.change(engine, station, Together::end_next)
     }
 }
