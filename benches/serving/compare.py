@@ -80,10 +80,11 @@ def write_requests(directory: Path, count: int) -> None:
 
 def run_ceiling(ceiling: str, directory: Path, scenario: str, *options: str) -> tuple[float, float]:
     """Return the model calls and the CPU time of one run."""
-    common = ["--out", "out", "--jobs", "1", "--quiet", "--fresh"]
-    seconds = cpu_seconds([ceiling, "run", scenario, *common, *options], directory)
-    with (directory / "out/runs.csv").open() as file:
-        [run] = csv.DictReader(file)
+    with tempfile.TemporaryDirectory() as out:
+        common = ["--out", f"{out}/out", "--jobs", "1", "--quiet"]
+        seconds = cpu_seconds([ceiling, "run", scenario, *common, *options], directory)
+        with Path(out, "out/runs.csv").open() as file:
+            [run] = csv.DictReader(file)
     return float(run["completed_count"]) * float(run["model_calls_per_task"]), seconds
 
 

@@ -20,7 +20,8 @@ const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];
 
 /// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
-const HEADINGS: [(&str, &str); 23] = [
+const HEADINGS: [(&str, &str); 24] = [
+    ("cache_hit_ratio", "cache hit ratio"),
     ("coverage_ratio", "interested agents reached"),
     ("error_amplification_ratio", "error amplification"),
     ("first_network_ratio", "agents in first network"),

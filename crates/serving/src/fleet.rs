@@ -115,30 +115,56 @@ impl Fleet {
     }
 
     fn route(&self, prompt: &Prompt, draw: u64) -> u32 {
-        let any = || self.least_loaded(draw, |_| true).expect("a fleet has a replica");
         match self.config().router {
             _ if self.replicas.len() == 1 => 0,
             Router::Random => below(draw, self.replicas.len() as u64) as u32,
-            Router::LeastLoaded => any(),
-            Router::PrefixAffinity => self.holder(prompt, draw, any()),
+            Router::LeastLoaded => self.least_loaded(draw).index,
+            Router::PrefixAffinity => self.holder(prompt, draw).index,
         }
     }
 
-    /// The least loaded replica that has half of the prompt's context, or else half of the whole prompt, or else `least`.
-    fn holder(&self, prompt: &Prompt, draw: u64, least: u32) -> u32 {
-        let with =
-            |tokens: u32| self.least_loaded(draw, |replica| replica.hit_tokens(prompt) >= tokens.max(1));
-        let of_context = || with(prompt.shared.tokens + prompt.context.tokens.div_ceil(2).max(1));
-        // A system prompt would keep all new sessions on its first replica, so it spreads once that one is much busier.
-        let load = |index: u32| self.replicas[index as usize].load();
-        let of_prompt = || with(prompt.tokens.div_ceil(2)).filter(|index| load(*index) <= 2 * load(least));
-        of_context().or_else(of_prompt).unwrap_or(least)
+    /// The least loaded replica that has half of the prompt's context, or else half of the whole prompt, or else any.
+    fn holder(&self, prompt: &Prompt, draw: u64) -> Rank {
+        let context_tokens = prompt.shared.tokens + prompt.context.tokens.div_ceil(2).max(1);
+        let (mut of_context, mut of_prompt) = (None, None);
+        for rank in self.ranks(draw) {
+            if of_context.is_some_and(|best| best < rank) {
+                continue;
+            }
+            let hit_tokens = self.replicas[rank.index as usize].hit_tokens(prompt);
+            if hit_tokens >= context_tokens {
+                of_context = Some(rank);
+            } else if hit_tokens >= prompt.tokens.div_ceil(2).max(1)
+                && of_prompt.is_none_or(|best| rank < best)
+            {
+                of_prompt = Some(rank);
+            }
+        }
+        of_context.unwrap_or_else(|| {
+            // A system prompt would keep all new sessions on its first replica, so it spreads once that one is much busier.
+            let least = self.least_loaded(draw);
+            of_prompt.filter(|rank| rank.load <= 2 * least.load).unwrap_or(least)
+        })
     }
 
-    /// The least loaded of the replicas that are eligible. Ties are broken at random.
-    fn least_loaded(&self, draw: u64, is_eligible: impl Fn(&Replica) -> bool) -> Option<u32> {
-        let eligible = (0..).zip(&self.replicas).filter(|(_, replica)| is_eligible(replica));
-        let rank = |(index, replica): &(u32, &Replica)| (replica.load(), mixed(draw, (*index).into()));
-        eligible.min_by_key(rank).map(|(index, _)| index)
+    fn least_loaded(&self, draw: u64) -> Rank {
+        self.ranks(draw).min().expect("a fleet has a replica")
     }
+
+    fn ranks(&self, draw: u64) -> impl Iterator<Item = Rank> {
+        let rank = move |(index, replica): (u32, &Replica)| Rank {
+            load: replica.load(),
+            tie: mixed(draw, index.into()),
+            index,
+        };
+        (0..).zip(&self.replicas).map(rank)
+    }
+}
+
+/// Orders replicas by their load, and breaks ties at random.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    load: usize,
+    tie: u64,
+    index: u32,
 }
