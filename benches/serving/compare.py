@@ -39,7 +39,12 @@ prefill_per_1k_tokens = "60 ms"
 # JSON is also YAML.
 AISIMULATE = {
     "traffic": {
-        "source": {"type": "trace", "format": "mooncake", "paths": ["requests.jsonl"], "block_size": BLOCK_TOKENS},
+        "source": {
+            "type": "trace",
+            "format": "mooncake",
+            "paths": ["requests.jsonl"],
+            "block_size": BLOCK_TOKENS,
+        },
         "load": {"type": "trace_timestamps"},
     },
     "engine": {
@@ -73,7 +78,12 @@ def write_requests(directory: Path, count: int) -> None:
         at_ms += draws.expovariate(RATE_HZ / 1e3)
         tokens = draws.randint(1_000, 2_000)
         blocks = [4 * index + block for block in range(-(-tokens // BLOCK_TOKENS))]
-        request = {"timestamp": round(at_ms), "input_length": tokens, "output_length": 500, "hash_ids": blocks}
+        request = {
+            "timestamp": round(at_ms),
+            "input_length": tokens,
+            "output_length": 500,
+            "hash_ids": blocks,
+        }
         lines.append(json.dumps(request) + "\n")
     (directory / "requests.jsonl").write_text("".join(lines))
 
@@ -99,7 +109,9 @@ def measure(ceiling: str, aisimulate: str | None, directory: Path) -> dict[str, 
     for name, agents in [("coding agents before the collapse", "16"), ("coding agents after it", "64")]:
         template = str(ROOT / "scenarios/templates/self_hosted.toml")
         options = ["--agents", agents, "--set", "replicates=1", "--set", "expect=[]", "--set"]
-        rates[name] = rate(*(run_ceiling(ceiling, directory, template, *options, f"duration={h}h") for h in (8, 1000)))
+        rates[name] = rate(
+            *(run_ceiling(ceiling, directory, template, *options, f"duration={h}h") for h in (8, 1000))
+        )
     own, other = [], []
     for count in (SHORT_COUNT, LONG_COUNT):
         write_requests(directory, count)

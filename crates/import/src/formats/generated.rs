@@ -23,7 +23,7 @@ impl Calls {
         };
         match call {
             _ if self.list.len() == CALL_COUNT_MAX => {
-                record.warn("only the first 100,000 requests of a file are used")
+                record.warn("only the first 100,000 requests of a file are used");
             }
             Some(call) if is_ordered(&call) => self.list.push(call),
             Some(_) => record.skip(LeftOut::Backwards),

@@ -117,7 +117,7 @@ fn aiperf_gives_its_pacing_and_its_failures_without_the_warm_up() {
 fn arrival_times_that_may_be_milliseconds_get_a_warning() {
     let report = |name: &str| {
         let row = |index: u32| format!("{},900,50,100,{}\n", 250 * index, 1_000 + index);
-        told(&imported(&format!(
+        told(&imported(format!(
             "{name},input_length,output_length,ttft_ms,latency_ms\n{}",
             (0..60).map(row).collect::<String>()
         )))

@@ -101,7 +101,7 @@ fn of_oversized_calls(study: &Study<'_>, cell: &CellResult) -> Option<String> {
     let rejects = |server: &str| {
         let models = ModelSummary::of_cell(cell);
         models.iter().any(|model| {
-            server.strip_prefix("model ") == Some(&model.name) && model.unanswered_attempts > Some(0.0)
+            server.strip_prefix("model ") == Some(model.name) && model.unanswered_attempts > Some(0.0)
         })
     };
     let mut servers = study.loaded.scenario.hosted().filter(|(server, _)| rejects(server));

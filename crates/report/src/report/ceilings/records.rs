@@ -34,11 +34,7 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         .count("replicates", "Number of replicates in the estimate.", |row| {
             row.found.per_replicate.len() as u64
         })
-        .text("ending", "How the search ended.", |row| match &row.found {
-            found if found.is_unknown() => "unknown",
-            found if found.is_set_by_peak() => "peak",
-            found => found.ending.name(),
-        })
+        .text("ending", "How the search ended.", |row| ending(row))
         .number("holds_at", "", "The value closest to the ceiling at which all limits were met.", |row| {
             row.found.holds_at
         })
@@ -82,6 +78,14 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             violation(&row.found)
         })
         .finish()
+}
+
+fn ending(row: &CeilingRow) -> &'static str {
+    match &row.found {
+        found if found.is_unknown() => "unknown",
+        found if found.is_set_by_peak() => "peak",
+        found => found.ending.name(),
+    }
 }
 
 /// Adds the columns of the Universal Scalability Law fitted to throughput.

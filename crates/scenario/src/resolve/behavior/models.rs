@@ -200,11 +200,12 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
         context.reject(format!("{path}.rejection_time"), message, "use a duration such as \"50 ms\"");
     }
     let (defaults, rules) = (&context.file.workload.tokens, file.accounting.unwrap_or_default());
-    let latency = file.server.as_ref().map(hosting::idle_latency).unwrap_or(TokenLaw {
+    let of_api = TokenLaw {
         base_s: file.time_to_first_token.unwrap_or(defaults.base).as_s(),
         per_output_s: file.time_per_output_token.unwrap_or(defaults.per_output).as_s(),
         per_input_s: file.time_per_input_token.unwrap_or(defaults.per_input).as_s(),
-    });
+    };
+    let latency = file.server.as_ref().map_or(of_api, hosting::idle_latency);
     let factor = file.latency_cv.filter(|cv| cv.get() > 0.0).zip(Number::new(1.0));
     let factor = factor.map(|(cv, mean)| Distribution::Lognormal { mean, cv });
     let written_prices = file.prices_per_million.or(default_prices(context.file));

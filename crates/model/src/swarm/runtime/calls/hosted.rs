@@ -77,7 +77,7 @@ impl CallClient {
         while let Some(notice) = self.providers.server(station).fleet().and_then(Fleet::next_notice) {
             match notice {
                 Notice::Wake(replica, at) => {
-                    engine.calendar.schedule(at, Event::ShareServed { station, epoch: replica })
+                    engine.calendar.schedule(at, Event::ShareServed { station, epoch: replica });
                 }
                 Notice::Finished(served) => {
                     self.record(engine, served, true);
