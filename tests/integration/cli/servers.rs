@@ -118,7 +118,7 @@ fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_i
             "{answer}"
         );
         let collapsed_count = |factor: f64| {
-            let rate = format!("workload.arrivals.poisson.rate={} /s", factor * number(&row, "peak"));
+            let rate = format!("workload.arrivals.poisson.rate={} /h", factor * number(&row, "peak"));
             let options = ["--agents", "500", "--seed", "7", "--set", "replicates=20", "--set", &rate];
             let (_, runs) = results(&sandbox(&open), "run", "runs.csv", &options);
             runs.iter().filter(|run| number(run, "cache_hit_ratio") < 0.9).count()
