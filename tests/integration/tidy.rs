@@ -199,8 +199,9 @@ fn every_file_starts_with_a_module_comment() {
 #[test]
 fn no_file_exceeds_the_line_limit() {
     let files = files(&["src", "crates", "tests", "benches", "examples", "python/src"]);
-    // The list of the released API is generated, and never edited.
-    let written = files.into_iter().filter(|file| file.name != "tests/released/surface.rs");
+    // The lists of the released API are generated, and never edited.
+    let is_generated = |name: &str| name.starts_with("tests/released/") && name.ends_with("/surface.rs");
+    let written = files.into_iter().filter(|file| !is_generated(&file.name));
     let lengths = written.map(|file| (file.line_count_without_tests(), file.name));
     let long = lengths.filter(|(line_count, _)| *line_count > LINE_COUNT_MAX);
     assert_none(long.map(|(line_count, name)| format!("{name}: {line_count} lines")));
