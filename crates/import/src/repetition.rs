@@ -5,8 +5,7 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
-use ceiling_core::quantities::{Number, Share};
-use ceiling_numbers::rounded;
+use ceiling_core::quantities::Number;
 use ceiling_outcome::{Policy, Signature};
 use ceiling_scenario::internal::RepetitionFile;
 
@@ -66,20 +65,24 @@ impl Inputs {
         self.0.insert(trace, Input { position: (start_ns, 0), problem: None });
     }
 
-    /// Returns `None` unless at least half of the requests in `spans` have an input.
+    /// Returns `None` unless at least half of the requests in `spans` have an input. The others count as new.
     pub(crate) fn repetition(&self, spans: &[Span]) -> Option<RepetitionFile> {
         if self.0.len() < INPUT_COUNT_MIN || self.0.values().all(|input| input.problem.is_none()) {
             return None;
         }
         let works = works(spans);
-        let of_trace = |(trace, work): (&u64, &Work)| Some((*self.0.get(trace)?, work.avoidable()));
-        let mut inputs: Vec<(Input, [f64; 2])> = works.iter().filter_map(of_trace).collect();
-        if 2 * inputs.len() < works.len() {
+        if 2 * works.keys().filter(|trace| self.0.contains_key(trace)).count() < works.len() {
             return None;
         }
+        let of_trace = |(trace, work): (&u64, &Work)| {
+            let unknown = Input { position: (work.start_ns, 0), problem: None };
+            (self.0.get(trace).copied().unwrap_or(unknown), work.avoidable())
+        };
+        let mut inputs: Vec<(Input, [f64; 2])> = works.iter().map(of_trace).collect();
         inputs.sort_by_key(|(input, _)| input.position);
         let first = inputs.len().saturating_sub(COMPARED_COUNT_MAX);
-        let (mut identical, mut similarities, mut repeated) = (0, Sample::default(), Vec::new());
+        let (mut identical, mut similar) = (Vec::new(), 0);
+        let similarity_min = Policy::default().similarity_min;
         for (index, (input, avoidable)) in inputs.iter().enumerate().skip(first) {
             let Some(Problem(hash, signature)) = input.problem else { continue };
             let recent = || {
@@ -87,32 +90,25 @@ impl Inputs {
                     .iter()
                     .filter_map(|(input, _)| input.problem)
             };
-            let best =
-                || recent().map(|Problem(_, other)| other).min_by_key(|other| signature.distance(*other));
+            let is_similar = |other| signature.similarity(other) >= similarity_min;
             if recent().any(|Problem(other, _)| other == hash) {
-                identical += 1;
-            } else if let Some(best) =
-                best().filter(|best| signature.similarity(*best) >= Policy::default().similarity_min)
-            {
-                similarities.push(signature.similarity(best));
-            } else {
-                continue;
+                identical.push(*avoidable);
+            } else if recent().any(|Problem(_, other)| is_similar(other)) {
+                similar += 1;
             }
-            repeated.push(*avoidable);
         }
         let relative = |index: usize| {
             let of_all: Sample = inputs[first..].iter().map(|(_, avoidable)| avoidable[index]).collect();
-            let of_repeated: Sample = repeated.iter().map(|avoidable| avoidable[index]).collect();
-            let is_defined = !repeated.is_empty() && of_all.mean_s() > 0.0;
+            let of_identical: Sample = identical.iter().map(|avoidable| avoidable[index]).collect();
+            let is_defined = !identical.is_empty() && of_all.mean_s() > 0.0;
             is_defined
-                .then(|| Number::new((100.0 * of_repeated.mean_s() / of_all.mean_s()).round() / 100.0))?
+                .then(|| Number::new((100.0 * of_identical.mean_s() / of_all.mean_s()).round() / 100.0))?
         };
-        let similar = similarities.count() as u32;
         Some(RepetitionFile {
             requests: NonZeroU32::new((inputs.len() - first) as u32)?,
-            identical,
+            identical: identical.len() as u32,
             similar,
-            similarity: (similar > 0).then(|| rounded(similarities.mean_s(), 2)).and_then(Share::new),
+            similarity: None,
             relative_calls: relative(0),
             relative_tokens: relative(1),
         })
@@ -122,6 +118,8 @@ impl Inputs {
 /// The model calls of one request.
 #[derive(Clone, Copy, Default)]
 struct Work {
+    /// The start of the first span.
+    start_ns: i64,
     call_count: u32,
     tokens: f64,
     /// The start and the input tokens of the first call.
@@ -142,12 +140,13 @@ impl Work {
 fn works(spans: &[Span]) -> BTreeMap<u64, Work> {
     let mut works: BTreeMap<u64, Work> = BTreeMap::new();
     for span in spans {
-        let work = works.entry(span.trace).or_default();
+        let work = works.entry(span.trace).or_insert(Work { start_ns: span.start_ns, ..Work::default() });
+        work.start_ns = work.start_ns.min(span.start_ns);
         if span.kind == SpanKind::Model {
             let (own, tokens) =
                 ((span.start_ns, span.tokens.0), f64::from(span.tokens.0) + f64::from(span.tokens.1));
             let first = Some(work.first.map_or(own, |first| first.min(own)));
-            *work = Work { call_count: work.call_count + 1, tokens: work.tokens + tokens, first };
+            *work = Work { call_count: work.call_count + 1, tokens: work.tokens + tokens, first, ..*work };
         }
     }
     works

@@ -19,11 +19,11 @@ const OTHER_COUNT_MAX: usize = 12;
 /// The steps of one change, from the smallest to the largest. Each has a clause that describes it.
 type Ladder = Vec<(String, Variant)>;
 
+const CACHE: &str = "share outcomes through a cache";
+
 /// For each change that applies: its smallest step that reaches the target, or else its largest.
 pub(super) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
-    let shared_cache = sharing
-        .and_then(Sharing::cache)
-        .map(|variant| ("share outcomes through a cache".to_owned(), variant.clone()));
+    let shared_cache = sharing.and_then(Sharing::cache).map(|variant| (CACHE.to_owned(), variant.clone()));
     let singles = affinity(survey)
         .into_iter()
         .chain(fallbacks(survey))
@@ -34,6 +34,9 @@ pub(super) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Ve
     for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
         let Some(mut step) = ladder.pop() else { continue };
         let Some(is_enough) = trial.passes(&step.1)? else { continue };
+        if !is_enough && step.0 == CACHE && sharing.is_some_and(Sharing::is_understated) {
+            continue;
+        }
         while let Some(smaller) = ladder.pop().filter(|_| is_enough) {
             if trial.passes(&smaller.1)? != Some(true) {
                 break;

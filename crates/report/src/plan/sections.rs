@@ -241,13 +241,16 @@ impl CapacityPlan {
                 .chain([or_missing(saving.saved_per_day_at_target.map(cost))])
                 .collect()
         };
-        let mut sentences = vec![format!(
-            "Of {} requests, {} were identical to a recent one, and another {} were similar.",
-            integer(sharing.requests),
-            percent(sharing.identical_ratio),
-            percent(sharing.similar_ratio)
-        )];
-        sentences.push(sharing.remark.to_owned());
+        let sentences = vec![
+            format!(
+                "Of {} requests, {} were identical to a recent one. Only these count.",
+                integer(sharing.requests),
+                percent(sharing.identical_ratio),
+            ),
+            sharing.remark.to_owned(),
+            "Whether the other requests could share answers is unknown: similar words do not show it."
+                .to_owned(),
+        ];
         let header =
             ["strategy", "reused", "assumed success", "calls saved", "cost saved", "per day at target"];
         Section::new(TITLE, &header, sharing.savings.iter().map(row).collect(), sentences)

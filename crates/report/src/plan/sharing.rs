@@ -1,28 +1,33 @@
-//! Simulates a shared cache and outcome routing at the repetition that the import has measured.
+//! Simulates a shared cache and outcome routing for the requests that the import has found to be identical.
+//!
+//! Requests with similar words count as new, because the words do not show whether the answer is the same.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_core::quantities::{Number, Share};
+use ceiling_core::quantities::Number;
 use ceiling_model::internal::ReplayOp;
 use ceiling_model::learning::LearningPlane;
+use ceiling_scenario::internal::RepetitionFile;
 use serde::Serialize;
 
 use super::runner::{Point, Variant};
 use super::survey::Survey;
 use crate::session::StudyError;
 
-/// Below this fraction of repeated requests, nothing is simulated.
-const REPEATED_RATIO_MIN: f64 = 0.01;
-/// Above this fraction, the inputs probably do not distinguish the problems, and nothing is simulated either.
-const REPEATED_RATIO_MAX: f64 = 0.95;
+/// Below this fraction of identical requests, nothing is simulated.
+const IDENTICAL_RATIO_MIN: f64 = 0.01;
+/// Above this fraction, the recording is probably a load test, and nothing is simulated either.
+const IDENTICAL_RATIO_MAX: f64 = 0.95;
 /// The simulation repeats average requests. It confirms no change if the repeated ones are smaller than this fraction.
 const RELATIVE_WORK_MIN: f64 = 0.9;
+/// The savings of the simulation are multiplied by that relative size, and so is their sampling error. Above this size
+/// they are unknown.
+const RELATIVE_WORK_MAX: f64 = 5.0;
 /// The size of the catalog of repeated problems. In the steady state it does not affect the savings, and a small one
 /// needs a short warm-up.
 const PROBLEM_COUNT: f64 = 8.0;
 /// The warm-up sees each problem of the catalog about this often.
 const VISIT_COUNT: f64 = 5.0;
-const SIMILARITY_DEFAULT: f64 = 0.96;
 const REPLICATE_COUNT_MAX: u32 = 5;
 
 /// The repetition of the requests, and what sharing their outcomes would save.
@@ -31,13 +36,15 @@ pub(super) struct Sharing {
     /// The number of requests that were compared.
     pub(super) requests: u32,
     pub(super) identical_ratio: f64,
+    /// The fraction of the requests that only have similar words. No saving includes them.
     pub(super) similar_ratio: f64,
     pub(super) savings: Vec<Saving>,
     /// What the savings assume, or why there are none.
     pub(super) remark: &'static str,
-    /// The calls and the tokens that a reuse avoids in a repeated request, relative to the average request.
+    /// The calls and the tokens that a reuse avoids in an identical request, relative to the average request. The error
+    /// says why they cannot scale the savings.
     #[serde(skip)]
-    relative_work: [f64; 2],
+    relative_work: Result<[f64; 2], &'static str>,
 }
 
 /// What one way to share outcomes saves.
@@ -72,13 +79,30 @@ fn reuse_time(survey: &Survey<'_>) -> Option<String> {
         .then(|| format!("knowledge.reuse={}us", time.as_ns().div_ceil(1_000)))
 }
 
-fn why_not_simulated(repeated_ratio: f64, shares_already: bool) -> Option<&'static str> {
-    match repeated_ratio {
-        ..REPEATED_RATIO_MIN => Some("That is too little for sharing to pay."),
-        REPEATED_RATIO_MAX.. => Some(
-            "The savings are unknown: almost all inputs look alike, as in a load test or with a long template.",
-        ),
+fn why_not_simulated(identical_ratio: f64, shares_already: bool) -> Option<&'static str> {
+    match identical_ratio {
+        ..IDENTICAL_RATIO_MIN => Some("Identical requests are too rare to save anything."),
+        IDENTICAL_RATIO_MAX.. => {
+            Some("The savings are unknown: almost all inputs are identical, as in a load test.")
+        }
         _ => shares_already.then_some("The topology already shares outcomes."),
+    }
+}
+
+fn relative_work(counts: &RepetitionFile) -> Result<[f64; 2], &'static str> {
+    let relative =
+        [counts.relative_calls, counts.relative_tokens].map(|ratio| ratio.map_or(1.0, Number::get));
+    // Only the imports of version 0.2.0 have a similarity.
+    if counts.similarity.is_some() && counts.relative_calls.or(counts.relative_tokens).is_some() {
+        Err(
+            "The savings are unknown: an older import has mixed identical and similar requests. Import the traces again.",
+        )
+    } else if relative.iter().any(|ratio| *ratio > RELATIVE_WORK_MAX) {
+        Err(
+            "The savings are unknown, and may be large: the identical requests are far larger than the others.",
+        )
+    } else {
+        Ok(relative)
     }
 }
 
@@ -91,8 +115,7 @@ impl Sharing {
         };
         let ratio = |count: u32| (f64::from(count) / f64::from(counts.requests.get())).min(1.0);
         let (identical_ratio, similar_ratio) = (ratio(counts.identical), ratio(counts.similar));
-        let relative_work =
-            [counts.relative_calls, counts.relative_tokens].map(|ratio| ratio.map_or(1.0, Number::get));
+        let relative_work = relative_work(&counts);
         let mut sharing = Sharing {
             requests: counts.requests.get(),
             identical_ratio,
@@ -103,64 +126,56 @@ impl Sharing {
         };
         let shares_already =
             !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
-        if let Some(remark) = why_not_simulated(identical_ratio + similar_ratio, shares_already) {
+        if let Some(remark) = why_not_simulated(identical_ratio, shares_already) {
             return Ok(Some(Sharing { remark, ..sharing }));
         }
         on_stage("simulating shared outcomes");
-        let problems = sharing.problems(counts.similarity.map_or(SIMILARITY_DEFAULT, Share::get));
+        let problems = sharing.problems();
         let learning = format!("topology[{}].learning", runner.topology);
         let strategies = [
-            // The agents' own memories would also match similar problems.
-            (
-                CACHE,
-                vec![format!("{learning}.shared_store.kind=cache"), "knowledge.memory=0".to_owned()],
-                identical_ratio,
-            ),
-            (
-                "outcome routing",
-                vec![format!("{learning}.outcome_routing.route=index")],
-                identical_ratio + similar_ratio,
-            ),
+            // With a plain cache, agents have no memory of their own.
+            (CACHE, vec![format!("{learning}.shared_store.kind=cache"), "knowledge.memory=0".to_owned()]),
+            ("outcome routing", vec![format!("{learning}.outcome_routing.route=index")]),
         ];
         let load = survey.reference().load.min(survey.target);
         let run = |variant: &Variant| {
             runner.run(variant, load, Some(survey.pace), runner.replicate_count.min(REPLICATE_COUNT_MAX))
         };
-        let warm_up_count = VISIT_COUNT * PROBLEM_COUNT / identical_ratio.max(REPEATED_RATIO_MIN);
+        let warm_up_count = VISIT_COUNT * PROBLEM_COUNT / identical_ratio;
         let Some(plain) = run(&Variant { warm_up_count, ..Variant::default() })? else {
             return Ok(Some(sharing));
         };
         let daily_cost = survey.performance(survey.target).cost_per_day;
-        for (strategy, mut settings, _) in
-            strategies.into_iter().filter(|(.., ratio)| *ratio >= REPEATED_RATIO_MIN)
-        {
+        for (strategy, mut settings) in strategies {
             settings.extend([Some(problems.clone()), reuse_time(survey)].into_iter().flatten());
             let variant = Variant { settings, topology: None, warm_up_count };
             if let Some(point) = run(&variant)? {
-                let saving = Saving::of(strategy, variant, &point, &plain, relative_work);
+                let saving = Saving::of(strategy, variant, &point, &plain, relative_work.ok());
                 let saved_per_day_at_target =
                     saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
                 sharing.savings.push(Saving { saved_per_day_at_target, ..saving });
-                sharing.remark = ASSUMED;
+                sharing.remark = relative_work.err().unwrap_or(ASSUMED);
             }
         }
         Ok(Some(sharing))
     }
 
-    /// The override that gives the requests the measured repetition.
-    fn problems(&self, similarity: f64) -> String {
-        // Two members of a family agree in 1 − 2p(1 − p) of their bits.
-        let spread = (1.0 - (2.0 * similarity - 1.0).max(0.0).sqrt()) / 2.0;
-        let similar = (self.similar_ratio * 1e3).floor() / 1e3;
-        let new = ((1.0 - self.identical_ratio - self.similar_ratio).max(0.0) * 1e3).floor() / 1e3;
+    /// The override that makes the measured fraction of the requests identical, and all others new.
+    fn problems(&self) -> String {
+        let new = ((1.0 - self.identical_ratio) * 1e3).floor() / 1e3;
         format!(
-            "workload.problems={{count={PROBLEM_COUNT},families={PROBLEM_COUNT},popularity=0,new={new},similar={similar},spread={spread:.3}}}"
+            "workload.problems={{count={PROBLEM_COUNT},families={PROBLEM_COUNT},popularity=0,new={new},similar=0}}"
         )
+    }
+
+    /// Whether the identical requests are larger than those of the simulation, which then understates the savings.
+    pub(super) fn is_understated(&self) -> bool {
+        self.relative_work.is_ok_and(|work| work.iter().any(|ratio| *ratio * RELATIVE_WORK_MIN > 1.0))
     }
 
     /// The scenario with a shared cache, if requests repeat.
     pub(super) fn cache(&self) -> Option<&Variant> {
-        let is_average = self.relative_work.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN);
+        let is_average = self.relative_work.ok()?.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN);
         self.savings
             .iter()
             .find(|saving| is_average && saving.strategy == CACHE)
@@ -174,11 +189,11 @@ impl Saving {
         variant: Variant,
         point: &Point,
         plain: &Point,
-        [calls, tokens]: [f64; 2],
+        relative_work: Option<[f64; 2]>,
     ) -> Saving {
-        let saved = |metric, relative: f64| {
+        let saved = |metric, index: usize| {
             let of_average = 1.0 - point.mean(metric)? / plain.mean(metric).filter(|base| *base > 0.0)?;
-            Some((of_average * relative).min(1.0))
+            Some((of_average * relative_work?[index]).min(1.0))
         };
         let [reuse_ratio, failed_ratio] =
             [MetricKey::Reuse, MetricKey::FailedReuse].map(|metric| point.mean(metric).unwrap_or(0.0));
@@ -186,8 +201,8 @@ impl Saving {
             strategy,
             reuse_ratio,
             success_ratio: (reuse_ratio > 0.0).then(|| reuse_ratio / (reuse_ratio + failed_ratio)),
-            calls_saved_ratio: saved(MetricKey::ModelCalls, calls),
-            cost_saved_ratio: saved(MetricKey::CostPerRequest, tokens),
+            calls_saved_ratio: saved(MetricKey::ModelCalls, 0),
+            cost_saved_ratio: saved(MetricKey::CostPerRequest, 1),
             saved_per_day_at_target: None,
             variant,
         }

@@ -55,10 +55,11 @@ pub struct RepetitionFile {
     pub identical: u32,
     /// The number of the others whose input was similar to a recent one.
     pub similar: u32,
-    /// The mean similarity of a similar input to its best match. Default: 96 %.
+    /// Only the imports of version 0.2.0 have this key. Their relative sizes include the similar requests, so their
+    /// savings are unknown.
     pub similarity: Option<Share>,
-    /// The model calls that a reuse avoids in a repeated request, as a multiple of those in the average request.
-    /// Default: 1.
+    /// The model calls that a reuse avoids in an identical request, as a multiple of those in the average
+    /// request. Default: 1.
     pub relative_calls: Option<Number>,
     /// The same for the tokens. Default: 1.
     pub relative_tokens: Option<Number>,
