@@ -1,4 +1,4 @@
-"""Agents that find each other's outcomes by the meaning of a problem, regardless of its wording.
+"""Agents that find each other's outcomes by an embedding of the problem, and one match that is wrong.
 
 A small language model computes an embedding of each problem. The model is downloaded once (23 MB).
 """
@@ -15,8 +15,9 @@ MODEL = "Xenova/all-MiniLM-L6-v2"
 
 KNOWN = "find every invoice of the last quarter that was paid twice"
 ASKED = [
-    "which bills from last quarter did we pay two times?",
-    "look for duplicate payments among the bills of the past three months",
+    "show all invoices from last quarter that were paid two times",
+    # This problem has another answer, but matches more closely than the paraphrase.
+    "find every invoice of the first quarter that was paid twice",
     "write a unit test for the login form",
 ]
 
@@ -40,8 +41,8 @@ class Embedder:
 
 
 def main() -> None:
-    """Emit one outcome, and query it with two paraphrases and one unrelated problem."""
-    router = ceiling.OutcomeRouter(embed=Embedder(), similarity=0.7)
+    """Emit one outcome, and query it with a paraphrase, a near miss and an unrelated problem."""
+    router = ceiling.OutcomeRouter(embed=Embedder())
     router.emit("agent 47", KNOWN, "joined on amount and day", 0.9, {"table": "ledger"})
     for problem in ASKED:
         known = router.synthesize(problem)

@@ -12,7 +12,9 @@ PRINTED = {
     "examples/autogen_agents.py": "Peers have found out: answer: invoice 4711",
     "examples/langgraph_agents.py": "agent 2: 58 after 1 steps",
     "examples/meanings.py": (
-        "past three months\n  {'table': 'ledger'}\nwrite a unit test for the login form\n  no match"
+        "paid two times\n  {'table': 'ledger'}\n"
+        "find every invoice of the first quarter that was paid twice\n  {'table': 'ledger'}\n"
+        "write a unit test for the login form\n  no match"
     ),
     "notebooks/first_ceiling.py": "orchestrator",
     "notebooks/own_traces.py": ": needs ",

@@ -83,9 +83,9 @@
 //!   number look alike, and two paraphrases may not. If that matters, pass the features that distinguish your problems
 //!   to [`Signature::of_features`], or use [`Signature::of_embedding`].
 //! - **The threshold needs tuning for your texts.** In texts of random words, changing one word gives a similarity of
-//!   0.76 for 5 words, 0.83 for 10, 0.88 for 20 and 0.93 for 60 (each ± 0.05). Unrelated texts score 0.50 ± 0.06. Set
-//!   [`Policy::similarity_min`] below the similarity of your rewordings and above that of your distinct problems. The
-//!   default of 0.85 is strict.
+//!   0.76 for 5 words, 0.83 for 10, 0.88 for 20 and 0.93 for 60 (each ± 0.05). Unrelated texts score 0.50 ± 0.06. No
+//!   [`Policy::similarity_min`] separates rewordings from distinct problems on all queries, and a lower one makes more
+//!   of the matches wrong. Choose it on labeled pairs, and verify an outcome before you reuse it.
 //! - **Sizes are bounded.** A packet has at most 512 bytes, a router stores at most [`Policy::capacity`] packets, and a
 //!   query returns at most [`Policy::top_k`]. A full router evicts its oldest packet. [`Policy::time_to_live_ns`]
 //!   expires packets sooner.
