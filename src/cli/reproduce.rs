@@ -96,7 +96,7 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
             }
             checked.push(found);
         } else {
-            let files = regenerate::files(saved, input, &execution, &progress)?;
+            let files = saved.replacement(regenerate::files(saved, input, &execution, &progress)?);
             progress.finish();
             let folder = OutputFolder::new(&*saved.folder);
             interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;

@@ -12,7 +12,7 @@ pub mod session;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::report::ceilings::verbose_ceiling_table;
-    pub use crate::report::manifest::file_hashes;
+    pub use crate::report::manifest::{file_hashes, with_version};
     #[cfg(feature = "files")]
     pub use crate::report::overview::overview;
     #[cfg(feature = "charts")]

@@ -91,7 +91,8 @@ fn compare_all_files(
     execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Option<String>, Failure> {
-    for file in files(saved, input, execution, progress)?.iter().filter(|file| is_compared(&file.name)) {
+    let files = saved.with_own_version(files(saved, input, execution, progress)?);
+    for file in files.iter().filter(|file| is_compared(&file.name)) {
         let Ok(committed) = std::fs::read(saved.folder.join(&file.name)) else {
             match saved.hash_of(&file.name) {
                 Some(hash) if blake3::hash(&file.bytes).to_hex().as_str() == hash => continue,

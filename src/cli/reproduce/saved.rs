@@ -4,7 +4,8 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::{file_hashes, is_hash_of};
+use ceiling_report::internal::{file_hashes, is_hash_of, with_version};
+use ceiling_report::report::OutputFile;
 use serde_json::Value;
 
 use super::{VERDICTS, unreadable};
@@ -30,6 +31,24 @@ impl SavedResults {
     /// The hash that the manifest has for a file.
     pub(super) fn hash_of(&self, file: &str) -> Option<&str> {
         file_hashes(&self.manifest).find(|(name, _)| *name == file).map(|(_, hash)| hash)
+    }
+
+    /// Gives regenerated files the version number of these results, so that only their contents can differ.
+    pub(super) fn with_own_version(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
+        match self.manifest["version"].as_str() {
+            Some(version) => with_version(files, version),
+            None => files,
+        }
+    }
+
+    /// Returns the files to write in place of these results. Results that have not changed keep their version number.
+    pub(super) fn replacement(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
+        let as_saved = self.with_own_version(files.clone());
+        let is_saved_manifest = |file: &OutputFile| {
+            file.name == "manifest.json"
+                && serde_json::from_slice(&file.bytes).is_ok_and(|manifest: Value| manifest == self.manifest)
+        };
+        if as_saved.iter().any(is_saved_manifest) { as_saved } else { files }
     }
 
     /// Describes the first file that does not match the manifest, or the manifest itself if the scenario has changed.

@@ -29,7 +29,7 @@ pub(super) const OTHERS: &str = "other_files";
 const TIMING: &str = "timing.csv";
 
 /// Text in the footer of every chart, by which generated charts are recognized.
-const CHART_FOOTER: &[u8] = b"coordination-ceiling ";
+const CHART_FOOTER: &str = "coordination-ceiling ";
 
 /// A trace that was replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -114,15 +114,31 @@ pub fn with_combination(files: Vec<OutputFile>, combination: &str) -> Vec<Output
 }
 
 /// Sets `key` to `text` in the manifest among `files`. Does nothing if `text` is empty.
-pub fn with_text(mut files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFile> {
-    let manifest = files.iter_mut().find(|file| file.name == MANIFEST && !text.is_empty());
-    if let Some(file) = manifest
+pub fn with_text(files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFile> {
+    if text.is_empty() { files } else { with_value(files, key, json!(text)) }
+}
+
+fn with_value(mut files: Vec<OutputFile>, key: &str, value: Value) -> Vec<OutputFile> {
+    if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
         && let Ok(mut document) = serde_json::from_slice::<Value>(&file.bytes)
     {
-        document[key] = json!(text);
+        document[key] = value;
         file.bytes = bytes(&document);
     }
     files
+}
+
+/// Returns `files` as `version` of the program would write the same results: with that number in the footers of the SVG
+/// charts, and in the manifest.
+pub fn with_version(mut files: Vec<OutputFile>, version: &str) -> Vec<OutputFile> {
+    let [own, other] =
+        [env!("CARGO_PKG_VERSION"), version].map(|version| format!(">{CHART_FOOTER}{version} "));
+    let mut hashes = Map::new();
+    for chart in files.iter_mut().filter(|file| file.name.ends_with(".svg")) {
+        chart.bytes = String::from_utf8_lossy(&chart.bytes).replace(&own, &other).into_bytes();
+        hashes.extend([hash_entry(&chart.name, &chart.bytes)]);
+    }
+    with_text(with_value(files, CHARTS, hashes.into()), "version", version)
 }
 
 /// The name and hash of each table and chart in a manifest.
@@ -186,7 +202,7 @@ fn unhashed_files_in(folder: &Path) -> Vec<String> {
     let paths = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     let is_chart = |path: &PathBuf| {
         path.extension().is_some_and(|extension| extension == "svg")
-            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, CHART_FOOTER).is_some())
+            && fs::read(path).is_ok_and(|svg| memchr::memmem::find(&svg, CHART_FOOTER.as_bytes()).is_some())
     };
     let charts = paths.filter(is_chart).flat_map(|path| [path.with_extension("png"), path]);
     let names = charts.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));
